@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -20,7 +21,7 @@ internal sealed class FaultRun : IAsyncDisposable
         Seed = seed;
         Draw = new Random(seed);
         Swarm = TestSwarm.Empty(programs, Talk);
-        Observer = new Observer(Swarm.Home);
+        Observer = new Observer(Swarm.Home, Exhibits);
         Swarm.SeenByAsync = Observer.SeenByAsync;
     }
 
@@ -44,7 +45,7 @@ internal sealed class FaultRun : IAsyncDisposable
     internal string? Store { get; set; }
 
     /// <summary>Texts to keep with the logs if it fails, by the name of their file.</summary>
-    internal Dictionary<string, IReadOnlyList<string>> Exhibits { get; } = [];
+    internal ConcurrentDictionary<string, IReadOnlyList<string>> Exhibits { get; } = [];
 
     /// <summary>Agents that are not asked at the end, because the test left them dead.</summary>
     internal HashSet<string> Gone { get; } = [];

@@ -162,7 +162,6 @@ internal sealed class Invariants(FaultRun run)
                 change.Number, change.Activity, $"{change.State}", change.Attempt, change.Agent, (int)change.Code,
                 change.Message)),
         ];
-        run.Exhibits[$"{id}.{agent}.story"] = [.. story.Select(change => $"{change}")];
         return story;
     }
 

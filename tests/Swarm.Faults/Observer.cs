@@ -8,7 +8,9 @@ namespace Swarm.Faults;
 /// Asks agents by the SDK, over their sockets, what is asked again and again: to start the command line each time takes
 /// more of the processor than the swarm does, and blurs the times. What a person must find (I6) is asked as they would.
 /// </summary>
-internal sealed class Observer(TestHome home)
+/// <param name="home">Where the agents are.</param>
+/// <param name="exhibits">Gets every story as far as it was told: who told it may be gone when the test fails.</param>
+internal sealed class Observer(TestHome home, IDictionary<string, IReadOnlyList<string>> exhibits)
 {
     /// <summary>An agent as it sees itself.</summary>
     internal Task<AgentStatus> StatusAsync(string agent) => AskAsync(agent, (client, ct) => client.StatusAsync(ct));
@@ -62,6 +64,10 @@ internal sealed class Observer(TestHome home)
         {
             throw new TimeoutException(
                 $"not within {limit.TotalSeconds} s: {id} comes to its end at {agent}; last: {story.LastOrDefault()}");
+        }
+        finally
+        {
+            exhibits[$"{id}.{agent}.story"] = [.. story.Select(change => $"{change.Time:HH:mm:ss.fff} {change}")];
         }
     }
 
