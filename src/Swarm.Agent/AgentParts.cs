@@ -78,4 +78,11 @@ internal sealed class AgentParts
 
     /// <summary>Its pilots; null when it has none.</summary>
     internal PilotFleet? Fleet { get; set; }
+
+    /// <summary>How many messages between agents these parts have dropped, by reason.</summary>
+    internal (string Reason, long Count)[] DroppedMessages() =>
+    [
+        ("forged", Gate.Forged), ("malformed", Serving.Malformed), ("late", Gate.Late), ("early", Gate.TooEarly),
+        ("unsent", Peers.Dropped),
+    ];
 }

@@ -290,7 +290,7 @@ public sealed class SwarmAgent : IAsyncDisposable
         Lab = _parts.Lab?.Text ?? "",
         ClockAhead = _parts.Pool.ClockAheadAsync,
         Mailbox = _parts.Mailbox,
-        PeerMessagesDropped = () => _parts.Peers.Dropped + _parts.Gate.Forged + _parts.Serving.Malformed,
+        PeerMessagesDropped = _parts.DroppedMessages,
         EntriesIgnored = () => _parts.Observer.EntriesIgnored,
         WhyNotStop = token => _parts.Broker?.WhyNotStopAsync(token) ?? Task.FromResult<string?>(null),
         StopRequested = request => _stop.TrySetResult(request),

@@ -35,7 +35,11 @@ public sealed class HostileTests(TestPrograms programs, ITestOutputHelper output
         {
             Assert.False(swarm[name].HasExited);
             JsonElement status = await swarm.JsonAsync("agent", "status", name);
-            long dropped = status.GetProperty("peerMessagesDropped").GetInt64();
+            Dictionary<string, long> reasons = status.GetProperty("dropped").EnumerateArray().ToDictionary(
+                one => one.GetProperty("reason").GetString()!, one => one.GetProperty("count").GetInt64());
+            Assert.Equal(reasons.Values.Sum(), status.GetProperty("peerMessagesDropped").GetInt64());
+            Assert.Contains("late", reasons);
+            long dropped = reasons["forged"] + reasons["malformed"];
             Assert.True(dropped > Messages / 20, $"{name} counted {dropped} dropped messages");
             Assert.Contains(swarm[name].Log, line => line.Contains("evil", StringComparison.Ordinal)
                 && line.Contains("signature does not hold", StringComparison.Ordinal));

@@ -34,7 +34,12 @@ internal sealed class AgentCalls(ControlParts parts, AgentState state)
         reply.Lab = state.Lab;
         reply.Quarantined = parts.Store.Quarantined.Count;
         reply.BrokerConnected = parts.Pool.IsConnected;
-        reply.PeerMessagesDropped = (ulong)state.PeerMessagesDropped();
+        foreach ((string reason, long count) in state.PeerMessagesDropped().Where(one => one.Count > 0))
+        {
+            reply.Dropped.Add(new V1.DroppedMessages { Reason = reason, Count = (ulong)count });
+            reply.PeerMessagesDropped += (ulong)count;
+        }
+
         reply.EntriesIgnored = (ulong)state.EntriesIgnored();
         reply.Pilots.AddRange(state.Pilots().Select(one =>
             new V1.Pilot { Agent = one.Agent.Text, Job = one.Job, State = one.State, Note = one.Note }));

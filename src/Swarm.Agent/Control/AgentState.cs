@@ -29,8 +29,8 @@ internal sealed class AgentState
     /// <summary>Takes commands to the core.</summary>
     internal required AgentMailbox Mailbox { get; init; }
 
-    /// <summary>How many messages of peers were dropped.</summary>
-    internal required Func<long> PeerMessagesDropped { get; init; }
+    /// <summary>How many messages of peers were dropped, for each reason that control.proto names.</summary>
+    internal required Func<(string Reason, long Count)[]> PeerMessagesDropped { get; init; }
 
     /// <summary>How many entries did not stand.</summary>
     internal required Func<long> EntriesIgnored { get; init; }

@@ -24,9 +24,17 @@ internal sealed class PeerGate(
     private KeyTable _keys = KeyTable.Empty;
     private PeerCheck _check = new(KeyTable.Empty, signatures);
     private long _forged;
+    private long _late;
+    private long _tooEarly;
 
     /// <summary>How many words were dropped because a signature did not hold.</summary>
     internal long Forged => Interlocked.Read(ref _forged);
+
+    /// <summary>How many were of a view or a process that is past; whoever is a little behind says such.</summary>
+    internal long Late => Interlocked.Read(ref _late);
+
+    /// <summary>How many were of a view to come, and found no room to wait.</summary>
+    internal long TooEarly => Interlocked.Read(ref _tooEarly);
 
     /// <summary>Takes note of a vote that was signed here.</summary>
     internal void Count(PeerMessage message)
@@ -78,28 +86,38 @@ internal sealed class PeerGate(
                 pass(word);
                 break;
             case PeerVerdict.Early:
-                Keep(word);
+                Keep(word, check);
                 break;
             case PeerVerdict.Forged:
                 Complain(word);
                 break;
             default:
-                // What is past is said by everybody who is a little behind.
+                Interlocked.Increment(ref _late);
                 break;
         }
     }
 
     private void Count(AgentInput.Peer word) => Count(word.Message);
 
-    private void Keep(AgentInput.Peer word)
+    private void Keep(AgentInput.Peer word, PeerCheck judge)
     {
         lock (_gate)
         {
-            if (_early.Count < MaxEarly)
+            if (_early.Count >= MaxEarly)
+            {
+                Interlocked.Increment(ref _tooEarly);
+                return;
+            }
+
+            if (judge == _check)
             {
                 _early.Enqueue(word);
+                return;
             }
         }
+
+        // The keys that it would wait for may have come while it was judged.
+        Hear(word);
     }
 
     // Told at the first, the second, the fourth of a peer: a flood of them does not become a flood of lines.

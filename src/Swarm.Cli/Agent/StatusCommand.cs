@@ -70,6 +70,10 @@ internal static class StatusCommand
             "damaged files",
             agent.Counters.Quarantined == 0 ? Cell.Of(0L)
                 : new Cell(agent.Counters.Quarantined, $"{agent.Counters.Quarantined} in quarantine", Tone.Bad))
+        .Table("dropped", "why messages were dropped", Grid.Of(
+            agent.Counters.Dropped,
+            new Column<KeyValuePair<string, long>>("reason", "reason", one => Cell.Of(one.Key)),
+            new("count", "messages", one => Cell.Of(one.Value), IsNumber: true)))
         .Table("runs", "runs now", Grid.Of(
             agent.Runs,
             new Column<RunningActivity>("campaign", "campaign", run => Cell.Of(run.CampaignId)),

@@ -33,7 +33,10 @@ internal static class AgentViews
         new AgentCounters(
             (long)wire.Folded, (long)wire.Decisions, (long)wire.RoundTimeouts, (long)wire.EntriesIgnored,
             (long)wire.PeerMessagesDropped)
-        { Quarantined = wire.Quarantined })
+        {
+            Quarantined = wire.Quarantined,
+            Dropped = [.. wire.Dropped.Select(one => KeyValuePair.Create(one.Reason, (long)one.Count))],
+        })
     {
         Pilots = [.. wire.Pilots.Select(one => new Views.Pilot(one.Agent, one.Job, one.State, one.Note))],
         Lab = wire.Lab,

@@ -104,7 +104,9 @@ internal sealed class HostileMessages : IFaultTest
     {
         foreach (TestAgent agent in run.Others(Evil))
         {
-            long dropped = (await run.StatusAsync(agent.Name)).GetProperty("peerMessagesDropped").GetInt64();
+            Dictionary<string, long> reasons = new((await run.Observer.StatusAsync(agent.Name)).Counters.Dropped);
+            Assert.Superset(new HashSet<string> { "forged", "malformed", "late", "early" }, reasons.Keys.ToHashSet());
+            long dropped = reasons["forged"] + reasons["malformed"];
             run.Note("dropped_at_one_agent", dropped);
             Assert.True(dropped > evil.Sent / 20, $"{agent.Name} counted {dropped} dropped messages");
             Assert.Contains(
