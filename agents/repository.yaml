@@ -22,7 +22,7 @@ fabric:
   transferSlots: 8
 
 peers:
-  # A link that stays silent is pinged after pingDelay and given up pingLimit later.
+  # A link that stays silent is pinged after pingDelay and given up pingLimit later; a poor line has more time.
   pingDelay: 00:00:01
   pingLimit: 00:00:02
   maxBackoff: 00:00:02

@@ -12,6 +12,9 @@ internal sealed class DatagramSeal : IDisposable
     /// <summary>How long a key is.</summary>
     internal const int KeyBytes = 32;
 
+    /// <summary>How much longer a datagram is than its message.</summary>
+    internal const int AddedBytes = NumberBytes + TagBytes;
+
     private const int NumberBytes = sizeof(long);
     private const int NonceBytes = 12;
     private const int TagBytes = 16;
@@ -30,7 +33,7 @@ internal sealed class DatagramSeal : IDisposable
     /// <summary>Seals a message under the next number.</summary>
     internal byte[] Seal(ReadOnlySpan<byte> message)
     {
-        byte[] datagram = new byte[NumberBytes + message.Length + TagBytes];
+        byte[] datagram = new byte[message.Length + AddedBytes];
         BinaryPrimitives.WriteInt64BigEndian(datagram, ++Number);
         Span<byte> nonce = stackalloc byte[NonceBytes];
         WriteNonce(nonce, Number);
@@ -41,7 +44,7 @@ internal sealed class DatagramSeal : IDisposable
     /// <summary>Opens a datagram; null when it is forged, was opened before, or is so old that nobody knows.</summary>
     internal byte[]? Open(ReadOnlySpan<byte> datagram)
     {
-        if (datagram.Length < NumberBytes + TagBytes)
+        if (datagram.Length < AddedBytes)
         {
             return null;
         }
@@ -52,7 +55,7 @@ internal sealed class DatagramSeal : IDisposable
             return null;
         }
 
-        byte[] message = new byte[datagram.Length - NumberBytes - TagBytes];
+        byte[] message = new byte[datagram.Length - AddedBytes];
         Span<byte> nonce = stackalloc byte[NonceBytes];
         WriteNonce(nonce, number);
         try

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using Google.Protobuf;
 using Swarm.Agent.Identity;
+using Swarm.Agent.Lines;
 using Swarm.Grpc;
 using Swarm.Protocol.V1;
 
@@ -34,6 +35,9 @@ internal sealed class LinkConnection : IAsyncDisposable
 
     /// <summary>What the callee has shown; null where nobody judged it.</summary>
     internal CertificateVerdict? Peer { get; }
+
+    /// <summary>What the system has counted of it; null where it does not tell.</summary>
+    internal TcpCounts? Counts => TcpCounts.Of(_socket);
 
     /// <summary>Connects; both show their certificates.</summary>
     /// <param name="address">Where to.</param>
@@ -80,10 +84,10 @@ internal sealed class LinkConnection : IAsyncDisposable
         return reply.Entered ?? new EnterReply();
     }
 
-    /// <summary>Sends a sign of life beside the link.</summary>
+    /// <summary>Sends something small beside the link.</summary>
     internal void Signal(PeerFrame frame) => _datagrams?.Send(frame);
 
-    /// <summary>Whether the callee has heard a new sign of life, by its answer to a frame that asked for one.</summary>
+    /// <summary>Whether the callee has heard a new datagram, by its answer to a frame that asked for one.</summary>
     internal bool IsSignHeard(LinkReply answer)
     {
         bool isNew = answer.Heard > _heard;

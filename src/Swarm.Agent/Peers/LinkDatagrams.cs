@@ -9,7 +9,7 @@ using Swarm.Protocol.V1;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Signs of life beside a link: each travels by itself, so that what is lost holds up nothing. The system drops what
+/// Small messages beside a link: each travels by itself, so that what is lost holds up nothing. The system drops what
 /// comes from another address than the link's, and the seal what is forged or said again.
 /// </summary>
 internal sealed class LinkDatagrams : IDisposable
@@ -46,7 +46,8 @@ internal sealed class LinkDatagrams : IDisposable
         Socket? socket = null;
         try
         {
-            socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+            // The loop sends: what the system has no room for is lost rather than waited for.
+            socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { Blocking = false };
 
             // All links to an agent share its port; each end hears its own peer alone.
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
@@ -63,14 +64,14 @@ internal sealed class LinkDatagrams : IDisposable
     /// <summary>Says where the other end is.</summary>
     internal void Connect(IPAddress address, int port) => _socket.Connect(new IPEndPoint(Plain(address), port));
 
-    /// <summary>Sends something small; nobody knows whether it arrives.</summary>
+    /// <summary>Sends what fits into a datagram; nobody knows whether it arrives.</summary>
     internal void Send(PeerFrame frame)
     {
         lock (_gate)
         {
-            if (!_isClosed)
+            if (!_isClosed && frame.CalculateSize() + DatagramSeal.AddedBytes <= MaxBytes)
             {
-                // What the system says against it is about an earlier one.
+                // What the system says against it is about an earlier one, or means that this one is lost.
                 _socket.Send(_seal.Seal(frame.ToByteArray()), SocketFlags.None, out SocketError _);
             }
         }

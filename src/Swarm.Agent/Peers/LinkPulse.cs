@@ -87,10 +87,12 @@ internal sealed class LinkPulse(TimeSpan shortest, TimeSpan longest, TimeProvide
     }
 
     /// <summary>Whether an answer is overdue. Then the next link is given more time.</summary>
-    internal bool IsLost()
+    /// <param name="isLossy">Whether the line loses packets: late answers are usual there, and new links dear.</param>
+    internal bool IsLost(bool isLossy = false)
     {
         lock (_gate)
         {
+            _slowest = isLossy && _slowest < shortest ? shortest : _slowest;
             if (_askedAt is not { } asked || time.GetElapsedTime(asked) <= Limit)
             {
                 return false;

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Identity;
+using Swarm.Agent.Lines;
 using Swarm.Grpc;
 using Swarm.Protocol.V1;
 using ErrorCode = Swarm.Model.ErrorCode;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using Swarm.Agent.Identity;
+using Swarm.Agent.Lines;
 
 namespace Swarm.Agent.Peers;
 

@@ -3,8 +3,10 @@ using System.Threading.Channels;
 using Polly;
 using Polly.Retry;
 using Swarm.Agent.Identity;
+using Swarm.Agent.Lines;
 using Swarm.Grpc;
 using Swarm.Protocol.V1;
+using Kind = Swarm.Protocol.V1.PeerEnvelope.KindOneofCase;
 
 namespace Swarm.Agent.Peers;
 
@@ -20,6 +22,9 @@ internal sealed class PeerLink : IAsyncDisposable
     // Below the 4 MiB that a frame may have, with room for what the frame itself adds.
     private const int MaxFrameBytes = (4 * 1024 * 1024) - 1024;
     private const int EnvelopeOverheadBytes = 8;
+
+    // Where three of ten are lost, nine of ten words then arrive without waiting for anything.
+    private const int UrgentCopies = 2;
 
     // A peer that was away for a while is met again at most this part of that time late.
     private const int PauseShare = 8;
@@ -38,6 +43,7 @@ internal sealed class PeerLink : IAsyncDisposable
     private readonly Channel<PeerEnvelope> _queue;
     private readonly ResiliencePipeline _opening;
     private readonly LinkPulse _pulse;
+    private readonly LineQuality _line = new();
     private readonly CancellationTokenSource _closing = new();
     private readonly Task _running;
 
@@ -73,13 +79,15 @@ internal sealed class PeerLink : IAsyncDisposable
 
     /// <summary>
     /// Puts a message into the queue. Signs of life go beside it where they can, and what is lost there stays lost:
-    /// said again later, it would tell that a peer hears well which hears little.
+    /// said again later, it would tell that a peer hears well which hears little. Over a lossy line the words of a
+    /// decision go both ways, so they may arrive more than once and out of order.
     /// </summary>
     internal void Send(PeerEnvelope envelope)
     {
         _pulse.Speak();
-        bool isSign = envelope.KindCase == PeerEnvelope.KindOneofCase.Heartbeat;
-        if (isSign)
+        bool isSign = envelope.KindCase == Kind.Heartbeat;
+        int copies = isSign ? 1 : _line.IsLossy && IsUrgent(envelope.KindCase) ? UrgentCopies : 0;
+        for (int copy = 0; copy < copies; copy++)
         {
             _open?.Signal(new PeerFrame { Incarnation = Incarnation, Messages = { envelope } });
         }
@@ -100,6 +108,10 @@ internal sealed class PeerLink : IAsyncDisposable
     }
 
     private ulong Incarnation => _settings.Self().Incarnation.Sequence;
+
+    // Ballots are timed by the round trips of datagrams: what waits behind a lost segment comes too late for them.
+    private static bool IsUrgent(Kind kind) =>
+        kind is Kind.Bid or Kind.Proposal or Kind.Vote or Kind.PreparesCollected or Kind.BallotChanged;
 
     private ResiliencePipeline MakeOpening() =>
         new ResiliencePipelineBuilder { TimeProvider = _settings.Time }
@@ -170,7 +182,7 @@ internal sealed class PeerLink : IAsyncDisposable
         [
             ExplainedAsync(() => ListenAsync(connection, broken.Token)),
             ExplainedAsync(() => SpeakAsync(connection, broken.Token)),
-            ExplainedAsync(() => AskAsync(broken.Token)),
+            ExplainedAsync(() => AskAsync(connection, broken.Token)),
         ];
         Task<string> first = await Task.WhenAny(all);
         await broken.CancelAsync();
@@ -204,12 +216,14 @@ internal sealed class PeerLink : IAsyncDisposable
         }
     }
 
-    private async Task<string> AskAsync(CancellationToken cancellationToken)
+    private async Task<string> AskAsync(LinkConnection connection, CancellationToken cancellationToken)
     {
+        _line.Begin();
         _pulse.Begin();
         using PeriodicTimer pause = new(_settings.Options.PingDelay, _settings.Time);
-        while (await pause.WaitForNextTickAsync(cancellationToken) && !_pulse.IsLost())
+        while (await pause.WaitForNextTickAsync(cancellationToken) && !_pulse.IsLost(_line.IsLossy))
         {
+            _line.Look(connection.Counts);
             if (_pulse.IsDue)
             {
                 _pulse.Ask();

@@ -14,7 +14,8 @@ public sealed record PeerOptions
 
     /// <summary>
     /// How long a ping may stay unanswered before the link is given up. Over a line whose answers are slow it is four
-    /// times as long as they took lately, at most 20 s. Default 2 s.
+    /// times as long as they took lately, over one that loses packets at least four times this, and at most 20 s.
+    /// Default 2 s.
     /// </summary>
     public TimeSpan PingLimit { get; init; } = TimeSpan.FromSeconds(2);
 

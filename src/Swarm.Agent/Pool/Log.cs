@@ -36,4 +36,8 @@ internal static partial class Log
 
     [LoggerMessage(1110, LogLevel.Information, "the broker keeps entries again")]
     internal static partial void BrokerAnswers(ILogger log);
+
+    [LoggerMessage(1111, LogLevel.Warning,
+        "packets are lost on the way to the broker, and nothing came for {Seconds:0.0} s: connecting anew")]
+    internal static partial void Stalled(ILogger log, double seconds);
 }

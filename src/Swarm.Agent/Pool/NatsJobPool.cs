@@ -29,6 +29,7 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
     private readonly NatsJSContext _context;
     private readonly NatsJSContext _appends;
     private readonly PoolStreams _streams;
+    private readonly StallGuard? _stalls;
     private readonly ILogger _log;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _closing = new();
@@ -45,7 +46,7 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
         _log = loggers.CreateLogger<NatsJobPool>();
         _time = time;
         _subjects = new PoolSubjects(place.Swarm);
-        _connection = new NatsConnection(NatsOpts.Default with
+        NatsOpts opts = NatsOpts.Default with
         {
             Url = place.Broker.Url,
             Name = place.Self.Text,
@@ -55,12 +56,15 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
                 Mode = place.Broker.Host is null ? NatsTlsMode.Auto : NatsTlsMode.Require,
                 ConfigureClientAuthentication = place.Broker.Secure,
             },
-            ConfigureSocket = SteadySocket.Use,
             InboxPrefix = PoolGrants.InboxOf(place.Self),
             RequestTimeout = ApiLimit,
             LoggerFactory = loggers,
             TimeProvider = time,
-        });
+        };
+
+        // Of another's broker the line is guarded, of one's own the disk.
+        _stalls = place.Broker.StoreFolder is null ? new StallGuard(_log, time) : null;
+        _connection = new NatsConnection(_stalls?.Watch(opts) ?? opts);
         _context = new NatsJSContext(_connection);
         _appends = new NatsJSContext(_connection, new NatsJSOpts { RequestTimeout = options.AppendLimit });
         _streams = new PoolStreams(_context, options, place, _subjects, _log);
@@ -91,10 +95,8 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
             Log.ClocksApart(_log, ahead.TotalSeconds);
         }
 
-        if (_place.Broker.StoreFolder is { } folder)
-        {
-            _guarding = new SpaceGuard(_streams, folder, _log, _time).RunAsync(_closing.Token);
-        }
+        _guarding = _stalls?.RunAsync(_connection, _closing.Token)
+            ?? new SpaceGuard(_streams, _place.Broker.StoreFolder!, _log, _time).RunAsync(_closing.Token);
     }
 
     /// <inheritdoc/>

@@ -3,18 +3,11 @@ using System.Text.RegularExpressions;
 namespace Swarm.Tests;
 
 /// <summary>
-/// A process that can tell a server of this host everything and hears nothing of it: the packets of one direction are
-/// dropped, until this is disposed of. Only root can make it.
+/// A process that hears nothing of a server of this host on the connections it has now: the packets of one direction
+/// are dropped, until this is disposed of. Only root can make it.
 /// </summary>
-/// <remarks>
-/// What only confirms that something came in is let through: without that the sender's window closes after its first
-/// words, and what it says later stays with it.
-/// </remarks>
 internal sealed class Deafness : IAsyncDisposable
 {
-    // A packet that only confirms has the headers of IP and TCP and a time stamp: 52 bytes.
-    private const string WithWords = "53:65535";
-
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(10);
 
     private readonly List<string[]> _rules = [];
@@ -23,7 +16,24 @@ internal sealed class Deafness : IAsyncDisposable
     {
     }
 
-    internal static async Task<Deafness> OfAsync(int processId, int serverPort)
+    /// <summary>
+    /// It can still tell the server everything, for what only confirms that something came in is let through.
+    /// </summary>
+    internal static Task<Deafness> OfAsync(int processId, int serverPort) =>
+        DropAsync(processId, serverPort, "--tcp-flags", "PSH", "PSH");
+
+    /// <summary>Nothing is confirmed either: it says its first words again and again, and the rest waits.</summary>
+    internal static Task<Deafness> TotalAsync(int processId, int serverPort) => DropAsync(processId, serverPort);
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (string[] rule in _rules)
+        {
+            await RunAsync("iptables", ["-w", "-D", .. rule]);
+        }
+    }
+
+    private static async Task<Deafness> DropAsync(int processId, int serverPort, params string[] which)
     {
         string table = await RunAsync("ss", "-Htnp", "state", "established", $"dport = :{serverPort}");
         MatchCollection connections = Regex.Matches(table, $@":(\d+) +\S+:{serverPort} .*pid={processId},");
@@ -39,21 +49,13 @@ internal sealed class Deafness : IAsyncDisposable
             string[] rule =
             [
                 "INPUT", "-i", "lo", "-p", "tcp", "--sport", $"{serverPort}", "--dport", connection.Groups[1].Value,
-                "-m", "length", "--length", WithWords, "-j", "DROP",
+                .. which, "-j", "DROP",
             ];
             await RunAsync("iptables", ["-w", "-I", .. rule]);
             deafness._rules.Add(rule);
         }
 
         return deafness;
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        foreach (string[] rule in _rules)
-        {
-            await RunAsync("iptables", ["-w", "-D", .. rule]);
-        }
     }
 
     private static async Task<string> RunAsync(string tool, params string[] arguments)

@@ -85,6 +85,21 @@ public sealed class LinkDatagramsTests : IDisposable
         Assert.Equal(3, hears.Number);
     }
 
+    [Fact]
+    public async Task What_does_not_fit_into_a_datagram_is_not_sent()
+    {
+        using LinkDatagrams says = Open(s_here);
+        using LinkDatagrams hears = Open(s_here);
+        says.Connect(IPAddress.Loopback, hears.Port);
+        hears.Connect(IPAddress.Loopback, says.Port);
+
+        // Each empty message takes two bytes.
+        says.Send(new PeerFrame { Messages = { Enumerable.Repeat(new PeerEnvelope(), 589) } });
+        says.Send(new PeerFrame { Messages = { Enumerable.Repeat(new PeerEnvelope(), 588) } });
+
+        Assert.Equal(588, (await NextAsync(hears))?.Messages.Count);
+    }
+
     private LinkDatagrams Open(IPEndPoint at) =>
         LinkDatagrams.TryOpen(at, _key) ?? throw new InvalidOperationException("there is no port");
 

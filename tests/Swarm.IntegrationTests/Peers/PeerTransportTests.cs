@@ -4,6 +4,7 @@ using Swarm.Agent.Peers;
 using Swarm.Core;
 using Swarm.Core.Fabric;
 using Swarm.Core.Membership;
+using Swarm.Core.Scheduling;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Grpc;
 using Swarm.IntegrationTests.Identity;
@@ -109,6 +110,33 @@ public sealed class PeerTransportTests : TestOverTls
         }
 
         await Until.HoldsAsync(() => Volatile.Read(ref lost) > 0, s_limit, "datagrams were sent and lost");
+    }
+
+    [RequiresTool("iptables", "ss", AsRoot = true)]
+    public async Task Bids_come_once_over_a_good_line_and_beside_the_link_too_over_a_lossy_one()
+    {
+        await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
+        await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
+        Join(alice, bob);
+        long said = 0;
+        void Bid() => alice.Transport.Send(bob.Name, new PeerMessage.BidMade(new Bid(1, 0, ++said, 0, 0, [], [])));
+        async Task<long> HearAsync() => ((PeerMessage.BidMade)(await bob.NextAsync(Ct)).Message).Bid.Number;
+        while (said < 20)
+        {
+            Bid();
+            Assert.Equal(said, await HearAsync());
+        }
+
+        await using Deafness lost = await Deafness.TotalAsync(Environment.ProcessId, bob.Port);
+        HashSet<long> heard = [];
+        await Until.HoldsAsync(
+            async () =>
+            {
+                Bid();
+                return bob.Mailbox.Depth > 0 && !heard.Add(await HearAsync());
+            },
+            TimeSpan.FromSeconds(30),
+            "a bid comes twice");
     }
 
     [Fact]

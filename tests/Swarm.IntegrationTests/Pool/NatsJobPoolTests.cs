@@ -24,6 +24,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
     private const string LogStream = "SWARM_LOG_s1";
     private const int BrokerSilent = 1109;
     private const int BrokerAnswers = 1110;
+    private const int Stalled = 1111;
 
     private readonly List<NatsJobPool> _pools = [];
     private readonly Said _said = new();
@@ -109,6 +110,42 @@ public sealed class NatsJobPoolTests : JobPoolContract
         Assert.Single(_said.Of(BrokerSilent));
         Assert.Single(_said.Of(BrokerAnswers));
         Assert.Equal(1UL, PoolEntries.NumberOf(read[0]));
+    }
+
+    [RequiresTool("nats-server", "iptables", "ss", AsRoot = true)]
+    public async Task A_connection_whose_packets_are_lost_is_left_for_a_new_one_and_reading_goes_on()
+    {
+        NatsJobPool pool = await OpenFromAfarAsync(new PoolOptions());
+        await pool.AppendAsync(PoolEntries.Numbered(1), Ct);
+        await using Deafness lost =
+            await Deafness.TotalAsync(Environment.ProcessId, new Uri(_broker!.Access!.Url).Port);
+
+        List<AgentInput> read = await TakeAsync(pool, 0, 1);
+
+        Assert.Equal(1UL, PoolEntries.NumberOf(read[0]));
+        Assert.NotEmpty(_said.Of(Stalled));
+    }
+
+    [SkippableFact]
+    public async Task A_broker_that_only_stands_still_keeps_its_connection()
+    {
+        NatsJobPool pool = await OpenFromAfarAsync(new PoolOptions { AppendLimit = TimeSpan.FromSeconds(6) });
+        int pid = _broker!.Pid!.Value;
+        Signals.Stop(pid);
+        try
+        {
+            // A signal takes a moment to arrive.
+            await Until.HoldsAsync(
+                async () => await pool.AppendAsync(PoolEntries.Numbered(1), Ct) is AppendOutcome.Unknown,
+                TimeSpan.FromSeconds(30),
+                "an append is waited for in vain");
+            Assert.True(pool.IsConnected);
+            Assert.Empty(_said.Of(Stalled));
+        }
+        finally
+        {
+            Signals.Continue(pid);
+        }
     }
 
     [SkippableFact]
@@ -530,6 +567,16 @@ public sealed class NatsJobPoolTests : JobPoolContract
 
         NatsJobPool pool = await NewAsync(agent, "s1", options);
         await pool.StartAsync(founding: agent == Alice, Ct);
+        return pool;
+    }
+
+    // As an agent that does not run the broker.
+    private async Task<NatsJobPool> OpenFromAfarAsync(PoolOptions options)
+    {
+        BrokerAccess access = await _state!.AccessAsync(_broker!, Alice.Text) with { StoreFolder = null };
+        NatsJobPool pool = new(options, new PoolPlace(access, "s1", Alice), _said, TimeProvider.System);
+        _pools.Add(pool);
+        await pool.StartAsync(founding: true, Ct);
         return pool;
     }
 

@@ -91,6 +91,17 @@ public sealed class LinkPulseTests
         }
     }
 
+    [Fact]
+    public void Over_a_lossy_line_an_answer_may_take_four_times_as_long()
+    {
+        _pulse.Ask();
+        _time.Advance(4 * s_shortest);
+        Assert.False(_pulse.IsLost(isLossy: true));
+
+        _time.Advance(TimeSpan.FromMilliseconds(1));
+        Assert.True(_pulse.IsLost(isLossy: true));
+    }
+
     private void Answer(TimeSpan after, bool isSignHeard = false)
     {
         _pulse.Ask();

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 
-namespace Swarm.Agent;
+namespace Swarm.Agent.Lines;
 
 /// <summary>
 /// Connections that say again at least once a second what is lost. Else the pauses double each time: where three of ten
