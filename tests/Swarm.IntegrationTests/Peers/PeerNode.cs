@@ -20,13 +20,14 @@ internal sealed class PeerNode : IAsyncDisposable
     private readonly WebApplication _app;
     private readonly AgentKey _key = AgentKey.New();
 
-    private PeerNode(WebApplication app, PeerIdentity identity, AgentMailbox mailbox, ILoggerFactory loggers)
+    private PeerNode(
+        WebApplication app, PeerOptions options, PeerIdentity identity, AgentMailbox mailbox, ILoggerFactory loggers)
     {
         _app = app;
         Identity = identity;
         Mailbox = mailbox;
         Transport = new GrpcPeerTransport(
-            new PeerOptions(), identity, mailbox, loggers.CreateLogger<GrpcPeerTransport>(), TimeProvider.System);
+            options, identity, mailbox, loggers.CreateLogger<GrpcPeerTransport>(), TimeProvider.System);
     }
 
     public PeerIdentity Identity { get; }
@@ -62,6 +63,7 @@ internal sealed class PeerNode : IAsyncDisposable
         int port = 0,
         Func<PeerServing, PeerServing>? change = null,
         Said? log = null,
+        PeerOptions? options = null,
         params RelayedAgent[] relayed)
     {
         AgentId agent = identity.Self;
@@ -96,7 +98,7 @@ internal sealed class PeerNode : IAsyncDisposable
             (TlsDoor.Relay, relay.ServeAsync))));
         WebApplication app = builder.Build();
         service.Map(app);
-        node = new PeerNode(app, identity, mailbox, loggers)
+        node = new PeerNode(app, options ?? new PeerOptions(), identity, mailbox, loggers)
         {
             Service = service,
             Relay = relay,

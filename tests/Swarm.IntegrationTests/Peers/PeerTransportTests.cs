@@ -115,7 +115,9 @@ public sealed class PeerTransportTests : TestOverTls
     [RequiresTool("iptables", "ss", AsRoot = true)]
     public async Task Bids_come_once_over_a_good_line_and_beside_the_link_too_over_a_lossy_one()
     {
-        await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
+        // A link that is opened anew would lose nothing.
+        PeerOptions patient = new() { PingLimit = TimeSpan.FromSeconds(20) };
+        await using PeerNode alice = await PeerNode.StartAsync(await _swarm.PeerAsync("alice"), options: patient);
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
         Join(alice, bob);
         long said = 0;
