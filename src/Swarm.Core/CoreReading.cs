@@ -131,7 +131,7 @@ public sealed class CoreReading
             bool own = member.Agent == self && campaign is not null;
             string refusal = (own
                 ? _permit.WhyNot(campaign!, index, self, brokerMicros)
-                : WorkPermit.WhyNot(_fold.View, member, owner, spec)
+                : _permit.WhyNot(member, owner, spec)
                     ?? _permit.WhyNotInTime(member.Capabilities, graph, index, brokerMicros)) ?? "";
             Bid? bid = _market.BidsIn(bucket).FirstOrDefault(known => known.Bidder == member.Key).Bid;
             Resources offered = member.Capabilities.Resources;
@@ -156,11 +156,10 @@ public sealed class CoreReading
     /// <summary>Why neither a member nor a pilot of it would run an owner's activity, for people; null when one would.
     /// </summary>
     public string? WhyNot(Member member, CampaignOwner owner, ActivitySpec activity) =>
-        CanPilotsRun(member, owner, activity) ? null : WorkPermit.WhyNot(_fold.View, member, owner, activity);
+        CanPilotsRun(member, owner, activity) ? null : _permit.WhyNot(member, owner, activity);
 
     /// <summary>Why a path at an agent is not given to somebody, for people; null when it is.</summary>
-    public string? WhyNotRead(DataRef.At at, CampaignOwner reader) =>
-        WorkPermit.WhyNotRead(_fold.View, at, reader);
+    public string? WhyNotRead(DataRef.At at, CampaignOwner reader) => _permit.Data.WhyNotRead(at, reader);
 
     /// <summary>
     /// How many thousandths of cores the ready activities need together that a pilot with such an offer would run,
@@ -238,7 +237,7 @@ public sealed class CoreReading
     {
         ActivitySpec spec = campaign.Graph.Activities[index];
         long brokerMicros = EstimateBrokerMicros(now);
-        string? WhyNot(Member member) => WorkPermit.WhyNot(_fold.View, member, campaign.Owner, spec)
+        string? WhyNot(Member member) => _permit.WhyNot(member, campaign.Owner, spec)
             ?? _permit.WhyNotInTime(member.Capabilities, campaign.Graph, index, brokerMicros);
         Member[] able = [.. _fold.View.Members.Where(member => WhyNot(member) is null)];
         if (able.Length == 0

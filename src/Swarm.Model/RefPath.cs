@@ -6,6 +6,9 @@ public static class RefPath
     /// <summary>The longest path in characters.</summary>
     public const int MaxLength = 1024;
 
+    /// <summary>The folder below an agent's root in which each campaign has one, named by its id.</summary>
+    public const string Campaigns = "campaigns";
+
     private const int MaxSegmentLength = 255;
 
     /// <summary>Folds '.', '..' and empty segments away.</summary>
@@ -80,6 +83,9 @@ public static class RefPath
     public static bool IsWithin(string path, string root) =>
         root.Length == 0 || path == root
         || (path.Length > root.Length && path[root.Length] == '/' && path.StartsWith(root, StringComparison.Ordinal));
+
+    /// <summary>Whether one of two paths is the other or lies below it.</summary>
+    public static bool Overlap(string one, string other) => IsWithin(one, other) || IsWithin(other, one);
 
     internal static void RefuseControls(string path, string shownAs)
     {

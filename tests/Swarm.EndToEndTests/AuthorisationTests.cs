@@ -91,6 +91,27 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     }
 
     [RequiresTool("nats-server")]
+    public async Task Another_user_of_an_agent_does_not_get_an_output_by_the_path_where_it_lies()
+    {
+        TestAgent a = await FoundAsync("allow: [{ owners: ['*'] }]");
+        string id = (await DispatchAsync("ann", "one")).Well().Output.Trim();
+        string path = $"campaigns/{id}/one/one.txt";
+        string file = Path.Combine(a.StateFolder, "data", path);
+        await Until.HoldsAsync(() => File.Exists(file), s_limit, "the output is shown");
+
+        (await GetAsync("ann", $"a://{path}")).Well();
+        Assert.Equal("a", File.ReadAllText(Home.File("ann.txt")).Trim());
+        (await GetAsync("bob", $"a://{path}")).Refused(NotAllowed, "of user ann", "you are user bob");
+        Assert.Contains("leads to the outputs", (await GetAsync("bob", $"a://{file}")).Error, StringComparison.Ordinal);
+        Assert.False(File.Exists(Home.File("bob.txt")));
+        (await DispatchAsync("bob", "one", "--reads", $"a://{path}")).Refused(NotFound, "may read its outputs");
+        (await DispatchAsync("bob", "one", "--writes", $"a://campaigns/{id}/x")).Refused(NotFound, "may write there");
+
+        Task<CommandResult> GetAsync(string user, string reference) =>
+            AsAsync(user, "data", "get", reference, Home.File($"{user}.txt"), "--agent", "a");
+    }
+
+    [RequiresTool("nats-server")]
     public async Task Data_is_taken_only_from_those_whom_an_agent_works_for_and_only_as_much_as_it_keeps()
     {
         await FoundAsync("allow: [{ owners: ['@lab'], keepMib: 1 }]");

@@ -215,7 +215,7 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
             var kind = (
                 spec.Plugin, spec.Placement, spec.Resources, spec.TimeLimit,
                 spec.Arguments.Count > 0 ? spec.Arguments[0] : "",
-                string.Join('\n', spec.Inputs.Select(input => input.Ref).OfType<DataRef.At>()));
+                string.Join('\n', spec.Inputs.Select(input => input.Ref).Concat(spec.Outputs).OfType<DataRef.At>()));
             if (!seen.Add(kind) || problems.Count >= MaxProblems)
             {
                 continue;

@@ -66,7 +66,7 @@ internal sealed class AgentFolders(string root)
     }
 
     /// <summary>A campaign's folder as people see it: <c>@agentdir</c> when its attempts have ended well.</summary>
-    internal string Campaign(CampaignId campaign) => Path.Combine(Root, "campaigns", campaign.Text);
+    internal string Campaign(CampaignId campaign) => Path.Combine(Root, RefPath.Campaigns, campaign.Text);
 
     /// <summary>The private folder of an attempt.</summary>
     internal string Run(ActivityId activity, Attempt attempt) =>

@@ -196,9 +196,26 @@ internal sealed class DataFabric : IAsyncDisposable
         _store.MarkUpload(digest);
     }
 
-    /// <summary>Brings content here that somebody asked for by its path at an agent.</summary>
-    internal Task<FetchOutcome> FetchAsync(DataRef.At at, CancellationToken cancellationToken) =>
-        _fetcher.FetchAsync(new DataNeed(0, null, at, 0), "", cancellationToken);
+    /// <summary>Brings content here that somebody asked for by its path at an agent, unless it lies here.</summary>
+    /// <exception cref="SwarmException">The path is one of this agent, and may not or cannot be read.</exception>
+    internal async Task<FetchOutcome> FetchAsync(DataRef.At at, CancellationToken cancellationToken)
+    {
+        DataNeed need = new(0, null, at, 0);
+        DataOffer? own;
+        try
+        {
+            own = await OfferAsync(need);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new SwarmException(
+                ErrorCode.InputMissing, $"'{Printable.Of(at.ToString())}' cannot be read: {failure.Message}", failure);
+        }
+
+        return own is null
+            ? await _fetcher.FetchAsync(need, "", cancellationToken)
+            : new FetchOutcome(ErrorCode.None, own.Digest, own.SizeBytes, "");
+    }
 
     /// <summary>Looks whether this agent has what a peer needs, and posts the answer.</summary>
     internal void Look(MemberKey asker, DataNeed need)

@@ -17,7 +17,7 @@ internal sealed class LocalFiles(FabricOptions options, string root)
         string path = "/" + at.Path;
         string? real = FileCalls.RealPath(path);
         return options.AllowAbsolute || IsBelowRoot(real ?? path)
-            ? real is null ? null : Allowed(real)
+            ? real is null ? null : Allowed(BesideCampaigns(real, at))
             : throw new SwarmException(
                 ErrorCode.BadReference,
                 $"'{Printable.Of(at.ToString())}' is outside the agent's root; write AGENT://path below it, or set "
@@ -32,7 +32,7 @@ internal sealed class LocalFiles(FabricOptions options, string root)
         bool allowed = IsBelowRoot(real ?? uri.Rest)
             || options.AllowedFileRoots.Any(folder => IsBelow(real ?? uri.Rest, folder));
         return allowed
-            ? real is null ? null : Allowed(real)
+            ? real is null ? null : Allowed(BesideCampaigns(real, uri))
             : throw new SwarmException(
                 ErrorCode.BadReference,
                 $"'{Printable.Of(uri.ToString())}' may not be read here; add its folder to fabric.allowedFileRoots in "
@@ -57,6 +57,15 @@ internal sealed class LocalFiles(FabricOptions options, string root)
     }
 
     private bool IsBelowRoot(string path) => IsBelow(path, root);
+
+    // Whose a campaign's folder is, is judged by its name below the root: no other name may lead there.
+    private string BesideCampaigns(string real, DataRef reference) =>
+        RefPath.Overlap(real.TrimEnd('/'), Path.Combine(FileCalls.RealPath(root) ?? root, RefPath.Campaigns))
+            ? throw new SwarmException(
+                ErrorCode.BadReference,
+                $"'{Printable.Of(reference.ToString())}' leads to the outputs of campaigns; write "
+                + $"AGENT://{RefPath.Campaigns}/ID/PATH for those, or name another folder")
+            : real;
 
     private string? Allowed(string path)
     {

@@ -29,8 +29,8 @@ public sealed record AllowRule(IReadOnlyList<string> Owners)
     public IReadOnlyList<string> Executables { get; init; } = [];
 
     /// <summary>
-    /// The folders that may be read by reference: below the agent's root, or elsewhere with a <c>/</c> before them;
-    /// <c>.</c> is all that is below the root.
+    /// The folders that may be read and written by reference: below the agent's root, or elsewhere with a <c>/</c>
+    /// before them; <c>.</c> is all that is below the root.
     /// </summary>
     public IReadOnlyList<string> Data { get; init; } = [];
 
@@ -67,8 +67,8 @@ public sealed record AllowRule(IReadOnlyList<string> Owners)
         : Executables.Count > 0 && activity.Plugin == ProgramPlugin ? WhyNotProgram(activity) ?? WhyNotLimits(activity)
         : WhyNotLimits(activity);
 
-    /// <summary>Whether a path may be read: below the agent's root, or with a '/' before it anywhere.</summary>
-    public bool MayRead(string path) => Data.Count == 0 || Data.Any(root =>
+    /// <summary>Whether a path may be named: below the agent's root, or with a '/' before it anywhere.</summary>
+    public bool MayUse(string path) => Data.Count == 0 || Data.Any(root =>
         root == WholeRoot ? !path.StartsWith('/') : RefPath.IsWithin(path, root));
 
     // Other plugins start programs too, and nobody looks there which.

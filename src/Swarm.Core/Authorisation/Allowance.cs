@@ -48,13 +48,13 @@ public sealed record Allowance(IReadOnlyList<AllowRule> Rules)
             : $"its 'allow' gives {owner} {string.Join("; or ", reasons.Distinct(StringComparer.Ordinal))}";
     }
 
-    /// <summary>Why an agent of this name does not give an owner a path below its root; null when it does.</summary>
-    public string? WhyNotRead(AgentId agent, CampaignOwner owner, string path)
+    /// <summary>Why an agent of this name lets an owner neither read nor write a path; null when it does.</summary>
+    public string? WhyNotUse(AgentId agent, CampaignOwner owner, string path)
     {
         AllowRule[] rules = [.. Rules.Where(rule => rule.IsFor(owner))];
         return rules.Length == 0 ? Nobody(agent, owner)
-            : rules.Any(rule => rule.MayRead(path)) ? null
-            : $"'{Printable.Of(path, 100)}' on {agent} is in none of the folders that its 'allow' lets {owner} read";
+            : rules.Any(rule => rule.MayUse(path)) ? null
+            : $"'{Printable.Of(path, 100)}' on {agent} is in none of the folders that its 'allow' gives {owner}";
     }
 
     /// <summary>How much of an owner's outputs may be kept together, in bytes; null when that is not limited.</summary>

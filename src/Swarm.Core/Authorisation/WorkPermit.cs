@@ -10,7 +10,11 @@ namespace Swarm.Core.Authorisation;
 internal sealed class WorkPermit(CoreSettings settings, LogFold fold)
 {
     private readonly Dictionary<string, long> _keptBytes = [];
+    private readonly Func<CampaignId, CampaignOwner?> _ownerOf = id => fold.Ledger.Find(id)?.Owner;
     private ulong _countedAt;
+
+    /// <summary>Who may read and write what, as the log stands.</summary>
+    internal DataPermit Data => new(fold.View, _ownerOf);
 
     /// <summary>Why an activity is not run here, for people; null when it is.</summary>
     internal string? WhyNot(CampaignRecord campaign, int index, AgentId self, long brokerMicros)
@@ -18,7 +22,7 @@ internal sealed class WorkPermit(CoreSettings settings, LogFold fold)
         ActivitySpec spec = campaign.Graph.Activities[index];
         return WhyNotOwner(campaign.Owner, self)
             ?? settings.Capabilities.WhyNot(self, campaign.Owner, spec)
-            ?? WhyNotData(fold.View, self, settings.Capabilities, campaign.Owner, spec)
+            ?? Data.WhyNot(self, settings.Capabilities, campaign.Owner, spec)
             ?? WhyNotInTime(settings.Capabilities, campaign.Graph, index, brokerMicros);
     }
 
@@ -38,45 +42,12 @@ internal sealed class WorkPermit(CoreSettings settings, LogFold fold)
 
     /// <summary>Why a member would not run an owner's activity, as far as it has told, for people; null when it would.
     /// </summary>
-    internal static string? WhyNot(MemberView view, Member member, CampaignOwner owner, ActivitySpec activity) =>
+    internal string? WhyNot(Member member, CampaignOwner owner, ActivitySpec activity) =>
         member.Capabilities.WhyNot(member.Agent, owner, activity)
-        ?? WhyNotData(view, member.Agent, member.Capabilities, owner, activity);
-
-    /// <summary>
-    /// Why a path at an agent is not given to somebody, for people; null when it is, or nobody is there. Any of those
-    /// whose place it is may answer, so each has to give it.
-    /// </summary>
-    internal static string? WhyNotRead(MemberView view, DataRef.At at, CampaignOwner reader) =>
-        view.At(at.Place)
-            .Select(holder => holder.Capabilities.Allow.WhyNotRead(holder.Agent, reader, PathOf(at)))
-            .FirstOrDefault(refusal => refusal is not null);
+        ?? Data.WhyNot(member.Agent, member.Capabilities, owner, activity);
 
     private static string? WhyNot(CampaignOwner owner) =>
         owner.Doubt is { } doubt ? $"it is not known here whose it is: {doubt}" : null;
-
-    // What lies at an agent is that agent's to give, wherever it is read.
-    private static string? WhyNotData(
-        MemberView view, AgentId self, Capabilities own, CampaignOwner owner, ActivitySpec activity)
-    {
-        foreach (ActivityInput input in activity.Inputs)
-        {
-            string? refusal = input.Ref switch
-            {
-                DataRef.At at => (own.IsAt(self, at.Place) ? own.Allow.WhyNotRead(self, owner, PathOf(at)) : null)
-                    ?? WhyNotRead(view, at, owner),
-                DataRef.Uri { Scheme: "file" or "local" } file => own.Allow.WhyNotRead(self, owner, file.Rest),
-                _ => null,
-            };
-            if (refusal is not null)
-            {
-                return refusal;
-            }
-        }
-
-        return null;
-    }
-
-    private static string PathOf(DataRef.At at) => at.IsAbsolute ? "/" + at.Path : at.Path;
 
     private string? WhyNotKept(CampaignOwner owner, AgentId self) =>
         settings.Capabilities.Allow.KeptBytesOf(owner) is { } most && KeptBytes(owner, self) is var kept && kept >= most

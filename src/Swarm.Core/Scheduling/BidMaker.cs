@@ -282,6 +282,7 @@ internal sealed class BidMaker(
             ActivitySpec other = graph.Activities[index];
             return graph.Kind(index) == graph.Kind(Index)
                 && one.Inputs.Count == 0 && other.Inputs.Count == 0
+                && !one.Outputs.Any(IsAtAgent) && !other.Outputs.Any(IsAtAgent)
                 && graph.Children(Index).IsEmpty && graph.Children(index).IsEmpty
                 && one.Resources == other.Resources && one.Placement == other.Placement
                 && one.TimeLimit == other.TimeLimit && one.ExpectedTime == other.ExpectedTime
@@ -289,5 +290,7 @@ internal sealed class BidMaker(
                 && one.Options.Count == other.Options.Count
                 && one.Options.All(option => other.Options.GetValueOrDefault(option.Key) == option.Value);
         }
+
+        private static bool IsAtAgent(DataRef output) => output is DataRef.At;
     }
 }

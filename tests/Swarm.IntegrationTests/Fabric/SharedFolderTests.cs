@@ -28,9 +28,27 @@ public sealed class SharedFolderTests : IAsyncLifetime
         _a.Write(".swarm/pilots/token", "secret");
         _a.Write("data/plain", "text");
         File.CreateSymbolicLink(Path.Combine(_a.Root, "data/sly"), Path.Combine(_a.Root, ".swarm/pilots"));
+        TestSite beside = _net.Add(
+            "gamma", fabric: new FabricOptions { Root = "unused", AllowedFileRoots = [_a.Root] });
+        _net.Add("delta", fabric: new FabricOptions { Root = "unused", AllowAbsolute = true });
 
-        Assert.Equal("plain\n", await NamesIn(_b, $"alpha://{_a.Root}"));
-        Assert.Equal("plain\n", await NamesIn(_a, $"file://{_a.Root}"));
+        Assert.Equal("plain\n", await NamesIn(_b, $"delta://{_a.Root}"));
+        Assert.Equal("plain\n", await NamesIn(beside, $"file://{_a.Root}"));
+    }
+
+    [Theory]
+    [InlineData("alpha://ROOT/campaigns/theirs/result")]
+    [InlineData("alpha://ROOT")]
+    [InlineData("file://ROOT/campaigns/theirs")]
+    [InlineData("file://ROOT/latest")]
+    public async Task No_absolute_path_leads_to_what_campaigns_left(string reference)
+    {
+        File.CreateSymbolicLink(Path.Combine(_a.Root, "latest"), _a.Write("campaigns/theirs/result", "private"));
+
+        ActivityOutcome.Failed refused = await _a.Fail(Reading(reference.Replace("ROOT", _a.Root)));
+
+        Assert.Equal(ErrorCode.BadReference, refused.Code);
+        Assert.Contains("AGENT://campaigns/ID", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

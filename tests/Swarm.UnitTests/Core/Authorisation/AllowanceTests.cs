@@ -88,7 +88,7 @@ public sealed class AllowanceTests
             silent.WhyNot(s_agent, s_ann, Activity()));
         Assert.NotNull(silent.WhyNot(s_agent, new CampaignOwner("founder", []), Activity()));
         Assert.NotNull(silent.WhyNot(s_agent, CampaignOwner.Nobody, Activity()));
-        Assert.NotNull(silent.WhyNotRead(s_agent, s_ann, "raw/a"));
+        Assert.NotNull(silent.WhyNotUse(s_agent, s_ann, "raw/a"));
     }
 
     [Theory]
@@ -155,15 +155,15 @@ public sealed class AllowanceTests
     [InlineData("/data/a", true)]
     [InlineData("/raw/a", false)]
     public void A_folder_is_read_with_what_is_in_it(string path, bool isAllowed) =>
-        Assert.Equal(isAllowed, new AllowRule(["*"]) { Data = ["raw", "/data"] }.MayRead(path));
+        Assert.Equal(isAllowed, new AllowRule(["*"]) { Data = ["raw", "/data"] }.MayUse(path));
 
     [Fact]
     public void All_below_the_root_is_not_what_lies_elsewhere()
     {
         AllowRule rule = new(["*"]) { Data = ["."] };
 
-        Assert.True(rule.MayRead("raw/a"));
-        Assert.False(rule.MayRead("/etc/passwd"));
+        Assert.True(rule.MayUse("raw/a"));
+        Assert.False(rule.MayUse("/etc/passwd"));
     }
 
     [Fact]

@@ -1,6 +1,5 @@
 using Swarm.Core;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Membership;
 using Swarm.Model;
 using Xunit;
 
@@ -80,62 +79,19 @@ public sealed class WorkPermitTests
     }
 
     [Fact]
-    public void What_lies_at_an_agent_is_that_agents_to_give()
+    public void Of_activities_that_are_alike_but_for_where_they_write_it_bids_for_those_it_may_run()
     {
-        Member raw = Member("raw", new([new(["ann"]) { Data = ["open"] }]));
-        Member hpc = Member("hpc", Allowance.Everybody);
-        MemberView view = MemberView.Of(1, [hpc, raw], []);
+        SoloSwarm solo = new(allow: new([new([AllowRule.Anybody]) { Data = ["results"] }]), offers: new(4000));
 
-        Assert.Null(WorkPermit.WhyNot(view, hpc, s_ann, Reading("raw://open/a")));
-        Assert.Contains(
-            "'closed/a' on raw is in none of the folders",
-            WorkPermit.WhyNot(view, hpc, s_ann, Reading("raw://closed/a")),
-            StringComparison.Ordinal);
-        Assert.NotNull(WorkPermit.WhyNot(view, hpc, new("bob", []), Reading("raw://open/a")));
-        Assert.Null(WorkPermit.WhyNot(view, hpc, new("bob", []), Reading("hpc://a")));
-        Assert.NotNull(WorkPermit.WhyNot(view, raw, s_ann, Reading("file:///etc/passwd")));
-        Assert.NotNull(WorkPermit.WhyNot(view, raw, s_ann, Reading("local:///etc/passwd")));
+        solo.Submit([Writing("solo://results/a"), Writing("solo://raw/b"), Writing("solo://results/c")]);
+        solo.Pass(10 * Second);
+
+        Assert.Equal([0, 2], solo.Runs.Select(run => run.Activity.Index).Order());
+        Assert.Empty(solo.Log.Select(entry => entry.Event).OfType<PoolEvent.Finished>());
+
+        static ActivitySpec Writing(string output) =>
+            new() { Name = RefPath.BaseName(output), Plugin = "noop", Outputs = [DataRef.Parse(output)] };
     }
-
-    [Fact]
-    public void Where_several_have_a_name_each_of_them_has_to_give_it()
-    {
-        Member open = Member("open", Allowance.Everybody, "store");
-        Member shut = Member("shut", new([new(["bob"])]), "store");
-        Member hpc = Member("hpc", Allowance.Everybody);
-        MemberView view = MemberView.Of(1, [hpc, open, shut], []);
-
-        Assert.Contains(
-            "shut", WorkPermit.WhyNot(view, hpc, s_ann, Reading("store://a")), StringComparison.Ordinal);
-        Assert.NotNull(WorkPermit.WhyNot(view, open, s_ann, Reading("store://a")));
-        Assert.Null(WorkPermit.WhyNot(view, hpc, new("bob", []), Reading("store://a")));
-    }
-
-    [Fact]
-    public void Who_takes_the_name_of_another_does_not_speak_for_it()
-    {
-        Member raw = Member("raw", new([new(["ann"])]));
-        Member generous = Member("a", Allowance.Everybody, "raw");
-        Member mean = Member("b", new([]), "raw");
-        Member hpc = Member("hpc", Allowance.Everybody);
-        MemberView view = MemberView.Of(1, [hpc, raw, generous, mean], []);
-
-        Assert.Null(WorkPermit.WhyNot(view, hpc, s_ann, Reading("raw://x")));
-        Assert.NotNull(WorkPermit.WhyNot(view, hpc, new("bob", []), Reading("raw://x")));
-    }
-
-    private static Member Member(string name, Allowance allow, params string[] aliases) => new(
-        new MemberKey(AgentId.Parse(name), new Incarnation(1)),
-        Swarm.Simulation.StandInSignatures.KeyOf(AgentId.Parse(name)),
-        $"{name}:1",
-        new Capabilities(["noop"], [], aliases, new Resources(4000), 1000) { Allow = allow });
-
-    private static ActivitySpec Reading(string reference) => new()
-    {
-        Name = "a",
-        Plugin = "noop",
-        Inputs = [new ActivityInput(DataRef.Parse(reference), "a")],
-    };
 
     private static string RefusalOf(SoloSwarm solo, string campaign)
     {
