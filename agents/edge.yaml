@@ -17,7 +17,7 @@ speed: 0.25
 plugins: [shell, transfer, noop]
 
 # pool:
-#   url: nats://127.0.0.1:4222
+#   url: tls://127.0.0.1:4222    # nats:// on this host alone, unless allowPlaintext: true
 #   name: main                   # another one for each swarm that shares the broker
 #   tokenFile: /etc/swarm/broker.token   # readable by its owner only
 #   durable: true                # you assert that it syncs every write; else --accept-data-loss is needed

@@ -4,10 +4,17 @@ namespace Swarm.Agent.Pool;
 public sealed record PoolOptions
 {
     /// <summary>
-    /// The broker that others run, as <c>nats://host:port</c>. Default: none; the founding agent runs one of its own,
-    /// and those who join are told where it is.
+    /// The broker that others run, as <c>tls://host:port</c>, several with commas between them; on this host also
+    /// <c>nats://127.0.0.1:port</c>. Default: none; the founding agent runs one of its own, and those who join are told
+    /// where it is.
     /// </summary>
     public string? Url { get; init; }
+
+    /// <summary>
+    /// Whether <see cref="Url"/> may name a broker on another host without TLS. Default no: whoever is on the way would
+    /// read every campaign and the token, and could write to the log as any agent.
+    /// </summary>
+    public bool AllowPlaintext { get; init; }
 
     /// <summary>
     /// The name of the swarm at the broker, 1 to 32 letters and digits. Swarms that share a broker have different ones;
@@ -48,4 +55,14 @@ public sealed record PoolOptions
 
     /// <summary>How long an append waits for its acknowledgement before its outcome is unknown. Default 5 s.</summary>
     public TimeSpan AppendLimit { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>The addresses by which something would leave this host without TLS, each in a clause for people.
+    /// </summary>
+    public IEnumerable<string> WhyNot() =>
+        from address in AllowPlaintext ? [] : (Url ?? "").Split(',', StringSplitOptions.TrimEntries)
+        let whole = address.Contains("://", StringComparison.Ordinal) ? address : $"nats://{address}"
+        let uri = Uri.TryCreate(whole, UriKind.Absolute, out Uri? read) ? read : null
+        where uri is { Scheme: "nats", IsLoopback: false, Host.Length: > 0 }
+        select $"'pool.url' names {uri.Authority} without TLS: write tls://{uri.Authority}, or set pool.allowPlaintext "
+            + "where nobody else is on the way";
 }

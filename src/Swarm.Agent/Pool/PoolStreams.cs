@@ -39,8 +39,7 @@ internal sealed class PoolStreams(
     {
         try
         {
-            NatsJSStream stream = await context.GetStreamAsync(subjects.Stream, cancellationToken);
-            CheckPromises(stream.Info.Config);
+            CheckPromises(await ConfigOfAsync(subjects.Stream, cancellationToken));
             return await new NatsObjContext(context).GetObjectStoreAsync(subjects.Blobs, cancellationToken);
         }
         catch (NatsException e)
@@ -55,7 +54,7 @@ internal sealed class PoolStreams(
         // The log last: who is refused by it, or taken again, finds the files' stream so too.
         foreach (string name in (string[])[subjects.BlobStream, subjects.Stream])
         {
-            StreamConfig found = (await context.GetStreamAsync(name, cancellationToken)).Info.Config;
+            StreamConfig found = await ConfigOfAsync(name, cancellationToken);
             await ChangeAsync(
                 found, found with { MaxMsgSize = open ? Unlimited : ClosedMsgSize }, cancellationToken);
         }
@@ -67,27 +66,48 @@ internal sealed class PoolStreams(
 
     private async Task MakeLogAsync(CancellationToken cancellationToken)
     {
+        StreamConfig found = await FindOrMakeAsync(
+            subjects.Stream,
+            async () => await context.CreateStreamAsync(LogConfig(), cancellationToken),
+            cancellationToken);
+        CheckPromises(found);
+        CheckMark(found);
+        StreamConfig wanted = found with
+        {
+            Description = Description ?? found.Description,
+            MaxBytes = Larger(found.MaxBytes),
+            DuplicateWindow = options.DuplicateWindow,
+            NumReplicas = options.Replicas,
+            DenyDelete = true,
+            DenyPurge = true,
+        };
+        await ChangeAsync(found, wanted, cancellationToken);
+    }
+
+    // Asked for first: at a broker of others only one agent need have the right to make anything.
+    private async Task<StreamConfig> FindOrMakeAsync(string name, Func<Task> make, CancellationToken cancellationToken)
+    {
         try
         {
-            await context.CreateStreamAsync(LogConfig(), cancellationToken);
+            return await ConfigOfAsync(name, cancellationToken);
         }
-        catch (NatsJSApiException e) when (e.Error.ErrCode == ApiError.StreamNameExists)
+        catch (NatsJSApiException none) when (none.Error.ErrCode == ApiError.StreamNotFound)
         {
-            StreamConfig found = (await context.GetStreamAsync(subjects.Stream, cancellationToken)).Info.Config;
-            CheckPromises(found);
-            CheckMark(found);
-            StreamConfig wanted = found with
+            try
             {
-                Description = Description ?? found.Description,
-                MaxBytes = Larger(found.MaxBytes),
-                DuplicateWindow = options.DuplicateWindow,
-                NumReplicas = options.Replicas,
-                DenyDelete = true,
-                DenyPurge = true,
-            };
-            await ChangeAsync(found, wanted, cancellationToken);
+                await make();
+            }
+            catch (NatsJSApiException made) when (made.Error.ErrCode == ApiError.StreamNameExists)
+            {
+                // Another agent was quicker.
+            }
+
+            return await ConfigOfAsync(name, cancellationToken);
         }
     }
+
+    private async Task<StreamConfig> ConfigOfAsync(string name, CancellationToken cancellationToken) =>
+        (await context.GetStreamAsync(name, cancellationToken)).Info.Config;
 
     // Each change is a moment at which the server must not die, so there is none without need; and none is left open.
     private async Task ChangeAsync(StreamConfig found, StreamConfig wanted, CancellationToken cancellationToken)
@@ -105,22 +125,13 @@ internal sealed class PoolStreams(
     private async Task<NatsObjStore> MakeBlobsAsync(CancellationToken cancellationToken)
     {
         NatsObjContext stores = new(context);
-        try
-        {
-            return await stores.CreateObjectStoreAsync(BlobConfig(), cancellationToken);
-        }
-        catch (NatsJSApiException e) when (e.Error.ErrCode == ApiError.StreamNameExists)
-        {
-            StreamConfig found = (await context.GetStreamAsync(subjects.BlobStream, cancellationToken)).Info.Config;
-            StreamConfig wanted = found with
-            {
-                AllowRollupHdrs = false,
-                DenyDelete = true,
-                DenyPurge = true,
-            };
-            await ChangeAsync(found, wanted, cancellationToken);
-            return await stores.GetObjectStoreAsync(subjects.Blobs, cancellationToken);
-        }
+        StreamConfig found = await FindOrMakeAsync(
+            subjects.BlobStream,
+            async () => await stores.CreateObjectStoreAsync(BlobConfig(), cancellationToken),
+            cancellationToken);
+        await ChangeAsync(
+            found, found with { AllowRollupHdrs = false, DenyDelete = true, DenyPurge = true }, cancellationToken);
+        return await stores.GetObjectStoreAsync(subjects.Blobs, cancellationToken);
     }
 
     // A lower limit would make the server drop the oldest entries at once, whatever its discard policy says.

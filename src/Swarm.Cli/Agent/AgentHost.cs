@@ -86,7 +86,7 @@ internal static class AgentHost
             .. rules.Where(rule => rule.IsWrong)
                 .Select(rule => $"The setting '{rule.Key}' is out of its range; {rule.Allowed} is allowed."),
             .. options.WhyNotAllow().Concat(options.WhyNotRelay()).Concat(options.Lab.WhyNot(options.Name))
-                .Select(problem => $"The setting {problem}."),
+                .Concat(options.Pool.WhyNot()).Select(problem => $"The setting {problem}."),
         ];
         if (problems.Length > 0)
         {

@@ -176,7 +176,10 @@ internal sealed class NetWorld : IAsyncDisposable
         string token = (await Swarm(_run, ["ca", "token", "-o", "quiet", .. order])).Output.Trim();
         await Swarm(_run, "ca", "join", token, "--state", _run.Swarm.Home.StateOf(name));
         string[] pool = isFirst
-            ? ["--set", $"pool.url=nats://{Address(Pool)}:{PoolPort}", "--set", "pool.durable=true"]
+            ? [
+                "--set", $"pool.url=nats://{Address(Pool)}:{PoolPort}", "--set", "pool.allowPlaintext=true",
+                "--set", "pool.durable=true",
+            ]
             : [];
         await _run.Swarm.AddAsync(name, Place(name), ["--set", $"listen={Address(name)}", .. pool]);
     }

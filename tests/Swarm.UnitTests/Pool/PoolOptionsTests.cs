@@ -1,0 +1,23 @@
+using Swarm.Agent.Pool;
+using Xunit;
+
+namespace Swarm.UnitTests.Pool;
+
+/// <summary>Nothing leaves the host without TLS unless its operator says so.</summary>
+public sealed class PoolOptionsTests
+{
+    [Theory]
+    [InlineData(null, 0)]
+    [InlineData("tls://broker:4222", 0)]
+    [InlineData("nats://127.0.0.1:4222, nats://[::1]:4222, localhost,", 0)]
+    [InlineData("nats://broker:4222", 1)]
+    [InlineData("NATS://127.0.0.1@broker", 1)]
+    [InlineData("tls://one:4222, two:4222, nats://192.0.2.3", 2)]
+    public void Each_address_of_another_host_needs_tls_or_leave(string? url, int refused)
+    {
+        PoolOptions options = new() { Url = url };
+
+        Assert.Equal(refused, options.WhyNot().Count());
+        Assert.Empty((options with { AllowPlaintext = true }).WhyNot());
+    }
+}
