@@ -1,5 +1,6 @@
 using Swarm.Core.Consensus;
 using Swarm.Core.Membership;
+using Swarm.Core.Scheduling.Policies;
 using Swarm.Simulation.Faults;
 
 namespace Swarm.Simulation;
@@ -24,6 +25,9 @@ public sealed record SimOptions
 
     /// <summary>What committees do alike; null to draw it, with <see cref="Mode"/>.</summary>
     public SwarmRules? Rules { get; init; }
+
+    /// <summary>By which rule all agents give work away.</summary>
+    public PolicyKind Policy { get; init; } = PolicyKind.Swarm;
 
     /// <summary>Whether the agents stand at all sites of FABRIC alike, instead of where it is drawn.</summary>
     public bool IsAtAllSites { get; init; }

@@ -1,4 +1,5 @@
 using System.Text;
+using Swarm.Core.Scheduling.Policies;
 using Swarm.Simulation.Checkers;
 using Swarm.Simulation.Faults;
 using Swarm.Simulation.Rooms;
@@ -25,7 +26,8 @@ public sealed class Simulator
         Transcript? transcript = options.Trace is { } write ? new Transcript(write, options.WithWords) : null;
         string keeps = options.Keep is { } kept ? $" --keep {string.Join(',', kept)}" : "";
         string signs = options.HasRealSignatures ? " --real" : "";
-        _watch = new Watch(seed, options.Scale.Words + signs + keeps, transcript);
+        string policy = options.Policy == PolicyKind.Swarm ? "" : $" --policy {options.Policy}";
+        _watch = new Watch(seed, options.Scale.Words + policy + signs + keeps, transcript);
         _world = new SimWorld(seed, options, _watch);
         _watch.Use(_world);
         Plan = options.Plan ?? FaultPlan.Draw(SimWorld.Stream(seed, 8), _world.Map, options.Scale.MinFaultKinds);

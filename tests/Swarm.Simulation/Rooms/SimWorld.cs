@@ -2,6 +2,7 @@ using Swarm.Core;
 using Swarm.Core.Consensus;
 using Swarm.Core.Membership;
 using Swarm.Core.Overlay;
+using Swarm.Core.Scheduling.Policies;
 using Swarm.Simulation.Checkers;
 using Swarm.Simulation.Lies;
 
@@ -32,6 +33,7 @@ internal sealed class SimWorld
     private readonly long _busyTickMicros;
     private readonly int _maxBatch;
     private readonly int _ringSteps;
+    private readonly PolicyKind _policy;
     private readonly Dictionary<AgentId, SimAgent> _byName;
 
     // One for all, who step one after the other: each would keep room for the most that it ever said at once.
@@ -59,6 +61,7 @@ internal sealed class SimWorld
         _busyTickMicros = options.BusyTickMicros ?? drawn;
         _maxBatch = options.Bag?.MaxBatch ?? Batch.MaxItems;
         _ringSteps = options.RingSteps;
+        _policy = options.Policy;
         _byName = Agents.ToDictionary(agent => agent.Id);
         _rng = Stream(seed, 2);
         Watch = watch;
@@ -129,6 +132,7 @@ internal sealed class SimWorld
             Capabilities = agent.Capabilities,
             PublicKey = Seals.KeyOf(agent.Id),
             Rules = Rules,
+            Policy = _policy,
             Endpoint = $"{agent.Id}:1",
             MayFound = agent.Index == 0,
             ProgressMicros = 2_000_000,

@@ -1,3 +1,5 @@
+using Swarm.Core.Scheduling.Policies;
+
 namespace Swarm.Simulation.Runs;
 
 /// <summary>Runs seeds: one with its story, or many with their sums.</summary>
@@ -6,7 +8,7 @@ internal static class RunCommand
     private static readonly string[] s_flags = ["--small", "--trace", "--words", "--shrink", "--first", "--real"];
 
     private static readonly string[] s_options =
-        ["--seed", "--keep", "--from", "--count", "--minutes", "--jobs", "--state"];
+        ["--seed", "--keep", "--from", "--count", "--minutes", "--jobs", "--state", "--policy"];
 
     internal static int Run(IReadOnlyList<string> words, Action<string> write)
     {
@@ -14,6 +16,7 @@ internal static class RunCommand
         SimOptions options = new()
         {
             Scale = arguments.Has("--small") ? SimScale.Small : SimScale.Schedule,
+            Policy = PolicyOf(arguments.Text("--policy", nameof(PolicyKind.Swarm))),
             Keep = arguments.Numbers("--keep"),
             Trace = arguments.Has("--trace") || arguments.Has("--words") ? write : null,
             HasRealSignatures = arguments.Has("--real"),
@@ -23,6 +26,11 @@ internal static class RunCommand
             ? RunOne((ulong)arguments.Number("--seed", 0), options, arguments.Has("--shrink"), write)
             : RunMany(arguments, options, write);
     }
+
+    private static PolicyKind PolicyOf(string name) =>
+        Enum.TryParse(name.Replace("-", ""), ignoreCase: true, out PolicyKind kind) ? kind
+            : throw new ArgumentException(
+                $"'{name}' is no policy; there are {string.Join(' ', Enum.GetNames<PolicyKind>())}");
 
     private static int RunOne(ulong seed, SimOptions options, bool shrinks, Action<string> write)
     {

@@ -1,4 +1,5 @@
 using Swarm.Core.Consensus;
+using Swarm.Core.Scheduling.Policies;
 using Swarm.Simulation;
 using Swarm.Simulation.Faults;
 using Xunit;
@@ -41,6 +42,23 @@ public sealed class SimulationTests
         }
 
         Assert.True(kinds.Count >= 15, $"only {kinds.Count} kinds of faults were tried");
+    }
+
+    public static TheoryData<PolicyKind> OtherPolicies =>
+        [.. Enum.GetValues<PolicyKind>().Where(policy => policy != PolicyKind.Swarm)];
+
+    [Theory]
+    [MemberData(nameof(OtherPolicies))]
+    public void No_other_policy_breaks_a_rule_under_faults(PolicyKind policy)
+    {
+        SimOptions options = new() { Scale = SimScale.Schedule };
+        Simulator ours = new((ulong)policy, options);
+        Simulator theirs = new((ulong)policy, options with { Policy = policy });
+
+        ours.Run();
+        theirs.Run();
+
+        Assert.NotEqual(ours.LogDigest, theirs.LogDigest);
     }
 
     [Fact]
