@@ -5,7 +5,7 @@ namespace Swarm.Faults.Tests;
 /// <summary>Test 11: a member that was taken over signs two different votes in one place, and tells both.</summary>
 internal sealed class Equivocation : IFaultTest
 {
-    private const int Slots = 40;
+    private const int SlotsAhead = 20;
     private const string Evil = "evil";
 
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
@@ -29,7 +29,9 @@ internal sealed class Equivocation : IFaultTest
         long begun = Stopwatch.GetTimestamp();
         while (!run.Others(Evil).All(IsNamed))
         {
-            await evil.EquivocateAsync(Slots, limit.Token);
+            // Votes for slots that are in the log already are not looked at.
+            long decided = (await run.Observer.StatusAsync("a")).Counters.Decisions;
+            await evil.EquivocateAsync((int)decided + SlotsAhead, limit.Token);
             await run.Swarm.DispatchAsync("b", "more", "--noop", "one");
         }
 
