@@ -90,8 +90,8 @@ public sealed class CoreReading
     public (long SilentMicros, long RoundTripMicros) Liveness(AgentId agent, Instant now) =>
         (_detector.SilentMicros(agent, now), _detector.RoundTripMicros(agent));
 
-    /// <summary>Whether an agent was shown to lie, and was not cleared since.</summary>
-    public bool IsBarred(AgentId agent) => _fold.Views.Bars.Has(agent);
+    /// <summary>What showed an agent to lie; null when nothing did, or it was cleared since.</summary>
+    public Contradiction? ProofAgainst(AgentId agent) => _fold.Views.Bars.ProofAgainst(agent);
 
     /// <summary>Why an operator put an agent out; null when none did.</summary>
     public string? WhyEvicted(AgentId agent) => _fold.Views.Bars.WhyEvicted(agent);

@@ -39,6 +39,7 @@ public sealed class HostileTests(TestPrograms programs, ITestOutputHelper output
                 one => one.GetProperty("reason").GetString()!, one => one.GetProperty("count").GetInt64());
             Assert.Equal(reasons.Values.Sum(), status.GetProperty("peerMessagesDropped").GetInt64());
             Assert.Contains("late", reasons);
+            Assert.NotEqual(0, status.GetProperty("requestsRefused").GetInt64());
             long dropped = reasons["forged"] + reasons["malformed"];
             Assert.True(dropped > Messages / 20, $"{name} counted {dropped} dropped messages");
             Assert.Contains(swarm[name].Log, line => line.Contains("evil", StringComparison.Ordinal)
@@ -78,11 +79,23 @@ public sealed class HostileTests(TestPrograms programs, ITestOutputHelper output
             await swarm[name].SaysAsync("signed two different votes");
         }
 
+        // It says no more and is left out; what it did stays on the list.
+        await Until.HoldsAsync(
+            async () => (await EntryAsync()).GetProperty("observers").GetArrayLength() == 0, s_limit, "evil is out");
+        JsonElement gone = await EntryAsync();
+        Assert.Equal("barred", gone.GetProperty("state").GetString());
+        Assert.Matches(@"^signed both \w+ and \w+ for slot [\d.]+, ballot \d", gone.GetProperty("why").GetString());
+
         // Nor does a new process of that name get a seat before an operator says so.
         await swarm["evil"].StartAsync(swarm.JoinFlags);
+        await Until.HoldsAsync(
+            async () => (await EntryAsync()).GetProperty("observers").GetArrayLength() > 0, s_limit, "evil is in");
         await ListsAsync("barred");
         (await swarm.RunAsync("agent", "pardon", "evil", "--agent", "b")).Well();
         await ListsAsync("member");
+
+        async Task<JsonElement> EntryAsync() => (await swarm.JsonAsync("agent", "list", "--agent", "a"))
+            .EnumerateArray().Single(entry => entry.GetProperty("agent").GetString() == "evil");
 
         Task ListsAsync(string state) => Until.HoldsAsync(
             async () => await swarm.StateOfAsync("evil") == state, s_limit, $"evil is listed as {state}");

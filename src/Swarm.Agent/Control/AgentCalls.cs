@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Reflection;
 using Swarm.Agent.Execution;
 using Swarm.Core;
+using Swarm.Grpc;
 using Swarm.Plugins;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
@@ -14,10 +15,21 @@ internal sealed class AgentCalls(ControlParts parts, AgentState state)
 {
     private const int MaxRuns = 1000;
 
+    private ulong _refused;
+
     /// <summary>The version of this build, for people.</summary>
     internal static string Version { get; } =
         typeof(AgentCalls).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion
             ?? "";
+
+    /// <summary>Takes note of how a call ended; one that its client gave up was not refused.</summary>
+    internal void Count(GrpcStatus status)
+    {
+        if (status.Code is not (GrpcStatusCode.Ok or GrpcStatusCode.Cancelled or GrpcStatusCode.DeadlineExceeded))
+        {
+            Interlocked.Increment(ref _refused);
+        }
+    }
 
     internal async Task<V1.AgentStatusReply> StatusAsync(CancellationToken cancellationToken)
     {
@@ -40,6 +52,7 @@ internal sealed class AgentCalls(ControlParts parts, AgentState state)
             reply.PeerMessagesDropped += (ulong)count;
         }
 
+        reply.RequestsRefused = Interlocked.Read(ref _refused);
         reply.EntriesIgnored = (ulong)state.EntriesIgnored();
         reply.Pilots.AddRange(state.Pilots().Select(one =>
             new V1.Pilot { Agent = one.Agent.Text, Job = one.Job, State = one.State, Note = one.Note }));

@@ -13,7 +13,8 @@ internal sealed class AgentEntries(CoreReading reading, AgentId self, Instant no
     /// </summary>
     internal const long ShownMicros = 600_000_000;
 
-    /// <summary>Members first, then who asks to join, then who is gone.</summary>
+    /// <summary>Members first, then who asks to join, then who is gone; the barred until they are pardoned.
+    /// </summary>
     /// <param name="all">Whether to list those that are gone for long, too.</param>
     internal IEnumerable<V1.AgentEntry> List(bool all)
     {
@@ -34,9 +35,10 @@ internal sealed class AgentEntries(CoreReading reading, AgentId self, Instant no
         foreach (Departure gone in reading.Departures.Where(gone => reading.View.Find(gone.Member.Agent) is null))
         {
             long silentMicros = Math.Max(0, reading.EstimateBrokerMicros(now) - gone.BrokerMicros);
-            if (all || silentMicros <= ShownMicros)
+            if (all || silentMicros <= ShownMicros || IsBarred(gone.Member))
             {
                 string state = reading.WhyEvicted(gone.Member.Agent) is not null ? "evicted"
+                    : IsBarred(gone.Member) ? "barred"
                     : gone.HasLeft ? "left" : "lost";
                 yield return Describe(gone.Member, state, (silentMicros, 0));
             }
@@ -47,8 +49,8 @@ internal sealed class AgentEntries(CoreReading reading, AgentId self, Instant no
     private string StateOf(Member member) =>
         member.Agent == self ? "self"
             : reading.WhyEvicted(member.Agent) is not null ? "evicted"
+            : IsBarred(member) ? "barred"
             : reading.Departures.Any(gone => gone.HasLeft && gone.Member.Key == member.Key) ? "left"
-            : reading.IsBarred(member.Agent) ? "barred"
             : (reading.View.Has(member.Key), reading.IsSuspected(member.Agent, now)) switch
             {
                 (true, false) => "member",
@@ -56,6 +58,13 @@ internal sealed class AgentEntries(CoreReading reading, AgentId self, Instant no
                 (false, false) => "joining",
                 (false, true) => "lost",
             };
+
+    private bool IsBarred(Member member) => reading.ProofAgainst(member.Agent) is not null;
+
+    private string WhyShutOut(AgentId agent) => reading.WhyEvicted(agent)
+        ?? (reading.ProofAgainst(agent) is { First: var first, Second: var second }
+            ? $"signed both {first.Batch.Short} and {second.Batch.Short} for slot {first.Slot}, ballot {first.Ballot}"
+            : "");
 
     private V1.AgentEntry Describe(Member member, string state, (long SilentMicros, long RoundTripMicros) liveness)
     {
@@ -65,6 +74,7 @@ internal sealed class AgentEntries(CoreReading reading, AgentId self, Instant no
             Incarnation = member.Key.Incarnation.Sequence,
             Endpoint = member.Endpoint,
             State = state,
+            Why = WhyShutOut(member.Agent),
             RoundTripMicros = liveness.RoundTripMicros,
             SilentMicros = liveness.SilentMicros,
             Offered = ModelCodec.Encode(member.Capabilities.Resources),

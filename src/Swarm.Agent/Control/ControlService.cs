@@ -19,7 +19,7 @@ internal sealed class ControlService(ControlCalls calls, Callers callers)
     /// <summary>Binds all methods.</summary>
     internal void Bind(GrpcServiceBuilder builder)
     {
-        builder.Authorize(callers.Judge);
+        builder.Authorize(callers.Judge).OnEnded(calls.Agents.Count);
         Unary<V1.SubmitRequest, V1.SubmitReply>(builder, "Submit", calls.Campaigns.SubmitAsync);
         Unary<V1.SubmitRequest, V1.PlanReply>(builder, "Plan", calls.Campaigns.PlanAsync);
         Unary<V1.ListCampaignsRequest, V1.ListCampaignsReply>(

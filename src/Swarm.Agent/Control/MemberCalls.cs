@@ -42,7 +42,7 @@ internal sealed class MemberCalls(ControlParts parts, CampaignDoor door)
     }
 
     private static bool IsShut(CoreReading reading, AgentId agent) =>
-        reading.IsBarred(agent) || reading.WhyEvicted(agent) is not null;
+        reading.ProofAgainst(agent) is not null || reading.WhyEvicted(agent) is not null;
 
     private async Task<AgentId> FindAsync(string name, CancellationToken cancellationToken)
     {

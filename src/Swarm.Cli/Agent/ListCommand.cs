@@ -26,6 +26,7 @@ internal static class ListCommand
     {
         using SwarmClient client = context.Connect();
         AgentRoster roster = await client.AgentsAsync(options.All, cancellationToken);
+        string why = roster.Agents.Any(agent => agent.Why.Length > 0) ? "why" : "";
         context.Output.Write(Report.OfList(Grid.Of(
             roster.Agents,
             new Column<AgentEntry>("agent", "agent", a => Cell.Of(a.Agent)),
@@ -42,7 +43,8 @@ internal static class ListCommand
             new("holding", "holds", a => Cell.Count(a.Holding), IsNumber: true),
             new("plugins", "plugins", a => Cell.Of(a.Plugins)),
             new("tags", "tags", a => Cell.Of(a.Tags)),
-            new("aliases", "aliases", a => Cell.Of(a.Aliases)))));
+            new("aliases", "aliases", a => Cell.Of(a.Aliases)),
+            new("why", why, a => Cell.Of(a.Why)))));
         return ExitCode.Done;
     }
 

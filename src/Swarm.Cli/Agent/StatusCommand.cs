@@ -65,6 +65,7 @@ internal static class StatusCommand
         .Field("roundTimeouts", "round timeouts", Cell.Of(agent.Counters.RoundTimeouts))
         .Field("entriesIgnored", "ignored entries", Cell.Of(agent.Counters.EntriesIgnored))
         .Field("peerMessagesDropped", "dropped messages", Cell.Of(agent.Counters.PeerMessagesDropped))
+        .Field("requestsRefused", "refused requests", Cell.Of(agent.Counters.RequestsRefused))
         .Field(
             "quarantined",
             "damaged files",

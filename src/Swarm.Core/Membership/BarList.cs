@@ -20,6 +20,9 @@ internal sealed class BarList
     /// <summary>Whether an agent is barred.</summary>
     internal bool Has(AgentId agent) => _proofs.ContainsKey(agent);
 
+    /// <summary>What an agent is barred for; null when it is not.</summary>
+    internal Contradiction? ProofAgainst(AgentId agent) => _proofs.GetValueOrDefault(agent);
+
     /// <summary>Why a proof bars nobody, or not any more; null when it does.</summary>
     internal string? WhyNot(Contradiction proof)
     {

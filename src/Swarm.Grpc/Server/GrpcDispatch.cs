@@ -10,7 +10,7 @@ namespace Swarm.Grpc.Server;
 /// Runs one call: checks that it is gRPC, asks the rules, runs the method, and ends with exactly one status.
 /// </summary>
 internal sealed class GrpcDispatch(
-    IReadOnlyList<Func<ServerCall, GrpcStatus?>> rules, TimeProvider time, ILogger logger)
+    IReadOnlyList<Func<ServerCall, GrpcStatus?>> rules, Action<GrpcStatus>? ended, TimeProvider time, ILogger logger)
 {
     private const string ContentType = "application/grpc";
 
@@ -31,6 +31,7 @@ internal sealed class GrpcDispatch(
 
         using ServerCall call = new(http, method.Limits, timeout, time);
         GrpcStatus status = await AnswerAsync(call, method).ConfigureAwait(false);
+        ended?.Invoke(status);
 
         // Before the first message headers and trailers are one block, as the protocol wants it.
         bool isOneBlock = !call.HasBegun;

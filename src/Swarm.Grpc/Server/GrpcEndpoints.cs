@@ -27,6 +27,7 @@ public static class GrpcEndpoints
         configure(service);
         GrpcDispatch dispatch = new(
             service.Rules,
+            service.Ended,
             endpoints.ServiceProvider.GetService<TimeProvider>() ?? TimeProvider.System,
             endpoints.ServiceProvider.GetRequiredService<ILoggerFactory>().CreateLogger("Swarm.Grpc"));
 

@@ -13,6 +13,8 @@ public sealed class GrpcServiceBuilder
 
     internal IReadOnlyList<Func<ServerCall, GrpcStatus?>> Rules => _rules;
 
+    internal Action<GrpcStatus>? Ended { get; private set; }
+
     /// <summary>Sets the message sizes of the methods added after it. Default: 4 MiB both ways.</summary>
     /// <param name="limits">The largest messages.</param>
     public GrpcServiceBuilder WithLimits(GrpcLimits limits)
@@ -28,6 +30,14 @@ public sealed class GrpcServiceBuilder
     public GrpcServiceBuilder Authorize(Func<ServerCall, GrpcStatus?> decide)
     {
         _rules.Add(decide);
+        return this;
+    }
+
+    /// <summary>Adds somebody who hears how each call of this builder's methods ends, before its client does.</summary>
+    /// <param name="hear">Takes the status; it must not wait.</param>
+    public GrpcServiceBuilder OnEnded(Action<GrpcStatus> hear)
+    {
+        Ended += hear;
         return this;
     }
 

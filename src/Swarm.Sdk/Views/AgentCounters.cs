@@ -12,6 +12,9 @@ public sealed record AgentCounters(
     /// <summary>Contents that it found damaged on its disk and does not use any more.</summary>
     public int Quarantined { get; init; }
 
+    /// <summary>Requests of clients that it answered with an error.</summary>
+    public long RequestsRefused { get; init; }
+
     /// <summary>
     /// The dropped messages by reason: <c>forged</c>, <c>malformed</c>, <c>late</c> or <c>early</c> for their view, and
     /// its own that stayed <c>unsent</c>. Reasons that never applied are left out.

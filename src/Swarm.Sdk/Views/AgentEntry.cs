@@ -4,7 +4,7 @@ namespace Swarm.Sdk.Views;
 /// <param name="Agent">Its name.</param>
 /// <param name="Incarnation">Which of its lives.</param>
 /// <param name="Endpoint">Where it is reached.</param>
-/// <param name="State">member, joining, suspected, self, or when it is gone lost or left.</param>
+/// <param name="State">member, joining, suspected, self, barred, evicted, or when it is gone lost or left.</param>
 /// <param name="RoundTrip">The last round trip; zero when none was measured.</param>
 /// <param name="Silent">For how long nothing was heard, or since when it is gone.</param>
 /// <param name="Plugins">What it can run.</param>
@@ -20,4 +20,8 @@ public sealed record AgentEntry(
 {
     /// <summary>Who observes it, so that it is missed when it dies.</summary>
     public IReadOnlyList<string> Observers { get; init; } = [];
+
+    /// <summary>The evidence against it when it is barred, the operator's reason when it is evicted; else empty.
+    /// </summary>
+    public string Why { get; init; } = "";
 }

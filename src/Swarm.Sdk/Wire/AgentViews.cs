@@ -35,6 +35,7 @@ internal static class AgentViews
             (long)wire.PeerMessagesDropped)
         {
             Quarantined = wire.Quarantined,
+            RequestsRefused = (long)wire.RequestsRefused,
             Dropped = [.. wire.Dropped.Select(one => KeyValuePair.Create(one.Reason, (long)one.Count))],
         })
     {
@@ -88,5 +89,6 @@ internal static class AgentViews
         wire.Holding)
     {
         Observers = [.. wire.Observers],
+        Why = wire.Why,
     };
 }
