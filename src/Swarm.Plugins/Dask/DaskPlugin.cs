@@ -163,7 +163,10 @@ internal sealed class DaskPlugin : IActivityPlugin
     {
         ElementTable table = ElementTable.Read(context.Spec, []);
         string path = Path.Combine(context.WorkingDirectory, ".dask-map.json");
-        using FileStream file = File.Create(path);
+
+        // What an earlier attempt left under this name may be a link.
+        File.Delete(path);
+        using FileStream file = new(path, FileMode.CreateNew);
         JsonSerializer.Serialize(file, new
         {
             folder = context.WorkingDirectory,

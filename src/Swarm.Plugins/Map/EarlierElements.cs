@@ -67,7 +67,7 @@ internal sealed class EarlierElements
     {
         string journal = Path.Combine(context.WorkingDirectory, ElementJournal.FileName);
         string old = Path.Combine(earlier, Path.GetRelativePath(context.Folder, journal));
-        if (!File.Exists(old))
+        if (!File.Exists(old) || !IsReachedWithoutLink(old, earlier))
         {
             return;
         }
@@ -76,7 +76,7 @@ internal sealed class EarlierElements
         File.Move(old, journal, overwrite: true);
         IEnumerable<string> folders = context.OutputPaths.Prepend(context.WorkingDirectory)
             .Select(path => Path.GetRelativePath(context.Folder, path).Split('/')[0]).Distinct();
-        foreach (string folder in folders.Where(folder => Directory.Exists(Path.Combine(earlier, folder))))
+        foreach (string folder in folders.Where(folder => IsFolder(Path.Combine(earlier, folder))))
         {
             Merge(Path.Combine(earlier, folder), Path.Combine(context.Folder, folder));
         }
@@ -98,6 +98,10 @@ internal sealed class EarlierElements
             }
         }
     }
+
+    private static bool IsReachedWithoutLink(string path, string from) =>
+        path.Length <= from.Length
+        || (new FileInfo(path).LinkTarget is null && IsReachedWithoutLink(Path.GetDirectoryName(path)!, from));
 
     private static bool IsFolder(string path) => new DirectoryInfo(path) is { Exists: true, LinkTarget: null };
 

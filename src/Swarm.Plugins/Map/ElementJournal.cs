@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Swarm.Model;
 
 namespace Swarm.Plugins.Map;
@@ -17,41 +18,28 @@ internal sealed class ElementJournal : IDisposable
     private const int MaxShown = 5;
     private const int MaxLength = 200;
 
-    // Each end has left this process when it is noted: a full disk is told then and not later, and who is killed
-    // forgets none. A power cut may: see EarlierElements.
-    private static readonly FileStreamOptions s_unbuffered = new()
-    {
-        Mode = FileMode.Append,
-        Access = FileAccess.Write,
-        BufferSize = 0,
-    };
-
     private readonly Lock _gate = new();
     private readonly SortedDictionary<int, ElementEnd> _ends = [];
     private readonly string _path;
+    private readonly Stream _file;
     private readonly int _count;
-    private StreamWriter? _writer;
     private int _failed;
 
     /// <summary>Begins a journal, or goes on with that of an earlier attempt.</summary>
     internal ElementJournal(string folder, int count)
+        : this(Path.Combine(folder, FileName), OpenOwn(Path.Combine(folder, FileName)), count)
     {
-        _path = Path.Combine(folder, FileName);
-        _count = count;
-        if (File.Exists(_path))
-        {
-            // Whoever wrote it may have been ended inside a line, which would swallow the next one.
-            if (!File.ReadAllText(_path).EndsWith('\n'))
-            {
-                File.AppendAllText(_path, "\n");
-            }
+    }
 
-            Read();
-        }
-        else
-        {
-            File.WriteAllText(_path, Head + "\n");
-        }
+    /// <summary>The same in a file that is open, and is closed with this.</summary>
+    internal ElementJournal(string path, Stream file, int count)
+    {
+        (_path, _file, _count) = (path, file, count);
+
+        // Whoever wrote it may have been ended inside a line, which would swallow the next one.
+        string text = Text();
+        Append(text.Length == 0 ? Head + "\n" : text.EndsWith('\n') ? "" : "\n");
+        Read();
     }
 
     /// <summary>The file.</summary>
@@ -79,7 +67,7 @@ internal sealed class ElementJournal : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _writer?.Dispose();
+    public void Dispose() => _file.Dispose();
 
     /// <summary>Notes the end of an element, once if it ended well.</summary>
     internal void Add(ElementEnd end)
@@ -92,8 +80,7 @@ internal sealed class ElementJournal : IDisposable
             }
 
             Take(end);
-            _writer ??= new StreamWriter(_path, s_unbuffered) { AutoFlush = true };
-            _writer.Write(string.Create(
+            Append(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{end.Index}\t{end.Tries}\t{end.ExitCode}\t{end.RunMicros}\t{end.Message}\n"));
         }
@@ -105,7 +92,7 @@ internal sealed class ElementJournal : IDisposable
         lock (_gate)
         {
             // The last line may be half written.
-            string[] lines = File.ReadAllText(_path).Split('\n')[..^1];
+            string[] lines = Text().Split('\n')[..^1];
             foreach (string[] words in lines.Skip(1).Select(line => line.Split('\t', Fields)))
             {
                 if (words.Length == Fields
@@ -118,6 +105,34 @@ internal sealed class ElementJournal : IDisposable
                 }
             }
         }
+    }
+
+    // The folder is the elements' too: a link that one of them left must not lead the agent out of a sandbox, so the
+    // file is opened once, and never by a link. Without a buffer, each end has left this process when it is noted: a
+    // full disk is told then, and who is killed forgets none. A power cut may: see EarlierElements.
+    private static FileStream OpenOwn(string path)
+    {
+        bool isThere = new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 };
+        if (!isThere)
+        {
+            File.Delete(path);
+        }
+
+        return new FileStream(
+            path, isThere ? FileMode.Open : FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite, 0);
+    }
+
+    private string Text()
+    {
+        _file.Position = 0;
+        using StreamReader reader = new(_file, leaveOpen: true);
+        return reader.ReadToEnd();
+    }
+
+    private void Append(string text)
+    {
+        _file.Seek(0, SeekOrigin.End);
+        _file.Write(Encoding.UTF8.GetBytes(text));
     }
 
     private void Take(ElementEnd end)

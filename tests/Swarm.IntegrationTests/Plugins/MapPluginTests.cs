@@ -60,6 +60,22 @@ public sealed class MapPluginTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_map_that_is_retried_takes_nothing_over_from_where_a_link_of_its_elements_leads()
+    {
+        string notes = _site.WriteOutside("theirs/elements.tsv", "head\n");
+        string line = "test $SWARM_ATTEMPT = 2 && exec touch done; "
+            + "w=$PWD; mv $w $w.old; ln -s $THEIRS $w; exit 1";
+        CampaignGraph graph = Orders.Graph([], Spec("map", ["sh", "-c", line], "done", ("count", "1")) with
+        {
+            Environment = new Dictionary<string, string> { ["THEIRS"] = Path.GetDirectoryName(notes)! },
+        });
+        await _site.Fail(Orders.Of(graph, "make"));
+        await _site.Succeed(Orders.Of(graph, "make", attempt: 2));
+
+        Assert.Equal("head\n", await File.ReadAllTextAsync(notes));
+    }
+
+    [Fact]
     public async Task A_map_believes_no_notes_from_before_the_machine_was_started_again()
     {
         string count = _site.WriteOutside("count/runs", "");

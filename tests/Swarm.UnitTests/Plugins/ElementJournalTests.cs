@@ -47,10 +47,10 @@ public sealed class ElementJournalTests : IDisposable
     public void An_array_whose_ends_find_no_room_on_the_disk_ends_well_all_the_same()
     {
         PluginOutcome end;
-        using (ElementJournal journal = new(_folder.FullName, 2))
+        FillingFile file = new();
+        using (ElementJournal journal = new(ElementJournal.FileName, file, 2))
         {
-            File.Delete(journal.FilePath);
-            File.CreateSymbolicLink(journal.FilePath, "/dev/full");
+            file.IsFull = true;
             ElementTally tally = new(journal, 2, NoProgress.Instance);
             tally.Add(0, PluginOutcome.Done);
             tally.Add(1, PluginOutcome.Done);
@@ -58,5 +58,41 @@ public sealed class ElementJournalTests : IDisposable
         }
 
         Assert.True(end.IsDone);
+    }
+
+    [Fact]
+    public void Nothing_is_written_where_a_link_in_its_place_leads()
+    {
+        string file = Path.Combine(_folder.FullName, ElementJournal.FileName);
+        string outside = Path.Combine(_folder.FullName, "outside");
+        File.WriteAllText(outside, "precious");
+
+        using (ElementJournal first = new(_folder.FullName, 2))
+        {
+            File.Delete(file);
+            File.CreateSymbolicLink(file, outside);
+            first.Add(new ElementEnd(0, 1, 1, 25, "harm"));
+        }
+
+        using ElementJournal second = new(_folder.FullName, 2);
+        second.Add(new ElementEnd(0, 1, 1, 25, "harm"));
+
+        Assert.Equal("precious", File.ReadAllText(outside));
+        Assert.Equal(2, File.ReadAllLines(file).Length);
+    }
+
+    private sealed class FillingFile : MemoryStream
+    {
+        internal bool IsFull { get; set; }
+
+        public override void Write(ReadOnlySpan<byte> buffer)
+        {
+            if (IsFull)
+            {
+                throw new IOException("No space left on device", 28);
+            }
+
+            base.Write(buffer);
+        }
     }
 }
