@@ -56,6 +56,12 @@ public sealed record ExecutionOptions
     public IReadOnlyList<string> SandboxShows { get; init; } = [];
 
     /// <summary>
+    /// Folders that sandboxes do not see, beside the agent's own and its user's home: those of other agents on this
+    /// host. A pilot is told those of the agent that sent for it. Default none.
+    /// </summary>
+    public IReadOnlyList<string> SandboxHides { get; init; } = [];
+
+    /// <summary>
     /// The command that runs containers, podman or apptainer, with what stands before its verb. Default none: podman,
     /// or apptainer where podman does not work. More words choose a store or a runtime, where a host does not do with
     /// podman's own choice.

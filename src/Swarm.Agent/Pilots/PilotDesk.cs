@@ -116,6 +116,10 @@ internal sealed class PilotDesk(AgentOptions options, string folder, string endp
             yield return new("Shift:Idle", _pilots.Idle.ToString());
         }
 
+        // Its keys, the token and what campaigns left may lie on a disk that the nodes share.
+        int hidden = options.Execution.SandboxHides.Count;
+        yield return new($"Execution:SandboxHides:{hidden}", options.State);
+        yield return new($"Execution:SandboxHides:{hidden + 1}", options.Fabric.Root);
         foreach ((int i, string plugin) in _pilots.Offered.Index())
         {
             yield return new($"Plugins:{i}", plugin);

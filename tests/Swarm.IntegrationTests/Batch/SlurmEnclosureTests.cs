@@ -48,6 +48,19 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
         Assert.Equal(3, errors.Split("Read-only file system").Length - 1);
     }
 
+    [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "bwrap")]
+    public async Task What_an_agent_is_told_to_hide_is_empty_in_a_sandbox()
+    {
+        TestSite site = _net.Add("alpha", new ExecutionOptions { SandboxHides = ["/usr/share"] });
+        RunOrder order = Orders.Single(Job("ls -A /usr/share > seen.txt", ("sandbox", "yes")) with
+        {
+            Outputs = [DataRef.Parse("seen.txt")],
+        });
+        await site.Succeed(order);
+
+        Assert.Equal("", site.Read($"campaigns/{order.Activity.Campaign}/job/seen.txt"));
+    }
+
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "srun", "bwrap")]
     public async Task What_a_launcher_starts_on_each_machine_is_in_a_sandbox_there()
     {

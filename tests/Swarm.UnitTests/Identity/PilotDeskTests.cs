@@ -1,4 +1,6 @@
 using Swarm.Agent;
+using Swarm.Agent.Execution;
+using Swarm.Agent.Fabric;
 using Swarm.Agent.Pilots;
 using Swarm.Model;
 using Xunit;
@@ -43,5 +45,29 @@ public sealed class PilotDeskTests : IDisposable
         desk.Forget(pilot);
 
         Assert.False(File.Exists(desk.WordsOf(pilot)));
+    }
+
+    [Fact]
+    public void A_pilot_hides_from_sandboxes_the_folders_of_who_sent_for_it_beside_those_that_one_hides()
+    {
+        AgentOptions options = new()
+        {
+            Name = "hpc",
+            State = "/shared/state",
+            Fabric = new FabricOptions { Root = "/shared/data" },
+            Execution = new ExecutionOptions { SandboxHides = ["/shared/other"] },
+        };
+        PilotDesk desk = new(options, _swarm.Folder, "127.0.0.1:7411", _swarm.Time);
+
+        string[] told = File.ReadAllLines(desk.Write(new SettingsAlone(), AgentId.Parse("hpc-p1"), stays: false));
+
+        Assert.Contains("Execution:SandboxHides:1=/shared/state", told);
+        Assert.Contains("Execution:SandboxHides:2=/shared/data", told);
+    }
+
+    private sealed class SettingsAlone : IPilotProgram
+    {
+        public string ScriptOf(PilotStart start) =>
+            string.Join('\n', start.Settings.Select(one => $"{one.Key}={one.Value}"));
     }
 }

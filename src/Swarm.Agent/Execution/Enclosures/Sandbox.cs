@@ -51,7 +51,7 @@ internal static class Sandbox
             .. network is null ? Array.Empty<string>() : ["--share-net"],
             .. s_system,
         ];
-        foreach (string path in HiddenWith(hidden))
+        foreach (string path in HiddenWith(hidden, options))
         {
             words.AddRange(
                 Directory.Exists(path) ? ["--tmpfs", path]
@@ -99,7 +99,7 @@ internal static class Sandbox
             swarm_heed='/usr/bin/env --default-signal=TERM'
             if $swarm_heed >/dev/null 2>&1; then trap '' TERM; set -- $swarm_heed "$@"; fi
             set -- {JobEnclosure.Quote(shown)} "$@"
-            for swarm_path in {JobEnclosure.Quote(HiddenWith(hidden).Reverse())}; do
+            for swarm_path in {JobEnclosure.Quote(HiddenWith(hidden, options).Reverse())}; do
               if [ -d "$swarm_path" ]; then set -- --tmpfs "$swarm_path" "$@"
               elif [ -e "$swarm_path" ]; then set -- --ro-bind /dev/null "$swarm_path" "$@"; fi
             done
@@ -108,8 +108,8 @@ internal static class Sandbox
         return (script, environment);
     }
 
-    private static IEnumerable<string> HiddenWith(IEnumerable<string> hidden) =>
-        hidden.Prepend(Sockets).Prepend(Temporary).Where(path => path.Length > 1);
+    private static IEnumerable<string> HiddenWith(IEnumerable<string> hidden, ExecutionOptions options) =>
+        hidden.Concat(options.SandboxHides).Prepend(Sockets).Prepend(Temporary).Where(path => path.Length > 1);
 
     // What comes after the hidden folders, up to the program, and the variables that are for the program alone.
     private static (IEnumerable<string> Words, Dictionary<string, string> Environment) Shown(
