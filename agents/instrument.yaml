@@ -39,6 +39,6 @@ broker:
 
 fabric:
   # root: /srv/instrument       # AGENT://path lies below it; by default the folder data in the state folder
-  # allowAbsolute: false        # whether instrument:///path may name any file that this user can read
+  # allowAbsolute: false        # whether instrument:///path may name any file of this user, but campaigns' outputs
   # allowedFileRoots: [/scratch/shared]   # folders that file:///path may name
   transferSlots: 4

@@ -158,8 +158,9 @@ public sealed class CoreReading
     public string? WhyNot(Member member, CampaignOwner owner, ActivitySpec activity) =>
         CanPilotsRun(member, owner, activity) ? null : _permit.WhyNot(member, owner, activity);
 
-    /// <summary>Why a path at an agent is not given to somebody, for people; null when it is.</summary>
-    public string? WhyNotRead(DataRef.At at, CampaignOwner reader) => _permit.Data.WhyNotRead(at, reader);
+    /// <summary>Why an agent that offers this does not give somebody a path, for people; null when it does.</summary>
+    public string? WhyNotRead(AgentId self, Capabilities own, DataRef.At at, CampaignOwner reader) =>
+        _permit.Data.WhyNotRead(self, own, at, reader);
 
     /// <summary>
     /// How many thousandths of cores the ready activities need together that a pilot with such an offer would run,
@@ -180,7 +181,7 @@ public sealed class CoreReading
 
                 CampaignRecord campaign = _fold.Ledger.Find(ready.Activity.Campaign)!;
                 ActivitySpec spec = campaign.Graph.Activities[ready.Activity.Index];
-                bool isRun = offered.CanRun(default, campaign.Owner, spec)
+                bool isRun = MayRun(offered, campaign.Owner, spec)
                     && _permit.WhyNotInTime(offered, campaign.Graph, ready.Activity.Index, 0) is null;
                 wanted += isRun ? Math.Max(1, spec.Resources.MilliCores) : 0;
             }
@@ -215,10 +216,13 @@ public sealed class CoreReading
         };
     }
 
-    private static bool CanPilotsRun(Member member, CampaignOwner owner, ActivitySpec activity) =>
+    private bool CanPilotsRun(Member member, CampaignOwner owner, ActivitySpec activity) =>
         member.Capabilities.Pilots?.From(member.Capabilities) is { } offered
-        && offered.CanRun(default, owner, activity)
+        && MayRun(offered, owner, activity)
         && offered.WhyNotInTime((long)(activity.TimeLimit?.TotalMicroseconds ?? 0), 0) is null;
+
+    private bool MayRun(Capabilities pilot, CampaignOwner owner, ActivitySpec activity) =>
+        pilot.CanRun(default, owner, activity) && _permit.Data.WhyNot(default, pilot, owner, activity) is null;
 
     private static IEnumerable<string> Blockers(CampaignRecord campaign, int index)
     {

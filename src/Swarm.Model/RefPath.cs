@@ -84,9 +84,6 @@ public static class RefPath
         root.Length == 0 || path == root
         || (path.Length > root.Length && path[root.Length] == '/' && path.StartsWith(root, StringComparison.Ordinal));
 
-    /// <summary>Whether one of two paths is the other or lies below it.</summary>
-    public static bool Overlap(string one, string other) => IsWithin(one, other) || IsWithin(other, one);
-
     internal static void RefuseControls(string path, string shownAs)
     {
         if (path.Any(char.IsControl))

@@ -186,7 +186,8 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
         DataRef.At at, CampaignOwner caller, CancellationToken cancellationToken)
     {
         string? refusal = await parts.Loop.AskAsync(
-            (core, _) => core.Reading.WhyNotRead(at, caller), cancellationToken);
+            (core, _) => core.Reading.WhyNotRead(parts.Facts.Agent, parts.Facts.Capabilities, at, caller),
+            cancellationToken);
         if (refusal is not null)
         {
             throw new SwarmException(ErrorCode.NotAllowed, refusal);

@@ -53,6 +53,15 @@ internal sealed class AgentFolders(string root)
     internal static bool IsOwn(string path) => path.Split('/').Any(
         name => name == Hidden || name.StartsWith($"{Hidden}-", StringComparison.Ordinal));
 
+    /// <summary>
+    /// Whether the way from a folder down to a real path enters where an agent, this one or another, shows what
+    /// campaigns left.
+    /// </summary>
+    internal static bool EntersCampaigns(string from, string real) =>
+        real.Length > from.Length && Path.GetDirectoryName(real) is { } above
+        && ((Path.GetFileName(real) == RefPath.Campaigns && Directory.Exists(Path.Combine(above, Hidden)))
+            || EntersCampaigns(from, above));
+
     /// <summary>Makes the folders that all attempts of a campaign share.</summary>
     internal void Prepare(CampaignId campaign)
     {

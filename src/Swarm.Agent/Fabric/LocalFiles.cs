@@ -10,7 +10,8 @@ internal sealed class LocalFiles(FabricOptions options, string root)
         if (!at.IsAbsolute)
         {
             RefuseOwn(at.Path, at.ToString());
-            return Beneath.Find(root, at.Path) is { } found ? Allowed(found) : null;
+            return Beneath.Find(root, at.Path) is not { } found ? null
+                : Allowed(RefPath.IsWithin(at.Path, RefPath.Campaigns) ? found : BesideCampaigns(found, at));
         }
 
         // What a link leads to counts, not where the link lies.
@@ -39,7 +40,8 @@ internal sealed class LocalFiles(FabricOptions options, string root)
                 + "the agent's YAML");
     }
 
-    /// <summary>All files of what is at a path that was found, without those that are an agent's own.</summary>
+    /// <summary>All files of what is at a path that was found, without an agent's own and those of campaigns.
+    /// </summary>
     /// <exception cref="SwarmException">There is something that is no file, or a file vanished.</exception>
     internal static IEnumerable<FoundFile> Walk(string path) =>
         new TreeWalk(path, ErrorCode.BadReference) { LeavesOutOwn = true }.Files(path);
@@ -59,8 +61,8 @@ internal sealed class LocalFiles(FabricOptions options, string root)
     private bool IsBelowRoot(string path) => IsBelow(path, root);
 
     // Whose a campaign's folder is, is judged by its name below the root: no other name may lead there.
-    private string BesideCampaigns(string real, DataRef reference) =>
-        RefPath.Overlap(real.TrimEnd('/'), Path.Combine(FileCalls.RealPath(root) ?? root, RefPath.Campaigns))
+    private static string BesideCampaigns(string real, DataRef reference) =>
+        Execution.AgentFolders.EntersCampaigns("/", real)
             ? throw new SwarmException(
                 ErrorCode.BadReference,
                 $"'{Printable.Of(reference.ToString())}' leads to the outputs of campaigns; write "

@@ -12,7 +12,7 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
 
     private readonly string _boundary = FileCalls.RealPath(boundary) ?? boundary;
 
-    /// <summary>Whether to leave out what is an agent's own.</summary>
+    /// <summary>Whether to leave out what is an agent's own, and its folder of campaigns.</summary>
     internal bool LeavesOutOwn { get; init; }
 
     /// <summary>All files at and below a path, in no order.</summary>
@@ -30,7 +30,7 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
         while (open.TryPop(out (string Path, string Below, int Depth) next))
         {
             (string real, FileFacts facts) = Look(next.Path);
-            if (real != next.Path && IsLeftOut(real[_boundary.Length..]))
+            if (real != next.Path && IsLeftOut(_boundary, real))
             {
                 continue;
             }
@@ -49,7 +49,7 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
             foreach (string entry in Directory.EnumerateFileSystemEntries(real))
             {
                 string name = NameOf(entry);
-                if (!IsLeftOut(name))
+                if (!IsLeftOut(real, entry))
                 {
                     open.Push((entry, RefPath.Join(next.Below, name), next.Depth + 1));
                 }
@@ -57,7 +57,8 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
         }
     }
 
-    private bool IsLeftOut(string path) => LeavesOutOwn && AgentFolders.IsOwn(path);
+    private bool IsLeftOut(string from, string path) =>
+        LeavesOutOwn && (AgentFolders.IsOwn(path[from.Length..]) || AgentFolders.EntersCampaigns(from, path));
 
     private (string Real, FileFacts Facts) Look(string path)
     {

@@ -17,8 +17,7 @@ internal readonly struct DataPermit(MemberView view, Func<CampaignId, CampaignOw
         {
             string? refusal = input.Ref switch
             {
-                DataRef.At at => (own.IsAt(self, at.Place) ? own.Allow.WhyNotUse(self, owner, PathOf(at)) : null)
-                    ?? WhyNotRead(at, owner),
+                DataRef.At at => WhyNotRead(self, own, at, owner),
                 DataRef.Uri { Scheme: "file" or "local" } file => own.Allow.WhyNotUse(self, owner, file.Rest),
                 _ => null,
             };
@@ -43,20 +42,21 @@ internal readonly struct DataPermit(MemberView view, Func<CampaignId, CampaignOw
 
     /// <summary>
     /// Why a path at an agent is not given to somebody, for people; null when it is, or nobody is there. Any of those
-    /// whose place it is may answer, so each has to give it.
+    /// whose place it is may answer, so each has to give it: the one that is asked too, be it in the view or not.
     /// </summary>
-    internal string? WhyNotRead(DataRef.At at, CampaignOwner reader) =>
-        view.At(at.Place)
+    internal string? WhyNotRead(AgentId self, Capabilities own, DataRef.At at, CampaignOwner reader) =>
+        (own.IsAt(self, at.Place) ? own.Allow.WhyNotUse(self, reader, PathOf(at)) : null)
+        ?? view.At(at.Place)
             .Select(holder => holder.Capabilities.Allow.WhyNotUse(holder.Agent, reader, PathOf(at)))
             .FirstOrDefault(refusal => refusal is not null)
         ?? WhyNotTheirs(at, reader, "read its outputs");
 
     private static string PathOf(DataRef.At at) => at.IsAbsolute ? "/" + at.Path : at.Path;
 
-    // Where an absolute path leads only its agent knows, which lets none lead to campaigns.
+    // Where an absolute path leads only its agent knows, which lets no other name lead to campaigns.
     private string? WhyNotTheirs(DataRef.At at, CampaignOwner user, string deed)
     {
-        if (at.IsAbsolute || user.IsOf(CampaignOwner.Operators) || !RefPath.Overlap(at.Path, RefPath.Campaigns))
+        if (at.IsAbsolute || user.IsOf(CampaignOwner.Operators) || !RefPath.IsWithin(at.Path, RefPath.Campaigns))
         {
             return null;
         }

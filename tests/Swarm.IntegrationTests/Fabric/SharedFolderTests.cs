@@ -23,25 +23,23 @@ public sealed class SharedFolderTests : IAsyncLifetime
     public async Task DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
-    public async Task A_folder_above_the_agents_own_is_read_without_it()
+    public async Task A_folder_above_the_agents_own_is_read_without_it_and_without_campaigns()
     {
         _a.Write(".swarm/pilots/token", "secret");
         _a.Write("data/plain", "text");
         File.CreateSymbolicLink(Path.Combine(_a.Root, "data/sly"), Path.Combine(_a.Root, ".swarm/pilots"));
-        TestSite beside = _net.Add(
-            "gamma", fabric: new FabricOptions { Root = "unused", AllowedFileRoots = [_a.Root] });
-        _net.Add("delta", fabric: new FabricOptions { Root = "unused", AllowAbsolute = true });
+        File.CreateSymbolicLink(Path.Combine(_a.Root, "data/latest"), _a.Write("campaigns/theirs/result", "private"));
 
-        Assert.Equal("plain\n", await NamesIn(_b, $"delta://{_a.Root}"));
-        Assert.Equal("plain\n", await NamesIn(beside, $"file://{_a.Root}"));
+        Assert.Equal("plain\n", await NamesIn(_b, $"alpha://{_a.Root}"));
+        Assert.Equal("plain\n", await NamesIn(_a, $"file://{_a.Root}"));
     }
 
     [Theory]
     [InlineData("alpha://ROOT/campaigns/theirs/result")]
-    [InlineData("alpha://ROOT")]
+    [InlineData("alpha://latest")]
     [InlineData("file://ROOT/campaigns/theirs")]
     [InlineData("file://ROOT/latest")]
-    public async Task No_absolute_path_leads_to_what_campaigns_left(string reference)
+    public async Task No_other_name_than_their_own_leads_to_what_campaigns_left(string reference)
     {
         File.CreateSymbolicLink(Path.Combine(_a.Root, "latest"), _a.Write("campaigns/theirs/result", "private"));
 
@@ -64,12 +62,14 @@ public sealed class SharedFolderTests : IAsyncLifetime
     public async Task The_own_folder_of_another_agent_is_refused_too()
     {
         string token = _a.Write(".swarm/pilots/token", "secret");
+        string result = _a.Write("campaigns/theirs/result", "private");
         string plain = _a.Write("data/plain", "text");
         TestSite beside = _net.Add(
             "gamma", fabric: new FabricOptions { Root = "unused", AllowedFileRoots = [_a.Root] });
 
         Assert.Equal("plain\n", await NamesIn(beside, $"file://{plain}"));
         Assert.Equal(ErrorCode.BadReference, (await beside.Fail(Reading($"file://{token}"))).Code);
+        Assert.Equal(ErrorCode.BadReference, (await beside.Fail(Reading($"file://{result}"))).Code);
     }
 
     [Fact]

@@ -64,7 +64,6 @@ public sealed class DataPermitTests
     [InlineData("hpc://raw/../campaigns//bobs", false)]
     [InlineData("hpc://campaigns/still-to-come/result", false)]
     [InlineData("hpc://campaigns", false)]
-    [InlineData("hpc://.", false)]
     public void The_folder_of_a_campaign_is_for_its_owner_and_for_operators(string reference, bool isForAnn)
     {
         Member hpc = Member("hpc", Allowance.Everybody);
@@ -89,6 +88,14 @@ public sealed class DataPermitTests
             "'raw/a' on hpc is in none of the folders",
             WhyNot(view, hpc, s_ann, Writing("hpc://raw/a")),
             StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_agent_that_is_in_no_view_gives_no_more_than_it_would_in_one()
+    {
+        Member raw = Member("raw", new([new(["ann"]) { Data = ["open"] }]));
+
+        Assert.NotNull(WhyNot(MemberView.None, raw, s_ann, Reading("raw://closed/a")));
     }
 
     private static string? WhyNot(MemberView view, Member runner, CampaignOwner owner, ActivitySpec activity) =>

@@ -1,5 +1,6 @@
 using Swarm.Core;
 using Swarm.Core.Authorisation;
+using Swarm.Core.Membership;
 using Swarm.Model;
 using Xunit;
 
@@ -91,6 +92,24 @@ public sealed class WorkPermitTests
 
         static ActivitySpec Writing(string output) =>
             new() { Name = RefPath.BaseName(output), Plugin = "noop", Outputs = [DataRef.Parse(output)] };
+    }
+
+    [Fact]
+    public void No_pilot_is_wanted_for_what_it_would_not_read()
+    {
+        SoloSwarm solo = new();
+        Capabilities pilot = solo.Settings.Capabilities with { Plugins = ["shell"] };
+
+        solo.Submit(Reading("solo://raw/a"), Reading("solo://campaigns/theirs/b"));
+
+        Assert.Equal(1000, solo.Core.Reading.WantedOf(pilot, 10_000));
+
+        static ActivitySpec Reading(string input) => new()
+        {
+            Name = RefPath.BaseName(input),
+            Plugin = "shell",
+            Inputs = [new ActivityInput(DataRef.Parse(input), "in")],
+        };
     }
 
     private static string RefusalOf(SoloSwarm solo, string campaign)
