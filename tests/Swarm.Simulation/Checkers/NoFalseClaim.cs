@@ -21,7 +21,9 @@ internal static class NoFalseClaim
         foreach (AgentId absent in claimed.Absent)
         {
             SimAgent agent = world.Agents.First(known => known.Id == absent);
-            if (agent.IsUp && !author.IsLiar
+
+            // A process that has not joined yet, because the broker was away, speaks to nobody.
+            if (agent.IsUp && agent.Process!.Self != default && !author.IsLiar
                 && !NoFalseKill.IsDoubled(author, world) && !NoFalseKill.IsTroubled(agent, world)
                 && !NoFalseKill.IsTroubled(author, agent, world) && !NoFalseKill.IsTroubled(agent, author, world))
             {

@@ -44,6 +44,18 @@ public sealed class SimulationTests
         Assert.True(kinds.Count >= 15, $"only {kinds.Count} kinds of faults were tried");
     }
 
+    [Theory]
+    [InlineData(6_029_721)]
+    [InlineData(6_032_629)]
+    public void Who_came_back_while_the_broker_was_away_is_rightly_missed_and_all_ends(ulong seed)
+    {
+        Simulator simulator = new(seed, new SimOptions { Scale = SimScale.Schedule });
+
+        simulator.Run();
+
+        Assert.NotEqual(0, simulator.Decisions);
+    }
+
     public static TheoryData<PolicyKind> OtherPolicies =>
         [.. Enum.GetValues<PolicyKind>().Where(policy => policy != PolicyKind.Swarm)];
 
