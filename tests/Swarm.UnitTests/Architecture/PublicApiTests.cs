@@ -1,93 +1,50 @@
 using System.Reflection;
-using System.Text.RegularExpressions;
 using Xunit;
 
 namespace Swarm.UnitTests.Architecture;
 
 /// <summary>
-/// What others can call is written down, so that a change of it is seen in review. <c>SWARM_REWRITE=1</c> writes it
-/// anew.
+/// PublicApiAnalyzers fails the build when a member of PublicAPI.Shipped.txt is missing. These tests cover the ways
+/// around that check.
 /// </summary>
 public sealed class PublicApiTests
 {
-    private const string Folder = "tests/Swarm.UnitTests/Architecture/PublicApi";
-
-    public static TheoryData<string> Assemblies => [.. SourceTree.Repository.Files
-        .Where(file => file.IsUnder("src") && file.Path.EndsWith(".csproj", StringComparison.Ordinal))
-        .Select(file => Regex.Match(file.Text, "<AssemblyName>(.+?)</AssemblyName>") is { Success: true } match
-            ? match.Groups[1].Value : file.Name)];
+    public static TheoryData<string> Libraries =>
+    [
+        "src/Swarm.Sdk", "src/Swarm.Model", "src/Swarm.Protocol", "src/Swarm.Plugins",
+        "compat/Swarm.Nats", "compat/Swarm.Grpc",
+    ];
 
     [Theory]
-    [MemberData(nameof(Assemblies))]
-    public void The_public_surface_is_the_one_written_down(string assembly)
+    [MemberData(nameof(Libraries))]
+    public void No_shipped_member_is_declared_removed(string library)
     {
-        string path = Path.Combine(SourceTree.Root, Folder, assembly + ".txt");
-        string[] actual = [.. ApiListing.Of(Assembly.Load(assembly).GetExportedTypes())];
-        if (Environment.GetEnvironmentVariable("SWARM_REWRITE") == "1")
-        {
-            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            File.WriteAllText(path, string.Concat(actual.Select(line => line + "\n")));
-            return;
-        }
-
-        Assert.True(File.Exists(path),
-            $"{Folder}/{assembly}.txt is missing. Run these tests once with SWARM_REWRITE=1.");
-        string[] written = File.ReadAllLines(path);
-        IEnumerable<string> gone = written.Except(actual).Select(line => "- " + line);
-        string difference = string.Join('\n', gone.Concat(actual.Except(written).Select(line => "+ " + line)));
-        Assert.True(written.SequenceEqual(actual),
-            $"{assembly} changed. If it should, run with SWARM_REWRITE=1.\n{difference}");
+        Assert.True(Listing(library, "Shipped").Length > 100, $"{library} has lost its list of shipped members");
+        Assert.DoesNotContain(
+            Listing(library, "Shipped").Concat(Listing(library, "Unshipped")),
+            line => line.StartsWith("*REMOVED*", StringComparison.Ordinal));
     }
 
-    [Fact]
-    public void A_listing_shows_what_a_caller_must_know()
+    // An existing implementation, such as a plugin, would no longer load.
+    [Theory]
+    [MemberData(nameof(Libraries))]
+    public void A_shipped_type_gains_no_abstract_member(string library)
     {
-        string[] listing = [.. ApiListing.Of([typeof(Sample<>), typeof(ISample), typeof(Choice)])];
+        string[] shipped = Listing(library, "Shipped");
+        string[] added = Listing(library, "Unshipped");
 
-        Assert.Equal(
-            [
-                "enum Swarm.UnitTests.Architecture.PublicApiTests.Choice",
-                "  No = 0",
-                "  Yes = 1",
-                "interface Swarm.UnitTests.Architecture.PublicApiTests.ISample",
-                "  int Count { get; }",
-                "abstract class Swarm.UnitTests.Architecture.PublicApiTests.Sample<T>"
-                    + " : Swarm.UnitTests.Architecture.PublicApiTests.ISample",
-                "  const string Word",
-                "  int Count { get; init; }",
-                "  protected PublicApiTests.Sample<T>(string? name, params int[] rest)",
-                "  virtual Task<List<string?>> RunAsync<TOther>(in T first, CancellationToken stop = default)",
-            ],
-            listing);
+        IEnumerable<string> abstractMembers =
+            from type in Assembly.Load(Path.GetFileName(library)).GetExportedTypes()
+            let name = type.FullName!.Replace('+', '.')
+            where shipped.Contains(name)
+            from method in type.GetMethods(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
+            where method.IsAbstract && method.DeclaringType == type
+            select method.IsSpecialName ? $"{name}.{method.Name[4..]}.{method.Name[..3]} " : $"{name}.{method.Name}(";
+
+        Assert.DoesNotContain(
+            abstractMembers, member => added.Any(line => line.Contains(member, StringComparison.Ordinal)));
     }
 
-    /// <summary>A public enum, for the listing's own test.</summary>
-    public enum Choice
-    {
-        No,
-        Yes,
-    }
-
-    /// <summary>A public interface, for the listing's own test.</summary>
-    public interface ISample
-    {
-        int Count { get; }
-    }
-
-    /// <summary>A public class, for the listing's own test.</summary>
-    public abstract class Sample<T> : ISample
-    {
-        public const string Word = "word";
-
-        protected Sample(string? name, params int[] rest)
-        {
-        }
-
-        public int Count { get; init; }
-
-        public virtual Task<List<string?>> RunAsync<TOther>(in T first, CancellationToken stop = default) =>
-            throw new NotSupportedException(typeof(TOther).Name);
-
-        private protected int Hidden() => Count;
-    }
+    private static string[] Listing(string library, string kind) =>
+        File.ReadAllLines(Path.Combine(SourceTree.Root, library, $"PublicAPI.{kind}.txt"));
 }

@@ -16,7 +16,8 @@ public sealed class ReferenceTests
     public static TheoryData<string> Projects => [.. Files.Keys];
 
     private static Dictionary<string, SourceFile> Files { get; } = SourceTree.Repository.Files
-        .Where(file => file.IsUnder("src") && file.Path.EndsWith(".csproj", StringComparison.Ordinal))
+        .Where(file => (file.IsUnder("src") || file.IsUnder("compat"))
+            && file.Path.EndsWith(".csproj", StringComparison.Ordinal))
         .ToDictionary(file => file.Name["Swarm.".Length..]);
 
     [Theory]
@@ -46,7 +47,7 @@ public sealed class ReferenceTests
     [Fact]
     public void No_project_opens_the_broker_or_the_wire_to_all_its_files() =>
         Assert.DoesNotContain(
-            Files, file => Regex.IsMatch(file.Value.Text, @"<Using\s+Include=""Swarm\.(Nats|Protocol)"));
+            Files, file => Regex.IsMatch(file.Value.Text, @"<Using\s+Include=""(NATS\.|Swarm\.Protocol)"));
 
     [Fact]
     public void No_arrow_runs_in_a_circle()
@@ -69,7 +70,7 @@ public sealed class ReferenceTests
 
         Assert.All(
             SourceTree.Repository.Files.Where(file => file.Path.EndsWith(".csproj", StringComparison.Ordinal)
-                && (file.IsUnder("src") || file.IsUnder("tests"))),
+                && (file.IsUnder("src") || file.IsUnder("compat") || file.IsUnder("tests"))),
             file => Assert.Contains(file.Path.Replace('/', '\\'), solution));
     }
 

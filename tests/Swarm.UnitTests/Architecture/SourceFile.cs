@@ -1,29 +1,37 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+
 namespace Swarm.UnitTests.Architecture;
 
 /// <summary>One text file of the repository; what is derived from its text is made when first asked for.</summary>
-/// <param name="path">Relative to the repository's root, with forward slashes.</param>
-/// <param name="text">Its content.</param>
-internal sealed class SourceFile(string path, string text)
+internal sealed class SourceFile
 {
-    private readonly Lazy<(string Code, string Comments)> _split = new(() => CSharpText.Split(text));
-    private IReadOnlyList<Member>? _members;
+    private readonly Lazy<SyntaxNode> _syntax;
+    private readonly Lazy<(string Code, string Comments)> _split;
 
-    public string Path { get; } = path;
+    public SourceFile(string path, string text)
+    {
+        (Path, Text) = (path, text);
+        Lines = (text.EndsWith('\n') ? text[..^1] : text).Split('\n');
+        _syntax = new(() => CSharpSyntaxTree.ParseText(text, new(documentationMode: DocumentationMode.None)).GetRoot());
+        _split = new(() => CSharpText.Split(text, Syntax));
+    }
 
-    public string Text { get; } = text;
+    /// <summary>Relative to the repository's root, with forward slashes.</summary>
+    public string Path { get; }
+
+    public string Text { get; }
 
     /// <summary>The lines, without the empty one behind the last line break.</summary>
-    public string[] Lines { get; } = (text.EndsWith('\n') ? text[..^1] : text).Split('\n');
+    public string[] Lines { get; }
+
+    public SyntaxNode Syntax => _syntax.Value;
 
     /// <summary>The text without comments and without what literals contain.</summary>
     public string Code => _split.Value.Code;
 
     /// <summary>The comments and preprocessor lines alone.</summary>
     public string Comments => _split.Value.Comments;
-
-    public IReadOnlyList<Member> Members => _members ??= CSharpOutline.Of(Code);
-
-    public IEnumerable<Member> Types => Members.Where(member => member.Kind == MemberKind.Type);
 
     public string Name => System.IO.Path.GetFileNameWithoutExtension(Path);
 

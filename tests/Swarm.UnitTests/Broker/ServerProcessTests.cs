@@ -9,11 +9,11 @@ public sealed class ServerProcessTests
     [Fact]
     public async Task What_never_ends_is_not_waited_for_for_ever()
     {
-        ManualTimeProvider time = new();
+        ObservedTimeProvider time = new();
         Task<bool> waiting = ServerProcess.IsGoneAsync(() => false, TimeSpan.FromSeconds(10), time, default);
         for (int i = 0; i < 1_000 && !waiting.IsCompleted; i++)
         {
-            await Task.WhenAny(waiting, time.WaitForTimersAsync(1, default));
+            await Task.WhenAny(waiting, time.WaitForTimerAsync(default));
             time.Advance(TimeSpan.FromMilliseconds(20));
         }
 

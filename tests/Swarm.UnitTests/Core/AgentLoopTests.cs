@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Swarm.Agent;
 using Swarm.Agent.Control;
 using Swarm.Agent.Identity;
@@ -9,7 +10,6 @@ using Swarm.Agent.Wire;
 using Swarm.Core;
 using Swarm.Model;
 using Swarm.Simulation;
-using Swarm.UnitTests.Support;
 using Xunit;
 
 namespace Swarm.UnitTests.Core;
@@ -35,7 +35,7 @@ public sealed class AgentLoopTests : IDisposable
         RecordedProcess process = new(AgentId.Parse("a"), "test", 7, new SoloSwarm().Settings);
         InputRecorder recorder = InputRecorder.Begin(path, process, InputRecorder.MaxBytes, NullLogger.Instance);
         AgentCore core = new(process.Settings, process.Agent, process.Seed);
-        ManualTimeProvider time = new();
+        FakeTimeProvider time = new();
         AgentMailbox mailbox = new();
         StoringPool pool = new(process.Agent, mailbox);
         using NoMeters meters = new();

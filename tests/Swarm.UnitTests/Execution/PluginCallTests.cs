@@ -1,14 +1,14 @@
+using Microsoft.Extensions.Time.Testing;
 using Swarm.Agent.Execution;
 using Swarm.Model;
 using Swarm.Plugins;
-using Swarm.UnitTests.Support;
 using Xunit;
 
 namespace Swarm.UnitTests.Execution;
 
 public sealed class PluginCallTests
 {
-    private readonly ManualTimeProvider _time = new();
+    private readonly FakeTimeProvider _time = new();
 
     [Fact]
     public async Task A_plugin_that_does_not_heed_its_time_limit_is_left_to_itself()

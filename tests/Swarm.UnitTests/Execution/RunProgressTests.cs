@@ -1,15 +1,15 @@
 using System.Threading.Channels;
+using Microsoft.Extensions.Time.Testing;
 using Swarm.Agent.Execution;
 using Swarm.Model;
 using Swarm.Plugins;
-using Swarm.UnitTests.Support;
 using Xunit;
 
 namespace Swarm.UnitTests.Execution;
 
 public sealed class RunProgressTests
 {
-    private readonly ManualTimeProvider _time = new();
+    private readonly FakeTimeProvider _time = new();
     private readonly Channel<(ActivityState State, string Note)> _told = Channel.CreateBounded<(ActivityState, string)>(
         100);
 

@@ -1,13 +1,13 @@
+using Microsoft.Extensions.Time.Testing;
 using Swarm.Agent.Fabric;
 using Swarm.Model;
-using Swarm.UnitTests.Support;
 using Xunit;
 
 namespace Swarm.UnitTests.Fabric;
 
 public sealed class TrafficBookTests
 {
-    private readonly ManualTimeProvider _time = new();
+    private readonly FakeTimeProvider _time = new();
 
     [Fact]
     public async Task Transfers_of_one_link_share_what_it_may_bring_and_those_of_another_do_not_wait()

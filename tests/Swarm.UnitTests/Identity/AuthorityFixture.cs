@@ -19,7 +19,7 @@ internal sealed class AuthorityFixture : IDisposable
         Authority = AuthorityFolder.Create(Ca, title, isThrowaway: false, NullLogger.Instance, Time);
     }
 
-    internal ManualTimeProvider Time { get; } = new(new DateTimeOffset(2026, 5, 1, 12, 0, 0, TimeSpan.Zero));
+    internal ObservedTimeProvider Time { get; } = new(new DateTimeOffset(2026, 5, 1, 12, 0, 0, TimeSpan.Zero));
 
     internal string Folder { get; }
 

@@ -223,7 +223,7 @@ public sealed class EnrolmentTests : IDisposable
         using CancellationTokenSource over = new();
         while (!all.IsCompleted)
         {
-            await Task.WhenAny(all, _swarm.Time.WaitForTimersAsync(1, over.Token));
+            await Task.WhenAny(all, _swarm.Time.WaitForTimerAsync(over.Token));
             _swarm.Time.Advance(TimeSpan.FromMilliseconds(20));
         }
 

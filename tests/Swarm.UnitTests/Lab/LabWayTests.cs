@@ -11,7 +11,7 @@ public sealed class LabWayTests : IAsyncDisposable
 {
     private static readonly TimeSpan s_latency = TimeSpan.FromMilliseconds(50);
 
-    private readonly ManualTimeProvider _time = new();
+    private readonly ObservedTimeProvider _time = new();
     private readonly CancellationTokenSource _limit = new(TimeSpan.FromSeconds(20));
     private readonly CancellationTokenSource _stop = new();
 
@@ -35,7 +35,7 @@ public sealed class LabWayTests : IAsyncDisposable
         Assert.Equal("one", await HearAsync());
         Assert.False(_end.Reader.TryRead(out _));
 
-        await _time.WaitForTimersAsync(1, _limit.Token);
+        await _time.WaitForTimerAsync(_limit.Token);
         _time.Advance(TimeSpan.FromMilliseconds(20));
         Assert.Equal("two", await HearAsync());
     }
@@ -94,7 +94,7 @@ public sealed class LabWayTests : IAsyncDisposable
         Assert.Equal("one", Encoding.UTF8.GetString(all.Current.Span));
 
         Task<bool> two = all.MoveNextAsync().AsTask();
-        await _time.WaitForTimersAsync(1, _limit.Token);
+        await _time.WaitForTimerAsync(_limit.Token);
         Assert.False(two.IsCompleted);
         _time.Advance(TimeSpan.FromMilliseconds(20));
         Assert.True(await two);
@@ -117,14 +117,14 @@ public sealed class LabWayTests : IAsyncDisposable
     private async Task SayAsync(string word)
     {
         await _start.Writer.WriteAsync(Encoding.UTF8.GetBytes(word), _limit.Token);
-        await _time.WaitForTimersAsync(1, _limit.Token);
+        await _time.WaitForTimerAsync(_limit.Token);
     }
 
     // One, 20 ms later one that is lost, and another; each is under way before the next is said.
     private async IAsyncEnumerable<ReadOnlyMemory<byte>> SignalAsync(TaskCompletionSource said)
     {
         yield return "one"u8.ToArray();
-        await _time.WaitForTimersAsync(1, _limit.Token);
+        await _time.WaitForTimerAsync(_limit.Token);
         _time.Advance(TimeSpan.FromMilliseconds(20));
         _loss = 1;
         yield return "lost"u8.ToArray();

@@ -1,5 +1,5 @@
+using Microsoft.Extensions.Time.Testing;
 using Swarm.Agent.Peers;
-using Swarm.UnitTests.Support;
 using Xunit;
 
 namespace Swarm.UnitTests.Peers;
@@ -10,7 +10,7 @@ public sealed class LinkPulseTests
     private static readonly TimeSpan s_shortest = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(20);
 
-    private readonly ManualTimeProvider _time = new();
+    private readonly FakeTimeProvider _time = new();
     private readonly LinkPulse _pulse;
 
     public LinkPulseTests() => _pulse = new LinkPulse(s_shortest, s_longest, _time);

@@ -1,15 +1,12 @@
 using System.Text.RegularExpressions;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Swarm.UnitTests.Architecture.Rules;
 
 /// <summary>Which room may know what. The arrows between projects are ReferenceTests' business.</summary>
 internal static class BoundaryRules
 {
-    private static readonly string[] s_catchAll =
-    [
-        Loop, "src/Swarm.Agent/Execution/", "src/Swarm.Grpc/Server/",
-        "src/Swarm.Cli/Program.cs",
-    ];
+    private static readonly string[] s_catchAll = [Loop, "src/Swarm.Agent/Execution/", "src/Swarm.Cli/Program.cs"];
 
     private const string Loop = "src/Swarm.Agent/AgentLoop.cs";
 
@@ -18,19 +15,19 @@ internal static class BoundaryRules
 
     public static IReadOnlyList<TidyRule> All { get; } =
     [
-        Only("Swarm.Nats", @"(?<!namespace\s+)\bSwarm\.Nats\b", "the broker's client",
-            "src/Swarm.Nats/", "src/Swarm.Agent/Pool/", "src/Swarm.Agent/Broker/"),
+        Only("NATS.Client.Core", @"\bNATS\.Client\b", "the broker's client",
+            "src/Swarm.Agent/Pool/", "src/Swarm.Agent/Broker/"),
         Only("Swarm.Protocol", @"(?<!namespace\s+)\bSwarm\.Protocol\b", "the wire's types",
             "src/Swarm.Protocol/", "src/Swarm.Agent/Wire/", "src/Swarm.Agent/Peers/", "src/Swarm.Agent/Control/",
             "src/Swarm.Sdk/SwarmClient.cs", "src/Swarm.Sdk/Wire/"),
         Only("ECDsa", @"\b(ECDsa|ECDiffieHellman|RSA|DSA|Aes\w*|RandomNumberGenerator|CertificateRequest)\b",
-            "keys and signatures", "src/Swarm.Agent/Identity/", "src/Swarm.Grpc/GrpcIdentity"),
+            "keys and signatures", "src/Swarm.Agent/Identity/", "src/Swarm.Sdk/Wire/"),
         Only("X509Certificate2", @"\bX509\w+", "certificates",
-            "src/Swarm.Agent/Identity/", "src/Swarm.Nats/", "src/Swarm.Grpc/"),
+            "src/Swarm.Agent/Identity/", "src/Swarm.Sdk/Wire/"),
         Only("SHA256", @"\b(SHA\d\w*|HMAC\w*|MD5|IncrementalHash)\b", "hashing",
-            "src/Swarm.Model/Digest", "src/Swarm.Nats/ObjectStore/", "src/Swarm.Agent/Identity/",
-            "src/Swarm.Grpc/GrpcIdentity"),
-        new("Everything is caught in three places and at the command line's top", tree => tree.Sources
+            "src/Swarm.Model/Digest", "src/Swarm.Agent/Pool/", "src/Swarm.Agent/Identity/",
+            "src/Swarm.Sdk/Wire/"),
+        new("Only the agent loop, the activity runner and the entry point catch every exception", tree => tree.Sources
             .Where(file => !s_catchAll.Any(place => file.Path.StartsWith(place, StringComparison.Ordinal)))
             .SelectMany(CatchAlls))
         {
@@ -38,15 +35,15 @@ internal static class BoundaryRules
                 "src/A.cs",
                 "try { } catch { }",
                 "try { } catch (Exception e)\n{ }",
-                "catch (System.Exception) { if (a) { throw; } }"),
+                "try { } catch (System.Exception) { if (a) { throw; } }"),
             Good =
             [
                 .. TidyRule.Samples(
                     "src/A.cs",
-                    "catch (Exception e) when (e is B) { }",
-                    "catch (IOException) { }",
-                    "catch { F(); throw; }"),
-                SourceTree.Of((Loop, "catch (Exception e) { }")),
+                    "try { } catch (Exception e) when (e is B) { }",
+                    "try { } catch (IOException) { }",
+                    "try { } catch { F(); throw; }"),
+                SourceTree.Of((Loop, "try { } catch (Exception e) { }")),
             ],
         },
         new("Every queue has a bound and a row in ARCHITECTURE.md", Queues)
@@ -80,11 +77,11 @@ internal static class BoundaryRules
 
     /// <summary>Handlers for everything; one that tidies up and throws on is none.</summary>
     private static IEnumerable<string> CatchAlls(SourceFile file) =>
-        Regex.Matches(file.Code, @"\bcatch\s*(\(\s*(System\.)?Exception\b[^)]*\)\s*)?\{")
-            .Where(match => !ThrowsOn(CSharpOutline.Block(file.Code, match.Index + match.Length - 1)))
-            .Select(match => file.At(match.Index, "catch what you can name, or filter with when"));
-
-    private static bool ThrowsOn(string block) => Regex.IsMatch(block, @"\bthrow\s*;\s*\}$");
+        file.Syntax.DescendantNodes().OfType<CatchClauseSyntax>()
+            .Where(clause => clause.Filter is null
+                && clause.Declaration?.Type.ToString() is null or "Exception" or "System.Exception"
+                && clause.Block.Statements.LastOrDefault() is not ThrowStatementSyntax { Expression: null })
+            .Select(clause => file.At(clause.SpanStart, "catch what you can name, or filter with when"));
 
     private static IEnumerable<string> Queues(SourceTree tree)
     {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Swarm.UnitTests.Architecture.Rules;
 
@@ -22,8 +23,6 @@ internal static class LogRules
         [Agent + "Pilots/"] = 1800,
         [Agent + "Lab/"] = 1900,
         ["src/Swarm.Plugins/"] = 2000,
-        ["src/Swarm.Nats/"] = 3000,
-        ["src/Swarm.Grpc/"] = 3100,
     };
 
     public static IReadOnlyList<TidyRule> All { get; } =
@@ -81,9 +80,9 @@ internal static class LogRules
         Dictionary<string, int> named = tree.Sources.Where(file => file.Name == "EventIds")
             .SelectMany(file => Regex.Matches(file.Code, @"\bconst\s+int\s+(\w+)\s*=\s*(\d+)\s*;"))
             .ToDictionary(match => match.Groups[1].Value, match => Number(match.Groups[2].Value));
-        return tree.Sources.SelectMany(file => file.Members
-            .Where(member => member.Attributes.Contains("[LoggerMessage", StringComparison.Ordinal))
-            .Select(member => (file, member.Start, IdOf(member.Attributes, named))));
+        return tree.Sources.SelectMany(file => file.Syntax.DescendantNodes().OfType<AttributeSyntax>()
+            .Where(attribute => attribute.Name.ToString() == "LoggerMessage")
+            .Select(attribute => (file, attribute.SpanStart, IdOf(attribute.ToString(), named))));
     }
 
     private static IEnumerable<string> Strays((SourceFile File, int Offset, int? Id) line)

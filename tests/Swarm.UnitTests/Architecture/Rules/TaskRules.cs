@@ -42,14 +42,14 @@ internal static class TaskRules
             ],
         },
         new("Libraries leave the caller's context, nobody else thinks about it", tree => TidyRule.Matches(
-            tree.Sources.Where(file => !new[] { "Nats", "Grpc", "Sdk" }.Any(name => file.IsUnder($"src/Swarm.{name}"))),
+            tree.Sources.Where(file => !file.IsUnder("src/Swarm.Sdk")),
             @"\.ConfigureAwait\s*\(\s*(false|true)",
-            "only Nats, Grpc and Sdk say ConfigureAwait"))
+            "only the SDK calls ConfigureAwait"))
         {
             Bad = TidyRule.Samples("src/Swarm.Agent/A.cs", "await a.ConfigureAwait(false);"),
             Good =
             [
-                .. TidyRule.Samples("src/Swarm.Nats/A.cs", "await a.ConfigureAwait(false);"),
+                .. TidyRule.Samples("src/Swarm.Sdk/A.cs", "await a.ConfigureAwait(false);"),
                 .. TidyRule.Samples("src/A.cs", "await a.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);"),
             ],
         },
@@ -79,12 +79,12 @@ internal static class TaskRules
         },
     ];
 
-    private static IEnumerable<SourceFile> Ours(SourceTree tree) => tree.CSharp("src", "tests", "campaigns");
+    private static IEnumerable<SourceFile> Ours(SourceTree tree) => tree.CSharp("src", "compat", "tests", "campaigns");
 
     private static IEnumerable<string> Sleeps(SourceFile file) =>
         Regex.Matches(file.Code, @"\bThread\.Sleep\b|\bTask\.Delay\s*(?<list>\((?>[^()]+|(?<o>\()|(?<-o>\)))*\))")
             .Where(match => !IsEvent(match.Groups["list"].Value))
-            .Select(match => file.At(match.Index, "wait for an event, or move a ManualTimeProvider"));
+            .Select(match => file.At(match.Index, "wait for an event, or move a FakeTimeProvider"));
 
     /// <summary>Whether a delay ends by cancellation alone, or when a test moves its clock.</summary>
     private static bool IsEvent(string arguments) => Regex.IsMatch(arguments, @"^\(\s*Timeout\.Infinite")
