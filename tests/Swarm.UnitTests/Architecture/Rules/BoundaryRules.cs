@@ -6,7 +6,10 @@ namespace Swarm.UnitTests.Architecture.Rules;
 /// <summary>Which room may know what. The arrows between projects are ReferenceTests' business.</summary>
 internal static class BoundaryRules
 {
-    private static readonly string[] s_catchAll = [Loop, "src/Swarm.Agent/Execution/", "src/Swarm.Cli/Program.cs"];
+    private static readonly string[] s_catchAll =
+    [
+        Loop, "src/Swarm.Agent/Execution/", "src/Swarm.Agent/Rpc/ServerErrorInterceptor.cs", "src/Swarm.Cli/Program.cs",
+    ];
 
     private const string Loop = "src/Swarm.Agent/AgentLoop.cs";
 
@@ -19,7 +22,7 @@ internal static class BoundaryRules
             "src/Swarm.Agent/Pool/", "src/Swarm.Agent/Broker/"),
         Only("Swarm.Protocol", @"(?<!namespace\s+)\bSwarm\.Protocol\b", "the wire's types",
             "src/Swarm.Protocol/", "src/Swarm.Agent/Wire/", "src/Swarm.Agent/Peers/", "src/Swarm.Agent/Control/",
-            "src/Swarm.Sdk/SwarmClient.cs", "src/Swarm.Sdk/Wire/"),
+            "src/Swarm.Agent/Rpc/", "src/Swarm.Sdk/SwarmClient.cs", "src/Swarm.Sdk/Wire/"),
         Only("ECDsa", @"\b(ECDsa|ECDiffieHellman|RSA|DSA|Aes\w*|RandomNumberGenerator|CertificateRequest)\b",
             "keys and signatures", "src/Swarm.Agent/Identity/", "src/Swarm.Sdk/Wire/"),
         Only("X509Certificate2", @"\bX509\w+", "certificates",
@@ -27,7 +30,7 @@ internal static class BoundaryRules
         Only("SHA256", @"\b(SHA\d\w*|HMAC\w*|MD5|IncrementalHash)\b", "hashing",
             "src/Swarm.Model/Digest", "src/Swarm.Agent/Pool/", "src/Swarm.Agent/Identity/",
             "src/Swarm.Sdk/Wire/"),
-        new("Only the agent loop, the activity runner and the entry point catch every exception", tree => tree.Sources
+        new("Only the agent loop, the activity runner, the gRPC server and the entry point catch every exception", tree => tree.Sources
             .Where(file => !s_catchAll.Any(place => file.Path.StartsWith(place, StringComparison.Ordinal)))
             .SelectMany(CatchAlls))
         {

@@ -23,6 +23,8 @@ internal static class LogRules
         [Agent + "Pilots/"] = 1800,
         [Agent + "Lab/"] = 1900,
         ["src/Swarm.Plugins/"] = 2000,
+        [Agent + "Pool/Connection/"] = 3000,
+        [Agent + "Rpc/"] = 3100,
     };
 
     public static IReadOnlyList<TidyRule> All { get; } =
