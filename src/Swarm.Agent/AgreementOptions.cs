@@ -5,8 +5,8 @@ using Swarm.Core.Scheduling.Policies;
 namespace Swarm.Agent;
 
 /// <summary>
-/// How committees agree, and on what. Of how, only the founder's choice counts: it is in the first entry of the log,
-/// and all agents follow.
+/// Consensus and failure detection. For mode, seats, depth and loss wait only the founder's value counts: it is in the
+/// first entry of the log, and all agents follow it.
 /// </summary>
 public sealed record AgreementOptions
 {
@@ -35,11 +35,45 @@ public sealed record AgreementOptions
     /// </summary>
     public PolicyKind Policy { get; init; } = PolicyKind.Swarm;
 
-    internal SwarmRules Rules => new(Mode, Checked("seats", Seats, SwarmRules.MaxSeats))
+    /// <summary>
+    /// The highest protocol version that this agent offers. The swarm activates a version as soon as all agents offer
+    /// it, and older releases can then no longer join. Set the active version here to keep a downgrade possible.
+    /// Default: the highest of this release.
+    /// </summary>
+    public int MaxProtocol { get; init; } = ProtocolVersion.Latest;
+
+    /// <summary>
+    /// How long a member may be silent before this agent takes it for failed, 1.5 s to 1 h. Lower reruns its work
+    /// sooner; too low removes members that are only slow. Give all agents the same. Default 2.5 s.
+    /// </summary>
+    public TimeSpan DeadAfter { get; init; } = TimeSpan.FromSeconds(2.5);
+
+    /// <summary>
+    /// How long unreachable members have to answer in the log before a minority may go on without them, 1 s to 1 h.
+    /// It should exceed the failover time of the broker. Default 10 s.
+    /// </summary>
+    public TimeSpan LossWait { get; init; } = TimeSpan.FromMicroseconds(ReplayLimits.Default.LossWaitMicros);
+
+    internal SwarmRules Rules => new(Mode, Checked("seats", Seats, 1, SwarmRules.MaxSeats))
     {
-        Depth = Checked("depth", Depth, SwarmRules.MaxDepth),
+        Depth = Checked("depth", Depth, 1, SwarmRules.MaxDepth),
+        Limits = ReplayLimits.Default with { LossWaitMicros = CheckedLossWait },
     };
 
-    private static int Checked(string key, int value, int most) => value >= 1 && value <= most ? value
-        : throw new SwarmException(ErrorCode.PeerRefused, $"'agreement.{key}' is {value}: use 1 to {most}");
+    internal int Protocol => Checked("maxProtocol", MaxProtocol, ProtocolVersion.Oldest, ProtocolVersion.Latest);
+
+    internal long DeadAfterMicros => Checked("deadAfter", DeadAfter, leastSeconds: 1.5);
+
+    private long CheckedLossWait => Checked("lossWait", LossWait, leastSeconds: 1) is var micros
+        && (micros == ReplayLimits.Original.LossWaitMicros || Protocol >= ProtocolVersion.FoundingLimits) ? micros
+        : throw Invalid("'agreement.lossWait' needs protocol 5: remove it, or raise 'agreement.maxProtocol'");
+
+    private static int Checked(string key, int value, int least, int most) => value >= least && value <= most ? value
+        : throw Invalid($"'agreement.{key}' is {value}: use {least} to {most}");
+
+    private static long Checked(string key, TimeSpan value, double leastSeconds) =>
+        value.TotalSeconds >= leastSeconds && value.TotalHours <= 1 ? (long)value.TotalMicroseconds
+            : throw Invalid($"'agreement.{key}' is {value.TotalSeconds} s: use {leastSeconds} s to 1 h");
+
+    private static SwarmException Invalid(string message) => new(ErrorCode.PeerRefused, message);
 }

@@ -54,6 +54,9 @@ internal sealed class EffectRunner(EffectHands hands) : IAsyncDisposable
             case Effect.Observe observe:
                 hands.Observer.OnEvent(observe.Event);
                 break;
+            case Effect.Stop { IsError: true } stop:
+                _stopped.TrySetException(new SwarmException(ErrorCode.PeerRefused, stop.Reason));
+                break;
             case Effect.Stop stop:
                 _stopped.TrySetResult(stop.Reason);
                 break;

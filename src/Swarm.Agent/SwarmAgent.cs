@@ -75,6 +75,8 @@ public sealed class SwarmAgent : IAsyncDisposable
             Capabilities = _parts.Facts.Capabilities,
             PublicKey = _parts.Key.PublicKey,
             Rules = _options.Agreement.Rules,
+            Protocol = _options.Agreement.Protocol,
+            DeadAfterMicros = _options.Agreement.DeadAfterMicros,
             Endpoint = Endpoint,
             MayFound = place.MayFound,
             Policy = _options.Agreement.Policy,
@@ -87,7 +89,7 @@ public sealed class SwarmAgent : IAsyncDisposable
             RosterChanged = () => FollowRoster(core),
             ActivityChanged = _parts.Runner.OnChange,
         };
-        MakeGates(settings);
+        MakeGates();
         _parts.Effects = new EffectRunner(new EffectHands(
             _parts.Pool,
             _parts.Peers,
@@ -345,9 +347,9 @@ public sealed class SwarmAgent : IAsyncDisposable
             ? good with { Event = _parts.Owners.Check(submitted, good.BrokerMicros) } : good;
     }
 
-    private void MakeGates(CoreSettings settings)
+    private void MakeGates()
     {
-        _parts.EntryGate = new EntryGate(settings, _parts.Signatures);
+        _parts.EntryGate = new EntryGate(_parts.Signatures);
         _parts.Identity.Credentials.KeyInSwarm = name =>
             AgentId.TryParse(name, out AgentId agent) ? _parts.EntryGate.Keys.NewestKeyOf(agent)?.Fingerprint : null;
         _parts.Gate = new PeerGate(_parts.Signatures, _parts.Mailbox.PostOrDrop, (peer, why, count) =>

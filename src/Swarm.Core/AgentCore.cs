@@ -35,6 +35,7 @@ public sealed class AgentCore
     private readonly RunNews _runNews;
     private readonly EarlyWords _early = new();
     private readonly LifeSigns _signs;
+    private readonly ProtocolUpgrader _upgrader;
 
     private Instant _now;
     private bool _isCaughtUp;
@@ -66,6 +67,7 @@ public sealed class AgentCore
         _needs = new NeedTable(settings, _fold, _detector, _links, _overlay.Gossip);
         _heartbeats = new Heartbeats(settings, _detector, _overlay.Survey);
         _signs = new LifeSigns(settings, _fold, _appends);
+        _upgrader = new ProtocolUpgrader(settings, _fold, _appends);
         Reading = new CoreReading(new CoreParts(_fold, _detector, _runs, _consensus, costs, _market, permit));
     }
 
@@ -92,6 +94,11 @@ public sealed class AgentCore
     {
         Invariant.That(now >= _now, "time runs forward");
         _now = now;
+        if (!_upgrader.IsSupported)
+        {
+            return;
+        }
+
         _detector.OnInput(now);
         outbox.IsMute = input is not AgentInput.Peer && _detector.IsAlone(now);
         switch (input)
@@ -203,6 +210,7 @@ public sealed class AgentCore
             return;
         }
 
+        _upgrader.Work(_own.Key, _now, outbox);
         _overlay.Work(_now, outbox);
         _runs.StartWhatFits(_own.Key, _now, outbox);
         _runs.Tell(_own.Key, _now, outbox);
@@ -293,6 +301,7 @@ public sealed class AgentCore
             outbox.Observe(new AgentEvent.EntryIgnored(entry.Sequence, entry.Author, why));
         }
 
+        _upgrader.OnFolded(entry, _news, outbox);
         if (entry.Author == _agent && _news.Ignored is null && _own.OnEntry(entry, outbox))
         {
             _detector.Listen(_now);

@@ -27,6 +27,10 @@ public abstract record AgentEvent
     /// <param name="Member">Who.</param>
     public sealed record MemberJoining(Member Member) : AgentEvent;
 
+    /// <summary>The swarm was founded with a protocol version, or activated a higher one.</summary>
+    /// <param name="Protocol">The version.</param>
+    public sealed record ProtocolChanged(int Protocol) : AgentEvent;
+
     /// <summary>A member is not heard any more.</summary>
     /// <param name="Agent">Who.</param>
     /// <param name="SilentMicros">For how long.</param>

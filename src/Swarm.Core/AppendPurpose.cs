@@ -32,4 +32,7 @@ internal enum AppendPurpose
 
     /// <summary>To install rings.</summary>
     Rings = 9,
+
+    /// <summary>To activate a protocol version.</summary>
+    Protocol = 10,
 }

@@ -42,6 +42,12 @@ public sealed class CoreReading
     /// <summary>Who observes a member, so that it is missed when it dies.</summary>
     public IReadOnlySet<AgentId> ObserversOf(AgentId agent) => new ObserverRings(_fold.View).ObserversOf(agent);
 
+    /// <summary>The swarm's active protocol version.</summary>
+    public int Protocol => _fold.Views.Protocol;
+
+    /// <summary>The highest protocol version that a known agent supports.</summary>
+    public int ProtocolOf(AgentId agent) => _fold.Views.Roster.ProtocolOf(agent);
+
     /// <summary>The sequence of the last entry read.</summary>
     public ulong Folded => _fold.Folded;
 

@@ -3,8 +3,8 @@ using Swarm.Core.Scheduling.Policies;
 namespace Swarm.Core;
 
 /// <summary>
-/// Every number that deciding depends on, in one table. Times are durations in microseconds, compared with the moments
-/// that come with each input: ticks only say that time has passed (docs/decisions/0002).
+/// The local settings of an agent's core. None may affect whether a log entry is valid: such limits belong in
+/// <see cref="Membership.ReplayLimits"/>. Times are durations in microseconds (docs/decisions/0002).
 /// </summary>
 public sealed record CoreSettings
 {
@@ -22,6 +22,9 @@ public sealed record CoreSettings
 
     /// <summary>What all agents of the swarm do alike, if this one founds it.</summary>
     public Membership.SwarmRules Rules { get; init; } = Membership.SwarmRules.Default;
+
+    /// <summary>The highest protocol version that this agent supports. A swarm that it founds starts with it.</summary>
+    public int Protocol { get; init; } = Membership.ProtocolVersion.Latest;
 
     /// <summary>
     /// By which rule this agent gives work away when it is the proposer, and orders what is ready. Default
@@ -50,12 +53,6 @@ public sealed record CoreSettings
 
     /// <summary>How long to wait before saying again what may have been lost. Default 0.5 s.</summary>
     public long RepeatMicros { get; init; } = 500_000;
-
-    /// <summary>
-    /// By the broker's clock: how long a claim of loss waits for an answer. Default 10 s, above the broker's own
-    /// fail-over of 3 to 7 s, so that nobody is cut because the broker was away.
-    /// </summary>
-    public long LossWaitMicros { get; init; } = 10_000_000;
 
     /// <summary>
     /// How long a proposer waits for the bids of members that could run an activity. Default 20 ms. It is only waited
@@ -122,31 +119,6 @@ public sealed record CoreSettings
     public long NoteMicros { get; init; } = 2_000_000;
 
     /// <summary>
-    /// By the log's working time: how long an assigned run may go without its first report before it is taken back.
-    /// Default 45 s, three reports. Part of the fold, like the three that follow: the same in all agents.
-    /// </summary>
-    public long StartWaitMicros { get; init; } = 45_000_000;
-
-    /// <summary>
-    /// By the log's working time: how long a run that was reported may go unreported before it is taken back. Default
-    /// 120 s, eight reports.
-    /// </summary>
-    public long ProgressWaitMicros { get; init; } = 120_000_000;
-
-    /// <summary>
-    /// By the log's working time: for how much longer than its own limit a run may be open before it is taken back.
-    /// Default 10 min: its agent ends what runs too long, and what ran in time may take a while to be kept.
-    /// </summary>
-    public long LimitGraceMicros { get; init; } = 600_000_000;
-
-    /// <summary>
-    /// By how much the log's working time goes on between two entries at most, however far apart the broker stored
-    /// them. Default 20 s, longer than holders take to report: nobody is blamed for a broker that was away. Lower
-    /// forgives more and needs more entries that only move the time on.
-    /// </summary>
-    public long MaxSilenceMicros { get; init; } = 20_000_000;
-
-    /// <summary>
     /// How long the log must have been silent before somebody writes only to move its time on. Default 1 s: whatever
     /// the broker's clock does, no more than one such entry a second.
     /// </summary>
@@ -175,15 +147,6 @@ public sealed record CoreSettings
     /// third of a second for 100 members, a second for 500. Higher brings the last percent.
     /// </summary>
     public int RingSteps { get; init; } = 10_000;
-
-    /// <summary>How often an activity may be handed back or lost before it fails. Default 8.</summary>
-    public int MaxReleases { get; init; } = 8;
-
-    /// <summary>
-    /// How many agents may be lost while they hold an activity before it is given up, at least 2. Default 3. Part of
-    /// the fold: the same in all agents. Lower spares agents what kills them; too low gives up what only had bad luck.
-    /// </summary>
-    public int MaxLostAgents { get; init; } = 3;
 
     /// <summary>
     /// Whom the swarm trusts, as its authority signed it, if this agent founds it. Default none: then an agent's word

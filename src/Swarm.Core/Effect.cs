@@ -84,5 +84,9 @@ public abstract record Effect
 
     /// <summary>The process ends: another process of this agent has taken over, or the view left it out.</summary>
     /// <param name="Reason">One line for people.</param>
-    public sealed record Stop(string Reason) : Effect;
+    public sealed record Stop(string Reason) : Effect
+    {
+        /// <summary>Whether the agent cannot run until an operator acts; it then exits with an error.</summary>
+        public bool IsError { get; init; }
+    }
 }

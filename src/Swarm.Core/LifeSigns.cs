@@ -34,7 +34,7 @@ internal sealed class LifeSigns(CoreSettings settings, LogFold fold, AppendTable
         }
 
         int rank = fold.CommitteeOf(Spread.Bucket(next.Activity, fold.View)).RankOf(self);
-        long dueMicros = Math.Min(next.Micros - fold.WorkMicros, settings.MaxSilenceMicros);
+        long dueMicros = Math.Min(next.Micros - fold.WorkMicros, fold.Limits.MaxSilenceMicros);
         return rank >= 0
             && quietMicros > Math.Max(settings.ClockQuietMicros, dueMicros) + rank * settings.AppendRankMicros;
     }

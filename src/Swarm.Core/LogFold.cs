@@ -13,22 +13,19 @@ namespace Swarm.Core;
 /// </summary>
 internal sealed class LogFold
 {
-    private readonly long _maxSilenceMicros;
     private readonly DecisionLog _decisions = new();
 
     internal LogFold(CoreSettings settings)
     {
-        _maxSilenceMicros = settings.MaxSilenceMicros;
-        Views = new ViewLog(settings.LossWaitMicros);
         PlanFacts facts = new(() => View.Members, (_, _, _) => 0, (_, _) => settings.UnknownBytesPerSecond);
         Policy = SchedulingPolicies.Of(settings.Policy, new Rng(Spread.Hash(settings.Endpoint)), facts);
-        Ledger = new CampaignLedger(settings, Policy);
+        Ledger = new CampaignLedger(() => Limits, Policy);
         History = new RunHistory(settings.UnknownRunMicros, settings.UnknownOutputBytes);
         Record = new TrackRecord(settings, History);
     }
 
     /// <summary>Who is in the swarm.</summary>
-    internal ViewLog Views { get; }
+    internal ViewLog Views { get; } = new();
 
     /// <summary>Over which rings news goes.</summary>
     internal RingLog Rings { get; } = new();
@@ -65,6 +62,9 @@ internal sealed class LogFold
     /// <summary>The view in force.</summary>
     internal MemberView View => Views.View;
 
+    /// <summary>The timeouts and counts of the founding entry.</summary>
+    internal ReplayLimits Limits => Views.Rules.Limits;
+
     /// <summary>The committee of a bucket.</summary>
     internal Committee CommitteeOf(int bucket) => _decisions.CommitteeOf(bucket);
 
@@ -84,7 +84,14 @@ internal sealed class LogFold
         Invariant.That(entry.Sequence > Folded, "the log is read in order, each entry once");
         news.Clear();
         Folded = entry.Sequence;
-        WorkMicros += Math.Clamp(entry.BrokerMicros - BrokerMicros, 0, _maxSilenceMicros);
+        if (entry.Event is PoolEvent.ProtocolActivated)
+        {
+            // Older agents skip an entry of a kind that they do not know, so it must not move the log's time either.
+            news.Ignored = Views.Apply(entry, BrokerMicros);
+            return;
+        }
+
+        WorkMicros += Math.Clamp(entry.BrokerMicros - BrokerMicros, 0, Limits.MaxSilenceMicros);
         BrokerMicros = Math.Max(BrokerMicros, entry.BrokerMicros);
         Ledger.At(entry.Sequence, BrokerMicros, WorkMicros);
         Ledger.Hear(entry.Author);

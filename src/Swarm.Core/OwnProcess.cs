@@ -114,6 +114,7 @@ internal sealed class OwnProcess(CoreSettings settings, AgentId agent, Rng rng, 
                 new PoolEvent.Joining(_nonce, settings.PublicKey, settings.Endpoint, settings.Capabilities)
                 {
                     Before = _before,
+                    Protocol = settings.Protocol,
                 };
             appends.TryAppend(new AppendKey(AppendPurpose.Join), joining, now, outbox);
         }
@@ -124,6 +125,7 @@ internal sealed class OwnProcess(CoreSettings settings, AgentId agent, Rng rng, 
                     _nonce, settings.Rules, settings.PublicKey, settings.Endpoint, settings.Capabilities)
                 {
                     Trust = settings.Trust,
+                    Protocol = settings.Protocol,
                 };
             appends.TryAppend(new AppendKey(AppendPurpose.Join), founded, now, outbox);
         }

@@ -22,7 +22,14 @@ public abstract record PoolEvent
     {
         /// <summary>Whom the swarm trusts, signed by its authority; empty where orders need not be signed.</summary>
         public string Trust { get; init; } = "";
+
+        /// <summary>The protocol version that the swarm starts with, and the highest that its founder supports.</summary>
+        public int Protocol { get; init; } = ProtocolVersion.Latest;
     }
+
+    /// <summary>The rules of a higher protocol version apply to all later entries, if every agent supports it.</summary>
+    /// <param name="Protocol">The version.</param>
+    public sealed record ProtocolActivated(int Protocol) : PoolEvent;
 
     /// <summary>Whom the swarm trusts from here on, when orders are judged.</summary>
     /// <param name="List">The list, signed by an authority that was trusted before.</param>
@@ -56,6 +63,9 @@ public abstract record PoolEvent
     {
         /// <summary>The incarnation that the same process had until a view left it out; 0 when it is new.</summary>
         public Incarnation Before { get; init; }
+
+        /// <summary>The highest protocol version that the process supports.</summary>
+        public int Protocol { get; init; } = ProtocolVersion.Latest;
     }
 
     /// <summary>The author says goodbye: it runs nothing any more and wants to be left out of the next view.</summary>

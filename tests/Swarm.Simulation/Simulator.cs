@@ -27,10 +27,12 @@ public sealed class Simulator
         string keeps = options.Keep is { } kept ? $" --keep {string.Join(',', kept)}" : "";
         string signs = options.HasRealSignatures ? " --real" : "";
         string policy = options.Policy == PolicyKind.Swarm ? "" : $" --policy {options.Policy}";
-        _watch = new Watch(seed, options.Scale.Words + policy + signs + keeps, transcript);
+        string upgrade = options.IsUpgrading ? " --upgrade" : "";
+        _watch = new Watch(seed, options.Scale.Words + policy + signs + upgrade + keeps, transcript);
         _world = new SimWorld(seed, options, _watch);
         _watch.Use(_world);
         Plan = options.Plan ?? FaultPlan.Draw(SimWorld.Stream(seed, 8), _world.Map, options.Scale.MinFaultKinds);
+        Plan = options.IsUpgrading ? RollingUpgrade.AddTo(Plan, SimWorld.Stream(seed, 11), Agents) : Plan;
         Plan = options.Keep is { } keep ? Plan.Keeping(keep) : Plan;
     }
 
@@ -70,6 +72,9 @@ public sealed class Simulator
     /// <summary>How many members were cut out of the swarm, rightly.</summary>
     public int Cuts => _watch.Cuts;
 
+    /// <summary>The active protocol version.</summary>
+    public int Protocol => _watch.Protocol;
+
     /// <summary>How often a run was taken back, as each process tells it.</summary>
     public int Revocations => _watch.Revocations;
 
@@ -100,7 +105,8 @@ public sealed class Simulator
             if (_world.Clock.Now > Plan.EndMicros + GraceMicros)
             {
                 _watch.TellWhatWaits();
-                throw _watch.Wrong(
+                throw _watch.Wrong(_world.User.Ended == _world.Campaigns && _world.User.IsContent
+                    ? $"all agents were upgraded, and protocol {Protocol} is still active" :
                     $"{_world.Campaigns - _world.User.Ended} of {_world.Campaigns} campaigns had not ended "
                     + $"{GraceMicros / 1_000_000} s after the faults");
             }
@@ -139,7 +145,8 @@ public sealed class Simulator
     internal SimWorld World => _world;
 
     private bool IsOver =>
-        _world.Clock.Now >= Plan.EndMicros && _world.User.IsContent && _world.User.Ended == _world.Campaigns;
+        _world.Clock.Now >= Plan.EndMicros && _world.User.IsContent && _world.User.Ended == _world.Campaigns
+        && Protocol >= _world.Agents.Min(agent => agent.Protocol);
 
     private static string FirstFrame(Exception bug) =>
         (bug.StackTrace ?? "").Split('\n').Skip(1).FirstOrDefault("").Trim();

@@ -87,6 +87,7 @@ internal sealed class PoolSubjects
         PoolEvent.MemberBarred => "barred",
         PoolEvent.MemberEvicted => "evicted",
         PoolEvent.MemberCleared => "cleared",
+        PoolEvent.ProtocolActivated => "protocol",
         PoolEvent.Trusted => "trusted",
         PoolEvent.CampaignCanceled => "cancel",
         PoolEvent.CampaignRetried => "retry",

@@ -46,6 +46,10 @@ internal sealed class AgentEventObserver(
                 Log.MemberJoining(logger, joining.Member.Key.ToString(), Printable.Of(joining.Member.Endpoint));
                 RosterChanged?.Invoke();
                 break;
+            case AgentEvent.ProtocolChanged changed:
+                Log.ProtocolChanged(logger, changed.Protocol);
+                RosterChanged?.Invoke();
+                break;
             case AgentEvent.RoundDecided decided:
                 telemetry.RoundDuration.Record(decided.Micros / 1e6);
                 SwarmTelemetry.Decided(decided.Slot, decided.Items, decided.Micros);

@@ -56,4 +56,7 @@ internal static partial class Log
     [LoggerMessage(EventId = 1033, Level = LogLevel.Warning,
         Message = "{Member} is not believed about the overlay: {Why}")]
     internal static partial void OverlayDoubted(ILogger logger, string member, string why);
+
+    [LoggerMessage(EventId = 1034, Level = LogLevel.Information, Message = "the swarm uses protocol {Protocol}")]
+    internal static partial void ProtocolChanged(ILogger logger, int protocol);
 }

@@ -34,8 +34,27 @@ internal static class MembershipCodec
         }
     }
 
-    internal static V1.SwarmRules Write(SwarmRules rules) =>
-        new() { Mode = (V1.AgreementMode)rules.Mode, Seats = rules.Seats, Depth = rules.Depth };
+    internal static V1.SwarmRules Write(SwarmRules rules) => new()
+    {
+        Mode = (V1.AgreementMode)rules.Mode,
+        Seats = rules.Seats,
+        Depth = rules.Depth,
+        Limits = new V1.ReplayLimits
+        {
+            LossWaitMicros = rules.Limits.LossWaitMicros,
+            StartWaitMicros = rules.Limits.StartWaitMicros,
+            ProgressWaitMicros = rules.Limits.ProgressWaitMicros,
+            LimitGraceMicros = rules.Limits.LimitGraceMicros,
+            MaxSilenceMicros = rules.Limits.MaxSilenceMicros,
+            MaxReleases = rules.Limits.MaxReleases,
+            MaxLostAgents = rules.Limits.MaxLostAgents,
+        },
+    };
+
+    internal static int WriteProtocol(int protocol) => protocol == ProtocolVersion.Oldest ? 0 : protocol;
+
+    // The oldest version ignores this field, so no value may make an entry unreadable.
+    internal static int ReadProtocol(int wire) => Math.Max(wire, ProtocolVersion.Oldest);
 
     internal static SwarmRules Read(V1.SwarmRules? wire)
     {
@@ -44,7 +63,7 @@ internal static class MembershipCodec
         return mode is >= AgreementMode.AllToAll and <= AgreementMode.SingleVote
             && rules.Seats is >= 1 and <= SwarmRules.MaxSeats
             && rules.Depth is >= 1 and <= SwarmRules.MaxDepth
-                ? new SwarmRules(mode, rules.Seats) { Depth = rules.Depth }
+                ? new SwarmRules(mode, rules.Seats) { Depth = rules.Depth, Limits = Read(rules.Limits) }
                 : throw new FormatException(
                     $"committees of {rules.Seats} seats in mode {(int)mode}, {rules.Depth} deep, are not known");
     }
@@ -131,6 +150,19 @@ internal static class MembershipCodec
             ModelCodec.Decode(vote.View),
             Read(vote.Voter),
             Checked.Signature(vote.Signature));
+    }
+
+    private static ReplayLimits Read(V1.ReplayLimits? wire)
+    {
+        ReplayLimits limits = wire is null ? ReplayLimits.Original : new(
+            wire.LossWaitMicros,
+            wire.StartWaitMicros,
+            wire.ProgressWaitMicros,
+            wire.LimitGraceMicros,
+            wire.MaxSilenceMicros,
+            wire.MaxReleases,
+            wire.MaxLostAgents);
+        return limits.IsValid ? limits : throw new FormatException($"a limit is out of range: {limits}");
     }
 
     private static V1.Member Write(Member member) => new()

@@ -17,6 +17,7 @@ internal static class MembershipEntries
         Endpoint = founded.Endpoint,
         Capabilities = MembershipCodec.Write(founded.Capabilities),
         Trust = founded.Trust,
+        Protocol = MembershipCodec.WriteProtocol(founded.Protocol),
     };
 
     internal static PoolEvent.Founded Read(Raw.Founded wire) =>
@@ -28,6 +29,7 @@ internal static class MembershipEntries
             MembershipCodec.Read(wire.Capabilities))
         {
             Trust = wire.Trust,
+            Protocol = MembershipCodec.ReadProtocol(wire.Protocol),
         };
 
     internal static Raw.Joining Write(PoolEvent.Joining joining) => new()
@@ -37,6 +39,7 @@ internal static class MembershipEntries
         Endpoint = joining.Endpoint,
         Capabilities = MembershipCodec.Write(joining.Capabilities),
         Before = joining.Before.Sequence,
+        Protocol = MembershipCodec.WriteProtocol(joining.Protocol),
     };
 
     internal static PoolEvent.Joining Read(Raw.Joining wire) =>
@@ -47,6 +50,7 @@ internal static class MembershipEntries
             MembershipCodec.Read(wire.Capabilities))
         {
             Before = new Incarnation(wire.Before),
+            Protocol = MembershipCodec.ReadProtocol(wire.Protocol),
         };
 
     internal static Raw.ViewInstalled Write(PoolEvent.ViewInstalled installed)

@@ -153,6 +153,10 @@ internal static class PoolCodec
                 Asker = OwnerCodec.Write(canceled.Asker),
             },
         },
+        Says.ProtocolActivated activated => new PoolEntry
+        {
+            ProtocolActivated = new Raw.ProtocolActivated { Protocol = activated.Protocol },
+        },
         Says.Trusted trusted => new PoolEntry { Trusted = new Raw.Trusted { List = trusted.List } },
         Says.CampaignRetried retried => new PoolEntry { CampaignRetried = RunEntries.Write(retried) },
         Says.Assigned assigned => new PoolEntry { Assigned = RunEntries.Write(assigned) },
@@ -180,6 +184,7 @@ internal static class PoolCodec
         {
             Asker = OwnerCodec.Read(entry.MemberCleared.Asker),
         },
+        Kind.ProtocolActivated => new Says.ProtocolActivated(entry.ProtocolActivated.Protocol),
         Kind.Trusted => new Says.Trusted(entry.Trusted.List),
         Kind.CampaignCanceled => new Says.CampaignCanceled(
             CampaignId.Parse(entry.CampaignCanceled.CampaignId), entry.CampaignCanceled.Reason)

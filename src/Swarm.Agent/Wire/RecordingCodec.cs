@@ -14,6 +14,7 @@ namespace Swarm.Agent.Wire;
 internal static class RecordingCodec
 {
     private const int MaxVarintBytes = 5;
+    private const long OriginalDeadAfterMicros = 2_500_000;
     private const int MoreBit = 0x80;
     private const int BitsPerByte = 7;
 
@@ -29,6 +30,8 @@ internal static class RecordingCodec
             Capabilities = MembershipCodec.Write(process.Settings.Capabilities),
             PublicKey = MembershipCodec.Write(process.Settings.PublicKey),
             Rules = MembershipCodec.Write(process.Settings.Rules),
+            Protocol = MembershipCodec.WriteProtocol(process.Settings.Protocol),
+            DeadAfterMicros = process.Settings.DeadAfterMicros,
         },
         bytes);
 
@@ -57,6 +60,8 @@ internal static class RecordingCodec
             Rules = MembershipCodec.Read(wire.Rules),
             Endpoint = wire.Endpoint,
             MayFound = wire.MayFound,
+            Protocol = MembershipCodec.ReadProtocol(wire.Protocol),
+            DeadAfterMicros = wire.DeadAfterMicros > 0 ? wire.DeadAfterMicros : OriginalDeadAfterMicros,
         };
         return new RecordedProcess(AgentId.Parse(wire.Agent), wire.Version, wire.Seed, settings);
     }

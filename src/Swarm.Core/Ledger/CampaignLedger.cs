@@ -14,7 +14,7 @@ internal sealed class CampaignLedger
     private const long OthersFirstMicros = 5_000_000;
     private const long OthersMostMicros = 900_000_000;
 
-    private readonly CoreSettings _settings;
+    private readonly Func<ReplayLimits> _limits;
     private readonly SortedDictionary<CampaignId, CampaignRecord> _campaigns = [];
     private readonly Dictionary<CampaignId, CampaignRecord> _byId = [];
     private readonly LedgerMoves _moves;
@@ -23,11 +23,11 @@ internal sealed class CampaignLedger
     private long _micros;
     private long _workMicros;
 
-    internal CampaignLedger(CoreSettings settings, ISchedulingPolicy policy)
+    internal CampaignLedger(Func<ReplayLimits> limits, ISchedulingPolicy policy)
     {
-        _settings = settings;
-        _moves = new LedgerMoves(settings, policy);
-        _losses = new LossBook(settings.MaxLostAgents, this);
+        _limits = limits;
+        _moves = new LedgerMoves(limits, policy);
+        _losses = new LossBook(limits, this);
     }
 
     /// <summary>The activities that can run.</summary>
@@ -255,7 +255,7 @@ internal sealed class CampaignLedger
             _moves.Tell(campaign, index, report.State, news, Reason.None);
         }
 
-        _moves.Expect(campaign, index, _settings.ProgressWaitMicros);
+        _moves.Expect(campaign, index, _limits().ProgressWaitMicros);
     }
 
     /// <summary>Folds a result.</summary>

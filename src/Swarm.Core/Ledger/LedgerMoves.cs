@@ -7,7 +7,7 @@ namespace Swarm.Core.Ledger;
 /// The moves an activity can make: opened, closed, completed, failed, handed back, waiting again. Each is numbered and
 /// told, so that watchers at every agent see the same story.
 /// </summary>
-internal sealed class LedgerMoves(CoreSettings settings, ISchedulingPolicy policy)
+internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy policy)
 {
     private readonly SortedDictionary<ActivityId, SortedSet<AgentId>> _missing = [];
     private readonly Dictionary<AgentId, (long MilliCores, long MovedMicros)> _held = [];
@@ -49,7 +49,7 @@ internal sealed class LedgerMoves(CoreSettings settings, ISchedulingPolicy polic
         record.DeadlineMicros = _workMicros + waitMicros;
         if (record.State == ActivityState.Running && campaign.Graph.Activities[index].TimeLimit is { } limit)
         {
-            long end = record.BeganWorkMicros + (long)limit.TotalMicroseconds + settings.LimitGraceMicros;
+            long end = record.BeganWorkMicros + (long)limit.TotalMicroseconds + limits().LimitGraceMicros;
             record.DeadlineMicros = Math.Min(record.DeadlineMicros, end);
         }
 
@@ -166,7 +166,7 @@ internal sealed class LedgerMoves(CoreSettings settings, ISchedulingPolicy polic
         }
 
         witnesses.Add(witness);
-        return witnesses.Count >= Takers.Witnesses(campaign, index, View, settings.MaxReleases);
+        return witnesses.Count >= Takers.Witnesses(campaign, index, View, limits().MaxReleases);
     }
 
     private void Reopen(CampaignRecord campaign, int producer, string why, FoldNews news)
@@ -220,7 +220,7 @@ internal sealed class LedgerMoves(CoreSettings settings, ISchedulingPolicy polic
     {
         ref ActivityRecord record = ref campaign.Activities[index];
         record.Releases++;
-        if (record.Releases > settings.MaxReleases)
+        if (record.Releases > limits().MaxReleases)
         {
             string message = $"handed back {record.Releases} times; last: {reason.Message}";
             FailForGood(campaign, index, new Reason(ErrorCode.TooManyReleases, message), news);
@@ -320,7 +320,7 @@ internal sealed class LedgerMoves(CoreSettings settings, ISchedulingPolicy polic
         campaign.Set(index, ActivityState.Assigned);
         campaign.Activities[index].Holder = winner;
         Hold(winner.Agent, campaign.Graph.Activities[index].Resources.MilliCores);
-        Expect(campaign, index, settings.StartWaitMicros);
+        Expect(campaign, index, limits().StartWaitMicros);
     }
 
     /// <summary>Its attempt is no longer open.</summary>

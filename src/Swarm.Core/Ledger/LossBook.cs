@@ -11,9 +11,9 @@ namespace Swarm.Core.Ledger;
 /// allowed makes a suspect, and an agent holds one suspect at a time: from then on the two are apart, and only the
 /// guilty one is lost again.
 /// </remarks>
-/// <param name="limit">How many agents are lost with an activity before it is given up.</param>
+/// <param name="limits">The limits of the founding entry.</param>
 /// <param name="ledger">Where the campaigns are.</param>
-internal sealed class LossBook(int limit, CampaignLedger ledger)
+internal sealed class LossBook(Func<ReplayLimits> limits, CampaignLedger ledger)
 {
     private readonly Dictionary<ActivityId, HashSet<MemberKey>> _lost = [];
     private readonly SortedSet<ActivityId> _suspects = [];
@@ -43,7 +43,7 @@ internal sealed class LossBook(int limit, CampaignLedger ledger)
 
         Suspect(campaign, index);
         IReadOnlyList<AgentId> agents = LostWith(activity);
-        return agents.Count < limit ? null
+        return agents.Count < limits().MaxLostAgents ? null
             : $"{agents.Count} agents were lost while they held it: {string.Join(", ", agents)}; "
             + "see what it does to its host before 'swarm campaign retry'";
     }
@@ -104,7 +104,7 @@ internal sealed class LossBook(int limit, CampaignLedger ledger)
     private void Suspect(CampaignRecord campaign, int index)
     {
         ActivityId activity = new(campaign.Graph.Id, index);
-        bool isSuspect = LostWith(activity).Count >= Math.Max(1, limit - 1);
+        bool isSuspect = LostWith(activity).Count >= Math.Max(1, limits().MaxLostAgents - 1);
         campaign.Activities[index].IsSuspect = isSuspect;
         if (isSuspect)
         {

@@ -15,6 +15,9 @@ public sealed record Capabilities(
     Resources Resources,
     int SpeedPermille)
 {
+    /// <summary>The alias of an agent that stands in for every name and tag: the private agent of <c>--local</c>.</summary>
+    public const string AnyPlace = "(any)";
+
     /// <summary>What it does for whom.</summary>
     public Allowance Allow { get; init; } = Allowance.Everybody;
 
@@ -25,6 +28,12 @@ public sealed record Capabilities(
 
     /// <summary>What each pilot offers that the agent may send for; null when there are none.</summary>
     public PilotOffer? Pilots { get; init; }
+
+    /// <summary>Set by replay for an agent that joined before <see cref="AnyPlace"/> had a meaning.</summary>
+    internal bool IgnoresAnyPlace { get; init; }
+
+    /// <summary>Whether every placement means this agent.</summary>
+    internal bool IsEverywhere => !IgnoresAnyPlace && Aliases.Contains(AnyPlace, StringComparer.Ordinal);
 
     /// <summary>Whether an agent of this name can run an activity, whoever owns it.</summary>
     public bool CanRun(AgentId self, ActivitySpec activity) => WhyNot(self, activity) is null;
@@ -66,11 +75,12 @@ public sealed record Capabilities(
 
     /// <summary>Whether an agent of this name is one that a placement means.</summary>
     public bool IsAt(AgentId self, Placement placement) =>
-        placement.Tag is { } tag
+        (placement.Tag is { } tag
             ? Tags.Contains(tag, StringComparer.Ordinal)
             : placement.Agent is not { } name
                 || name == self.Text
-                || Aliases.Contains(name, StringComparer.Ordinal);
+                || Aliases.Contains(name, StringComparer.Ordinal))
+        || IsEverywhere;
 
     private static string Describe(Resources resources) =>
         $"{resources.Cores} cores, {resources.MemoryBytes >> 20} MiB and {resources.Gpus} GPUs";

@@ -20,14 +20,14 @@ internal sealed class Roster
 
     /// <summary>Takes note of a process; the same nonce twice is the same process, appended twice.</summary>
     /// <returns>Whether the process is a new one.</returns>
-    internal bool Add(Member member, Digest nonce)
+    internal bool Add(Member member, Digest nonce, int protocol)
     {
         if (_entries.TryGetValue(member.Agent, out Entry? known) && known.Nonce == nonce)
         {
             return false;
         }
 
-        Set(new Entry(member, nonce));
+        Set(new Entry(member, nonce, protocol));
         Joined++;
         return true;
     }
@@ -59,6 +59,13 @@ internal sealed class Roster
     /// <summary>The newest process of an agent, or null.</summary>
     internal Member? Find(AgentId agent) => _entries.GetValueOrDefault(agent)?.Member;
 
+    /// <summary>The highest protocol version that the newest process of a known agent supports.</summary>
+    internal int ProtocolOf(AgentId agent) => _entries[agent].Protocol;
+
+    /// <summary>The highest protocol version that all candidates and all members of a view support.</summary>
+    internal int CommonProtocol(MemberView view) => _entries.Values
+        .Where(entry => !entry.IsGone || view.Find(entry.Member.Agent) is not null).Min(entry => entry.Protocol);
+
     /// <summary>Whether this is the newest process of its agent.</summary>
     internal bool IsNewest(MemberKey key) => Find(key.Agent)?.Key == key;
 
@@ -79,7 +86,8 @@ internal sealed class Roster
     /// <summary>The newest process of an agent.</summary>
     /// <param name="Member">The process.</param>
     /// <param name="Nonce">What tells its entry from another's.</param>
-    private sealed record Entry(Member Member, Digest Nonce)
+    /// <param name="Protocol">The highest protocol version that it supports.</param>
+    private sealed record Entry(Member Member, Digest Nonce, int Protocol)
     {
         internal bool IsLeaving { get; init; }
 

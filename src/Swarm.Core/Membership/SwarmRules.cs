@@ -19,6 +19,9 @@ public sealed record SwarmRules(AgreementMode Mode, int Seats)
     /// </summary>
     public int Depth { get; init; } = 4;
 
+    /// <summary>The timeouts and counts that replay reads.</summary>
+    public ReplayLimits Limits { get; init; } = ReplayLimits.Default;
+
     /// <summary>All to all, with seven seats: two may lie; four slots of a bucket at a time.</summary>
     public static SwarmRules Default { get; } = new(AgreementMode.AllToAll, 7);
 }

@@ -305,12 +305,12 @@ internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDe
             if (absent.Count == lost.Length && absent.All(lost.Contains))
             {
                 long waited = now.Since(_claimsReadAt[sequence]);
-                return waited > settings.LossWaitMicros + settings.RepeatMicros ? sequence : 0;
+                return waited > fold.Limits.LossWaitMicros + settings.RepeatMicros ? sequence : 0;
             }
         }
 
         // Whoever answered is there: asking the same again at once would only fill the log.
-        if (now.Since(_claimedAt) >= settings.LossWaitMicros)
+        if (now.Since(_claimedAt) >= fold.Limits.LossWaitMicros)
         {
             _claimedAt = now;
             appends.TryAppend(

@@ -10,7 +10,7 @@ namespace Swarm.Core.Membership;
 /// A member that restarted is represented by its newest process when the votes are counted: uniqueness comes from the
 /// log, which takes the first valid view of an epoch, so a vote cast twice decides nothing twice (docs/decisions/0003).
 /// </remarks>
-internal sealed class ViewLog(long lossWaitMicros)
+internal sealed class ViewLog
 {
     private const int MostClaims = 4;
 
@@ -24,6 +24,12 @@ internal sealed class ViewLog(long lossWaitMicros)
 
     /// <summary>What all its agents do alike.</summary>
     internal SwarmRules Rules { get; private set; } = SwarmRules.Default;
+
+    /// <summary>The active protocol version: its rules apply to the next entry.</summary>
+    internal int Protocol { get; private set; } = ProtocolVersion.Oldest;
+
+    /// <summary>The highest protocol version that all members and joiners support.</summary>
+    internal int CommonProtocol { get; private set; } = ProtocolVersion.Oldest;
 
     /// <summary>Who asked to join.</summary>
     internal Roster Roster { get; } = new();
@@ -44,7 +50,8 @@ internal sealed class ViewLog(long lossWaitMicros)
     /// <summary>Whether an entry is about who is in the swarm.</summary>
     internal static bool Concerns(PoolEvent entry) => entry is PoolEvent.Founded or PoolEvent.Joining
         or PoolEvent.Leaving or PoolEvent.ViewInstalled or PoolEvent.LossClaimed or PoolEvent.Present
-        or PoolEvent.MemberBarred or PoolEvent.MemberEvicted or PoolEvent.MemberCleared;
+        or PoolEvent.MemberBarred or PoolEvent.MemberEvicted or PoolEvent.MemberCleared
+        or PoolEvent.ProtocolActivated;
 
     /// <summary>Folds an entry about who is in the swarm.</summary>
     /// <param name="entry">The entry, without signatures that do not hold.</param>
@@ -54,6 +61,12 @@ internal sealed class ViewLog(long lossWaitMicros)
     {
         string? problem = Take(entry, brokerMicros);
         Changes += problem is null ? 1 : 0;
+        if (problem is null && entry.Event is PoolEvent.Founded or PoolEvent.Joining or PoolEvent.Leaving
+            or PoolEvent.ViewInstalled)
+        {
+            CommonProtocol = Roster.CommonProtocol(View);
+        }
+
         return problem;
     }
 
@@ -71,6 +84,7 @@ internal sealed class ViewLog(long lossWaitMicros)
             WhyNoOperator(entry.Author, evicted.Agent) ?? Bars.Evict(evicted),
         PoolEvent.MemberCleared cleared =>
             WhyNoOperator(entry.Author, cleared.Agent) ?? Bars.Clear(cleared, View.Epoch),
+        PoolEvent.ProtocolActivated activated => Activate(entry.Author, activated.Protocol),
         _ => throw Invariant.Unreachable(entry.Event),
     };
 
@@ -86,14 +100,24 @@ internal sealed class ViewLog(long lossWaitMicros)
 
         CanonicalBytes bytes = new("swarm founded");
         bytes.Add((long)founded.Rules.Mode).Add(founded.Rules.Seats).Add(founded.Rules.Depth);
+        Protocol = founded.Protocol;
+        Rules = founded.Rules with { Limits = ReplayLimits.Original };
+        if (Protocol >= ProtocolVersion.FoundingLimits)
+        {
+            Rules = founded.Rules;
+            ReplayLimits limits = Rules.Limits;
+            bytes.Add(Protocol).Add(limits.LossWaitMicros).Add(limits.StartWaitMicros).Add(limits.ProgressWaitMicros)
+                .Add(limits.LimitGraceMicros).Add(limits.MaxSilenceMicros).Add(limits.MaxReleases)
+                .Add(limits.MaxLostAgents);
+        }
+
         Swarm = bytes.Add(founded.Nonce).Add(entry.Author.Text).Add(founded.PublicKey).Digest();
-        Rules = founded.Rules;
         Member founder = new(
             new MemberKey(entry.Author, new Incarnation(entry.Sequence)),
             founded.PublicKey,
             founded.Endpoint,
-            founded.Capabilities);
-        Roster.Add(founder, founded.Nonce);
+            UnderActiveRules(founded.Capabilities));
+        Roster.Add(founder, founded.Nonce, founded.Protocol);
         View = MemberView.Of(1, [founder], []);
         return null;
     }
@@ -101,10 +125,25 @@ internal sealed class ViewLog(long lossWaitMicros)
     private string? Join(AgentInput.PoolEntry entry, PoolEvent.Joining joining)
     {
         MemberKey key = new(entry.Author, new Incarnation(entry.Sequence));
+        Member joiner = new(key, joining.PublicKey, joining.Endpoint, UnderActiveRules(joining.Capabilities));
         return !IsFounded ? "there is no swarm yet"
-            : Roster.Add(new Member(key, joining.PublicKey, joining.Endpoint, joining.Capabilities), joining.Nonce)
-                ? null
+            : joining.Protocol < Protocol ? $"the agent supports protocol {joining.Protocol}, the swarm uses {Protocol}"
+            : Roster.Add(joiner, joining.Nonce, joining.Protocol) ? null
             : "the same process asked before";
+    }
+
+    private Capabilities UnderActiveRules(Capabilities offered) =>
+        Protocol < ProtocolVersion.FoundingLimits && offered.IsEverywhere
+            ? offered with { IgnoresAnyPlace = true } : offered;
+
+    private string? Activate(AgentId author, int protocol)
+    {
+        string? problem = !IsVoter(author) ? "its author is not a member"
+            : protocol <= Protocol ? $"protocol {Protocol} is already active"
+            : protocol > CommonProtocol ? $"an agent supports only protocol {CommonProtocol}"
+            : null;
+        Protocol = problem is null ? protocol : Protocol;
+        return problem;
     }
 
     private string? ClaimLoss(AgentInput.PoolEntry entry, PoolEvent.LossClaimed claimed)
@@ -208,7 +247,7 @@ internal sealed class ViewLog(long lossWaitMicros)
         if (installed.LossClaim != 0)
         {
             if (!_claims.TryGetValue(installed.LossClaim, out Claim? claim)
-                || brokerMicros < claim.BrokerMicros + lossWaitMicros)
+                || brokerMicros < claim.BrokerMicros + Rules.Limits.LossWaitMicros)
             {
                 return "the claim it rests on does not stand, or not long enough";
             }

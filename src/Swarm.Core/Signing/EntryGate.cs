@@ -12,18 +12,13 @@ namespace Swarm.Core.Signing;
 public sealed class EntryGate
 {
     private readonly ISignatures _signatures;
-    private readonly ViewLog _views;
+    private readonly ViewLog _views = new();
     private readonly DecisionLog _decisions = new();
     private long _brokerMicros;
 
     /// <summary>Makes a gate that has read nothing yet.</summary>
-    /// <param name="settings">Those of the core behind it.</param>
     /// <param name="signatures">Checks signatures.</param>
-    public EntryGate(CoreSettings settings, ISignatures signatures)
-    {
-        _views = new ViewLog(settings.LossWaitMicros);
-        _signatures = signatures;
-    }
+    public EntryGate(ISignatures signatures) => _signatures = signatures;
 
     /// <summary>Whose signatures count, as far as was read.</summary>
     public KeyTable Keys { get; private set; } = KeyTable.Empty;
@@ -43,7 +38,8 @@ public sealed class EntryGate
             PoolEvent.RingsInstalled rings => entry with { Event = Check(rings) },
             _ => entry,
         };
-        _brokerMicros = Math.Max(_brokerMicros, entry.BrokerMicros);
+        _brokerMicros = entry.Event is PoolEvent.ProtocolActivated
+            ? _brokerMicros : Math.Max(_brokerMicros, entry.BrokerMicros);
         if (good.Event is PoolEvent.Assigned decided)
         {
             _decisions.Apply(decided);

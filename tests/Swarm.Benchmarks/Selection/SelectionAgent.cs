@@ -50,7 +50,7 @@ internal sealed class SelectionAgent : IDisposable
             MayFound = founds,
         };
         ISignatures signatures = one.IsSigned ? _book : new NoSignatures();
-        _entries = new EntryGate(settings, signatures);
+        _entries = new EntryGate(signatures);
         _gate = new PeerGate(
             signatures, Post, (from, why, _) => throw new InvalidOperationException($"{from}: {why}"));
         _signer = one.IsSigned ? new VoteSigner(_key, _book, _gate.Count) : null;

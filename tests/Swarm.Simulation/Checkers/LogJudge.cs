@@ -17,6 +17,7 @@ internal sealed class LogJudge(ISeals seals, SwarmRules rules)
     private readonly ViewJudge _views = new(seals);
     private readonly StoryJudge _stories = new();
     private readonly RingJudge _rings = new(seals);
+    private readonly ProtocolJudge _protocol = new();
 
     /// <summary>How many decisions stand.</summary>
     internal int Decisions { get; private set; }
@@ -30,6 +31,9 @@ internal sealed class LogJudge(ISeals seals, SwarmRules rules)
     /// <summary>How many members were cut out.</summary>
     internal int Cuts => _views.Cuts;
 
+    /// <summary>The active protocol version.</summary>
+    internal int Protocol => _protocol.Active;
+
     /// <summary>Whom the last entry cut out, and how many members there were before.</summary>
     internal IReadOnlyList<(MemberKey Member, int Members)> LastCut => _views.LastCut;
 
@@ -41,12 +45,18 @@ internal sealed class LogJudge(ISeals seals, SwarmRules rules)
     internal string? Judge(AgentInput.PoolEntry entry, List<AgentEvent> news, CoreReading reading)
     {
         bool stands = !news.Any(seen => seen is AgentEvent.EntryIgnored);
+        if (entry.Event is PoolEvent.ProtocolActivated)
+        {
+            return _protocol.Judge(entry, stands, reading);
+        }
+
         string? wrong = entry.Event is PoolEvent.Assigned assigned ? JudgeDecision(assigned, stands, reading) : null;
         wrong ??= entry.Event is PoolEvent.RingsInstalled rings
             ? _rings.Judge(rings, stands, _views.View, reading.Swarm) : null;
         wrong ??= _stories.Judge(entry, news, stands, _views.View);
         MemberView before = _views.View;
         wrong ??= _views.Judge(entry, stands, reading);
+        wrong ??= _protocol.Judge(entry, stands, reading);
         if (wrong is null && _views.View.Epoch != before.Epoch)
         {
             _nextSlots.Clear();

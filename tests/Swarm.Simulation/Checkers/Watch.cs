@@ -32,6 +32,9 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
     /// <summary>How many members were cut out of a view.</summary>
     internal int Cuts => _judge.Cuts;
 
+    /// <summary>The active protocol version.</summary>
+    internal int Protocol => _judge.Protocol;
+
     /// <summary>How many activities are completed.</summary>
     internal int Completed => _judge.Completed;
 

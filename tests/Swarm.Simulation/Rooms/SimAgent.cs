@@ -29,6 +29,9 @@ internal sealed class SimAgent(int index, Capabilities capabilities)
     /// <summary>When it was last doubled and an older process ended.</summary>
     internal long DoubledAt { get; set; } = long.MinValue / 2;
 
+    /// <summary>The highest protocol version that its next process supports.</summary>
+    internal int Protocol { get; set; } = ProtocolVersion.Latest;
+
     /// <summary>Counts its processes.</summary>
     internal int Started { get; set; }
 

@@ -10,11 +10,11 @@ namespace Swarm.Simulation.Rooms;
 /// the log alone, so whoever checks finds the same. The first agent has a guard of its own, and what it comes to
 /// believe is compared with the others like everything else.
 /// </summary>
-internal sealed class SimGuard(CoreSettings settings, ISignatures signatures)
+internal sealed class SimGuard(ISignatures signatures)
 {
     private const int Remembered = 1_024;
 
-    private readonly EntryGate _entries = new(settings, signatures);
+    private readonly EntryGate _entries = new(signatures);
     private readonly List<(AgentInput.PoolEntry Good, PeerCheck Peers)> _read = [];
     private readonly Judged[] _judged = new Judged[Remembered];
 

@@ -72,6 +72,16 @@ internal sealed class SimWorld
         {
             Depth = s_depths[agreed.Below(s_depths.Length)],
         };
+        Rules = Rules with
+        {
+            Limits = ReplayLimits.Default with
+            {
+                StartWaitMicros = StartWaitMicros,
+                MaxSilenceMicros = MaxSilenceMicros,
+                ProgressWaitMicros = ProgressWaitMicros,
+                LimitGraceMicros = LimitGraceMicros,
+            },
+        };
         Network = new SimNetwork(Clock, Map, Stream(seed, 3));
         Pool = new SimPool(Clock, Map, Stream(seed, 4)) { OnStored = OnStored };
         Runs = new SimRuns(Clock, Network, Agents, Stream(seed, 5));
@@ -137,16 +147,13 @@ internal sealed class SimWorld
             MayFound = agent.Index == 0,
             ProgressMicros = 2_000_000,
             MaxBatch = _maxBatch,
-            StartWaitMicros = StartWaitMicros,
-            MaxSilenceMicros = MaxSilenceMicros,
-            ProgressWaitMicros = ProgressWaitMicros,
-            LimitGraceMicros = LimitGraceMicros,
+            Protocol = agent.Protocol,
             RingSteps = _ringSteps,
         };
         AgentCore core = new(settings, agent.Id, _rng.Next());
         SimProcess process = new(agent, core, new SimTicks(_busyTickMicros), Clock, Step)
         {
-            Gate = new SimGate(agent.Index == 0 ? new SimGuard(settings, Seals) : _guard ??= new(settings, Seals)),
+            Gate = new SimGate(agent.Index == 0 ? new SimGuard(Seals) : _guard ??= new(Seals)),
             OnForged = Watch.OnForged,
         };
         agent.Processes.RemoveAll(earlier => !earlier.IsUp);

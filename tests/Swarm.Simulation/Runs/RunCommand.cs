@@ -5,7 +5,8 @@ namespace Swarm.Simulation.Runs;
 /// <summary>Runs seeds: one with its story, or many with their sums.</summary>
 internal static class RunCommand
 {
-    private static readonly string[] s_flags = ["--small", "--trace", "--words", "--shrink", "--first", "--real"];
+    private static readonly string[] s_flags =
+        ["--small", "--trace", "--words", "--shrink", "--first", "--real", "--upgrade"];
 
     private static readonly string[] s_options =
         ["--seed", "--keep", "--from", "--count", "--minutes", "--jobs", "--state", "--policy"];
@@ -20,6 +21,7 @@ internal static class RunCommand
             Keep = arguments.Numbers("--keep"),
             Trace = arguments.Has("--trace") || arguments.Has("--words") ? write : null,
             HasRealSignatures = arguments.Has("--real"),
+            IsUpgrading = arguments.Has("--upgrade"),
             WithWords = arguments.Has("--words"),
         };
         return arguments.Has("--seed")

@@ -53,7 +53,7 @@ public sealed class ReopeningTests
     public void What_can_be_made_again_no_more_fails_with_what_needs_it_each_closed_once()
     {
         CampaignGraph graph = _log.Submit(("p", []), ("q", ["p"]));
-        for (int i = 0; i < _log.Settings.MaxReleases; i++)
+        for (int i = 0; i < _log.Fold.Limits.MaxReleases; i++)
         {
             _log.Run(graph, 0, new ActivityOutcome.Released(ErrorCode.Draining, "the agent is stopping"));
         }

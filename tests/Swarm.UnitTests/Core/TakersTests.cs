@@ -127,7 +127,7 @@ public sealed class TakersTests
         Assert.Equal(
             witnesses,
             Takers.Witnesses(
-                _log.Fold.Ledger.Find(graph.Id)!, 0, _log.Fold.View, _log.Settings.MaxReleases));
+                _log.Fold.Ledger.Find(graph.Id)!, 0, _log.Fold.View, _log.Fold.Limits.MaxReleases));
     }
 
     private ActivityState StateOf(CampaignGraph graph) => _log.Fold.Ledger.Find(graph.Id)!.Activities[0].State;

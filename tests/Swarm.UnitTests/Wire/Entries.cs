@@ -15,7 +15,12 @@ internal static class Entries
     internal static Gen<PoolEvent> All { get; } =
         Gen.OneOf(
             Founded, Joining, Leaving, Installed, Claimed, Present, Barred, Evicted, Cleared, Trusted,
-            Rings, Canceled, Retried, Assigned, Running, Finished);
+            Rings, Canceled, Retried, Assigned, Running, Finished, Activated);
+
+    private static Gen<int> Protocols => Gen.Elements(ProtocolVersion.Oldest, ProtocolVersion.Latest, int.MaxValue);
+
+    private static Gen<PoolEvent> Activated =>
+        Protocols.Select(protocol => (PoolEvent)new PoolEvent.ProtocolActivated(protocol));
 
     private static Gen<PoolEvent> Founded =>
         from nonce in Nouns.Digests
@@ -24,7 +29,12 @@ internal static class Entries
         from key in Nouns.PublicKeys
         from rules in Nouns.Rules
         from trust in Nouns.Texts
-        select (PoolEvent)new PoolEvent.Founded(nonce, rules, key, endpoint, offered) { Trust = trust };
+        from protocol in Protocols
+        select (PoolEvent)new PoolEvent.Founded(nonce, rules, key, endpoint, offered)
+        {
+            Trust = trust,
+            Protocol = protocol,
+        };
 
     private static Gen<PoolEvent> Joining =>
         from nonce in Nouns.Digests
@@ -32,7 +42,12 @@ internal static class Entries
         from offered in Nouns.Offers.Resize(8).Where(one => MembershipCodec.Write(one).CalculateSize() < 200_000)
         from key in Nouns.PublicKeys
         from before in Nouns.Sequences
-        select (PoolEvent)new PoolEvent.Joining(nonce, key, endpoint, offered) { Before = new Incarnation(before) };
+        from protocol in Protocols
+        select (PoolEvent)new PoolEvent.Joining(nonce, key, endpoint, offered)
+        {
+            Before = new Incarnation(before),
+            Protocol = protocol,
+        };
 
     private static Gen<PoolEvent> Leaving =>
         Nouns.Sequences.Select(sequence => (PoolEvent)new PoolEvent.Leaving(new Incarnation(sequence)));

@@ -152,7 +152,8 @@ internal static class Nouns
         from mode in Gen.Elements(AgreementMode.AllToAll, AgreementMode.Collector, AgreementMode.SingleVote)
         from seats in Gen.Elements(1, 7, SwarmRules.MaxSeats)
         from depth in Gen.Elements(1, 4, SwarmRules.MaxDepth)
-        select new SwarmRules(mode, seats) { Depth = depth };
+        from limits in Gen.Elements(ReplayLimits.Default, new ReplayLimits(1, 2, 3, 4, ReplayLimits.MaxMicros, 6, 7))
+        select new SwarmRules(mode, seats) { Depth = depth, Limits = limits };
 
     internal static Gen<PublicKey> PublicKeys { get; } = Agents.Select(StandInSignatures.KeyOf);
 

@@ -81,7 +81,7 @@ public sealed class EntryGateTests
         Slot slot = new(swarm.Epoch, 0, 0);
         PoolEvent.Assigned decided = Decide(swarm, slot);
         CountingSignatures counting = new();
-        EntryGate gate = new(SignedSwarm.Settings, counting);
+        EntryGate gate = new(counting);
         foreach (AgentInput.PoolEntry entry in swarm.Log)
         {
             gate.Check(entry);

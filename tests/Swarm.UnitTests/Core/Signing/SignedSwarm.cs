@@ -53,7 +53,7 @@ internal sealed class SignedSwarm
         Endpoint = "reader:1",
     };
 
-    internal static EntryGate NewGate() => new(Settings, new StandInSignatures());
+    internal static EntryGate NewGate() => new(new StandInSignatures());
 
     /// <summary>Installs the next view, with everybody in it and everybody's vote.</summary>
     internal void Install(params AgentId[] barred)
