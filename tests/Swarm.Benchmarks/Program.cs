@@ -56,15 +56,6 @@ SortedDictionary<string, (string Says, Func<Figures, CancellationToken, Task> Ru
     ),
     ["sites"] = ("data between agents against rsync and what the machine can do",
         (figures, ct) => SitesBenchmark.RunAsync(part => only.Any(part.Contains), figures, ct)),
-    ["nats"] = ("our NATS client against the C client on one server, as ratios", async (figures, ct) =>
-    {
-        foreach ((string name, double value) in await NatsComparison.RunAsync(new NatsComparisonOptions(), Console.Out,
-            ct))
-        {
-            figures.Keep(name, value);
-        }
-    }
-    ),
 };
 
 if (args.Length == 0)

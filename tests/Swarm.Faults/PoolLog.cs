@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Swarm.Nats;
-using Swarm.Nats.JetStream;
+using NATS.Client.Core;
+using NATS.Client.JetStream;
 using Swarm.Protocol.V1;
 
 namespace Swarm.Faults;
@@ -63,21 +63,23 @@ internal sealed class PoolLog
     {
         using CancellationTokenSource late = new(s_limit);
         await using NatsConnection connection = new(new NatsOpts { Url = url });
-        await connection.ConnectAsync(late.Token);
         NatsJSContext context = new(connection);
-        string name = (await context.ListStreamNamesAsync(late.Token)).Single(
-            stream => stream.StartsWith("SWARM_LOG_", StringComparison.Ordinal));
-        NatsJSStream stream = await context.GetStreamAsync(name, late.Token);
+        string name = await context.ListStreamNamesAsync(cancellationToken: late.Token)
+            .SingleAsync(stream => stream.StartsWith("SWARM_LOG_", StringComparison.Ordinal), late.Token);
+        INatsJSStream stream = await context.GetStreamAsync(name, cancellationToken: late.Token);
         ulong last = stream.Info.State.LastSeq;
-        await foreach (NatsJSMsg<byte[]> message in context
-            .CreateOrderedConsumer(name, NatsJSOrderedConsumerOpts.Default).ConsumeAsync<byte[]>(late.Token))
+        INatsJSConsumer consumer = await stream.CreateOrderedConsumerAsync(cancellationToken: late.Token);
+        await foreach (INatsJSMsg<byte[]> message in consumer.ConsumeAsync<byte[]>(cancellationToken: late.Token))
         {
-            _entries.Add((message.Subject.Split('.')[^2], PoolEntry.Parser.ParseFrom(message.Data)));
-            if (message.Metadata.Sequence.Stream >= last)
+            _entries.Add((message.Subject.Split('.')[^2], PoolEntry.Parser.ParseFrom(message.Data ?? [])));
+            if (message.Metadata?.Sequence.Stream >= last)
             {
                 return;
             }
         }
+
+        // The consumer ends without an error when it is canceled.
+        throw new TimeoutException($"only {_entries.Count} of {last} entries of {name} were read in time");
     }
 
     // A store below another account than the default one needs that account, or the server passes it by.

@@ -181,7 +181,7 @@ internal sealed class BrokerLauncher(
             return "it keeps the log in the account of the agents";
         }
 
-        if (!await BrokerProbe.OpensAsync(Url, door.Identity, cancellationToken))
+        if (!await BrokerProbe.OpensAsync(Url, door.Identity, time, cancellationToken))
         {
             return "it does not take our certificate";
         }

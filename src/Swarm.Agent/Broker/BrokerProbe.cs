@@ -1,8 +1,10 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging.Abstractions;
+using NATS.Client.Core;
 using Swarm.Agent.Identity;
-using Swarm.Nats;
+using Swarm.Agent.Pool.Connection;
 
 namespace Swarm.Agent.Broker;
 
@@ -64,19 +66,14 @@ internal sealed class BrokerProbe(BrokerFiles files) : IDisposable
 
     /// <summary>Whether an agent's certificate opens the broker.</summary>
     internal static async Task<bool> OpensAsync(
-        string url, AgentIdentity identity, CancellationToken cancellationToken)
+        string url, AgentIdentity identity, TimeProvider time, CancellationToken cancellationToken)
     {
-        NatsOpts opts = NatsOpts.Default with
+        BrokerAccess access = new(url, Token: null, BrokerDurability.LossAccepted("nothing is written"))
         {
-            Url = url,
-            Name = identity.Agent.Text,
-            TlsOpts = new NatsTlsOpts
-            {
-                Mode = NatsTlsMode.Require,
-                ConfigureClientAuthentication = BrokerTls.Secure(identity, identity.Agent),
-            },
+            Host = identity.Agent,
+            Secure = BrokerTls.Secure(identity, identity.Agent),
         };
-        await using NatsConnection connection = new(opts);
+        await using BrokerConnection connection = new(access, identity.Agent, NullLogger.Instance, time);
         try
         {
             await connection.ConnectAsync(cancellationToken);

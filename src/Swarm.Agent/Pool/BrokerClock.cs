@@ -1,8 +1,10 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using NATS.Client.Core;
+using NATS.Client.JetStream;
+using NATS.Client.JetStream.Models;
 using Swarm.Agent.Broker;
 using Swarm.Agent.Identity;
-using Swarm.Nats;
-using Swarm.Nats.JetStream;
+using Swarm.Agent.Pool.Connection;
 
 namespace Swarm.Agent.Pool;
 
@@ -37,27 +39,20 @@ public static class BrokerClock
             return null;
         }
 
-        await using NatsConnection connection = new(NatsOpts.Default with
+        string? token = TokenFile.Read(options.Pool.TokenFile);
+        BrokerAccess access = new(url, token, BrokerDurability.LossAccepted("nothing is written"))
         {
-            Url = url,
-            Name = "clock",
-            AuthOpts = new NatsAuthOpts { Token = TokenFile.Read(options.Pool.TokenFile) },
-            TlsOpts = new NatsTlsOpts
-            {
-                ConfigureClientAuthentication = identity is null ? null
-                    : BrokerTls.Secure(identity, options.Pool.Url is null ? options.Id : null),
-            },
-            InboxPrefix = PoolGrants.InboxOf(options.Id),
-            RequestTimeout = s_patience,
-            TimeProvider = time,
-        });
+            Secure = identity is null ? null : BrokerTls.Secure(identity, options.Pool.Url is null ? options.Id : null),
+        };
+        await using BrokerConnection connection =
+            new(access, options.Id, NullLogger.Instance, time, opts => opts with { Name = "clock" });
         try
         {
             await connection.ConnectAsync(cancellationToken);
             string stream = new PoolSubjects(options.Pool.Name).Stream;
-            return await AheadAsync(new NatsJSContext(connection), stream, time, cancellationToken);
+            return await AheadAsync(connection, stream, time, cancellationToken);
         }
-        catch (NatsJSApiException none) when (none.Error.ErrCode == ApiError.StreamNotFound)
+        catch (NatsJSApiException none) when (none.Error.ErrCode == BrokerErrors.StreamNotFound)
         {
             return null;
         }
@@ -70,7 +65,7 @@ public static class BrokerClock
     /// <summary>How far the clock of the broker that has a stream is ahead of this host's.</summary>
     /// <exception cref="NatsException">The broker does not answer, or refuses.</exception>
     internal static async Task<TimeSpan> AheadAsync(
-        NatsJSContext context, string stream, TimeProvider time, CancellationToken cancellationToken)
+        BrokerConnection broker, string stream, TimeProvider time, CancellationToken cancellationToken)
     {
         ConsumerConfig config = new()
         {
@@ -81,12 +76,20 @@ public static class BrokerClock
             NumReplicas = 1,
             MemStorage = true,
         };
-        NatsJSStream log = await context.GetStreamAsync(stream, cancellationToken);
+
+        // The first request also pays for loading code, which must not count as part of the round trip.
+        await broker.QueryAsync(
+            token => broker.JetStream.GetStreamAsync(stream, cancellationToken: token), cancellationToken, s_patience);
         DateTimeOffset asked = time.GetUtcNow();
         long began = time.GetTimestamp();
-        NatsJSConsumer made = await log.CreateOrUpdateConsumerAsync(config, cancellationToken);
+        INatsJSConsumer made = await broker.QueryAsync(
+            token => broker.JetStream.CreateOrUpdateConsumerAsync(stream, config, token),
+            cancellationToken,
+            s_patience);
         TimeSpan halfTrip = time.GetElapsedTime(began) / 2;
-        await log.DeleteConsumerAsync(config.Name, cancellationToken);
+        ConfigEcho.Check(config, made.Info.Config);
+        await broker.ChangeAsync(
+            token => broker.JetStream.DeleteConsumerAsync(stream, config.Name, token), cancellationToken, s_patience);
         return made.Info.Created - (asked + halfTrip);
     }
 

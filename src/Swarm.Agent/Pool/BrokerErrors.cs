@@ -1,6 +1,8 @@
+using NATS.Client.Core;
+using NATS.Client.JetStream;
+using NATS.Client.JetStream.Models;
+using Swarm.Agent.Pool.Connection;
 using Swarm.Core;
-using Swarm.Nats;
-using Swarm.Nats.JetStream;
 
 namespace Swarm.Agent.Pool;
 
@@ -11,6 +13,16 @@ namespace Swarm.Agent.Pool;
 /// </remarks>
 internal static class BrokerErrors
 {
+    /// <summary>The stream does not exist.</summary>
+    internal const int StreamNotFound = 10059;
+
+    /// <summary>A stream of that name exists with other settings.</summary>
+    internal const int StreamNameExists = 10058;
+
+    /// <summary>The stream has no such message.</summary>
+    internal const int MessageNotFound = 10037;
+
+    private const int NotEnabledForAccount = 10039;
     private const int StoreFailed = 10077;
     private const int NoResources = 10023;
     private const int NoStorage = 10047;
@@ -33,7 +45,7 @@ internal static class BrokerErrors
     {
         NatsJSApiException refused when !IsPassing(refused) =>
             new SwarmException(CodeOf(refused), $"{what}: {Sentence(refused)}", refused),
-        NatsJSConfigEchoException echo =>
+        ConfigEchoException echo =>
             new SwarmException(ErrorCode.BrokerRefused, $"{what}: {echo.Message}", echo),
         _ => new SwarmException(
             ErrorCode.BrokerUnavailable, $"{what}: the broker does not answer ({error.Message}); try again", error),
@@ -43,10 +55,24 @@ internal static class BrokerErrors
     internal static bool IsPassing(Exception error) => error switch
     {
         NatsJSApiException refused => refused.Error.ErrCode is NotReady or NotEnabled,
+        NatsJSApiNoResponseException or NatsJSPublishNoResponseException => true,
         NatsJSException => false,
         NatsException => true,
         _ => false,
     };
+
+    /// <summary>
+    /// Whether a reader should wait and ask again: any "service unavailable" counts, not only the above.
+    /// </summary>
+    internal static bool IsOutage(Exception? error) =>
+        error is NatsJSApiException { Error.Code: Unavailable } || (error is not null && IsPassing(error));
+
+    /// <summary>
+    /// Whether a request was not carried out because the server is reloading its configuration. For that moment it has
+    /// no responders, or no JetStream for the account.
+    /// </summary>
+    internal static bool IsReloading(Exception? error) =>
+        error is NatsNoRespondersException or NatsJSApiException { Error.ErrCode: NotEnabledForAccount };
 
     private static ErrorCode CodeOf(NatsJSApiException refused) =>
         IsFull(refused.Error) ? ErrorCode.PoolFull : ErrorCode.BrokerRefused;
@@ -56,7 +82,8 @@ internal static class BrokerErrors
             ? "the pool is full: little is left of the broker's disk; free space there and it goes on by itself"
             : IsFull(refused.Error)
             ? $"the pool is full ({refused.Error.Description}): free space on the broker's disk or raise pool.maxBytes"
-            : refused.Message;
+            : $"JetStream refused: {refused.Error.Description} "
+                + $"(code {refused.Error.Code}, error {refused.Error.ErrCode})";
 
     private static bool IsFull(ApiError error) => error.ErrCode switch
     {

@@ -40,4 +40,8 @@ internal static partial class Log
     [LoggerMessage(1111, LogLevel.Warning,
         "packets are lost on the way to the broker, and nothing came for {Seconds:0.0} s: connecting anew")]
     internal static partial void Stalled(ILogger log, double seconds);
+
+    [LoggerMessage(
+        1112, LogLevel.Warning, "entries {First} to {Last} are missing from the log; continuing because {Reason}")]
+    internal static partial void GapAccepted(ILogger log, ulong first, ulong last, string reason);
 }

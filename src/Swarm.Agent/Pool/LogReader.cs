@@ -1,10 +1,13 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
+using NATS.Client.Core;
+using NATS.Client.JetStream.Models;
+using Polly;
+using Polly.Retry;
+using Swarm.Agent.Pool.Connection;
 using Swarm.Agent.Wire;
 using Swarm.Core;
-using Swarm.Nats;
-using Swarm.Nats.JetStream;
 
 namespace Swarm.Agent.Pool;
 
@@ -12,19 +15,36 @@ namespace Swarm.Agent.Pool;
 /// Reads the log in order, each entry once, whatever happens to the broker meanwhile. Entries that nobody can read
 /// are counted and skipped, by everybody alike, since it follows from their bytes.
 /// </summary>
-internal sealed class LogReader(NatsJSContext context, PoolStreams streams, PoolSubjects subjects)
+/// <remarks>
+/// Sequences must be consecutive, counting skipped entries and the parts of campaigns. Refused and duplicate appends
+/// take no sequence. A log may start after 1 if its stream was emptied before the swarm was founded in it.
+/// </remarks>
+internal sealed class LogReader(
+    BrokerConnection broker, PoolStreams streams, PoolSubjects subjects, PoolOptions options, ILogger log)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
-    private readonly ILogger _log = context.Connection.Opts.LoggerFactory.CreateLogger<LogReader>();
-    private readonly TimeProvider _time = context.Connection.Opts.TimeProvider;
+    private readonly ResiliencePipeline _untilAnswered = new ResiliencePipelineBuilder { TimeProvider = broker.Time }
+        .AddRetry(new RetryStrategyOptions
+        {
+            ShouldHandle = attempt => new(attempt.Outcome.Exception is { } error && BrokerErrors.IsPassing(error)),
+            Delay = s_pause,
+            MaxRetryAttempts = int.MaxValue,
+            OnRetry = retry =>
+            {
+                broker.ThrowIfDisposed();
+                Log.ReadingWaits(log, retry.Outcome.Exception!.Message);
+                return default;
+            },
+        }).Build();
+
     private long _malformed;
 
     /// <summary>How many entries could not be read.</summary>
     internal long Malformed => Interlocked.Read(ref _malformed);
 
     /// <summary>Reads what comes after a sequence, without end.</summary>
-    /// <exception cref="SwarmException">The log is gone, or has lost entries that were read.</exception>
+    /// <exception cref="SwarmException">The log is gone, or has lost entries.</exception>
     internal async IAsyncEnumerable<AgentInput> ReadAsync(
         ulong after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -43,14 +63,43 @@ internal sealed class LogReader(NatsJSContext context, PoolStreams streams, Pool
             yield return new AgentInput.CaughtUp();
         }
 
-        await foreach (NatsJSMsg<ReadOnlyMemory<byte>> msg in ConsumeAsync(after, cancellationToken))
+        // Set while the log starts after 1 and no founding entry has shown that nothing of this swarm came before.
+        ulong missingHead = 0;
+        ulong last = after == 0 && start.Messages == 0 ? start.LastSeq : after;
+        await using OrderedReader source = new(broker, subjects.Stream, "log", last);
+        await PersistAsync(stop => source.OpenAsync(stop).AsTask(), cancellationToken);
+        while (true)
         {
+            Delivery msg = await NextAsync(source, last, cancellationToken);
+            if (last == 0)
+            {
+                missingHead = msg.Sequence - 1;
+            }
+            else if (msg.Sequence > last + 1)
+            {
+                RequireAccepted(last + 1, msg.Sequence - 1);
+            }
+
+            last = msg.Sequence;
             if (await ReadEntryAsync(msg, cancellationToken) is { } entry)
             {
+                if (missingHead > 0 && entry.Event is PoolEvent.Founded)
+                {
+                    Log.GapAccepted(log, 1, missingHead, "the swarm was founded after them");
+                    missingHead = 0;
+                }
+
                 yield return entry;
             }
 
-            if (!caughtUp && (msg.Metadata.Sequence.Stream >= start.LastSeq || msg.Metadata.NumPending == 0))
+            bool atEnd = msg.Sequence >= start.LastSeq || msg.Pending == 0;
+            if (atEnd && missingHead > 0)
+            {
+                RequireAccepted(1, missingHead);
+                missingHead = 0;
+            }
+
+            if (atEnd && !caughtUp)
             {
                 caughtUp = true;
                 yield return new AgentInput.CaughtUp();
@@ -58,55 +107,24 @@ internal sealed class LogReader(NatsJSContext context, PoolStreams streams, Pool
         }
     }
 
-    private async IAsyncEnumerable<NatsJSMsg<ReadOnlyMemory<byte>>> ConsumeAsync(
-        ulong after, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        NatsJSOrderedConsumerOpts opts = new()
-        {
-            DeliverPolicy = ConsumerConfigDeliverPolicy.ByStartSequence,
-            OptStartSeq = after + 1,
-            NamePrefix = "log",
-        };
-
-        // Only the first message can fail for an absent broker: from then on the consumer itself outlives outages.
-        IAsyncEnumerator<NatsJSMsg<ReadOnlyMemory<byte>>> source = await PersistAsync(OpenAsync, cancellationToken);
-        try
-        {
-            do
-            {
-                yield return source.Current;
-            }
-            while (await MoveAsync(source));
-        }
-        finally
-        {
-            await source.DisposeAsync();
-        }
-
-        async Task<IAsyncEnumerator<NatsJSMsg<ReadOnlyMemory<byte>>>> OpenAsync(CancellationToken stop)
-        {
-            IAsyncEnumerator<NatsJSMsg<ReadOnlyMemory<byte>>> opened = context
-                .CreateOrderedConsumer(subjects.Stream, opts)
-                .ConsumeAsync<ReadOnlyMemory<byte>>(stop)
-                .GetAsyncEnumerator(stop);
-            try
-            {
-                await opened.MoveNextAsync();
-                return opened;
-            }
-            catch
-            {
-                await opened.DisposeAsync();
-                throw;
-            }
-        }
-    }
-
-    private static async ValueTask<bool> MoveAsync(IAsyncEnumerator<NatsJSMsg<ReadOnlyMemory<byte>>> source)
+    // A jump is only passed on if the stream's leader confirms it: a consumer on a recovering replica may skip entries.
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<Delivery> NextAsync(OrderedReader source, ulong last, CancellationToken cancellationToken)
     {
         try
         {
-            return await source.MoveNextAsync();
+            while (true)
+            {
+                Delivery next = await source.NextAsync(cancellationToken);
+                if (next.Sequence == last + 1
+                    || (next.Sequence > last && await GetAsync(last + 1, cancellationToken) is null))
+                {
+                    return next;
+                }
+
+                await Task.Delay(s_pause, broker.Time, cancellationToken);
+                await source.RestartAsync(last, $"it delivered entry {next.Sequence} out of order", cancellationToken);
+            }
         }
         catch (NatsException e)
         {
@@ -114,10 +132,27 @@ internal sealed class LogReader(NatsJSContext context, PoolStreams streams, Pool
         }
     }
 
-    private async ValueTask<AgentInput?> ReadEntryAsync(
-        NatsJSMsg<ReadOnlyMemory<byte>> msg, CancellationToken cancellationToken)
+    private void RequireAccepted(ulong first, ulong last)
     {
-        ulong sequence = msg.Metadata.Sequence.Stream;
+        if (last > (ulong)Math.Max(0, options.AcceptGapsUpTo))
+        {
+            string which = first == last ? $"entry {first} is" : $"entries {first} to {last} are";
+            throw new SwarmException(
+                ErrorCode.BrokerRefused,
+                $"the log has a gap: {which} missing from stream {subjects.Stream}; restore the broker's store from a "
+                + $"backup, or set pool.acceptGapsUpTo={last} on every agent to continue with what is left");
+        }
+
+        Log.GapAccepted(log, first, last, "pool.acceptGapsUpTo allows it");
+    }
+
+    private Task<ReadOnlyMemory<byte>?> GetAsync(ulong sequence, CancellationToken cancellationToken) => PersistAsync(
+        stop => streams.GetMessageAsync(subjects.Stream, new StreamMsgGetRequest { Seq = sequence }, stop),
+        cancellationToken);
+
+    private async ValueTask<AgentInput.PoolEntry?> ReadEntryAsync(Delivery msg, CancellationToken cancellationToken)
+    {
+        ulong sequence = msg.Sequence;
         if (!subjects.TryAuthor(msg.Subject, out AgentId author))
         {
             return Skip(msg, "its subject names no agent");
@@ -132,7 +167,7 @@ internal sealed class LogReader(NatsJSContext context, PoolStreams streams, Pool
             }
 
             return read is PoolRead.Complete complete
-                ? new AgentInput.PoolEntry(sequence, author, MicrosOf(msg), complete.Says)
+                ? new AgentInput.PoolEntry(sequence, author, msg.Micros, complete.Says)
                 : null;
         }
         catch (Exception e) when (e is FormatException or SwarmException { Code: not ErrorCode.BrokerRefused })
@@ -145,8 +180,6 @@ internal sealed class LogReader(NatsJSContext context, PoolStreams streams, Pool
     private async Task<ReadOnlyMemory<byte>> GatherAsync(
         ulong sequence, PoolRead.InParts campaign, CancellationToken cancellationToken)
     {
-        NatsJSStream stream = await PersistAsync(
-            stop => context.GetStreamAsync(subjects.Stream, stop).AsTask(), cancellationToken);
         ArrayBufferWriter<byte> bytes = new();
         foreach (ulong part in campaign.Sequences)
         {
@@ -155,10 +188,8 @@ internal sealed class LogReader(NatsJSContext context, PoolStreams streams, Pool
                 throw new FormatException($"it names entry {part} as a part, which does not stand before it");
             }
 
-            NatsJSStoredMsg found = await PersistAsync(
-                stop => stream.GetAsync(new StreamMsgGetRequest { Seq = part }, stop).AsTask(), cancellationToken)
-                ?? throw LogLost($"entry {part} is gone");
-            if (PoolCodec.Decode(found.Data) is not PoolRead.Part { Content: var content }
+            ReadOnlyMemory<byte> found = await GetAsync(part, cancellationToken) ?? throw Gone(part);
+            if (PoolCodec.Decode(found) is not PoolRead.Part { Content: var content }
                 || bytes.WrittenCount + content.Length > campaign.SizeBytes)
             {
                 throw new FormatException($"entry {part} is no part of its campaign");
@@ -170,37 +201,29 @@ internal sealed class LogReader(NatsJSContext context, PoolStreams streams, Pool
         return bytes.WrittenMemory;
     }
 
-    private AgentInput? Skip(NatsJSMsg<ReadOnlyMemory<byte>> msg, string reason)
+    private Exception Gone(ulong part) => part <= (ulong)Math.Max(0, options.AcceptGapsUpTo)
+        ? new FormatException($"its part, entry {part}, is missing")
+        : LogLost($"entry {part} is gone");
+
+    private AgentInput.PoolEntry? Skip(Delivery msg, string reason)
     {
         Interlocked.Increment(ref _malformed);
-        Log.EntryMalformed(_log, msg.Metadata.Sequence.Stream, Printable.Of(msg.Subject), Printable.Of(reason, 300));
+        Log.EntryMalformed(log, msg.Sequence, Printable.Of(msg.Subject), Printable.Of(reason, 300));
         return null;
     }
 
     private async Task<T> PersistAsync<T>(Func<CancellationToken, Task<T>> ask, CancellationToken cancellationToken)
     {
-        while (true)
+        try
         {
-            try
-            {
-                return await ask(cancellationToken);
-            }
-            catch (NatsException e) when (BrokerErrors.IsPassing(e))
-            {
-                Log.ReadingWaits(_log, e.Message);
-            }
-            catch (NatsException e)
-            {
-                throw LogLost(e.Message, e);
-            }
-
-            await Task.Delay(Pause, _time, cancellationToken);
+            return await _untilAnswered.ExecuteAsync(async token => await ask(token), cancellationToken);
+        }
+        catch (NatsException e)
+        {
+            throw LogLost(e.Message, e);
         }
     }
 
     private static SwarmException LogLost(string why, Exception? cause = null) => new(
         ErrorCode.BrokerRefused, $"the log cannot be read on: {why}; start the agent again to read it anew", cause);
-
-    private static long MicrosOf(NatsJSMsg<ReadOnlyMemory<byte>> msg) =>
-        (msg.Metadata.Timestamp - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
 }

@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
+using NATS.Client.Core;
+using NATS.Client.JetStream.Models;
+using Swarm.Agent.Pool.Connection;
 using Swarm.Agent.Ports;
 using Swarm.Agent.Wire;
 using Swarm.Core;
-using Swarm.Nats;
-using Swarm.Nats.JetStream;
-using Swarm.Nats.ObjectStore;
 
 namespace Swarm.Agent.Pool;
 
@@ -15,9 +15,6 @@ namespace Swarm.Agent.Pool;
 /// </summary>
 internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
 {
-    // A busy broker makes a stream or answers about it more slowly than it takes an entry.
-    private static readonly TimeSpan ApiLimit = TimeSpan.FromSeconds(20);
-
     private static readonly TimeSpan ClockLimit = TimeSpan.FromSeconds(2);
 
     // So many appends in a row without an answer: one alone is lost when the broker reads its configuration anew.
@@ -25,11 +22,9 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
 
     private readonly PoolPlace _place;
     private readonly PoolSubjects _subjects;
-    private readonly NatsConnection _connection;
-    private readonly NatsJSContext _context;
-    private readonly NatsJSContext _appends;
+    private readonly PoolOptions _options;
+    private readonly BrokerConnection _connection;
     private readonly PoolStreams _streams;
-    private readonly StallGuard? _stalls;
     private readonly ILogger _log;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _closing = new();
@@ -46,32 +41,18 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
         _log = loggers.CreateLogger<NatsJobPool>();
         _time = time;
         _subjects = new PoolSubjects(place.Swarm);
-        NatsOpts opts = NatsOpts.Default with
-        {
-            Url = place.Broker.Url,
-            Name = place.Self.Text,
-            AuthOpts = new NatsAuthOpts { Token = place.Broker.Token },
-            TlsOpts = new NatsTlsOpts
-            {
-                Mode = place.Broker.Host is null ? NatsTlsMode.Auto : NatsTlsMode.Require,
-                ConfigureClientAuthentication = place.Broker.Secure,
-            },
-            InboxPrefix = PoolGrants.InboxOf(place.Self),
-            RequestTimeout = ApiLimit,
-            LoggerFactory = loggers,
-            TimeProvider = time,
-        };
-
-        // Of another's broker the line is guarded, of one's own the disk.
-        _stalls = place.Broker.StoreFolder is null ? new StallGuard(_log, time) : null;
-        _connection = new NatsConnection(_stalls?.Watch(opts) ?? opts);
-        _context = new NatsJSContext(_connection);
-        _appends = new NatsJSContext(_connection, new NatsJSOpts { RequestTimeout = options.AppendLimit });
-        _streams = new PoolStreams(_context, options, place, _subjects, _log);
+        _options = options;
+        _connection = new BrokerConnection(
+            place.Broker,
+            place.Self,
+            loggers.CreateLogger<BrokerConnection>(),
+            time,
+            place.Broker.StoreFolder is null ? StallGuard.Watch : null);
+        _streams = new PoolStreams(_connection, options, place, _subjects, _log);
     }
 
     /// <inheritdoc/>
-    public bool IsConnected => _connection.ConnectionState == NatsConnectionState.Open;
+    public bool IsConnected => _connection.IsOpen;
 
     /// <summary>How many entries could not be read.</summary>
     internal long Malformed => _reader?.Malformed ?? 0;
@@ -83,11 +64,9 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
     internal async Task StartAsync(bool founding, CancellationToken cancellationToken)
     {
         await ConnectAsync(cancellationToken);
-        NatsObjStore store = founding
-            ? await _streams.MakeAsync(cancellationToken)
-            : await _streams.FindAsync(cancellationToken);
-        _blobs = new PoolBlobs(store);
-        _reader = new LogReader(_context, _streams, _subjects);
+        await (founding ? _streams.MakeAsync(cancellationToken) : _streams.FindAsync(cancellationToken));
+        _blobs = new PoolBlobs(_connection, _streams, _subjects);
+        _reader = new LogReader(_connection, _streams, _subjects, _options, _log);
         StreamState state = await _streams.StateAsync(cancellationToken);
         Log.Opened(_log, _subjects.Stream, _place.Broker.Address, state.LastSeq);
         if (await ClockAheadAsync(cancellationToken) is { } ahead && BrokerClock.IsApart(ahead))
@@ -95,8 +74,10 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
             Log.ClocksApart(_log, ahead.TotalSeconds);
         }
 
-        _guarding = _stalls?.RunAsync(_connection, _closing.Token)
-            ?? new SpaceGuard(_streams, _place.Broker.StoreFolder!, _log, _time).RunAsync(_closing.Token);
+        // Of another's broker the line is guarded, of one's own the disk.
+        _guarding = _place.Broker.StoreFolder is { } store
+            ? new SpaceGuard(_streams, store, _log, _time).RunAsync(_closing.Token)
+            : new StallGuard(_connection, _log, _time).RunAsync(_closing.Token);
     }
 
     /// <inheritdoc/>
@@ -105,7 +86,7 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
 
     /// <inheritdoc/>
     public ValueTask<AppendOutcome> AppendAsync(PoolEvent entry, CancellationToken cancellationToken) =>
-        PublishAsync(_subjects.Of(_place.Self, entry), PoolCodec.Encode(entry), opts: null, cancellationToken);
+        PublishAsync(_subjects.Of(_place.Self, entry), PoolCodec.Encode(entry), id: null, cancellationToken);
 
     /// <inheritdoc/>
     public async ValueTask<AppendOutcome> SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken)
@@ -127,8 +108,8 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
                 new PoolRead.InParts(campaign.Digest, campaign.Bytes.Length, parts, campaign.Owner));
         }
 
-        NatsJSPubOpts opts = new() { MsgId = $"{campaign.Graph.Id}:{campaign.Digest}:{campaign.Owner.Name}" };
-        return await PublishAsync(_subjects.OfSubmission(_place.Self), entry, opts, cancellationToken);
+        string id = $"{campaign.Graph.Id}:{campaign.Digest}:{campaign.Owner.Name}";
+        return await PublishAsync(_subjects.OfSubmission(_place.Self), entry, id, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -147,7 +128,9 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
             CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            return IsConnected ? await BrokerClock.AheadAsync(_context, _subjects.Stream, _time, either.Token) : null;
+            return IsConnected
+                ? await BrokerClock.AheadAsync(_connection, _subjects.Stream, _time, either.Token)
+                : null;
         }
         catch (Exception e) when (e is NatsException || IsOver(e, limit))
         {
@@ -188,14 +171,12 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<AppendOutcome> PublishAsync(
-        string subject, byte[] entry, NatsJSPubOpts? opts, CancellationToken cancellationToken)
+        string subject, byte[] entry, string? id, CancellationToken cancellationToken)
     {
         try
         {
-            NatsResult<PubAck> ack =
-                await _appends.TryPublishAsync(subject, entry, opts, headers: null, cancellationToken);
-            return Told(
-                ack.Success ? new AppendOutcome.Stored(ack.Value.Sequence) : BrokerErrors.OutcomeOf(ack.Error));
+            return Told(new AppendOutcome.Stored(
+                await _connection.PublishAsync(subject, entry, id, _options.AppendLimit, cancellationToken)));
         }
         catch (NatsException e)
         {
@@ -232,9 +213,9 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
         {
             ReadOnlyMemory<byte> part = rest[..Math.Min(rest.Length, PoolCodec.MaxPartBytes)];
             rest = rest[part.Length..];
-            NatsJSPubOpts opts = new() { MsgId = $"{campaign.Digest}:{i}:{_place.Self}" };
+            string id = $"{campaign.Digest}:{i}:{_place.Self}";
             AppendOutcome outcome = await PublishAsync(
-                _subjects.OfPart(_place.Self), PoolCodec.EncodePart(part), opts, cancellationToken);
+                _subjects.OfPart(_place.Self), PoolCodec.EncodePart(part), id, cancellationToken);
             if (outcome is not AppendOutcome.Stored stored)
             {
                 return ([], outcome);

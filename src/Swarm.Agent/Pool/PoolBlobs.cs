@@ -1,13 +1,18 @@
-using System.Buffers.Text;
-using Swarm.Nats;
-using Swarm.Nats.ObjectStore;
+using System.Text;
+using System.Text.Json;
+using NATS.Client.Core;
+using Swarm.Agent.Pool.Connection;
 
 namespace Swarm.Agent.Pool;
 
-/// <summary>Content in the broker's object store, under its digest.</summary>
-internal sealed class PoolBlobs(NatsObjStore store)
+/// <summary>Content at the broker, under its digest, in the format of the NATS object store.</summary>
+/// <remarks>
+/// The official object store client needs push consumers, roll-ups and purges, none of which agents are granted.
+/// </remarks>
+internal sealed class PoolBlobs(BrokerConnection broker, PoolStreams streams, PoolSubjects subjects)
 {
-    private const int BufferBytes = 128 * 1024;
+    private const int ChunkBytes = 128 * 1024;
+    private const int ChunksInFlight = 8;
 
     /// <summary>Keeps content; what is there already is not sent again.</summary>
     /// <exception cref="SwarmException">The broker refuses or does not answer, or the content is another.</exception>
@@ -17,13 +22,8 @@ internal sealed class PoolBlobs(NatsObjStore store)
         {
             if (!await HasAsync(digest, cancellationToken))
             {
-                using VerifiedStream verified = new(content, digest);
-                await store.PutAsync(digest.ToString(), verified, cancellationToken);
+                await UploadAsync(digest, content, cancellationToken);
             }
-        }
-        catch (InvalidDataException e)
-        {
-            throw new SwarmException(ErrorCode.ChecksumMismatch, $"{e.Message}: it changed while it was read", e);
         }
         catch (NatsException e)
         {
@@ -37,63 +37,183 @@ internal sealed class PoolBlobs(NatsObjStore store)
     /// <exception cref="SwarmException">The broker does not answer, or what it has is damaged.</exception>
     internal async Task<Stream?> OpenAsync(Digest digest, CancellationToken cancellationToken)
     {
-        string path = Path.Combine(Path.GetTempPath(), $"swarm-blob-{Guid.NewGuid():N}");
-        FileStream file = new(
-            path,
-            new FileStreamOptions
-            {
-                Mode = FileMode.CreateNew,
-                Access = FileAccess.ReadWrite,
-                BufferSize = BufferBytes,
-                Options = FileOptions.DeleteOnClose | FileOptions.Asynchronous,
-                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
-            });
+        FileStream? file = null;
         try
         {
-            ObjectMetadata read = await store.GetAsync(digest.ToString(), file, cancellationToken);
-            if (!IsOf(read, digest))
+            if (await FindAsync(digest, cancellationToken) is not { } metadata)
             {
-                throw new SwarmException(
-                    ErrorCode.ChecksumMismatch,
-                    $"content {digest.Short} was replaced by other content at the broker: put the file again");
+                return null;
             }
 
+            file = TemporaryFile();
+            await DownloadAsync(digest, metadata, file, cancellationToken);
             file.Position = 0;
-            return file;
+            (Stream opened, file) = (file, null);
+            return opened;
         }
-        catch (NatsObjNotFoundException)
+        catch (InvalidDataException e)
         {
-            await file.DisposeAsync();
-            return null;
+            throw new SwarmException(
+                ErrorCode.ChecksumMismatch, $"content {digest.Short} at the broker {e.Message}: put the file again", e);
         }
         catch (NatsException e)
         {
-            await file.DisposeAsync();
             throw BrokerErrors.Explain($"content {digest.Short} cannot be read", e);
         }
-        catch
+        finally
         {
-            await file.DisposeAsync();
-            throw;
+            if (file is not null)
+            {
+                await file.DisposeAsync();
+            }
         }
     }
 
-    // It is read to the end: whoever wrote what is said of it need not have written the bytes.
+    // Any agent may write under any name, so only the bytes themselves prove that the content is there.
     private async Task<bool> HasAsync(Digest digest, CancellationToken cancellationToken)
     {
         try
         {
-            return IsOf(await store.GetInfoAsync(digest.ToString(), cancellationToken), digest)
-                && IsOf(await store.GetAsync(digest.ToString(), Stream.Null, cancellationToken), digest);
+            if (await FindAsync(digest, cancellationToken) is not { } metadata)
+            {
+                return false;
+            }
+
+            await DownloadAsync(digest, metadata, Stream.Null, cancellationToken);
+            return true;
         }
-        catch (NatsObjException)
+        catch (InvalidDataException)
         {
-            // It is not there, or somebody wrote what nobody can read in its place.
             return false;
         }
     }
 
-    // The store holds bytes against what their writer said of them, and any agent may write under any name.
-    private static bool IsOf(ObjectMetadata stored, Digest digest) =>
-        stored.Digest?.TrimEnd('=') == $"SHA-256={Base64Url.EncodeToString(digest.ToArray())}";
+    // The metadata goes last, so an interrupted upload is never found.
+    private async Task UploadAsync(Digest digest, Stream content, CancellationToken cancellationToken)
+    {
+        string nuid = Guid.NewGuid().ToString("N");
+        using DigestBuilder hash = new();
+        Queue<Task<ulong>> acks = new(ChunksInFlight);
+        byte[][] buffers = new byte[ChunksInFlight][];
+        long sizeBytes = 0;
+        int chunks = 0;
+        while (true)
+        {
+            if (acks.Count == ChunksInFlight)
+            {
+                await acks.Dequeue();
+            }
+
+            byte[] buffer = buffers[chunks % ChunksInFlight] ??= new byte[ChunkBytes];
+            int read = await content.ReadAtLeastAsync(buffer, ChunkBytes, throwOnEndOfStream: false, cancellationToken);
+            if (read == 0)
+            {
+                break;
+            }
+
+            hash.Append(buffer.AsSpan(0, read));
+            sizeBytes += read;
+            chunks++;
+            acks.Enqueue(PublishAsync(ChunkSubject(nuid), buffer.AsMemory(0, read), cancellationToken));
+        }
+
+        await Task.WhenAll(acks);
+        Digest actual = hash.Finish();
+        if (actual != digest)
+        {
+            throw new SwarmException(
+                ErrorCode.ChecksumMismatch,
+                $"the content is {actual.Short}, not {digest.Short}: it changed while it was read");
+        }
+
+        BlobMetadata metadata = new(
+            digest.ToString(), subjects.Blobs, nuid, sizeBytes, chunks, HashText(digest), Deleted: false);
+        await PublishAsync(
+            MetadataSubject(digest),
+            JsonSerializer.SerializeToUtf8Bytes(metadata, BlobJson.Default.BlobMetadata),
+            cancellationToken);
+    }
+
+    /// <exception cref="InvalidDataException">The metadata is malformed, or describes other content.</exception>
+    private async Task<BlobMetadata?> FindAsync(Digest digest, CancellationToken cancellationToken)
+    {
+        ReadOnlyMemory<byte>? json = await streams.GetMessageAsync(
+            subjects.BlobStream, new() { LastBySubj = MetadataSubject(digest) }, cancellationToken);
+        if (json is not { } bytes)
+        {
+            return null;
+        }
+
+        try
+        {
+            return JsonSerializer.Deserialize(bytes.Span, BlobJson.Default.BlobMetadata) switch
+            {
+                { Deleted: true } => null,
+                { Nuid: { Length: > 0 and <= 64 } nuid, Digest: { } hash } found
+                    when nuid.All(char.IsAsciiLetterOrDigit) => hash.TrimEnd('=') == HashText(digest).TrimEnd('=')
+                        ? found
+                        : throw new InvalidDataException("was replaced by other content"),
+                _ => throw new InvalidDataException("has malformed metadata"),
+            };
+        }
+        catch (JsonException e)
+        {
+            throw new InvalidDataException("has malformed metadata", e);
+        }
+    }
+
+    /// <exception cref="InvalidDataException">Chunks are missing, or are not the content.</exception>
+    private async Task DownloadAsync(
+        Digest digest, BlobMetadata metadata, Stream destination, CancellationToken cancellationToken)
+    {
+        using DigestBuilder hash = new();
+        long sizeBytes = 0;
+        if (metadata.Chunks > 0)
+        {
+            await using OrderedReader chunks =
+                new(broker, subjects.BlobStream, "obj", after: 0, ChunkSubject(metadata.Nuid!));
+            ulong present = await chunks.OpenAsync(cancellationToken);
+            if (present < (ulong)metadata.Chunks)
+            {
+                throw new InvalidDataException($"has {present} of {metadata.Chunks} chunks");
+            }
+
+            for (int i = 0; i < metadata.Chunks; i++)
+            {
+                ReadOnlyMemory<byte> chunk = (await chunks.NextAsync(cancellationToken)).Data;
+                hash.Append(chunk.Span);
+                sizeBytes += chunk.Length;
+                await destination.WriteAsync(chunk, cancellationToken);
+            }
+        }
+
+        if (sizeBytes != metadata.Size || hash.Finish() != digest)
+        {
+            throw new InvalidDataException("is damaged");
+        }
+    }
+
+    private Task<ulong> PublishAsync(string subject, ReadOnlyMemory<byte> data, CancellationToken cancellationToken) =>
+        broker.PublishAsync(subject, data, id: null, BrokerConnection.ApiLimit, cancellationToken).AsTask();
+
+    private string ChunkSubject(string nuid) => $"$O.{subjects.Blobs}.C.{nuid}";
+
+    private string MetadataSubject(Digest digest) =>
+        $"$O.{subjects.Blobs}.M.{PaddedBase64Url(Encoding.UTF8.GetBytes(digest.ToString()))}";
+
+    private static string HashText(Digest digest) => $"SHA-256={PaddedBase64Url(digest.ToArray())}";
+
+    private static string PaddedBase64Url(byte[] bytes) =>
+        Convert.ToBase64String(bytes).Replace('+', '-').Replace('/', '_');
+
+    private static FileStream TemporaryFile() => new(
+        Path.Combine(Path.GetTempPath(), $"swarm-blob-{Guid.NewGuid():N}"),
+        new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.ReadWrite,
+            BufferSize = ChunkBytes,
+            Options = FileOptions.DeleteOnClose | FileOptions.Asynchronous,
+            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+        });
 }

@@ -56,6 +56,12 @@ public sealed record PoolOptions
     /// <summary>How long an append waits for its acknowledgement before its outcome is unknown. Default 5 s.</summary>
     public TimeSpan AppendLimit { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>
+    /// The last sequence number that may be missing from the log. Default 0: the agent stops at any gap, because the
+    /// state after it may be wrong. The error names the value that lets it continue without the missing entries.
+    /// </summary>
+    public long AcceptGapsUpTo { get; init; }
+
     /// <summary>The addresses by which something would leave this host without TLS, each in a clause for people.
     /// </summary>
     public IEnumerable<string> WhyNot() =>

@@ -1,14 +1,15 @@
 using Microsoft.Extensions.Logging;
+using NATS.Client.Core;
+using NATS.Client.JetStream;
+using NATS.Client.JetStream.Models;
 using Swarm.Agent.Broker;
-using Swarm.Nats;
-using Swarm.Nats.JetStream;
-using Swarm.Nats.ObjectStore;
+using Swarm.Agent.Pool.Connection;
 
 namespace Swarm.Agent.Pool;
 
 /// <summary>Makes the log's stream and the object store, or checks that they are what the swarm needs.</summary>
 internal sealed class PoolStreams(
-    NatsJSContext context, PoolOptions options, PoolPlace place, PoolSubjects subjects, ILogger log)
+    BrokerConnection broker, PoolOptions options, PoolPlace place, PoolSubjects subjects, ILogger log)
 {
     private const int Unlimited = -1;
 
@@ -20,12 +21,12 @@ internal sealed class PoolStreams(
 
     /// <summary>Makes them, or finds them as they were made; the founder's part.</summary>
     /// <exception cref="SwarmException">The log is another swarm's, or the broker refuses.</exception>
-    internal async Task<NatsObjStore> MakeAsync(CancellationToken cancellationToken)
+    internal async Task MakeAsync(CancellationToken cancellationToken)
     {
         try
         {
             await MakeLogAsync(cancellationToken);
-            return await MakeBlobsAsync(cancellationToken);
+            await MakeBlobsAsync(cancellationToken);
         }
         catch (NatsException e)
         {
@@ -35,12 +36,12 @@ internal sealed class PoolStreams(
 
     /// <summary>Finds them and checks them; the part of everybody else.</summary>
     /// <exception cref="SwarmException">They are not there, or not what the swarm needs.</exception>
-    internal async Task<NatsObjStore> FindAsync(CancellationToken cancellationToken)
+    internal async Task FindAsync(CancellationToken cancellationToken)
     {
         try
         {
             CheckPromises(await ConfigOfAsync(subjects.Stream, cancellationToken));
-            return await new NatsObjContext(context).GetObjectStoreAsync(subjects.Blobs, cancellationToken);
+            await ConfigOfAsync(subjects.BlobStream, cancellationToken);
         }
         catch (NatsException e)
         {
@@ -62,14 +63,32 @@ internal sealed class PoolStreams(
 
     /// <summary>The last sequence the log gave, and how many bytes it holds.</summary>
     internal async Task<StreamState> StateAsync(CancellationToken cancellationToken) =>
-        (await context.GetStreamAsync(subjects.Stream, cancellationToken)).Info.State;
+        (await InfoOfAsync(subjects.Stream, cancellationToken)).State;
+
+    /// <summary>
+    /// The payload of a stored message, from the stream's leader; null when there is no such message.
+    /// </summary>
+    internal async Task<ReadOnlyMemory<byte>?> GetMessageAsync(
+        string stream, StreamMsgGetRequest request, CancellationToken cancellationToken)
+    {
+        string subject = $"{broker.JetStream.Opts.Prefix}.STREAM.MSG.GET.{stream}";
+        try
+        {
+            StreamMsgGetResponse found = await broker.QueryAsync(
+                token => broker.JetStream.JSRequestResponseAsync<StreamMsgGetRequest, StreamMsgGetResponse>(
+                    subject, request, token),
+                cancellationToken);
+            return found.Message.Data;
+        }
+        catch (NatsJSApiException none) when (none.Error.ErrCode == BrokerErrors.MessageNotFound)
+        {
+            return null;
+        }
+    }
 
     private async Task MakeLogAsync(CancellationToken cancellationToken)
     {
-        StreamConfig found = await FindOrMakeAsync(
-            subjects.Stream,
-            async () => await context.CreateStreamAsync(LogConfig(), cancellationToken),
-            cancellationToken);
+        StreamConfig found = await FindOrMakeAsync(LogConfig(), cancellationToken);
         CheckPromises(found);
         CheckMark(found);
         StreamConfig wanted = found with
@@ -85,19 +104,22 @@ internal sealed class PoolStreams(
     }
 
     // Asked for first: at a broker of others only one agent need have the right to make anything.
-    private async Task<StreamConfig> FindOrMakeAsync(string name, Func<Task> make, CancellationToken cancellationToken)
+    private async Task<StreamConfig> FindOrMakeAsync(StreamConfig config, CancellationToken cancellationToken)
     {
+        string name = config.Name!;
         try
         {
             return await ConfigOfAsync(name, cancellationToken);
         }
-        catch (NatsJSApiException none) when (none.Error.ErrCode == ApiError.StreamNotFound)
+        catch (NatsJSApiException none) when (none.Error.ErrCode == BrokerErrors.StreamNotFound)
         {
             try
             {
-                await make();
+                INatsJSStream made = await broker.ChangeAsync(
+                    token => broker.JetStream.CreateStreamAsync(config, token), cancellationToken);
+                ConfigEcho.Check(config, made.Info.Config);
             }
-            catch (NatsJSApiException made) when (made.Error.ErrCode == ApiError.StreamNameExists)
+            catch (NatsJSApiException taken) when (taken.Error.ErrCode == BrokerErrors.StreamNameExists)
             {
                 // Another agent was quicker.
             }
@@ -107,38 +129,39 @@ internal sealed class PoolStreams(
     }
 
     private async Task<StreamConfig> ConfigOfAsync(string name, CancellationToken cancellationToken) =>
-        (await context.GetStreamAsync(name, cancellationToken)).Info.Config;
+        (await InfoOfAsync(name, cancellationToken)).Config;
+
+    private async Task<StreamInfo> InfoOfAsync(string name, CancellationToken cancellationToken) =>
+        (await broker.QueryAsync(
+            token => broker.JetStream.GetStreamAsync(name, cancellationToken: token), cancellationToken)).Info;
 
     // Each change is a moment at which the server must not die, so there is none without need; and none is left open.
     private async Task ChangeAsync(StreamConfig found, StreamConfig wanted, CancellationToken cancellationToken)
     {
-        if (found == wanted && _undo?.Holds(wanted.Name) is not true)
+        string name = wanted.Name!;
+        if (found == wanted && _undo?.Holds(name) is not true)
         {
             return;
         }
 
-        _undo?.Keep(wanted.Name);
-        await context.UpdateStreamAsync(wanted, cancellationToken);
-        _undo?.Forget(wanted.Name);
+        _undo?.Keep(name);
+        NatsJSStream changed = await broker.ChangeAsync(
+            token => broker.JetStream.UpdateStreamAsync(wanted, token), cancellationToken);
+        ConfigEcho.Check(wanted, changed.Info.Config);
+        _undo?.Forget(name);
     }
 
-    private async Task<NatsObjStore> MakeBlobsAsync(CancellationToken cancellationToken)
+    private async Task MakeBlobsAsync(CancellationToken cancellationToken)
     {
-        NatsObjContext stores = new(context);
-        StreamConfig found = await FindOrMakeAsync(
-            subjects.BlobStream,
-            async () => await stores.CreateObjectStoreAsync(BlobConfig(), cancellationToken),
-            cancellationToken);
+        StreamConfig found = await FindOrMakeAsync(BlobConfig(), cancellationToken);
         await ChangeAsync(
             found, found with { AllowRollupHdrs = false, DenyDelete = true, DenyPurge = true }, cancellationToken);
-        return await stores.GetObjectStoreAsync(subjects.Blobs, cancellationToken);
     }
 
     // A lower limit would make the server drop the oldest entries at once, whatever its discard policy says.
-    private long Larger(long? found)
+    private long Larger(long present)
     {
         long asked = options.MaxBytes ?? Unlimited;
-        long present = found ?? Unlimited;
         if (asked == Unlimited || (present != Unlimited && present <= asked))
         {
             return asked;
@@ -167,11 +190,11 @@ internal sealed class PoolStreams(
     {
         string? wrong = found switch
         {
-            { Subjects: var kept } when kept is not [var only] || only != subjects.All => "keeps other entries",
+            { Subjects: var kept } when kept?.Count != 1 || !kept.Contains(subjects.All) => "keeps other entries",
             { Storage: not StreamConfigStorage.File } => "is kept in memory",
             { Retention: not StreamConfigRetention.Limits } => "forgets entries that were read",
             { Discard: not StreamConfigDiscard.New } => "forgets old entries when it is full",
-            { MaxAge: { } age } when age > TimeSpan.Zero => "forgets entries with age",
+            { MaxAge: var age } when age > TimeSpan.Zero => "forgets entries with age",
             _ => null,
         };
         if (wrong is not null)
@@ -201,11 +224,17 @@ internal sealed class PoolStreams(
         DenyPurge = true,
     };
 
-    private NatsObjConfig BlobConfig() => new()
+    // An object store's stream, except that nothing can be removed: an agent that may remove some may remove all.
+    private StreamConfig BlobConfig() => new()
     {
-        Bucket = subjects.Blobs,
+        Name = subjects.BlobStream,
+        Subjects = [$"$O.{subjects.Blobs}.C.>", $"$O.{subjects.Blobs}.M.>"],
         Storage = StreamConfigStorage.File,
-        NumberOfReplicas = options.Replicas,
-        KeepsAll = true,
+        Discard = StreamConfigDiscard.New,
+        MaxBytes = Unlimited,
+        NumReplicas = options.Replicas,
+        DenyDelete = true,
+        DenyPurge = true,
+        AllowDirect = true,
     };
 }

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Swarm.Nats;
+using NATS.Client.Core;
 
 namespace Swarm.Agent.Pool;
 

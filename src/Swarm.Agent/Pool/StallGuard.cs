@@ -1,7 +1,8 @@
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using NATS.Client.Core;
 using Swarm.Agent.Lines;
-using Swarm.Nats;
+using Swarm.Agent.Pool.Connection;
 
 namespace Swarm.Agent.Pool;
 
@@ -10,39 +11,29 @@ namespace Swarm.Agent.Pool;
 /// The broker's TCP doubles its pause with each loss, up to two minutes, and no client can shorten that. A broker that
 /// is only busy keeps its connection, and what was asked of it is answered.
 /// </remarks>
-internal sealed class StallGuard(ILogger log, TimeProvider time)
+internal sealed class StallGuard(BrokerConnection connection, ILogger log, TimeProvider time)
 {
     // About as long as it takes to connect and read on over such a line.
     private const int StalledLooks = 8;
 
+    // A broker that is reached and answers no ping for 25 s is left too; longer than any question waits.
+    private const int FrozenLooks = 50;
+
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(500);
 
-    // A broker that is reached and answers no ping for so long is left too; longer than any question waits.
-    private static readonly TimeSpan FrozenLimit = TimeSpan.FromSeconds(25);
-
-    private volatile Socket? _newest;
-
     /// <summary>The options of a connection that is guarded: pings give the broker something to say.</summary>
-    internal NatsOpts Watch(NatsOpts opts) => opts with
-    {
-        PingInterval = LookInterval,
-        MaxPingOut = (int)(FrozenLimit / LookInterval),
-        ConfigureSocket = socket =>
-        {
-            SteadySocket.Use(socket);
-            _newest = socket;
-        },
-    };
+    internal static NatsOpts Watch(NatsOpts opts) =>
+        opts with { PingInterval = LookInterval, MaxPingOut = FrozenLooks };
 
     /// <summary>Looks until it is canceled.</summary>
-    internal async Task RunAsync(NatsConnection connection, CancellationToken cancellationToken)
+    internal async Task RunAsync(CancellationToken cancellationToken)
     {
         LineQuality line = new();
         Socket? watched = null;
         using PeriodicTimer timer = new(LookInterval, time);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
-            if (_newest is not { } socket || connection.ConnectionState != NatsConnectionState.Open)
+            if (connection.Socket is not { } socket || !connection.IsOpen)
             {
                 continue;
             }
@@ -57,6 +48,11 @@ internal sealed class StallGuard(ILogger log, TimeProvider time)
             if (line is { IsLossy: true, StillLooks: >= StalledLooks })
             {
                 Log.Stalled(log, (line.StillLooks * LookInterval).TotalSeconds);
+                socket.Dispose();
+            }
+            else if (line.StillLooks >= FrozenLooks)
+            {
+                // The client counts unanswered pings too, but it cannot send any while its write buffer is full.
                 socket.Dispose();
             }
         }

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Swarm.Nats;
+using NATS.Client.Core;
 
 namespace Swarm.Tests;
 
@@ -123,8 +123,8 @@ internal sealed class BrokerCluster : IAsyncDisposable
         try
         {
             await using NatsConnection connection = new(new NatsOpts { Url = Url });
-            await connection.ConnectAsync(late.Token);
-            NatsMsg<byte[]> answer = await connection.RequestAsync<byte[], byte[]>(subject, [], late.Token);
+            NatsMsg<byte[]> answer =
+                await connection.RequestAsync<byte[], byte[]>(subject, [], cancellationToken: late.Token);
             return answer.Data is { Length: > 0 } json ? JsonDocument.Parse(json).RootElement : null;
         }
         catch (Exception missing) when (missing is NatsException or OperationCanceledException)

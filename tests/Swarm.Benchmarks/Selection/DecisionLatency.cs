@@ -1,6 +1,6 @@
+using NATS.Client.Core;
 using Swarm.Benchmarks.Activities;
 using Swarm.Model;
-using Swarm.Nats;
 using Swarm.Sdk;
 
 namespace Swarm.Benchmarks.Selection;

@@ -1,6 +1,6 @@
-using Swarm.Nats;
-using Swarm.Nats.JetStream;
-using Swarm.Nats.KeyValue;
+using NATS.Client.Core;
+using NATS.Client.JetStream;
+using NATS.Client.KeyValueStore;
 using Swarm.Tests;
 
 namespace Swarm.Benchmarks.Selection;
@@ -11,13 +11,13 @@ internal sealed class JetStreamRival(BrokerCluster servers) : Rival
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 
     private readonly NatsConnection _connection = new(new NatsOpts { Url = servers.Url });
-    private NatsKVStore? _store;
+    private INatsKVStore? _store;
 
     public override ValueTask DisposeAsync() => _connection.DisposeAsync();
 
     protected override async Task FormAsync(CancellationToken cancellationToken)
     {
-        await _connection.ConnectAsync(cancellationToken);
+        await _connection.ConnectAsync();
         await Until.HoldsAsync(
             async () => (_store = await TryOpenAsync(cancellationToken)) is not null,
             s_limit,
@@ -25,15 +25,15 @@ internal sealed class JetStreamRival(BrokerCluster servers) : Rival
     }
 
     protected override async Task CreateAsync(string key, CancellationToken cancellationToken) =>
-        await _store!.CreateAsync(key, "taken", cancellationToken);
+        await _store!.CreateAsync(key, "taken", cancellationToken: cancellationToken);
 
     // Servers that have just met refuse three replicas until they know that they are three.
-    private async Task<NatsKVStore?> TryOpenAsync(CancellationToken cancellationToken)
+    private async Task<INatsKVStore?> TryOpenAsync(CancellationToken cancellationToken)
     {
         try
         {
             return await new NatsKVContext(new NatsJSContext(_connection)).CreateStoreAsync(
-                new NatsKVConfig { Bucket = "slots", NumberOfReplicas = BrokerCluster.Count }, cancellationToken);
+                new NatsKVConfig("slots") { NumberOfReplicas = BrokerCluster.Count }, cancellationToken);
         }
         catch (NatsException)
         {

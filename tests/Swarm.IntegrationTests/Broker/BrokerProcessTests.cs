@@ -1,12 +1,14 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using NATS.Client.Core;
+using NATS.Client.JetStream;
+using NATS.Client.JetStream.Models;
 using Swarm.Agent;
 using Swarm.Agent.Broker;
 using Swarm.Agent.Identity;
+using Swarm.IntegrationTests.Support;
 using Swarm.Model;
-using Swarm.Nats;
-using Swarm.Nats.JetStream;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Broker;
@@ -81,11 +83,11 @@ public sealed class BrokerProcessTests
         access = await next.StartAsync(None);
         await using NatsConnection connection = await ConnectAsync(access, StateFolder.Owner.Text);
         NatsJSContext context = new(connection);
-        StreamConfig config = (await context.GetStreamAsync("TEST", None)).Info.Config;
+        StreamConfig config = (await context.GetStreamAsync("TEST", cancellationToken: None)).Info.Config;
 
         for (int i = 0; i < 6; i++)
         {
-            await context.PublishAsync(Subject, new byte[4 << 20], None);
+            (await context.PublishAsync(Subject, new byte[4 << 20], cancellationToken: None)).EnsureSuccess();
         }
 
         await context.UpdateStreamAsync(config with { MaxMsgSize = 1_000 }, None);
@@ -202,7 +204,7 @@ public sealed class BrokerProcessTests
         BrokerProcess second = await state.BrokerAsync(new BrokerOptions { MaxStoreBytes = 256 << 20 });
         BrokerAccess after = await second.StartAsync(None);
         await using NatsConnection connection = await ConnectAsync(after, "reader");
-        NatsJSStream stream = await new NatsJSContext(connection).GetStreamAsync("TEST", None);
+        INatsJSStream stream = await new NatsJSContext(connection).GetStreamAsync("TEST", cancellationToken: None);
 
         Assert.NotEqual(pid, second.Pid);
         Assert.Equal(before.Url, after.Url);
@@ -239,7 +241,7 @@ public sealed class BrokerProcessTests
         await Until.HoldsAsync(() => broker.Restarts == 1, TimeSpan.FromSeconds(10), "the broker is back");
         TimeSpan gone = TimeProvider.System.GetElapsedTime(killed);
         await using NatsConnection connection = await ConnectAsync(access, "reader");
-        NatsJSStream stream = await new NatsJSContext(connection).GetStreamAsync("TEST", None);
+        INatsJSStream stream = await new NatsJSContext(connection).GetStreamAsync("TEST", cancellationToken: None);
 
         Assert.NotEqual(pid, broker.Pid);
         Assert.Equal(1, stream.Info.State.Messages);
@@ -367,16 +369,10 @@ public sealed class BrokerProcessTests
             "the broker's users are told by the new certificate");
     }
 
-    internal static async Task<NatsConnection> ConnectAsync(BrokerAccess access, string name)
+    private static async Task<NatsConnection> ConnectAsync(BrokerAccess access, string name)
     {
-        NatsConnection connection = new(NatsOpts.Default with
-        {
-            Url = access.Url,
-            Name = name,
-            TlsOpts = new NatsTlsOpts { ConfigureClientAuthentication = access.Secure },
-            InboxPrefix = "_INBOX.owner",
-        });
-        await connection.ConnectAsync(None);
+        NatsConnection connection = BrokerClients.Create(access, StateFolder.Owner.Text, name);
+        await connection.ConnectAsync();
         return connection;
     }
 
@@ -385,6 +381,6 @@ public sealed class BrokerProcessTests
         await using NatsConnection connection = await ConnectAsync(access, "publisher");
         NatsJSContext context = new(connection);
         await context.CreateStreamAsync(new StreamConfig { Name = "TEST", Subjects = [Subject] }, None);
-        await context.PublishAsync(Subject, text, None);
+        (await context.PublishAsync(Subject, text, cancellationToken: None)).EnsureSuccess();
     }
 }

@@ -1,12 +1,13 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using NATS.Client.Core;
 using Swarm.Agent;
 using Swarm.Agent.Broker;
 using Swarm.Agent.Pool;
+using Swarm.Agent.Pool.Connection;
 using Swarm.Core;
 using Swarm.IntegrationTests.Pool;
+using Swarm.IntegrationTests.Support;
 using Swarm.Model;
-using Swarm.Nats;
-using Swarm.Nats.JetStream;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Broker;
@@ -141,10 +142,9 @@ public sealed class PowerCutTests
         await broker.DisposeAsync();
         await using NatsJobPool pool = NewPool(access);
         await pool.StartAsync(founding: true, None);
-        await using NatsConnection connection = await BrokerProcessTests.ConnectAsync(access, StateFolder.Owner.Text);
+        await using BrokerConnection connection = await BrokerClients.OpenAsync(access, StateFolder.Owner);
         PoolPlace place = new(access, "s1", StateFolder.Owner);
-        PoolStreams streams = new(
-            new NatsJSContext(connection), new PoolOptions(), place, new PoolSubjects("s1"), NullLogger.Instance);
+        PoolStreams streams = new(connection, new PoolOptions(), place, new PoolSubjects("s1"), NullLogger.Instance);
         await streams.SetOpenAsync(true, None);
         foreach (ulong number in Enumerable.Range(0, 100).Select(i => first + (ulong)i))
         {

@@ -1,5 +1,7 @@
 using System.Text.Json;
+using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
+using NATS.Client.Core;
 using Swarm.Agent.Broker;
 using Swarm.Agent.Identity;
 using Swarm.Agent.Pool;
@@ -7,8 +9,8 @@ using Swarm.Agent.Wire;
 using Swarm.Core;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Pool;
+using Swarm.IntegrationTests.Support;
 using Swarm.Model;
-using Swarm.Nats;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Identity;
@@ -24,6 +26,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(20);
     private readonly CancellationTokenSource _limit = new(TimeSpan.FromSeconds(60));
     private readonly List<IAsyncDisposable> _opened = [];
+    private readonly Channel<string> _errors = Channel.CreateBounded<string>(100);
     private readonly PoolSubjects _subjects = new(StateFolder.Log);
     private StateFolder _state = null!;
     private BrokerProcess _broker = null!;
@@ -98,13 +101,13 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
 
         foreach ((string subject, string words) in forbidden)
         {
-            await bob.PublishAsync(subject, words, Ct);
+            await bob.PublishAsync(subject, words, cancellationToken: Ct);
             Assert.Contains($"Publish to \"{subject}\"", await ErrorAsync(bob), StringComparison.Ordinal);
         }
 
         foreach (string subject in (string[])["_INBOX.alice.>", ">", "_R_.>", "$JS.>", "_INBOX.>"])
         {
-            await using NatsSub<string> sub = await bob.SubscribeCoreAsync<string>(subject, null, Ct);
+            await using INatsSub<string> sub = await bob.SubscribeCoreAsync<string>(subject, cancellationToken: Ct);
             Assert.Contains("Permissions Violation for Subscription", await ErrorAsync(bob), StringComparison.Ordinal);
         }
 
@@ -117,7 +120,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
         NatsConnection alice = await ConnectAsync("alice");
         string subject = _subjects.Of(Bob, new PoolEvent.Leaving(new(1)));
 
-        await alice.PublishAsync(subject, "x", Ct);
+        await alice.PublishAsync(subject, "x", cancellationToken: Ct);
 
         Assert.Contains($"Publish to \"{subject}\"", await ErrorAsync(alice), StringComparison.Ordinal);
     }
@@ -145,7 +148,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
 
         foreach ((string subject, byte[] words, string reply) in tricks)
         {
-            await bob.PublishAsync(subject, words, null, reply, Ct);
+            await bob.PublishAsync(subject, words, replyTo: reply, cancellationToken: Ct);
             Assert.Contains($"Reply of \"{reply}\"", await ErrorAsync(bob), StringComparison.Ordinal);
         }
 
@@ -170,19 +173,25 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
         NatsConnection bob = await ConnectAsync("bob");
         string own = _subjects.Of(Bob, new PoolEvent.Leaving(new(1)));
         const string beside = "$O.SWARM_BLOBS_s1.C.x";
-        await bob.PublishAsync(beside, "", new NatsHeaders { { "Nats-Rollup", "all" } }, replyTo: null, Ct);
+        await bob.PublishAsync(beside, "", new NatsHeaders { { "Nats-Rollup", "all" } }, cancellationToken: Ct);
         foreach (string stream in (string[])[Log, Content])
         {
             foreach (string order in (string[])["PURGE", "UPDATE", "DELETE"])
             {
                 string reply = $"$JS.API.STREAM.{order}.{stream}";
-                await bob.PublishAsync(own, "", null, reply, Ct);
-                await bob.PublishAsync(beside, "", null, reply, Ct);
-                await bob.PublishAsync($"$JS.API.STREAM.INFO.{stream}", "", null, reply, Ct);
+                await bob.PublishAsync(own, "", replyTo: reply, cancellationToken: Ct);
+                await bob.PublishAsync(beside, "", replyTo: reply, cancellationToken: Ct);
+                await bob.PublishAsync($"$JS.API.STREAM.INFO.{stream}", "", replyTo: reply, cancellationToken: Ct);
                 await bob.PublishAsync(
-                    $"$JS.API.CONSUMER.CREATE.{stream}.{stream}", Consumer(stream, stream, null), null, reply, Ct);
+                    $"$JS.API.CONSUMER.CREATE.{stream}.{stream}",
+                    Consumer(stream, stream, null),
+                    replyTo: reply,
+                    cancellationToken: Ct);
                 await bob.PublishAsync(
-                    $"$JS.API.DIRECT.GET.{Content}", $$"""{"last_by_subj":"{{beside}}"}""", null, reply, Ct);
+                    $"$JS.API.DIRECT.GET.{Content}",
+                    $$"""{"last_by_subj":"{{beside}}"}""",
+                    replyTo: reply,
+                    cancellationToken: Ct);
             }
         }
 
@@ -205,7 +214,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
             string pull = $"$JS.API.CONSUMER.MSG.NEXT.{stream}.c";
             byte[] words = """{"batch":1,"no_wait":true}"""u8.ToArray();
             await AskAsync(bob, $"$JS.API.CONSUMER.CREATE.{stream}.c", Consumer(stream, "c", null));
-            await bob.PublishAsync(pull, words, null, $"$JS.API.STREAM.DELETE.{stream}", Ct);
+            await bob.PublishAsync(pull, words, replyTo: $"$JS.API.STREAM.DELETE.{stream}", cancellationToken: Ct);
             await AskAsync(bob, pull, words);
             await AskAsync(bob, $"$JS.API.STREAM.INFO.{stream}", []);
         }
@@ -219,6 +228,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
     public async Task Who_was_not_let_in_stays_out_and_who_is_let_in_disturbs_nobody()
     {
         NatsConnection bob = await ConnectAsync("bob");
+        ulong client = bob.ServerInfo!.ClientId;
         BrokerAccess carol = await _state.AccessAsync(_broker, "carol");
         using TestAuthority foreign = new();
         AgentIdentity stranger = await foreign.EnrolAsync("bob");
@@ -232,10 +242,8 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
         await _state.LetInAsync(_broker, "carol");
         await OpenAsync(carol, "carol");
         await bob.PingAsync(Ct);
-        while (bob.Events.TryRead(out NatsEvent? happened))
-        {
-            Assert.IsType<NatsEvent.Connected>(happened);
-        }
+        Assert.Equal(client, bob.ServerInfo.ClientId);
+        Assert.False(_errors.Reader.TryRead(out string? error), error);
     }
 
     [RequiresTool("nats-server", "setsid")]
@@ -337,39 +345,36 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
         return pool;
     }
 
-    private async Task<NatsConnection> ConnectAsync(string agent) =>
-        await OpenAsync(await _state.LetInAsync(_broker, agent), agent);
+    // What the server complains of to this connection goes to the test's list of errors.
+    private async Task<NatsConnection> ConnectAsync(string agent)
+    {
+        NatsConnection connection = await OpenAsync(await _state.LetInAsync(_broker, agent), agent);
+        connection.ServerError += (_, error) =>
+        {
+            _errors.Writer.TryWrite(error.Error);
+            return ValueTask.CompletedTask;
+        };
+        return connection;
+    }
 
     private async Task<NatsConnection> OpenAsync(BrokerAccess access, string agent)
     {
-        NatsConnection connection = new(NatsOpts.Default with
-        {
-            Url = access.Url,
-            Name = agent,
-            TlsOpts = new NatsTlsOpts { ConfigureClientAuthentication = access.Secure },
-            InboxPrefix = PoolGrants.InboxOf(AgentId.Parse(agent)),
-        });
+        NatsConnection connection = BrokerClients.Create(access, agent);
         _opened.Add(connection);
-        await connection.ConnectAsync(Ct);
+        await connection.ConnectAsync();
         return connection;
     }
 
     private async Task AskAsync(NatsConnection connection, string subject, byte[] words)
     {
-        NatsMsg<string> answer = await connection.RequestAsync<byte[], string>(subject, words, Ct);
-        Assert.NotNull(answer.Data);
+        NatsMsg<string> answer = await connection.RequestAsync<byte[], string>(subject, words, cancellationToken: Ct);
+        Assert.True(answer.Data is not null || answer.Headers is not null);
     }
 
     private async Task<string> ErrorAsync(NatsConnection connection)
     {
         await connection.PingAsync(Ct);
-        while (true)
-        {
-            if (await connection.Events.ReadAsync(Ct) is NatsEvent.ServerError error)
-            {
-                return error.Message;
-            }
-        }
+        return await _errors.Reader.ReadAsync(Ct);
     }
 
     private async Task<List<AgentInput.PoolEntry>> ReadAsync(NatsJobPool pool, int count)

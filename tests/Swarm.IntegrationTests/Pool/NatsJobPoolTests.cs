@@ -1,10 +1,14 @@
 using System.Buffers.Text;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
+using NATS.Client.Core;
+using NATS.Client.JetStream;
+using NATS.Client.JetStream.Models;
 using Swarm.Agent;
 using Swarm.Agent.Broker;
 using Swarm.Agent.Identity;
 using Swarm.Agent.Pool;
+using Swarm.Agent.Pool.Connection;
 using Swarm.Agent.Ports;
 using Swarm.Agent.Wire;
 using Swarm.Core;
@@ -12,8 +16,6 @@ using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Identity;
 using Swarm.IntegrationTests.Support;
 using Swarm.Model;
-using Swarm.Nats;
-using Swarm.Nats.JetStream;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Pool;
@@ -183,9 +185,9 @@ public sealed class NatsJobPoolTests : JobPoolContract
         await using NatsConnection mallory = await ConnectAsync("mallory");
         NatsJSContext context = new(mallory);
 
-        await context.PublishAsync("_R_.swarm.s1.log.mallory.joining", new byte[] { 255, 255 }, Ct);
-        await context.PublishAsync("_R_.swarm.s1.log.mallory.joining", Array.Empty<byte>(), Ct);
-        await context.PublishAsync("_R_.swarm.s1.log.mallory.what", "?", Ct);
+        await StoreAsync(context, "_R_.swarm.s1.log.mallory.joining", new byte[] { 255, 255 });
+        await StoreAsync(context, "_R_.swarm.s1.log.mallory.joining", Array.Empty<byte>());
+        await StoreAsync(context, "_R_.swarm.s1.log.mallory.what", "?");
         await pool.AppendAsync(PoolEntries.Numbered(4), Ct);
         List<AgentInput> read = await TakeAsync(pool, 0, 2);
 
@@ -252,10 +254,10 @@ public sealed class NatsJobPoolTests : JobPoolContract
         await using NatsConnection bob = await ConnectAsync("bob");
         NatsJSContext context = new(bob);
 
-        await context.PublishAsync("_R_.swarm.s1.log.bob.campaign", Submission(2), Ct);
-        await context.PublishAsync("_R_.swarm.s1.log.bob.part", PoolCodec.EncodePart(campaign.Bytes), Ct);
-        await context.PublishAsync("_R_.swarm.s1.log.bob.campaign", Submission(1), Ct);
-        await context.PublishAsync("_R_.swarm.s1.log.bob.campaign", Submission(2), Ct);
+        await StoreAsync(context, "_R_.swarm.s1.log.bob.campaign", Submission(2));
+        await StoreAsync(context, "_R_.swarm.s1.log.bob.part", PoolCodec.EncodePart(campaign.Bytes));
+        await StoreAsync(context, "_R_.swarm.s1.log.bob.campaign", Submission(1));
+        await StoreAsync(context, "_R_.swarm.s1.log.bob.campaign", Submission(2));
         List<AgentInput> read = await TakeAsync(pool, 0, 2);
 
         Assert.Equal(4UL, Assert.IsType<AgentInput.PoolEntry>(read[0]).Sequence);
@@ -352,7 +354,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
         string[] streams = [LogStream, "OBJ_SWARM_BLOBS_s1"];
         foreach (string name in streams)
         {
-            StreamConfig closed = (await context.GetStreamAsync(name, Ct)).Info.Config;
+            StreamConfig closed = (await context.GetStreamAsync(name, cancellationToken: Ct)).Info.Config;
             await context.DeleteStreamAsync(name, Ct);
             bool isLog = name == LogStream;
             await context.CreateStreamAsync(
@@ -368,7 +370,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
 
         foreach (string name in streams)
         {
-            NatsJSStream stream = await context.GetStreamAsync(name, Ct);
+            INatsJSStream stream = await context.GetStreamAsync(name, cancellationToken: Ct);
             await Assert.ThrowsAsync<NatsJSApiException>(
                 async () => await stream.PurgeAsync(new StreamPurgeRequest(), Ct));
         }
@@ -436,14 +438,14 @@ public sealed class NatsJobPoolTests : JobPoolContract
     public async Task The_brokers_clock_is_compared_with_this_hosts_and_leaves_nothing_behind()
     {
         NatsJobPool pool = await OpenAsync(Alice, new PoolOptions());
-        await using NatsConnection connection = await ConnectAsync("alice");
-        NatsJSContext context = new(connection);
+        await using BrokerConnection connection =
+            await BrokerClients.OpenAsync(await _state!.AccessAsync(_broker!, "alice"), Alice);
         TimeSpan late = TimeSpan.FromHours(1);
 
         TimeSpan? same = await pool.ClockAheadAsync(Ct);
-        TimeSpan behind = await BrokerClock.AheadAsync(context, LogStream, new ShiftedTime(late), Ct);
-        TimeSpan ahead = await BrokerClock.AheadAsync(context, LogStream, new ShiftedTime(-late), Ct);
-        NatsJSStream log = await context.GetStreamAsync(LogStream, Ct);
+        TimeSpan behind = await BrokerClock.AheadAsync(connection, LogStream, new ShiftedTime(late), Ct);
+        TimeSpan ahead = await BrokerClock.AheadAsync(connection, LogStream, new ShiftedTime(-late), Ct);
+        INatsJSStream log = await connection.JetStream.GetStreamAsync(LogStream, cancellationToken: Ct);
 
         Assert.False(BrokerClock.IsApart(same!.Value));
         Assert.True(BrokerClock.IsApart(behind));
@@ -590,22 +592,19 @@ public sealed class NatsJobPoolTests : JobPoolContract
         string metadata =
             $$"""{"name":"{{name}}","nuid":"evil","size":{{other.Length}},"chunks":1,"digest":"SHA-256={{hash}}"}""";
         string meta = Base64Url.EncodeToString(Encoding.UTF8.GetBytes(name.ToString()));
-        await context.PublishAsync($"{Store}.C.evil", other, Ct);
-        await context.PublishAsync(
-            $"{Store}.M.{meta.PadRight((meta.Length + 3) / 4 * 4, '=')}", Encoding.UTF8.GetBytes(metadata), Ct);
+        await StoreAsync(context, $"{Store}.C.evil", other);
+        await StoreAsync(
+            context, $"{Store}.M.{meta.PadRight((meta.Length + 3) / 4 * 4, '=')}", Encoding.UTF8.GetBytes(metadata));
     }
+
+    private async Task StoreAsync<T>(NatsJSContext context, string subject, T data) =>
+        (await context.PublishAsync(subject, data, cancellationToken: Ct)).EnsureSuccess();
 
     private async Task<NatsConnection> ConnectAsync(string agent)
     {
         BrokerAccess access = await _state!.LetInAsync(_broker!, agent);
-        NatsConnection connection = new(NatsOpts.Default with
-        {
-            Url = access.Url,
-            Name = agent,
-            TlsOpts = new NatsTlsOpts { ConfigureClientAuthentication = access.Secure },
-            InboxPrefix = PoolGrants.InboxOf(AgentId.Parse(agent)),
-        });
-        await connection.ConnectAsync(Ct);
+        NatsConnection connection = BrokerClients.Create(access, agent);
+        await connection.ConnectAsync();
         return connection;
     }
 
@@ -661,7 +660,8 @@ public sealed class NatsJobPoolTests : JobPoolContract
     private async Task<ulong> LastAsync()
     {
         await using NatsConnection connection = await ConnectAsync("alice");
-        return (await new NatsJSContext(connection).GetStreamAsync(LogStream, Ct)).Info.State.LastSeq;
+        NatsJSContext context = new(connection);
+        return (await context.GetStreamAsync(LogStream, cancellationToken: Ct)).Info.State.LastSeq;
     }
 
     private async Task WaitForEntryAsync(NatsJobPool pool, ulong last)

@@ -10,6 +10,9 @@ namespace Swarm.IntegrationTests.Pool;
 /// <summary>Entries and campaigns to put into a pool.</summary>
 internal static class PoolEntries
 {
+    /// <summary>A well-formed key that nobody signs with.</summary>
+    public static PublicKey Key { get; } = new([4, .. new byte[64]]);
+
     /// <summary>An entry that carries a number.</summary>
     public static PoolEvent Numbered(ulong number) => new PoolEvent.Leaving(new Incarnation(number));
 

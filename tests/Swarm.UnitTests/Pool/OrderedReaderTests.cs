@@ -1,0 +1,46 @@
+using NATS.Client.Core;
+using NATS.Client.JetStream;
+using NATS.Client.JetStream.Models;
+using Swarm.Agent.Pool;
+using Swarm.Agent.Pool.Connection;
+using Xunit;
+
+namespace Swarm.UnitTests.Pool;
+
+/// <summary>How the reader interprets what the broker says about a stream and its messages.</summary>
+public sealed class OrderedReaderTests
+{
+    [Theory]
+    [InlineData(false, null, true)]
+    [InlineData(true, "n1", true)]
+    [InlineData(true, null, false)]
+    public void A_stream_that_ends_too_early_has_lost_messages_unless_it_has_no_leader(
+        bool isClustered, string? leader, bool isFinal)
+    {
+        StreamInfo info = new()
+        {
+            Config = new StreamConfig("S", ["s"]),
+            State = new StreamState { LastSeq = 75 },
+            Cluster = isClustered ? new ClusterInfo { Leader = leader } : null,
+        };
+        OrderedReader.RequireUpTo(info, 75);
+
+        NatsException error = Assert.ThrowsAny<NatsException>(() => OrderedReader.RequireUpTo(info, 98));
+        Assert.Equal(isFinal, error is NatsJSException);
+        Assert.Equal(!isFinal, BrokerErrors.IsOutage(error));
+    }
+
+    [Theory]
+    [InlineData("$JS.ACK.S.c.1.42.7.1700000000123456789.5")]
+    [InlineData("$JS.ACK.domain.account.S.c.1.42.7.1700000000123456789.5")]
+    [InlineData("$JS.ACK._.account.S.c.1.42.7.1700000000123456789.5.more.tokens")]
+    public void A_reply_subject_gives_the_sequences_and_the_time_in_microseconds(string reply) =>
+        Assert.Equal(new Delivery(42, 7, 1_700_000_000_123_456, 5), Delivery.Parse(reply));
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("_INBOX.a.b.c.1.42.7.17.5")]
+    [InlineData("$JS.ACK.S.c.1.42.7.17")]
+    [InlineData("$JS.ACK.S.c.1.x.7.17.5")]
+    public void Any_other_subject_is_no_delivery(string? reply) => Assert.Null(Delivery.Parse(reply));
+}
