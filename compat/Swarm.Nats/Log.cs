@@ -51,8 +51,8 @@ internal static partial class Log
     [LoggerMessage(3005, LogLevel.Warning, "the broker is about to stop")]
     private static partial void LameDuck(ILogger log);
 
-    [LoggerMessage(3006, LogLevel.Warning, "closed with {Bytes} bytes that never reached the broker")]
-    internal static partial void NotDrained(ILogger log, int bytes);
+    [LoggerMessage(3006, LogLevel.Warning, "closed with at least {Bytes} bytes that never reached the broker")]
+    internal static partial void NotDrained(ILogger log, long bytes);
 
     [LoggerMessage(3007, LogLevel.Information, "consumer {Consumer} is made anew after sequence {Sequence}: {Reason}")]
     internal static partial void ConsumerRecreated(ILogger log, string consumer, ulong sequence, string reason);

@@ -1,6 +1,7 @@
 namespace Swarm.Nats;
 
 /// <summary>Who we are to the server; an address with a user or token of its own overrides it.</summary>
+[Obsolete("Use NATS.Client.Core.NatsAuthOpts.", DiagnosticId = "SWARM0001")]
 public sealed record NatsAuthOpts
 {
     /// <summary>Nothing but what TLS shows.</summary>

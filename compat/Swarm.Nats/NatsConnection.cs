@@ -1,12 +1,12 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using System.Text;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
+using Swarm.Nats.Adapters;
 using Swarm.Nats.Protocol;
-using Swarm.Nats.Requests;
-using Swarm.Nats.Transport;
+using Official = NATS.Client.Core;
+using OfficialJS = NATS.Client.JetStream;
 
 namespace Swarm.Nats;
 
@@ -14,22 +14,21 @@ namespace Swarm.Nats;
 /// A connection to a NATS server, shared by the whole process. Once open it stays so: a lost connection is opened
 /// again, subscriptions resume, and what was published meanwhile waits in a bounded buffer.
 /// </summary>
+[Obsolete("Use NATS.Client.Core.NatsConnection.", DiagnosticId = "SWARM0001")]
 public sealed class NatsConnection : IAsyncDisposable
 {
     private const int EventCapacity = 64;
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(2);
     private static readonly SearchValues<char> NotInSubjects = SearchValues.Create(" \t\r\n\0");
 
-    private readonly ConcurrentDictionary<long, Subscription> _subscriptions = new();
+    private readonly ConcurrentDictionary<Subscription, bool> _subscriptions = new();
     private readonly Channel<NatsEvent> _events = Channel.CreateBounded<NatsEvent>(
         new BoundedChannelOptions(EventCapacity) { FullMode = BoundedChannelFullMode.DropOldest });
 
-    private readonly CancellationTokenSource _closing = new();
-    private readonly ReplyMux _mux;
-    private readonly Reconnect _link;
+    private readonly ClientErrors _errors = new();
+    private readonly ClientOptions _options;
     private readonly ILogger _log;
-    private Task _running = Task.CompletedTask;
-    private long _lastSid;
+    private int _failedAttempts;
     private int _started;
     private int _disposed;
 
@@ -40,27 +39,45 @@ public sealed class NatsConnection : IAsyncDisposable
     {
         Opts = opts;
         _log = opts.LoggerFactory.CreateLogger<NatsConnection>();
-        Writer = new NatsWriter(opts.WriterBufferSizeBytes);
-        _mux = new ReplyMux(NewInbox(), opts.TimeProvider);
-        Add(_mux);
-        _link = new Reconnect(this, NatsUri.ParseList(opts.Url, opts.AuthOpts));
+        _options = new ClientOptions(opts);
+        Outbox = new Outbox(opts);
+        Client = _options.CreateClient(_errors);
+        JetStream = new OfficialJS.NatsJSContext(Client);
+        Client.ConnectionOpened += (_, _) => HandleAsync(OnOpened);
+        Client.ConnectionDisconnected += (_, _) => IsDisposed ? ValueTask.CompletedTask : OnDisconnectedAsync();
+        Client.ReconnectFailed += (_, failed) =>
+            HandleAsync(
+                () => Report(new NatsEvent.ReconnectFailed(++_failedAttempts, _errors.Take() ?? failed.Message)));
+        Client.ServerError += (_, error) => HandleAsync(() => Report(new NatsEvent.ServerError(error.Error)));
+        Client.LameDuckModeActivated += (_, _) => HandleAsync(() => Report(new NatsEvent.LameDuckModeActivated()));
     }
 
     /// <summary>The options it was made with.</summary>
     public NatsOpts Opts { get; }
 
     /// <summary>Where it is in its life.</summary>
-    public NatsConnectionState ConnectionState => _link.State;
+    public NatsConnectionState ConnectionState => Client.ConnectionState switch
+    {
+        _ when IsDisposed => NatsConnectionState.Closed,
+        Official.NatsConnectionState.Connecting => NatsConnectionState.Connecting,
+        Official.NatsConnectionState.Open => NatsConnectionState.Open,
+        Official.NatsConnectionState.Reconnecting => NatsConnectionState.Reconnecting,
+        _ => NatsConnectionState.Closed,
+    };
 
     /// <summary>The server of the present or last connection; null before the first.</summary>
-    public ServerInfo? ServerInfo => _link.Server;
+    public ServerInfo? ServerInfo => Client.ServerInfo is { } info ? ServerInfo.Of(info) : null;
 
     /// <summary>What happened unasked, for one reader. The newest 64 are kept.</summary>
     public ChannelReader<NatsEvent> Events => _events.Reader;
 
-    internal NatsWriter Writer { get; }
+    internal Official.NatsConnection Client { get; }
 
-    internal ICollection<Subscription> Subscriptions => _subscriptions.Values;
+    internal OfficialJS.NatsJSContext JetStream { get; }
+
+    internal Outbox Outbox { get; }
+
+    private bool IsDisposed => Volatile.Read(ref _disposed) == 1;
 
     /// <summary>Opens the connection, trying each address once.</summary>
     /// <param name="ct">Ends the attempt.</param>
@@ -73,17 +90,18 @@ public sealed class NatsConnection : IAsyncDisposable
             return;
         }
 
-        NatsSocket? socket = null;
+        var isOpen = false;
         try
         {
-            socket = await _link.OpenFirstAsync(ct).ConfigureAwait(false);
+            Task opened = Outbox.Opened;
+            await OpenAsync(_options.Count, ct).ConfigureAwait(false);
+            await opened.WaitAsync(ct).ConfigureAwait(false);
+            isOpen = true;
         }
         finally
         {
-            Volatile.Write(ref _started, socket is null ? 0 : 1);
+            Volatile.Write(ref _started, isOpen ? 1 : 0);
         }
-
-        _running = RunAsync(socket);
     }
 
     /// <summary>Publishes a message.</summary>
@@ -113,8 +131,13 @@ public sealed class NatsConnection : IAsyncDisposable
             RequireSubject(replyTo);
         }
 
-        var msg = new OutgoingMsg(subject, ReplySubject.Of(replyTo), headers, NatsSerializers.Write(data));
-        return SendAsync(subject, msg, urgent: false, ct);
+        // It may wait in the buffer after the caller has gone on, so it is copied.
+        byte[] payload = Prepare(subject, data, headers).ToArray();
+        Official.NatsHeaders? converted = Conversions.ToOfficial(headers);
+        return Outbox.PublishAsync(
+            token => Client.PublishAsync(subject, payload, converted, replyTo, cancellationToken: token),
+            subject.Length + Conversions.SizeOf(headers) + payload.Length,
+            ct);
     }
 
     /// <summary>Subscribes at once; the subscription is on its way to the server when this returns.</summary>
@@ -127,6 +150,11 @@ public sealed class NatsConnection : IAsyncDisposable
     {
         ct.ThrowIfCancellationRequested();
         RequireSubject(subject);
+        if (queueGroup is not null)
+        {
+            RequireSubject(queueGroup);
+        }
+
         return new ValueTask<NatsSub<T>>(new NatsSub<T>(this, subject, queueGroup));
     }
 
@@ -169,26 +197,33 @@ public sealed class NatsConnection : IAsyncDisposable
     /// <param name="subject">Whom to ask.</param>
     /// <param name="data">The question.</param>
     /// <param name="headers">Headers, or null.</param>
-    /// <param name="timeout">How long to wait; it is checked about every 25 ms.</param>
+    /// <param name="timeout">How long to wait.</param>
     /// <param name="ct">Ends the wait.</param>
     /// <returns>The answer.</returns>
     /// <exception cref="NatsException">As for the shorter form.</exception>
     public async ValueTask<NatsMsg<TReply>> RequestAsync<TRequest, TReply>(
         string subject, TRequest data, NatsHeaders? headers, TimeSpan timeout, CancellationToken ct)
     {
-        var waiter = new RequestWaiter<TReply>(this);
-        ReplySubject reply = _mux.Enter(waiter, timeout, out bool alone);
-        using CancellationTokenRegistration leave = Abandon(waiter.Token, ct);
-        try
+        NatsSerializers.Require<TReply>();
+        ReadOnlyMemory<byte> payload = Prepare(subject, data, headers);
+        Official.NatsHeaders? converted = Conversions.ToOfficial(headers);
+        Official.NatsMsg<byte[]> reply = await Outbox.RequestAsync(
+            token => Client.RequestAsync<ReadOnlyMemory<byte>, byte[]>(
+                subject, payload, converted, cancellationToken: token),
+            timeout,
+            ct).ConfigureAwait(false);
+        if (reply.Error is { } malformed)
         {
-            var msg = new OutgoingMsg(subject, reply, headers, NatsSerializers.Write(data));
-            await SendAsync(subject, msg, alone, ct).ConfigureAwait(false);
-            return await waiter.Answer.ConfigureAwait(false);
+            throw new NatsException($"the reply to {subject} cannot be read: {malformed.Message}", malformed);
         }
-        finally
-        {
-            _mux.TryLeave(waiter.Token, out _);
-        }
+
+        return new NatsMsg<TReply>(
+            reply.Subject,
+            reply.ReplyTo,
+            reply.Size - reply.Subject.Length - (reply.ReplyTo?.Length ?? 0),
+            reply.Headers is null ? null : Conversions.ToHeaders(reply.Headers),
+            NatsSerializers.Read<TReply>(new ReadOnlySequence<byte>(reply.Data ?? [])),
+            this);
     }
 
     /// <summary>Asks the server whether it is alive; everything published before has reached it by then.</summary>
@@ -198,7 +233,12 @@ public sealed class NatsConnection : IAsyncDisposable
     public async ValueTask<TimeSpan> PingAsync(CancellationToken ct)
     {
         long start = Opts.TimeProvider.GetTimestamp();
-        await _link.Pings.SendAsync(Writer).WaitAsync(ct).ConfigureAwait(false);
+        if (ConnectionState != NatsConnectionState.Open)
+        {
+            throw new NatsConnectionLostException("it is down now");
+        }
+
+        await PingCoreAsync(Timeout.InfiniteTimeSpan, ct).ConfigureAwait(false);
         return Opts.TimeProvider.GetElapsedTime(start);
     }
 
@@ -215,78 +255,51 @@ public sealed class NatsConnection : IAsyncDisposable
             return;
         }
 
-        if (ConnectionState == NatsConnectionState.Open)
+        if (Client.ConnectionState == Official.NatsConnectionState.Open)
         {
             await DrainAsync().ConfigureAwait(false);
         }
 
-        await _closing.CancelAsync().ConfigureAwait(false);
-        try
+        await Outbox.DisposeAsync().ConfigureAwait(false);
+        await Client.DisposeAsync().ConfigureAwait(false);
+        foreach (Subscription subscription in _subscriptions.Keys)
         {
-            await _running.ConfigureAwait(false);
-        }
-        finally
-        {
-            CloseAll();
-            _mux.Dispose();
+            subscription.OnClosed();
         }
 
-        _closing.Dispose();
+        _events.Writer.TryComplete();
     }
 
-    /// <summary>Checks a message and gives it to the writer.</summary>
-    internal ValueTask SendAsync(string subject, in OutgoingMsg msg, bool urgent, CancellationToken ct)
+    /// <summary>Checks that a message can be sent, and returns its payload as bytes.</summary>
+    internal ReadOnlyMemory<byte> Prepare<T>(string subject, T data, NatsHeaders? headers)
     {
+        ObjectDisposedException.ThrowIf(IsDisposed, this);
         RequireSubject(subject);
         RequireStarted();
-        int limitBytes = _link.Server?.MaxPayload ?? int.MaxValue;
-        return msg.BodyBytes <= limitBytes
-            ? Writer.WriteAsync(msg, urgent, ct)
-            : throw new NatsPayloadTooLargeException(msg.BodyBytes, limitBytes);
+        ReadOnlyMemory<byte> payload = NatsSerializers.Write(data);
+        int sizeBytes = Conversions.SizeOf(headers) + payload.Length;
+        int limitBytes = Client.ServerInfo?.MaxPayload ?? int.MaxValue;
+        return sizeBytes <= limitBytes ? payload : throw new NatsPayloadTooLargeException(sizeBytes, limitBytes);
     }
 
-    /// <summary>Says something that may be lost, without payload and without waiting.</summary>
+    /// <summary>Sends an empty message without waiting; it may be lost.</summary>
     internal void TryPublish(string subject) =>
-        Writer.TryWriteControl(Encoding.UTF8.GetBytes($"PUB {subject} 0\r\n\r\n"), isPing: false);
-
-    /// <summary>Enters somebody who waits for an answer.</summary>
-    internal ReplySubject Enter(ReplyWaiter waiter, TimeSpan timeout, out bool alone) =>
-        _mux.Enter(waiter, timeout, out alone);
-
-    /// <summary>Ends a wait, unless its answer was quicker.</summary>
-    internal void Fail(long token, Exception error) => _mux.Fail(token, error);
-
-    /// <summary>Ends a wait when its caller gives up.</summary>
-    internal CancellationTokenRegistration Abandon(long token, CancellationToken ct) => ct.CanBeCanceled
-        ? ct.UnsafeRegister((_, canceled) => _mux.Fail(token, new OperationCanceledException(canceled)), null)
-        : default;
+        Outbox.Post(token => Client.PublishAsync(subject, cancellationToken: token));
 
     internal void Add(Subscription subscription)
     {
-        subscription.Sid = Interlocked.Increment(ref _lastSid);
-        _subscriptions[subscription.Sid] = subscription;
-        Writer.TryWriteControl(SubscribeLine(subscription), isPing: false);
+        _subscriptions[subscription] = true;
+        Outbox.Post(token => Client.AddSubAsync(subscription, token));
     }
 
     internal void Remove(Subscription subscription)
     {
-        if (_subscriptions.TryRemove(subscription.Sid, out _))
+        if (_subscriptions.TryRemove(subscription, out _))
         {
-            Writer.TryWriteControl(Encoding.ASCII.GetBytes($"UNSUB {subscription.Sid}\r\n"), isPing: false);
+            Outbox.Post(token => new ValueTask(subscription.DisposeAsync().AsTask().WaitAsync(token)));
             subscription.OnClosed();
         }
     }
-
-    internal void Deliver(in NatsFrame frame)
-    {
-        if (_subscriptions.TryGetValue(frame.Sid, out Subscription? subscription))
-        {
-            subscription.OnMessage(frame);
-        }
-    }
-
-    internal static byte[] SubscribeLine(Subscription s) => Encoding.UTF8.GetBytes(
-        s.QueueGroup is null ? $"SUB {s.Subject} {s.Sid}\r\n" : $"SUB {s.Subject} {s.QueueGroup} {s.Sid}\r\n");
 
     internal void Report(NatsEvent happened)
     {
@@ -310,40 +323,68 @@ public sealed class NatsConnection : IAsyncDisposable
         }
     }
 
-    /// <summary>If a bug of ours ends this early, everybody who waits is told, and closing throws it.</summary>
-    private async Task RunAsync(NatsSocket socket)
+    // The client moves on to the next address if TCP fails, but not if the handshake does.
+    private async Task OpenAsync(int attempts, CancellationToken ct)
     {
         try
         {
-            await _link.RunAsync(socket, _closing.Token).ConfigureAwait(false);
+            await Client.ConnectAsync().AsTask().WaitAsync(ct).ConfigureAwait(false);
         }
-        finally
+        catch (Official.NatsException e) when (attempts > 1 && e.InnerException is not null)
         {
-            CloseAll();
+            await OpenAsync(attempts - 1, ct).ConfigureAwait(false);
+        }
+        catch (Official.NatsException e)
+        {
+            throw Conversions.ToConnectError(e, _options.Current, _errors.Take());
         }
     }
 
-    private void CloseAll()
+    // The client raises its events one at a time and in order.
+    private ValueTask HandleAsync(Action handler)
     {
-        Writer.Close();
-        foreach (Subscription subscription in _subscriptions.Values)
+        if (!IsDisposed)
         {
-            subscription.OnClosed();
+            handler();
         }
 
-        _events.Writer.TryComplete();
+        return ValueTask.CompletedTask;
     }
+
+    private void OnOpened()
+    {
+        _failedAttempts = 0;
+        _errors.Take();
+        Report(new NatsEvent.Connected(ServerInfo!));
+        Outbox.OnOpened();
+    }
+
+    private async ValueTask OnDisconnectedAsync()
+    {
+        Task failing = Outbox.OnDisconnectedAsync();
+        foreach (Subscription subscription in _subscriptions.Keys)
+        {
+            subscription.OnConnectionLost();
+        }
+
+        Report(new NatsEvent.Disconnected(_errors.Take() ?? "the socket was closed"));
+        await failing.ConfigureAwait(false);
+    }
+
+    // The client pools its pings, so one that is still queued is abandoned rather than canceled.
+    private ValueTask<TimeSpan> PingCoreAsync(TimeSpan timeout, CancellationToken ct) => Outbox.RequestAsync(
+        token =>
+            new ValueTask<TimeSpan>(Client.PingAsync(CancellationToken.None).AsTask().WaitAsync(token)), timeout, ct);
 
     private async Task DrainAsync()
     {
         try
         {
-            using var limit = new CancellationTokenSource(DrainTimeout, Opts.TimeProvider);
-            await PingAsync(limit.Token).ConfigureAwait(false);
+            await PingCoreAsync(DrainTimeout, CancellationToken.None).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is NatsException or OperationCanceledException)
+        catch (NatsException)
         {
-            Log.NotDrained(_log, Writer.PendingBytes);
+            Log.NotDrained(_log, Outbox.WaitingBytes);
         }
     }
 }

@@ -1,6 +1,7 @@
 namespace Swarm.Nats;
 
 /// <summary>Something went wrong between us and the broker; the message says what and, if known, the remedy.</summary>
+[Obsolete("Use NATS.Client.Core.NatsException.", DiagnosticId = "SWARM0001")]
 public class NatsException : Exception
 {
     /// <summary>Creates it.</summary>

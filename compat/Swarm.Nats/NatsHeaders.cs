@@ -4,6 +4,7 @@ using System.Collections;
 namespace Swarm.Nats;
 
 /// <summary>Named lines before a payload. Names keep their case; a name may have several values.</summary>
+[Obsolete("Use NATS.Client.Core.NatsHeaders.", DiagnosticId = "SWARM0001")]
 public sealed class NatsHeaders : IEnumerable<KeyValuePair<string, string>>
 {
     private static readonly SearchValues<char> LineEnds = SearchValues.Create("\r\n");

@@ -8,6 +8,7 @@ namespace Swarm.Nats;
 /// <param name="Headers">Its headers; null when it has none.</param>
 /// <param name="Data">Its payload.</param>
 /// <param name="Connection">Where it came from, for the answer.</param>
+[Obsolete("Use NATS.Client.Core.NatsMsg.", DiagnosticId = "SWARM0001")]
 public readonly record struct NatsMsg<T>(
     string Subject, string? ReplyTo, int Size, NatsHeaders? Headers, T Data, NatsConnection Connection)
 {

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Swarm.Nats;
 
 /// <summary>Everything a connection can be told; immutable, changed with <c>with</c>.</summary>
+[Obsolete("Use NATS.Client.Core.NatsOpts.", DiagnosticId = "SWARM0001")]
 public sealed record NatsOpts
 {
     /// <summary>The defaults below.</summary>
@@ -48,11 +49,11 @@ public sealed record NatsOpts
     /// <summary>How many pings may stay unanswered. Default 2.</summary>
     public int MaxPingOut { get; init; } = 2;
 
-    /// <summary>The wait before the first attempt to reconnect, doubled each time. Default 50 ms.</summary>
+    /// <summary>The wait after the first failed attempt to reconnect, doubled each time. Default 50 ms.</summary>
     public TimeSpan ReconnectWaitMin { get; init; } = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
-    /// The longest wait between attempts, of which up to a half is taken away at random. Default 2 s.
+    /// The longest wait between attempts. Default 2 s.
     /// </summary>
     public TimeSpan ReconnectWaitMax { get; init; } = TimeSpan.FromSeconds(2);
 
@@ -68,6 +69,6 @@ public sealed record NatsOpts
     /// <summary>Where log lines go. Default nowhere.</summary>
     public ILoggerFactory LoggerFactory { get; init; } = NullLoggerFactory.Instance;
 
-    /// <summary>The clock of every time limit here.</summary>
+    /// <summary>The clock of requests and consumers. Connecting and pings use the system clock.</summary>
     public TimeProvider TimeProvider { get; init; } = TimeProvider.System;
 }

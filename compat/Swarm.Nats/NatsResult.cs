@@ -4,6 +4,7 @@ namespace Swarm.Nats;
 
 /// <summary>A value, or the reason why there is none: for callers to whom failure is no news.</summary>
 /// <typeparam name="T">The value's type.</typeparam>
+[Obsolete("Use NATS.Client.Core.NatsResult.", DiagnosticId = "SWARM0001")]
 public readonly struct NatsResult<T>
 {
     private readonly T? _value;

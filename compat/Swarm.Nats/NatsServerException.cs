@@ -1,10 +1,8 @@
-using System.Buffers;
-using System.Text;
-
 namespace Swarm.Nats;
 
 /// <summary>The server refused us with an -ERR, such as "Authorization Violation".</summary>
 /// <param name="error">The server's words.</param>
+[Obsolete("Use NATS.Client.Core.NatsServerException.", DiagnosticId = "SWARM0001")]
 public sealed class NatsServerException(string error) : NatsException($"the broker refused: {error}")
 {
     /// <summary>The server's words.</summary>
@@ -14,7 +12,4 @@ public sealed class NatsServerException(string error) : NatsException($"the brok
     public bool IsAuthError =>
         Error.Contains("Authorization", StringComparison.OrdinalIgnoreCase)
         || Error.Contains("Authentication", StringComparison.OrdinalIgnoreCase);
-
-    internal static string TextOf(ReadOnlySequence<byte> payload) =>
-        Encoding.UTF8.GetString(payload).Trim(' ', '\'');
 }

@@ -1,7 +1,7 @@
+using System.Buffers;
 using System.Runtime.CompilerServices;
-using System.Text;
 using System.Threading.Channels;
-using Swarm.Nats.Protocol;
+using Swarm.Nats.Adapters;
 
 namespace Swarm.Nats;
 
@@ -10,6 +10,7 @@ namespace Swarm.Nats;
 /// the connection reports a slow consumer.
 /// </summary>
 /// <typeparam name="T">What payloads are read as.</typeparam>
+[Obsolete("Use NATS.Client.Core.NatsSub.", DiagnosticId = "SWARM0001")]
 public sealed class NatsSub<T> : IAsyncDisposable
 {
     private readonly Inlet _inlet;
@@ -77,9 +78,9 @@ public sealed class NatsSub<T> : IAsyncDisposable
 
     /// <summary>The side of the subscription that the reading thread sees.</summary>
     private sealed class Inlet(NatsConnection connection, string subject, string? queueGroup)
-        : Subscription(subject, queueGroup)
+        : Subscription(connection, subject, queueGroup)
     {
-        private readonly SubjectCache _subjects = new();
+        private readonly NatsConnection _owner = connection;
         private readonly Channel<NatsMsg<T>> _channel = Channel.CreateBounded<NatsMsg<T>>(
             new BoundedChannelOptions(connection.Opts.SubPendingChannelCapacity) { SingleWriter = true });
 
@@ -97,26 +98,19 @@ public sealed class NatsSub<T> : IAsyncDisposable
 
         internal ValueTask<bool> WaitToReadAsync(CancellationToken ct) => _channel.Reader.WaitToReadAsync(ct);
 
-        internal override void OnMessage(in NatsFrame frame)
+        internal override void OnMessage(
+            string subject, string? replyTo, NatsHeaders? headers, ReadOnlySequence<byte> payload, int sizeBytes)
         {
-            long sizeBytes = frame.Headers.Length + frame.Payload.Length;
             long heldBytes = Interlocked.Add(ref _heldBytes, sizeBytes);
-            bool fits = heldBytes <= connection.Opts.SubPendingSizeBytes || heldBytes == sizeBytes;
-            if (!fits || !_channel.Writer.TryWrite(Read(frame, (int)sizeBytes)))
+            bool fits = heldBytes <= _owner.Opts.SubPendingSizeBytes || heldBytes == sizeBytes;
+            if (!fits || !_channel.Writer.TryWrite(
+                new NatsMsg<T>(subject, replyTo, sizeBytes, headers, NatsSerializers.Read<T>(payload), _owner)))
             {
                 Interlocked.Add(ref _heldBytes, -sizeBytes);
-                connection.Report(new NatsEvent.SlowConsumer(Subject, Interlocked.Increment(ref _dropped)));
+                _owner.Report(new NatsEvent.SlowConsumer(Subject, Interlocked.Increment(ref _dropped)));
             }
         }
 
         internal override void OnClosed() => _channel.Writer.TryComplete();
-
-        private NatsMsg<T> Read(in NatsFrame frame, int sizeBytes) => new(
-            _subjects.Get(frame.Subject),
-            frame.ReplyTo.IsEmpty ? null : Encoding.UTF8.GetString(frame.ReplyTo),
-            sizeBytes,
-            frame.Headers.IsEmpty ? null : HeaderCodec.Read(frame.Headers),
-            NatsSerializers.Read<T>(frame.Payload),
-            connection);
     }
 }

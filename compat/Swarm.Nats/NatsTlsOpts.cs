@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Swarm.Nats;
 
 /// <summary>How a connection is encrypted, and who both sides are.</summary>
+[Obsolete("Use NATS.Client.Core.NatsTlsOpts.", DiagnosticId = "SWARM0001")]
 public sealed record NatsTlsOpts
 {
     /// <summary>When TLS is used. Default: when the address or the server asks for it.</summary>

@@ -6,6 +6,7 @@ namespace Swarm.Nats.JetStream;
 /// <param name="Code">Like an HTTP status: 400, 404, 503.</param>
 /// <param name="ErrCode">The server's stable number of this very error.</param>
 /// <param name="Description">The server's words.</param>
+[Obsolete("Use NATS.Client.JetStream.Models.ApiError.", DiagnosticId = "SWARM0001")]
 public sealed record ApiError(
     [property: JsonPropertyName("code")] int Code,
     [property: JsonPropertyName("err_code")] int ErrCode,

@@ -1,6 +1,7 @@
 namespace Swarm.Nats.JetStream;
 
 /// <summary>What a pull consumer is. What is null is left to the server; what is set must come back.</summary>
+[Obsolete("Use NATS.Client.JetStream.Models.ConsumerConfig.", DiagnosticId = "SWARM0001")]
 public sealed record ConsumerConfig
 {
     /// <summary>The name of an ephemeral consumer; leave it null for a durable one.</summary>

@@ -4,6 +4,7 @@ namespace Swarm.Nats.JetStream;
 
 /// <summary>What a consumer expects for each message.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<ConsumerConfigAckPolicy>))]
+[Obsolete("Use NATS.Client.JetStream.Models.ConsumerConfigAckPolicy.", DiagnosticId = "SWARM0001")]
 public enum ConsumerConfigAckPolicy
 {
     /// <summary>An acknowledgement of each.</summary>

@@ -4,6 +4,7 @@ namespace Swarm.Nats.JetStream;
 
 /// <summary>Where a consumer starts.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<ConsumerConfigDeliverPolicy>))]
+[Obsolete("Use NATS.Client.JetStream.Models.ConsumerConfigDeliverPolicy.", DiagnosticId = "SWARM0001")]
 public enum ConsumerConfigDeliverPolicy
 {
     /// <summary>At the first message the stream has.</summary>

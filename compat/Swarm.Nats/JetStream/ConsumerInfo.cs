@@ -1,6 +1,7 @@
 namespace Swarm.Nats.JetStream;
 
 /// <summary>What a consumer is and where it stands.</summary>
+[Obsolete("Use NATS.Client.JetStream.Models.ConsumerInfo.", DiagnosticId = "SWARM0001")]
 public sealed record ConsumerInfo
 {
     /// <summary>The stream it reads.</summary>

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 namespace Swarm.Nats.JetStream;
 
 /// <summary>A pull consumer: the broker remembers what it has delivered and what was acknowledged.</summary>
+[Obsolete("Use NATS.Client.JetStream.NatsJSConsumer.", DiagnosticId = "SWARM0001")]
 public sealed class NatsJSConsumer
 {
     /// <summary>How much longer than the server we wait for its word that a pull is over.</summary>

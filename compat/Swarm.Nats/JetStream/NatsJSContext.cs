@@ -1,17 +1,23 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Swarm.Nats.Protocol;
+using Swarm.Nats.Adapters;
+using Official = NATS.Client.Core;
+using OfficialJS = NATS.Client.JetStream;
 
 namespace Swarm.Nats.JetStream;
 
 /// <summary>JetStream over a connection: streams that keep what is published, and acknowledge it.</summary>
 /// <remarks>Two doors: Publish throws, TryPublish answers; choose by whether failure is news.</remarks>
+[Obsolete("Use NATS.Client.JetStream.NatsJSContext.", DiagnosticId = "SWARM0001")]
 public sealed class NatsJSContext
 {
     private const int FirstShare = 8;
     private static readonly TimeSpan DeafLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan DeafPause = TimeSpan.FromMilliseconds(20);
     private static readonly string[] s_repeatable = ["STREAM.INFO.", "STREAM.MSG.GET.", "CONSUMER.CREATE."];
+
+    private static readonly OfficialJS.NatsJSPubOpts s_once =
+        new() { RetryAttempts = 1, RetryWaitBetweenAttempts = TimeSpan.Zero };
 
     private readonly TimeSpan _timeout;
 
@@ -88,26 +94,9 @@ public sealed class NatsJSContext
         string subject, T data, NatsJSPubOpts? opts, NatsHeaders? headers, CancellationToken ct)
     {
         ct.ThrowIfCancellationRequested();
-        PubAckWaiter waiter = PubAckWaiter.Take(Connection);
-        ReplySubject reply = Connection.Enter(waiter, _timeout, out bool alone);
-        var sentOrWaits = false;
-        try
-        {
-            waiter.AbandonOn(ct);
-            var msg = new OutgoingMsg(
-                subject, reply, opts?.ToHeaders(headers) ?? headers, NatsSerializers.Write(data));
-            ValueTask sent = Connection.SendAsync(subject, msg, urgent: alone, ct);
-            sentOrWaits = true;
-            return sent.IsCompletedSuccessfully ? waiter.Answer : AfterAsync(sent, waiter);
-        }
-        finally
-        {
-            if (!sentOrWaits)
-            {
-                Connection.Fail(reply.Token, new NatsException("it was never sent"));
-                waiter.Discard();
-            }
-        }
+        headers = opts?.ToHeaders(headers) ?? headers;
+        ReadOnlyMemory<byte> payload = Connection.Prepare(subject, data, headers);
+        return StoreAsync(subject, payload, Conversions.ToOfficial(headers), ct);
     }
 
     /// <summary>Makes a stream.</summary>
@@ -267,10 +256,36 @@ public sealed class NatsJSContext
         return new NatsJSStream(this, info);
     }
 
-    private static async ValueTask<NatsResult<PubAck>> AfterAsync(ValueTask sent, PubAckWaiter waiter)
+    private async ValueTask<NatsResult<PubAck>> StoreAsync(
+        string subject, ReadOnlyMemory<byte> payload, Official.NatsHeaders? headers, CancellationToken ct)
     {
-        ValueTask<NatsResult<PubAck>> answer = waiter.Answer;
-        await sent.ConfigureAwait(false);
-        return await answer.ConfigureAwait(false);
+        try
+        {
+            OfficialJS.Models.PubAckResponse ack = await Connection.Outbox.RequestAsync(
+                token => Connection.JetStream.PublishAsync(
+                    subject, payload, opts: s_once, headers: headers, cancellationToken: token),
+                _timeout,
+                ct).ConfigureAwait(false);
+            return ack switch
+            {
+                { Error: { } error } =>
+                    new(new NatsJSApiException(new ApiError(error.Code, error.ErrCode, error.Description ?? ""))),
+                { Seq: > 0 } => new(new PubAck(ack.Stream ?? "", ack.Seq, ack.Duplicate)),
+                _ => new(NotAnAck()),
+            };
+        }
+        catch (NatsException e)
+        {
+            // The client has no time limit of its own, so "no response" can only mean that nobody listens.
+            return new(e.InnerException switch
+            {
+                OfficialJS.NatsJSPublishNoResponseException => new NatsNoRespondersException(),
+                OfficialJS.NatsJSException => NotAnAck(),
+                _ => e,
+            });
+        }
+
+        static NatsJSException NotAnAck() =>
+            new("the answer to a publish was not a stream's: is somebody else replying on this subject?");
     }
 }

@@ -1,6 +1,7 @@
 namespace Swarm.Nats.JetStream;
 
 /// <summary>Something went wrong with a stream, a consumer, a bucket or an object.</summary>
+[Obsolete("Use NATS.Client.JetStream.NatsJSException.", DiagnosticId = "SWARM0001")]
 public class NatsJSException : NatsException
 {
     /// <summary>Creates it.</summary>

@@ -1,6 +1,7 @@
 namespace Swarm.Nats.JetStream;
 
 /// <summary>How much to fetch, and how long to wait for it.</summary>
+[Obsolete("Use NATS.Client.JetStream.NatsJSFetchOpts.", DiagnosticId = "SWARM0001")]
 public sealed record NatsJSFetchOpts
 {
     /// <summary>Most messages.</summary>

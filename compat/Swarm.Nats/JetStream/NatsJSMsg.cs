@@ -8,6 +8,7 @@ namespace Swarm.Nats.JetStream;
 /// <param name="Headers">Its headers; null when it has none.</param>
 /// <param name="Data">Its payload.</param>
 /// <param name="Metadata">Sequence, time and counts, from the broker.</param>
+[Obsolete("Use NATS.Client.JetStream.NatsJSMsg.", DiagnosticId = "SWARM0001")]
 public readonly record struct NatsJSMsg<T>(string Subject, NatsHeaders? Headers, T Data, NatsJSMsgMetadata Metadata)
 {
     internal NatsConnection? Connection { get; init; }

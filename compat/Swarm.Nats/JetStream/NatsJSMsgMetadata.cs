@@ -1,4 +1,4 @@
-using System.Buffers.Text;
+using System.Globalization;
 
 namespace Swarm.Nats.JetStream;
 
@@ -9,6 +9,7 @@ namespace Swarm.Nats.JetStream;
 /// <param name="NumDelivered">How often it was delivered, this time included.</param>
 /// <param name="NumPending">How many more the consumer had to deliver at that time.</param>
 /// <param name="Timestamp">When the broker stored it.</param>
+[Obsolete("Use NATS.Client.JetStream.NatsJSMsgMetadata.", DiagnosticId = "SWARM0001")]
 public readonly record struct NatsJSMsgMetadata(
     string Stream,
     string Consumer,
@@ -25,12 +26,13 @@ public readonly record struct NatsJSMsgMetadata(
     /// sequence.time.pending,
     /// on some servers with domain and account before the stream.
     /// </summary>
-    internal static bool TryParse(ReadOnlySpan<byte> reply, AckNames names, out NatsJSMsgMetadata metadata)
+    /// <remarks>The official client rounds the time down to milliseconds.</remarks>
+    internal static bool TryParse(ReadOnlySpan<char> reply, out NatsJSMsgMetadata metadata)
     {
         metadata = default;
         Span<Range> tokens = stackalloc Range[NewTokens + 2];
-        int count = Split(reply, tokens);
-        if (count < OldTokens || !reply.StartsWith("$JS.ACK."u8))
+        int count = reply.Split(tokens, '.');
+        if (count < OldTokens || !reply.StartsWith("$JS.ACK.", StringComparison.Ordinal))
         {
             return false;
         }
@@ -47,8 +49,8 @@ public readonly record struct NatsJSMsgMetadata(
 
         long ticks = DateTimeOffset.UnixEpoch.Ticks + (long)(nanoseconds / TimeSpan.NanosecondsPerTick);
         metadata = new NatsJSMsgMetadata(
-            names.Streams.Get(reply[tokens[at]]),
-            names.Consumers.Get(reply[tokens[at + 1]]),
+            reply[tokens[at]].ToString(),
+            reply[tokens[at + 1]].ToString(),
             new NatsJSSequencePair(stream, consumer),
             delivered,
             pending,
@@ -56,20 +58,6 @@ public readonly record struct NatsJSMsgMetadata(
         return true;
     }
 
-    private static int Split(ReadOnlySpan<byte> text, Span<Range> tokens)
-    {
-        var count = 0;
-        var start = 0;
-        while (count < tokens.Length - 1 && text[start..].IndexOf((byte)'.') is >= 0 and var length)
-        {
-            tokens[count++] = start..(start + length);
-            start += length + 1;
-        }
-
-        tokens[count++] = start..text.Length;
-        return count;
-    }
-
-    private static bool TryNumber(ReadOnlySpan<byte> token, out ulong value) =>
-        Utf8Parser.TryParse(token, out value, out int used) && used == token.Length;
+    private static bool TryNumber(ReadOnlySpan<char> token, out ulong value) =>
+        ulong.TryParse(token, NumberStyles.None, CultureInfo.InvariantCulture, out value);
 }

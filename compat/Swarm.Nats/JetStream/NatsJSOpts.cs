@@ -1,6 +1,7 @@
 namespace Swarm.Nats.JetStream;
 
 /// <summary>Which JetStream a context speaks to, and how patiently.</summary>
+[Obsolete("Use NATS.Client.JetStream.NatsJSOpts.", DiagnosticId = "SWARM0001")]
 public sealed record NatsJSOpts
 {
     /// <summary>The domain of a leaf node's or hub's JetStream; null for the server's own.</summary>

@@ -5,6 +5,7 @@ namespace Swarm.Nats.JetStream;
 /// <summary>
 /// Reads a stream in order, every message exactly once, across lost connections and restarts of the broker.
 /// </summary>
+[Obsolete("Use NATS.Client.JetStream.NatsJSOrderedConsumer.", DiagnosticId = "SWARM0001")]
 public sealed class NatsJSOrderedConsumer
 {
     private readonly NatsJSContext _context;

@@ -1,6 +1,7 @@
 namespace Swarm.Nats.JetStream;
 
 /// <summary>Where an ordered reader starts and what it wants to see.</summary>
+[Obsolete("Use NATS.Client.JetStream.NatsJSOrderedConsumerOpts.", DiagnosticId = "SWARM0001")]
 public sealed record NatsJSOrderedConsumerOpts
 {
     /// <summary>From the first message, with the default limits.</summary>

@@ -3,6 +3,7 @@ using System.Globalization;
 namespace Swarm.Nats.JetStream;
 
 /// <summary>What must hold for a message to be stored.</summary>
+[Obsolete("Use NATS.Client.JetStream.NatsJSPubOpts.", DiagnosticId = "SWARM0001")]
 public sealed record NatsJSPubOpts
 {
     /// <summary>A message of the same id within the stream's window is stored once.</summary>

@@ -6,5 +6,6 @@ namespace Swarm.Nats.JetStream;
 /// <param name="Timestamp">When the broker stored it.</param>
 /// <param name="Headers">Its headers; null when it has none.</param>
 /// <param name="Data">Its payload.</param>
+[Obsolete("Use NATS.Client.JetStream.Models.StoredMessage.", DiagnosticId = "SWARM0001")]
 public sealed record NatsJSStoredMsg(
     string Subject, ulong Sequence, DateTimeOffset Timestamp, NatsHeaders? Headers, ReadOnlyMemory<byte> Data);

@@ -1,10 +1,12 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text.Json;
-using Swarm.Nats.Protocol;
+using Swarm.Nats.Adapters;
 
 namespace Swarm.Nats.JetStream;
 
 /// <summary>A stream: messages kept in one order.</summary>
+[Obsolete("Use NATS.Client.JetStream.NatsJSStream.", DiagnosticId = "SWARM0001")]
 public sealed class NatsJSStream
 {
     private readonly NatsJSContext _context;
@@ -42,7 +44,8 @@ public sealed class NatsJSStream
                 .CallAsync($"STREAM.MSG.GET.{Name}", body, JetStreamJson.Default.StoredMsgResponse, ct)
                 .ConfigureAwait(false);
             StoredMsgResponse.Body msg = answer.Message;
-            NatsHeaders? headers = msg.Hdrs is null ? null : HeaderCodec.Read(new(msg.Hdrs));
+            NatsHeaders? headers =
+                msg.Hdrs is null ? null : Conversions.ToHeaders(new ReadOnlySequence<byte>(msg.Hdrs));
             return new NatsJSStoredMsg(msg.Subject, msg.Seq, msg.Time, headers, msg.Data ?? []);
         }
         catch (NatsJSApiException e) when (e.Error.ErrCode == ApiError.MessageNotFound)

@@ -1,6 +1,6 @@
-using System.Text;
+using System.Buffers;
 using System.Threading.Channels;
-using Swarm.Nats.Protocol;
+using Swarm.Nats.Adapters;
 
 namespace Swarm.Nats.JetStream;
 
@@ -17,8 +17,6 @@ internal sealed class PullInbox<T> : Subscription
 
     private readonly NatsConnection _connection;
     private readonly Channel<PullItem<T>> _items;
-    private readonly AckNames _names = new();
-    private readonly SubjectCache _subjects = new();
     private readonly bool _acks;
     private int _open;
     private int _heldMsgs;
@@ -29,7 +27,7 @@ internal sealed class PullInbox<T> : Subscription
     /// <param name="maxMsgs">The most messages ever pulled for at once.</param>
     /// <param name="acks">Whether messages are to be acknowledged.</param>
     internal PullInbox(NatsConnection connection, int maxMsgs, bool acks)
-        : base(connection.NewInbox(), queueGroup: null)
+        : base(connection, connection.NewInbox(), queueGroup: null)
     {
         NatsSerializers.Require<T>();
         _connection = connection;
@@ -76,21 +74,24 @@ internal sealed class PullInbox<T> : Subscription
 
     internal ValueTask<bool> WaitToReadAsync(CancellationToken ct) => _items.Reader.WaitToReadAsync(ct);
 
-    internal override void OnMessage(in NatsFrame frame)
+    internal override void OnMessage(
+        string subject, string? replyTo, NatsHeaders? headers, ReadOnlySequence<byte> payload, int sizeBytes)
     {
         Volatile.Write(ref _heard, _connection.Opts.TimeProvider.GetTimestamp());
 
         // First: the server passes on headers as a publisher wrote them, also such as look like a status of its own.
-        if (NatsJSMsgMetadata.TryParse(frame.ReplyTo, _names, out NatsJSMsgMetadata metadata))
+        if (NatsJSMsgMetadata.TryParse(replyTo, out NatsJSMsgMetadata metadata))
         {
-            Hold(Read(frame, metadata));
-            return;
+            var msg = new NatsJSMsg<T>(subject, headers, NatsSerializers.Read<T>(payload), metadata)
+            {
+                Connection = _acks ? _connection : null,
+                ReplyTo = _acks ? replyTo : null,
+            };
+            Hold(new PullItem<T>(msg, 0, "", sizeBytes));
         }
-
-        int status = frame.Headers.IsEmpty ? 0 : HeaderCodec.StatusOf(frame.Headers);
-        if (status is not (0 or Heartbeat))
+        else if (headers is { Code: not (0 or Heartbeat) })
         {
-            End(PullItem<T>.OfStatus(status, HeaderCodec.Read(frame.Headers).MessageText));
+            End(PullItem<T>.OfStatus(headers.Code, headers.MessageText));
         }
     }
 
@@ -126,19 +127,5 @@ internal sealed class PullInbox<T> : Subscription
     {
         Volatile.Write(ref _open, 0);
         _items.Writer.TryWrite(item);
-    }
-
-    private PullItem<T> Read(in NatsFrame frame, NatsJSMsgMetadata metadata)
-    {
-        var msg = new NatsJSMsg<T>(
-            _subjects.Get(frame.Subject),
-            frame.Headers.IsEmpty ? null : HeaderCodec.Read(frame.Headers),
-            NatsSerializers.Read<T>(frame.Payload),
-            metadata)
-        {
-            Connection = _acks ? _connection : null,
-            ReplyTo = _acks ? Encoding.UTF8.GetString(frame.ReplyTo) : null,
-        };
-        return new PullItem<T>(msg, 0, "", (int)(frame.Headers.Length + frame.Payload.Length));
     }
 }

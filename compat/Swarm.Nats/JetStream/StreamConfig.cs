@@ -1,6 +1,7 @@
 namespace Swarm.Nats.JetStream;
 
 /// <summary>What a stream is. What is null is left to the server; what is set must come back in its answer.</summary>
+[Obsolete("Use NATS.Client.JetStream.Models.StreamConfig.", DiagnosticId = "SWARM0001")]
 public sealed record StreamConfig
 {
     /// <summary>Its name, without dots or blanks.</summary>

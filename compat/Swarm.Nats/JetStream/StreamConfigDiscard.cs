@@ -4,6 +4,7 @@ namespace Swarm.Nats.JetStream;
 
 /// <summary>What a full stream does.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<StreamConfigDiscard>))]
+[Obsolete("Use NATS.Client.JetStream.Models.StreamConfigDiscard.", DiagnosticId = "SWARM0001")]
 public enum StreamConfigDiscard
 {
     /// <summary>Drops its oldest message.</summary>

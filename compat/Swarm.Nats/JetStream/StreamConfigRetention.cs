@@ -4,6 +4,7 @@ namespace Swarm.Nats.JetStream;
 
 /// <summary>When a stream lets a message go.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<StreamConfigRetention>))]
+[Obsolete("Use NATS.Client.JetStream.Models.StreamConfigRetention.", DiagnosticId = "SWARM0001")]
 public enum StreamConfigRetention
 {
     /// <summary>When a limit is reached.</summary>

@@ -4,6 +4,7 @@ namespace Swarm.Nats.JetStream;
 
 /// <summary>Where a stream keeps its messages.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<StreamConfigStorage>))]
+[Obsolete("Use NATS.Client.JetStream.Models.StreamConfigStorage.", DiagnosticId = "SWARM0001")]
 public enum StreamConfigStorage
 {
     /// <summary>In files; they outlive the server's process.</summary>

@@ -1,6 +1,7 @@
 namespace Swarm.Nats.JetStream;
 
 /// <summary>What a stream is and holds.</summary>
+[Obsolete("Use NATS.Client.JetStream.Models.StreamInfo.", DiagnosticId = "SWARM0001")]
 public sealed record StreamInfo
 {
     /// <summary>What it is.</summary>

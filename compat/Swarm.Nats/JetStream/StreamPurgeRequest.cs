@@ -1,6 +1,7 @@
 namespace Swarm.Nats.JetStream;
 
 /// <summary>Which messages of a stream to remove; all of them if nothing is said.</summary>
+[Obsolete("Use NATS.Client.JetStream.Models.StreamPurgeRequest.", DiagnosticId = "SWARM0001")]
 public sealed record StreamPurgeRequest
 {
     /// <summary>Only this subject; may have wildcards.</summary>

@@ -1,6 +1,7 @@
 namespace Swarm.Nats.JetStream;
 
 /// <summary>What a stream holds now.</summary>
+[Obsolete("Use NATS.Client.JetStream.Models.StreamState.", DiagnosticId = "SWARM0001")]
 public sealed record StreamState
 {
     /// <summary>Messages.</summary>

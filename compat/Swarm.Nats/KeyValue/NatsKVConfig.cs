@@ -3,6 +3,7 @@ using Swarm.Nats.JetStream;
 namespace Swarm.Nats.KeyValue;
 
 /// <summary>What a bucket is.</summary>
+[Obsolete("Use NATS.Client.KeyValueStore.NatsKVConfig.", DiagnosticId = "SWARM0001")]
 public sealed record NatsKVConfig
 {
     /// <summary>Its name: letters, digits, dash and underscore.</summary>

@@ -4,6 +4,7 @@ namespace Swarm.Nats.KeyValue;
 
 /// <summary>Buckets of keys and values, each a stream.</summary>
 /// <param name="context">The JetStream that holds them.</param>
+[Obsolete("Use NATS.Client.KeyValueStore.NatsKVContext.", DiagnosticId = "SWARM0001")]
 public sealed class NatsKVContext(NatsJSContext context)
 {
     private const int MostHistory = 64;

@@ -9,6 +9,7 @@ namespace Swarm.Nats.KeyValue;
 /// <param name="Created">When the broker stored it.</param>
 /// <param name="Operation">Whether this is a value or a deletion.</param>
 /// <param name="Delta">In a watch: how many entries were to come when this one was delivered; 0 is the present.</param>
+[Obsolete("Use NATS.Client.KeyValueStore.NatsKVEntry.", DiagnosticId = "SWARM0001")]
 public readonly record struct NatsKVEntry<T>(
     string Bucket,
     string Key,

@@ -3,6 +3,7 @@ using Swarm.Nats.JetStream;
 namespace Swarm.Nats.KeyValue;
 
 /// <summary>Something went wrong with a bucket or a key.</summary>
+[Obsolete("Use NATS.Client.KeyValueStore.NatsKVException.", DiagnosticId = "SWARM0001")]
 public class NatsKVException : NatsJSException
 {
     /// <summary>Creates it.</summary>

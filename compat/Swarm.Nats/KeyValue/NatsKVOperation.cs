@@ -1,6 +1,7 @@
 namespace Swarm.Nats.KeyValue;
 
 /// <summary>What happened to a key.</summary>
+[Obsolete("Use NATS.Client.KeyValueStore.NatsKVOperation.", DiagnosticId = "SWARM0001")]
 public enum NatsKVOperation
 {
     /// <summary>It has a value.</summary>

@@ -4,6 +4,7 @@ using Swarm.Nats.JetStream;
 namespace Swarm.Nats.KeyValue;
 
 /// <summary>A bucket: the last value of each key, with a revision that only grows.</summary>
+[Obsolete("Use NATS.Client.KeyValueStore.NatsKVStore.", DiagnosticId = "SWARM0001")]
 public sealed class NatsKVStore
 {
     private const string OperationHeader = "KV-Operation";

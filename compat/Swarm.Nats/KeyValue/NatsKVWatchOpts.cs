@@ -1,6 +1,7 @@
 namespace Swarm.Nats.KeyValue;
 
 /// <summary>What a watch shows.</summary>
+[Obsolete("Use NATS.Client.KeyValueStore.NatsKVWatchOpts.", DiagnosticId = "SWARM0001")]
 public sealed record NatsKVWatchOpts
 {
     /// <summary>The last value of each key, then every change.</summary>

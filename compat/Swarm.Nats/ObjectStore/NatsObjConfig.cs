@@ -3,6 +3,7 @@ using Swarm.Nats.JetStream;
 namespace Swarm.Nats.ObjectStore;
 
 /// <summary>What an object store is.</summary>
+[Obsolete("Use NATS.Client.ObjectStore.NatsObjConfig.", DiagnosticId = "SWARM0001")]
 public sealed record NatsObjConfig
 {
     /// <summary>Its name: letters, digits, dash and underscore.</summary>

@@ -4,6 +4,7 @@ namespace Swarm.Nats.ObjectStore;
 
 /// <summary>Stores of objects too large for a message, each a stream.</summary>
 /// <param name="context">The JetStream that holds them.</param>
+[Obsolete("Use NATS.Client.ObjectStore.NatsObjContext.", DiagnosticId = "SWARM0001")]
 public sealed class NatsObjContext(NatsJSContext context)
 {
     /// <summary>Makes a store, or finds it if it is there as asked.</summary>

@@ -3,6 +3,7 @@ using Swarm.Nats.JetStream;
 namespace Swarm.Nats.ObjectStore;
 
 /// <summary>Something went wrong with an object.</summary>
+[Obsolete("Use NATS.Client.ObjectStore.NatsObjException.", DiagnosticId = "SWARM0001")]
 public class NatsObjException : NatsJSException
 {
     /// <summary>Creates it.</summary>

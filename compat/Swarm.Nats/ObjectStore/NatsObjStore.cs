@@ -6,6 +6,7 @@ using Swarm.Nats.JetStream;
 namespace Swarm.Nats.ObjectStore;
 
 /// <summary>A store of objects: bytes in chunks, found by name, verified by their hash when read.</summary>
+[Obsolete("Use NATS.Client.ObjectStore.NatsObjStore.", DiagnosticId = "SWARM0001")]
 public sealed class NatsObjStore
 {
     private const int ChunkBytes = 128 * 1024;

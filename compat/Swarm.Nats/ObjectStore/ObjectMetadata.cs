@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 namespace Swarm.Nats.ObjectStore;
 
 /// <summary>What is known of an object beside its bytes.</summary>
+[Obsolete("Use NATS.Client.ObjectStore.Models.ObjectMetadata.", DiagnosticId = "SWARM0001")]
 public sealed record ObjectMetadata
 {
     /// <summary>Its name: any text.</summary>

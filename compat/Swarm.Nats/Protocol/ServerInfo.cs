@@ -1,10 +1,10 @@
-using System.Buffers;
-using System.Text.Json;
 using System.Text.Json.Serialization;
+using Official = NATS.Client.Core;
 
 namespace Swarm.Nats.Protocol;
 
 /// <summary>What the server says of itself when we connect.</summary>
+[Obsolete("Use NATS.Client.Core.INatsServerInfo.", DiagnosticId = "SWARM0001")]
 public sealed record ServerInfo
 {
     /// <summary>The server's own id, new at each start.</summary>
@@ -47,17 +47,17 @@ public sealed record ServerInfo
     [JsonPropertyName("ldm")]
     public bool LameDuckMode { get; init; }
 
-    internal static ServerInfo Read(ReadOnlySequence<byte> json)
+    internal static ServerInfo Of(Official.INatsServerInfo info) => new()
     {
-        try
-        {
-            var reader = new Utf8JsonReader(json);
-            return JsonSerializer.Deserialize(ref reader, ProtocolJson.Default.ServerInfo)
-                ?? throw new NatsProtocolException("the server described itself as null");
-        }
-        catch (JsonException e)
-        {
-            throw new NatsProtocolException("the server's description of itself is not JSON", e);
-        }
-    }
+        Id = info.Id,
+        Name = info.Name,
+        Version = info.Version,
+        MaxPayload = info.MaxPayload,
+        JetStreamAvailable = info.JetStreamAvailable,
+        TlsRequired = info.TlsRequired,
+        TlsAvailable = info.TlsAvailable,
+        AuthRequired = info.AuthRequired,
+        HeadersSupported = info.HeadersSupported,
+        LameDuckMode = info.LameDuckMode,
+    };
 }

@@ -113,6 +113,20 @@ public sealed class JetStreamTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
+    public async Task A_reply_that_is_no_acknowledgement_is_unknown_and_not_a_refusal()
+    {
+        var js = new NatsJSContext(await ConnectAsync());
+        await using NatsSub<string> other = await js.Connection.SubscribeCoreAsync<string>("plain", null, Ct);
+        foreach (string reply in (string[])["", "x", "{}", "[]", "7", """{"seq":-1}""", """{"seq":1e99}"""])
+        {
+            ValueTask<NatsResult<PubAck>> publish = js.TryPublishAsync("plain", "x", Ct);
+            await (await other.ReadAsync(Ct)).ReplyAsync(reply, Ct);
+
+            Assert.IsType<NatsJSException>((await publish).Error);
+        }
+    }
+
+    [RequiresTool("nats-server")]
     public async Task A_lost_acknowledgement_is_unknown_and_not_a_refusal()
     {
         NatsConnection nats = await ConnectAsync();

@@ -1,9 +1,7 @@
-using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Nats;
 using Swarm.Nats.JetStream;
 using Xunit;
 
@@ -17,8 +15,7 @@ public sealed class JetStreamWireTests
     [InlineData("$JS.ACK._.hash.S.C.2.30.4.1700000000123456789.5.token")]
     public void A_deliverys_reply_subject_says_where_it_stands(string reply)
     {
-        byte[] bytes = Encoding.ASCII.GetBytes(reply);
-        Assert.True(NatsJSMsgMetadata.TryParse(bytes, new AckNames(), out NatsJSMsgMetadata m));
+        Assert.True(NatsJSMsgMetadata.TryParse(reply, out NatsJSMsgMetadata m));
         Assert.Equal(("S", "C", new NatsJSSequencePair(30, 4), 2UL, 5UL),
             (m.Stream, m.Consumer, m.Sequence, m.NumDelivered, m.NumPending));
         Assert.Equal(new DateTimeOffset(2023, 11, 14, 22, 13, 20, TimeSpan.Zero).AddTicks(1_234_567), m.Timestamp);
@@ -27,29 +24,7 @@ public sealed class JetStreamWireTests
     [Fact]
     public void Other_reply_subjects_are_not_mistaken_for_deliveries() =>
         Prop.ForAll<NonNull<string>>(text => !NatsJSMsgMetadata.TryParse(
-            Encoding.UTF8.GetBytes("$JS.ACK.a.b." + text.Get), new AckNames(), out _)).QuickCheckThrowOnFailure();
-
-    [Fact]
-    public void An_acknowledgement_is_stored_refused_or_unknown()
-    {
-        Assert.Equal(new PubAck("S", 7, false), Ack("{\"stream\":\"S\",\"seq\":7}").Value);
-        Assert.Equal(
-            new PubAck("S", 7, true), Ack("{\"stream\":\"S\",\"domain\":\"d\",\"seq\":7,\"duplicate\":true}").Value);
-        NatsResult<PubAck> refused = Ack(
-            """{"error":{"code":400,"err_code":10071,"description":"wrong last sequence: 2"},"stream":"S","seq":0}""");
-        Assert.Equal(ApiError.WrongLastSequence, Assert.IsType<NatsJSApiException>(refused.Error).Error.ErrCode);
-        string[] others = ["", "x", "{}", "[]", "7", """{"seq":"7"}""", """{"seq":-1}""", """{"seq":1e99}"""];
-        foreach (string other in others)
-        {
-            Assert.IsNotType<NatsJSApiException>(Ack(other).Error);
-            Assert.False(Ack(other).Success);
-        }
-    }
-
-    [Fact]
-    public void Any_answer_to_a_publish_is_survived() =>
-        Prop.ForAll<byte[], int[]>((bytes, cuts) =>
-            !PubAckReader.Read(Bytes.Split(bytes, cuts), new SubjectCache()).Success).QuickCheckThrowOnFailure();
+            "$JS.ACK.a.b." + text.Get, out _)).QuickCheckThrowOnFailure();
 
     [Fact]
     public void An_echo_may_say_more_but_not_less_or_otherwise()
@@ -75,7 +50,4 @@ public sealed class JetStreamWireTests
 
     private static void Check(string asked, string answered) =>
         ConfigEcho.Check("it", JsonDocument.Parse(asked).RootElement, JsonDocument.Parse(answered).RootElement);
-
-    private static NatsResult<PubAck> Ack(string json) =>
-        PubAckReader.Read(new ReadOnlySequence<byte>(Encoding.UTF8.GetBytes(json)), new SubjectCache());
 }

@@ -1,5 +1,5 @@
 using Swarm.Nats;
-using Swarm.Nats.Transport;
+using Swarm.Nats.Adapters;
 using Xunit;
 
 namespace Swarm.UnitTests.Nats;

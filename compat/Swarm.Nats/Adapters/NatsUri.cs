@@ -1,4 +1,4 @@
-namespace Swarm.Nats.Transport;
+namespace Swarm.Nats.Adapters;
 
 /// <summary>One address of the list in <see cref="NatsOpts.Url"/>.</summary>
 internal sealed record NatsUri(string Host, int Port, bool IsTls, NatsAuthOpts Auth)
