@@ -12,8 +12,8 @@ using Swarm.Agent.Identity;
 using Swarm.Agent.Lab;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Pilots;
+using Swarm.Agent.Rpc;
 using Swarm.Agent.Telemetry;
-using Swarm.Grpc.Server;
 
 namespace Swarm.Agent;
 
@@ -40,7 +40,11 @@ public static class AgentServices
         {
             PilotProgram = pilots,
         });
-        return services;
+        services.AddSingleton(provider => provider.GetRequiredService<SwarmAgent>().Control);
+        services.AddSingleton(provider => provider.GetRequiredService<SwarmAgent>().Parts.Serving);
+        services.AddGrpcReflection();
+        AgentHealthCheck.AddTo(services);
+        return services.AddGuardedGrpc();
     }
 
     /// <summary>Listens for peers over TLS, and for the owner on a socket that nobody else can open.</summary>
@@ -74,7 +78,7 @@ public static class AgentServices
     public static void MapSwarmAgent(this IEndpointRouteBuilder endpoints)
     {
         SwarmAgent agent = endpoints.ServiceProvider.GetRequiredService<SwarmAgent>();
-        endpoints.MapGrpcService(agent.Control.Bind);
+        agent.Control.Map(endpoints);
         agent.Parts.Serving.Map(endpoints);
     }
 

@@ -1,3 +1,6 @@
+using Polly;
+using Polly.Retry;
+
 namespace Swarm.Agent;
 
 /// <summary>Asks agents of a swarm, or its broker, one after another until one answers, for as long as that may help.
@@ -17,31 +20,40 @@ internal static class SeedRound
         IReadOnlyList<string> seeds, Func<string, Task<T>> ask, TimeProvider time, CancellationToken cancellationToken)
     {
         long began = time.GetTimestamp();
-        while (true)
+        ResiliencePipeline rounds = new ResiliencePipelineBuilder { TimeProvider = time }
+            .AddRetry(new RetryStrategyOptions
+            {
+                ShouldHandle = new PredicateBuilder().Handle<SwarmException>(refusal =>
+                    refusal.Code is ErrorCode.BrokerUnavailable or ErrorCode.PeerUnreachable or ErrorCode.NotReady
+                    && time.GetElapsedTime(began) <= s_patience),
+                MaxRetryAttempts = int.MaxValue,
+                Delay = s_pause,
+            })
+            .Build();
+        try
         {
-            SwarmException? refusal = null;
-            foreach (string seed in seeds)
-            {
-                try
-                {
-                    return await ask(seed);
-                }
-                catch (SwarmException refused)
-                {
-                    refusal = refused;
-                }
-            }
+            return await rounds.ExecuteAsync(async _ => await AskEachAsync(seeds, ask), cancellationToken);
+        }
+        catch (SwarmException refusal) when (refusal.Code == ErrorCode.BrokerUnavailable)
+        {
+            // A broker elsewhere may come back; one that this host cannot run does not.
+            throw new SwarmException(ErrorCode.PeerUnreachable, refusal.Message, refusal);
+        }
+    }
 
-            bool isBrokerAway = refusal!.Code is ErrorCode.BrokerUnavailable;
-            bool mayHelp = isBrokerAway || refusal.Code is ErrorCode.PeerUnreachable or ErrorCode.NotReady;
-            if (!mayHelp || time.GetElapsedTime(began) > s_patience)
+    // The first answer, or the refusal of the last seed.
+    private static async Task<T> AskEachAsync<T>(IReadOnlyList<string> seeds, Func<string, Task<T>> ask)
+    {
+        for (int i = 0; ; i++)
+        {
+            try
             {
-                // A broker elsewhere may come back; one that this host cannot run does not.
-                throw isBrokerAway
-                    ? new SwarmException(ErrorCode.PeerUnreachable, refusal.Message, refusal) : refusal;
+                return await ask(seeds[i]);
             }
-
-            await Task.Delay(s_pause, time, cancellationToken);
+            catch (SwarmException) when (i < seeds.Count - 1)
+            {
+                // The next seed may answer.
+            }
         }
     }
 }

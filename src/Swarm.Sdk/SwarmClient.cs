@@ -1,11 +1,12 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
-using Swarm.Grpc;
+using Grpc.Core;
 using Swarm.Protocol.V1;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Views;
 using Swarm.Sdk.Wire;
 using CampaignSummary = Swarm.Sdk.Views.CampaignSummary;
+using Feature = Swarm.Protocol.Feature;
 using LinkTraffic = Swarm.Sdk.Views.LinkTraffic;
 using PluginEntry = Swarm.Sdk.Views.PluginEntry;
 
@@ -24,8 +25,9 @@ public sealed class SwarmClient : IDisposable
 
     private readonly AgentLink _link;
 
-    internal SwarmClient(IReadOnlyList<AgentAddress> addresses, TimeProvider time) =>
-        _link = new AgentLink(addresses, time);
+    internal SwarmClient(
+        IReadOnlyList<AgentAddress> addresses, TimeProvider time, IReadOnlyList<Feature>? features = null) =>
+        _link = new AgentLink(addresses, time, new FeatureCheck(features ?? Feature.All));
 
     /// <summary>The agent in use, as people name it.</summary>
     public string Agent => _link.Name;
@@ -64,7 +66,7 @@ public sealed class SwarmClient : IDisposable
         int limit = 0, CancellationToken cancellationToken = default)
     {
         ListCampaignsReply reply = await _link.AskAsync(
-            ControlMethods.ListCampaigns, new ListCampaignsRequest { Limit = limit }, cancellationToken)
+            (c, r, o) => c.ListCampaignsAsync(r, o), new ListCampaignsRequest { Limit = limit }, cancellationToken)
                 .ConfigureAwait(false);
         return [.. reply.Campaigns.Select(CampaignViews.Of)];
     }
@@ -75,8 +77,8 @@ public sealed class SwarmClient : IDisposable
     /// <param name="cancellationToken">Gives up.</param>
     public async Task<CampaignReport> ShowCampaignAsync(
         string campaign, ActivityPage? page = null, CancellationToken cancellationToken = default) =>
-        CampaignViews.Of(await _link.AskAsync(ControlMethods.ShowCampaign, Ask(campaign, page), cancellationToken)
-            .ConfigureAwait(false));
+        CampaignViews.Of(await _link.AskAsync(
+            (c, r, o) => c.ShowCampaignAsync(r, o), Ask(campaign, page), cancellationToken).ConfigureAwait(false));
 
     /// <summary>One campaign with all or some of its activities, and all files that it published.</summary>
     internal Task<CampaignReport> ShowPublishedAsync(
@@ -112,7 +114,7 @@ public sealed class SwarmClient : IDisposable
             Reason = reason,
             Order = _link.ProveOrder($"cancel {id}"),
         };
-        return (await _link.AskAsync(ControlMethods.CancelCampaign, request, cancellationToken)
+        return (await _link.AskAsync((c, r, o) => c.CancelCampaignAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false)).Canceled;
     }
 
@@ -130,7 +132,7 @@ public sealed class SwarmClient : IDisposable
             Activities = { activities },
             Order = _link.ProveOrder($"retry {id}"),
         };
-        return (await _link.AskAsync(ControlMethods.RetryCampaign, request, cancellationToken)
+        return (await _link.AskAsync((c, r, o) => c.RetryCampaignAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false)).Reopened;
     }
 
@@ -146,7 +148,8 @@ public sealed class SwarmClient : IDisposable
     {
         ActivityRequest request = new() { Campaign = campaign, Activity = activity };
         return CampaignViews.Of(
-            await _link.AskAsync(ControlMethods.ExplainActivity, request, cancellationToken).ConfigureAwait(false));
+            await _link.AskAsync(
+                (c, r, o) => c.ExplainActivityAsync(r, o), request, cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>What an activity's program says.</summary>
@@ -163,7 +166,7 @@ public sealed class SwarmClient : IDisposable
         };
         await _link.FindLivingAsync(cancellationToken).ConfigureAwait(false);
         IAsyncEnumerator<LogChunk> chunks =
-            _link.ReadAsync(ControlMethods.ActivityLogs, request, cancellationToken).GetAsyncEnumerator(
+            _link.ReadAsync((c, r, o) => c.ActivityLogs(r, o), request, cancellationToken).GetAsyncEnumerator(
                 cancellationToken);
         await using ConfiguredAsyncDisposable closing = chunks.ConfigureAwait(false);
         while (await NextAsync(chunks, cancellationToken).ConfigureAwait(false))
@@ -182,7 +185,7 @@ public sealed class SwarmClient : IDisposable
         // The agent may have to fetch it first.
         LocateRequest request = new() { Reference = reference };
         return CampaignViews.Of(await _link.AskAsync(
-            ControlMethods.Locate, request, limit: null, cancellationToken).ConfigureAwait(false));
+            (c, r, o) => c.LocateAsync(r, o), request, limit: null, cancellationToken).ConfigureAwait(false));
     }
 
     /// <summary>Data by its reference, to be saved; nothing travels yet.</summary>
@@ -193,13 +196,14 @@ public sealed class SwarmClient : IDisposable
 
     /// <summary>This agent.</summary>
     public async Task<AgentStatus> StatusAsync(CancellationToken cancellationToken = default) => AgentViews.Of(
-        await _link.AskAsync(ControlMethods.AgentStatus, new AgentStatusRequest(), cancellationToken)
+        await _link.AskAsync((c, r, o) => c.AgentStatusAsync(r, o), new AgentStatusRequest(), cancellationToken)
             .ConfigureAwait(false));
 
     /// <summary>The agents as this one sees them; those that are gone for more than 10 minutes only if asked.</summary>
     public async Task<AgentRoster> AgentsAsync(bool all = false, CancellationToken cancellationToken = default) =>
         AgentViews.Of(
-            await _link.AskAsync(ControlMethods.ListAgents, new ListAgentsRequest { All = all }, cancellationToken)
+            await _link.AskAsync(
+                (c, r, o) => c.ListAgentsAsync(r, o), new ListAgentsRequest { All = all }, cancellationToken)
                 .ConfigureAwait(false));
 
     /// <summary>The rings over which the swarm passes on news.</summary>
@@ -209,14 +213,15 @@ public sealed class SwarmClient : IDisposable
         bool isDrawn = false, CancellationToken cancellationToken = default) =>
         AgentViews.Of(
             await _link.AskAsync(
-                ControlMethods.ShowOverlay, new ShowOverlayRequest { Picture = isDrawn }, cancellationToken)
+                (c, r, o) => c.ShowOverlayAsync(r, o), new ShowOverlayRequest { Picture = isDrawn }, cancellationToken)
                 .ConfigureAwait(false));
 
     /// <summary>Lets the agent take nothing new, or new work again; the answer is how much it still runs.</summary>
     public async Task<int> DrainAsync(bool resume = false, CancellationToken cancellationToken = default)
     {
         DrainRequest request = new() { Resume = resume };
-        return (await _link.AskAsync(ControlMethods.Drain, request, cancellationToken).ConfigureAwait(false)).Running;
+        return (await _link.AskAsync(
+            (c, r, o) => c.DrainAsync(r, o), request, cancellationToken).ConfigureAwait(false)).Running;
     }
 
     /// <summary>Puts another agent out of the swarm until it is pardoned.</summary>
@@ -226,7 +231,7 @@ public sealed class SwarmClient : IDisposable
     public async Task EvictAsync(string agent, string reason, CancellationToken cancellationToken = default)
     {
         EvictRequest request = new() { Agent = agent, Reason = reason, Order = _link.ProveOrder($"evict {agent}") };
-        await _link.AskAsync(ControlMethods.Evict, request, cancellationToken).ConfigureAwait(false);
+        await _link.AskAsync((c, r, o) => c.EvictAsync(r, o), request, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Lets another agent in again that was barred, because it was shown to lie, or evicted.</summary>
@@ -235,7 +240,7 @@ public sealed class SwarmClient : IDisposable
     public async Task PardonAsync(string agent, CancellationToken cancellationToken = default)
     {
         PardonRequest request = new() { Agent = agent, Order = _link.ProveOrder($"pardon {agent}") };
-        await _link.AskAsync(ControlMethods.Pardon, request, cancellationToken).ConfigureAwait(false);
+        await _link.AskAsync((c, r, o) => c.PardonAsync(r, o), request, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Ends the agent; the answer is its process, which ends a little later.</summary>
@@ -245,7 +250,8 @@ public sealed class SwarmClient : IDisposable
     public async Task<int> StopAsync(TimeSpan grace, bool withBroker, CancellationToken cancellationToken = default)
     {
         StopRequest request = new() { GraceMicros = (long)grace.TotalMicroseconds, WithBroker = withBroker };
-        return (await _link.AskAsync(ControlMethods.Stop, request, cancellationToken).ConfigureAwait(false)).ProcessId;
+        return (await _link.AskAsync(
+            (c, r, o) => c.StopAsync(r, o), request, cancellationToken).ConfigureAwait(false)).ProcessId;
     }
 
     /// <summary>
@@ -257,7 +263,7 @@ public sealed class SwarmClient : IDisposable
         string campaign = "", CancellationToken cancellationToken = default)
     {
         TransfersRequest request = new() { Campaign = campaign };
-        TransfersReply reply = await _link.AskAsync(ControlMethods.Transfers, request, cancellationToken)
+        TransfersReply reply = await _link.AskAsync((c, r, o) => c.TransfersAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false);
         return [.. reply.Links.Select(AgentViews.Of)];
     }
@@ -270,7 +276,7 @@ public sealed class SwarmClient : IDisposable
         string name = "", bool check = false, CancellationToken cancellationToken = default)
     {
         ListPluginsRequest request = new() { Name = name, Check = check };
-        ListPluginsReply reply = await _link.AskAsync(ControlMethods.ListPlugins, request, cancellationToken)
+        ListPluginsReply reply = await _link.AskAsync((c, r, o) => c.ListPluginsAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false);
         return [.. reply.Plugins.Select(AgentViews.Of)];
     }
@@ -282,12 +288,14 @@ public sealed class SwarmClient : IDisposable
     internal async Task<IReadOnlyList<string>> SubmitAsync(FrozenCampaign frozen, CancellationToken cancellationToken)
     {
         await _link.FindLivingAsync(cancellationToken).ConfigureAwait(false);
+        Feature[] needed = _link.Features.UsedBy(frozen.Graph);
+        await _link.RequireAsync(needed, cancellationToken).ConfigureAwait(false);
         await PutFilesAsync(frozen, cancellationToken).ConfigureAwait(false);
         SubmitRequest request = await RequestOfAsync(frozen.Bytes, cancellationToken).ConfigureAwait(false);
         try
         {
-            SubmitReply reply = await _link.AskAsync(ControlMethods.Submit, request, cancellationToken)
-                .ConfigureAwait(false);
+            SubmitReply reply = await _link.AskAsync(
+                (c, r, o) => c.SubmitAsync(r, o), request, needed, cancellationToken).ConfigureAwait(false);
             return reply.Warnings;
         }
         catch (SwarmException lost) when (
@@ -305,8 +313,10 @@ public sealed class SwarmClient : IDisposable
     /// <summary>Says what an encoded campaign would do.</summary>
     internal async Task<CampaignPlan> PlanAsync(ReadOnlyMemory<byte> campaign, CancellationToken cancellationToken)
     {
+        Feature[] needed = _link.Features.UsedBy(campaign);
+        await _link.RequireAsync(needed, cancellationToken).ConfigureAwait(false);
         SubmitRequest request = await RequestOfAsync(campaign, cancellationToken).ConfigureAwait(false);
-        return CampaignViews.Of(await _link.AskAsync(ControlMethods.Plan, request, cancellationToken)
+        return CampaignViews.Of(await _link.AskAsync((c, r, o) => c.PlanAsync(r, o), request, needed, cancellationToken)
             .ConfigureAwait(false));
     }
 
@@ -319,11 +329,11 @@ public sealed class SwarmClient : IDisposable
     {
         try
         {
-            Grpc.Client.DuplexCall<PutChunk, PutReply> call = _link.Open(ControlMethods.Put, cancellationToken);
-            await using ConfiguredAsyncDisposable closing = call.ConfigureAwait(false);
+            using AsyncClientStreamingCall<PutChunk, PutReply> call =
+                _link.Current.Put(cancellationToken: cancellationToken);
             return CampaignViews.Of(await Upload.RunAsync(call, content, cancellationToken).ConfigureAwait(false));
         }
-        catch (GrpcException failure) when (!cancellationToken.IsCancellationRequested)
+        catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
         {
             throw Refusals.Of(failure, Agent);
         }
@@ -387,7 +397,7 @@ public sealed class SwarmClient : IDisposable
         {
             return await chunks.MoveNextAsync().ConfigureAwait(false);
         }
-        catch (GrpcException failure) when (!cancellationToken.IsCancellationRequested)
+        catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
         {
             throw Refusals.Of(failure, Agent);
         }

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Reflection;
+using Grpc.Core;
 using Swarm.Agent.Execution;
 using Swarm.Core;
-using Swarm.Grpc;
 using Swarm.Plugins;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
@@ -23,19 +23,27 @@ internal sealed class AgentCalls(ControlParts parts, AgentState state)
             ?? "";
 
     /// <summary>Takes note of how a call ended; one that its client gave up was not refused.</summary>
-    internal void Count(GrpcStatus status)
+    internal void Count(StatusCode status)
     {
-        if (status.Code is not (GrpcStatusCode.Ok or GrpcStatusCode.Cancelled or GrpcStatusCode.DeadlineExceeded))
+        if (status is not (StatusCode.OK or StatusCode.Cancelled or StatusCode.DeadlineExceeded))
         {
             Interlocked.Increment(ref _refused);
         }
     }
+
+    /// <summary>Why the agent cannot accept campaigns now; null when it can. A draining agent still does.</summary>
+    internal async Task<string?> WhyNotServingAsync(CancellationToken cancellationToken) =>
+        state.IsStopping ? "the agent is stopping"
+        : !parts.Pool.IsConnected ? "the broker is unreachable"
+        : await parts.Loop.AskAsync((core, _) => IsMember(core), cancellationToken) ? null
+        : "the agent has not joined its swarm";
 
     internal async Task<V1.AgentStatusReply> StatusAsync(CancellationToken cancellationToken)
     {
         V1.AgentStatusReply reply = await parts.Loop.AskAsync(Describe, cancellationToken);
         using Process process = Process.GetCurrentProcess();
         reply.Version = Version;
+        reply.Features.AddRange(Feature.All.Select(feature => feature.Name));
         reply.ProcessId = Environment.ProcessId;
         reply.MemoryBytes = process.WorkingSet64;
         reply.UptimeMicros = (long)parts.Time.GetElapsedTime(state.StartedAt).TotalMicroseconds;
@@ -125,6 +133,8 @@ internal sealed class AgentCalls(ControlParts parts, AgentState state)
                 + "'swarm plugin list' shows them");
     }
 
+    private static bool IsMember(AgentCore core) => core.Self != default && core.Reading.View.Has(core.Self);
+
     private static string CostOf(IDataMover mover) => string.Create(
         CultureInfo.InvariantCulture,
         $"costs {mover.CostOf(1).TotalSeconds:0.#} s, for 1,000 files {mover.CostOf(1000).TotalSeconds:0.#} s");
@@ -146,7 +156,7 @@ internal sealed class AgentCalls(ControlParts parts, AgentState state)
     private V1.AgentStatusReply Describe(AgentCore core, Instant now)
     {
         CoreReading reading = core.Reading;
-        bool isMember = core.Self != default && reading.View.Has(core.Self);
+        bool isMember = IsMember(core);
         V1.AgentStatusReply reply = new()
         {
             Agent = parts.Facts.Agent.Text,

@@ -1,9 +1,10 @@
 using Google.Protobuf;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Identity;
+using Swarm.Agent.Rpc;
 using Swarm.Core.Authorisation;
-using Swarm.Grpc;
-using Swarm.Grpc.Server;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 
@@ -16,34 +17,33 @@ namespace Swarm.Agent.Control;
 internal sealed class Callers(CallerCheck check, OwnerBook owners, ILogger log)
 {
     /// <summary>Why a call is not answered at all; null when it is.</summary>
-    internal GrpcStatus? Judge(ServerCall call) =>
-        IsLocal(call) || check.IsGood(call, PrincipalKind.User, out _, out string? refusal)
+    internal Status? Judge(HttpContext call) =>
+        call.IsLocal() || check.IsGood(call, PrincipalKind.User, out _, out string? refusal)
             ? null
-            : new GrpcStatus(
-                GrpcStatusCode.PermissionDenied,
+            : new Status(
+                StatusCode.PermissionDenied,
                 $"{refusal}: orders from afar need a user's certificate ('swarm ca token --user', then 'swarm ca "
                 + "join'); without one run this on the agent's own host, or forward its socket with 'ssh -L'");
 
     /// <summary>Who asks; nobody where nobody shows who it is, with a doubt where that is not believed.</summary>
-    internal CampaignOwner Of(ServerCall call)
+    internal CampaignOwner Of(HttpContext call)
     {
-        if (!IsLocal(call))
+        if (!call.IsLocal())
         {
             return check.IsGood(call, PrincipalKind.User, out CertificateVerdict? caller, out _)
                 ? ProofJudge.OwnerOf(caller) : CampaignOwner.Nobody;
         }
 
-        CampaignOwner shown = call.RequestHeaders.GetBytes(WireProtocol.CallerMetadata) is { } proof
-            ? Read(proof, call.Method) : CampaignOwner.Nobody;
+        CampaignOwner shown = call.BinaryMetadata(WireProtocol.CallerMetadata) is { } proof
+            ? Read(proof, call.MethodPath()) : CampaignOwner.Nobody;
         return owners.IsLocal && !(shown.IsSomebody && shown.Doubt is null) ? CampaignOwner.Local : shown;
     }
 
     /// <summary>Refuses who is no operator; for what is the agent's own matter, its own host is enough.</summary>
     /// <exception cref="SwarmException">It is neither.</exception>
-    internal void RequireOperator(ServerCall call, bool isOfSwarm)
+    internal static void RequireOperator(HttpContext call, CampaignOwner caller, bool isOfSwarm)
     {
-        CampaignOwner caller = Of(call);
-        if (caller.IsOf(CampaignOwner.Operators) || (IsLocal(call) && !isOfSwarm))
+        if (caller.IsOf(CampaignOwner.Operators) || (call.IsLocal() && !isOfSwarm))
         {
             return;
         }
@@ -55,11 +55,11 @@ internal sealed class Callers(CallerCheck check, OwnerBook owners, ILogger log)
     }
 
     /// <summary>Tells the agent's log who was refused what.</summary>
-    internal void Tell(ServerCall call, SwarmException refusal)
+    internal void Tell(HttpContext call, SwarmException refusal)
     {
         if (refusal.Code == ErrorCode.NotAllowed)
         {
-            Log.NotAllowed(log, Of(call).ToString(), call.Method, refusal.Message);
+            Log.NotAllowed(log, Of(call).ToString(), call.MethodPath(), refusal.Message);
         }
     }
 
@@ -78,6 +78,4 @@ internal sealed class Callers(CallerCheck check, OwnerBook owners, ILogger log)
             return CampaignOwner.Nobody with { Doubt = e.Message };
         }
     }
-
-    private static bool IsLocal(ServerCall call) => call.Peer.StartsWith("unix", StringComparison.Ordinal);
 }

@@ -1,3 +1,5 @@
+using Polly;
+using Polly.Retry;
 using Swarm.Agent.Fabric;
 using Swarm.Agent.Ports;
 using Swarm.Agent.Telemetry;
@@ -42,6 +44,7 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
             bytes = whole;
         }
 
+        UnknownFields.RequireNone(bytes, $"agent {parts.Facts.Agent} (version {AgentCalls.Version})");
         return new CampaignDocument(bytes, Digest.Of(bytes.Span), CampaignCodec.Decode(bytes));
     }
 
@@ -140,24 +143,25 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
     private async Task AppendAsync(
         Func<ValueTask<AppendOutcome>> append, CancellationToken limit, CancellationToken cancellationToken)
     {
-        while (true)
+        // The pause matters: some answers come at once, such as that of a server that is just coming up.
+        ResiliencePipeline<AppendOutcome> untilKnown = new ResiliencePipelineBuilder<AppendOutcome>
         {
-            switch (await append())
-            {
-                case AppendOutcome.Stored:
-                    return;
-                case AppendOutcome.Refused refused:
-                    throw new SwarmException(refused.Code, refused.Message);
-                case AppendOutcome.Unknown unknown when limit.IsCancellationRequested:
-                    throw new SwarmException(
-                        ErrorCode.BrokerUnavailable,
-                        $"the broker did not answer in time ({unknown.Message}); send it again, "
-                        + "the id makes that safe");
-                default:
-                    // Some answers come at once, such as that of a server that is just coming up.
-                    await Task.Delay(s_pause, parts.Time, cancellationToken);
-                    break;
-            }
+            TimeProvider = parts.Time,
+        }.AddRetry(new RetryStrategyOptions<AppendOutcome>
+        {
+            ShouldHandle = attempt =>
+                new(attempt.Outcome.Result is AppendOutcome.Unknown && !limit.IsCancellationRequested),
+            MaxRetryAttempts = int.MaxValue,
+            Delay = s_pause,
+        }).Build();
+        switch (await untilKnown.ExecuteAsync(_ => append(), cancellationToken))
+        {
+            case AppendOutcome.Refused refused:
+                throw new SwarmException(refused.Code, refused.Message);
+            case AppendOutcome.Unknown unknown:
+                throw new SwarmException(
+                    ErrorCode.BrokerUnavailable,
+                    $"the broker did not answer in time ({unknown.Message}); send it again, the id makes that safe");
         }
     }
 

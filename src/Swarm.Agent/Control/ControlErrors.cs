@@ -1,4 +1,4 @@
-using Swarm.Grpc;
+using Grpc.Core;
 using Swarm.Protocol;
 
 namespace Swarm.Agent.Control;
@@ -7,22 +7,22 @@ namespace Swarm.Agent.Control;
 internal static class ControlErrors
 {
     /// <summary>The exception that the wire sends for a refusal.</summary>
-    internal static GrpcException ToGrpc(SwarmException refusal)
+    internal static RpcException ToGrpc(SwarmException refusal)
     {
-        GrpcMetadata trailers = [];
+        Metadata trailers = [];
         trailers.Add(WireProtocol.CodeTrailer, WireProtocol.TextOf(refusal.Code));
-        return new GrpcException(new GrpcStatus(StatusOf(refusal.Code), refusal.Message), trailers, refusal);
+        return new RpcException(new Status(StatusOf(refusal.Code), refusal.Message, refusal), trailers);
     }
 
-    private static GrpcStatusCode StatusOf(ErrorCode code) => code switch
+    private static StatusCode StatusOf(ErrorCode code) => code switch
     {
         ErrorCode.CampaignInvalid or ErrorCode.BadReference or ErrorCode.CampaignTooLarge =>
-            GrpcStatusCode.InvalidArgument,
-        ErrorCode.CampaignConflict => GrpcStatusCode.AlreadyExists,
-        ErrorCode.UnknownCampaign or ErrorCode.UnknownActivity or ErrorCode.InputMissing => GrpcStatusCode.NotFound,
-        ErrorCode.NobodyCanRun or ErrorCode.NotDurable => GrpcStatusCode.FailedPrecondition,
-        ErrorCode.PoolFull or ErrorCode.DiskFull => GrpcStatusCode.ResourceExhausted,
-        ErrorCode.PeerRefused or ErrorCode.NotAllowed => GrpcStatusCode.PermissionDenied,
-        _ => GrpcStatusCode.Unavailable,
+            StatusCode.InvalidArgument,
+        ErrorCode.CampaignConflict => StatusCode.AlreadyExists,
+        ErrorCode.UnknownCampaign or ErrorCode.UnknownActivity or ErrorCode.InputMissing => StatusCode.NotFound,
+        ErrorCode.NobodyCanRun or ErrorCode.NotDurable => StatusCode.FailedPrecondition,
+        ErrorCode.PoolFull or ErrorCode.DiskFull => StatusCode.ResourceExhausted,
+        ErrorCode.PeerRefused or ErrorCode.NotAllowed => StatusCode.PermissionDenied,
+        _ => StatusCode.Unavailable,
     };
 }

@@ -1,100 +1,135 @@
-using Google.Protobuf;
-using Google.Protobuf.Reflection;
+using Grpc.Core;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+using Swarm.Agent.Rpc;
 using Swarm.Core.Authorisation;
-using Swarm.Grpc;
-using Swarm.Grpc.Server;
-using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
 /// <summary>
-/// The control contract (proto/swarm/v1/control.proto) method by method; each is answered by one of the calls.
+/// The control API (proto/swarm/v1/control.proto). Each method identifies the caller and delegates to one of the calls.
 /// </summary>
-internal sealed class ControlService(ControlCalls calls, Callers callers)
+internal sealed class ControlService(ControlCalls calls, Callers callers) : V1.Control.ControlBase
 {
-    private static readonly ServiceDescriptor s_service =
-        V1.ControlReflection.Descriptor.Services.Single(service => service.Name == "Control");
-
-    /// <summary>Binds all methods.</summary>
-    internal void Bind(GrpcServiceBuilder builder)
+    /// <summary>Maps the control API, and reflection and health for the same callers.</summary>
+    internal void Map(IEndpointRouteBuilder endpoints)
     {
-        builder.Authorize(callers.Judge).OnEnded(calls.Agents.Count);
-        Unary<V1.SubmitRequest, V1.SubmitReply>(builder, "Submit", calls.Campaigns.SubmitAsync);
-        Unary<V1.SubmitRequest, V1.PlanReply>(builder, "Plan", calls.Campaigns.PlanAsync);
-        Unary<V1.ListCampaignsRequest, V1.ListCampaignsReply>(
-            builder, "ListCampaigns", (request, _, token) => calls.Campaigns.ListAsync(request, token));
-        Unary<V1.ShowCampaignRequest, V1.ShowCampaignReply>(builder, "ShowCampaign", calls.Campaigns.ShowAsync);
-        Unary<V1.CancelCampaignRequest, V1.CancelCampaignReply>(builder, "CancelCampaign", calls.Campaigns.CancelAsync);
-        Unary<V1.RetryCampaignRequest, V1.RetryCampaignReply>(builder, "RetryCampaign", calls.Campaigns.RetryAsync);
-        Unary<V1.ActivityRequest, V1.ActivityReply>(builder, "ShowActivity", calls.Activities.ShowAsync);
-        Unary<V1.ActivityRequest, V1.ExplainReply>(builder, "ExplainActivity", calls.Activities.ExplainAsync);
-        Unary<V1.LocateRequest, V1.LocateReply>(builder, "Locate", calls.Data.LocateAsync);
-        Unary<V1.TransfersRequest, V1.TransfersReply>(
-            builder, "Transfers", (request, _, token) => calls.Data.TransfersAsync(request, token));
-        Unary<V1.AgentStatusRequest, V1.AgentStatusReply>(
-            builder, "AgentStatus", (_, _, token) => calls.Agents.StatusAsync(token));
-        Unary<V1.ListAgentsRequest, V1.ListAgentsReply>(
-            builder, "ListAgents", (request, _, token) => calls.Agents.ListAsync(request, token));
-        Unary<V1.ShowOverlayRequest, V1.ShowOverlayReply>(
-            builder, "ShowOverlay", (request, _, token) => calls.Overlay.ShowAsync(request, token));
-        Order<V1.DrainRequest, V1.DrainReply>(builder, "Drain", calls.Agents.DrainAsync);
-        Order<V1.StopRequest, V1.StopReply>(builder, "Stop", calls.Agents.StopAsync);
-        Order<V1.EvictRequest, V1.EvictReply>(builder, "Evict", calls.Members.EvictAsync, isOfSwarm: true);
-        Order<V1.PardonRequest, V1.PardonReply>(builder, "Pardon", calls.Members.PardonAsync, isOfSwarm: true);
-        Unary<V1.ListPluginsRequest, V1.ListPluginsReply>(
-            builder, "ListPlugins", (request, _, token) => calls.Agents.PluginsAsync(request, token));
-        Stream<V1.WatchCampaignRequest, V1.CampaignChange>(
-            builder, "WatchCampaign", calls.Campaigns.WatchAsync);
-        Stream<V1.LogsRequest, V1.LogChunk>(builder, "ActivityLogs", calls.Activities.LogsAsync);
-        Stream<V1.FetchRequest, V1.FetchChunk>(builder, "Fetch", calls.Data.FetchAsync);
-        builder.ClientStreaming(
-            GrpcMethod<V1.PutChunk, V1.PutReply>.From(s_service, "Put", WireParser.RequireShape),
-            (chunks, call) => Guard(call, () => calls.Data.PutAsync(chunks, callers.Of(call), call.CancellationToken)));
+        endpoints.MapGrpcService<ControlService>().RequireCaller(callers.Judge, calls.Agents.Count);
+        endpoints.MapGrpcHealthChecksService().RequireCaller(callers.Judge);
+
+        // A group, because reflection is two services (v1 and v1alpha) and the result covers only one of them.
+        RouteGroupBuilder reflection = endpoints.MapGroup("");
+        reflection.MapGrpcReflectionService();
+        reflection.RequireCaller(callers.Judge);
     }
 
-    private void Unary<TRequest, TReply>(
-        GrpcServiceBuilder builder,
-        string name,
-        Func<TRequest, CampaignOwner, CancellationToken, Task<TReply>> answer)
-        where TRequest : class, IMessage<TRequest>, new()
-        where TReply : class, IMessage<TReply>, new() =>
-        builder.Unary(
-            GrpcMethod<TRequest, TReply>.From(s_service, name, WireParser.RequireShape),
-            (request, call) => Guard(call, () => answer(request, callers.Of(call), call.CancellationToken)));
+    /// <summary>Why the agent cannot accept campaigns now; null when it can.</summary>
+    internal Task<string?> WhyNotServingAsync(CancellationToken cancellationToken) =>
+        calls.Agents.WhyNotServingAsync(cancellationToken);
 
-    // What changes the agent itself, or the swarm.
-    private void Order<TRequest, TReply>(
-        GrpcServiceBuilder builder,
-        string name,
-        Func<TRequest, CancellationToken, Task<TReply>> answer,
-        bool isOfSwarm = false)
-        where TRequest : class, IMessage<TRequest>, new()
-        where TReply : class, IMessage<TReply>, new() =>
-        builder.Unary(
-            GrpcMethod<TRequest, TReply>.From(s_service, name, WireParser.RequireShape),
-            (request, call) => Guard(call, () =>
-            {
-                callers.RequireOperator(call, isOfSwarm);
-                return answer(request, call.CancellationToken);
-            }));
+    public override Task<V1.PutReply> Put(IAsyncStreamReader<V1.PutChunk> requestStream, ServerCallContext context) =>
+        AnswerAsync(context, (caller, token) => calls.Data.PutAsync(requestStream.ReadAllAsync(token), caller, token));
 
-    private void Stream<TRequest, TReply>(
-        GrpcServiceBuilder builder,
-        string name,
-        Func<TRequest, CampaignOwner, CancellationToken, IAsyncEnumerable<TReply>> answer)
-        where TRequest : class, IMessage<TRequest>, new()
-        where TReply : class, IMessage<TReply>, new() =>
-        builder.ServerStreaming(
-            GrpcMethod<TRequest, TReply>.From(s_service, name, WireParser.RequireShape),
-            (request, call) => Guard(
-                call, answer(request, callers.Of(call), call.CancellationToken), call.CancellationToken));
+    public override Task<V1.SubmitReply> Submit(V1.SubmitRequest request, ServerCallContext context) =>
+        AnswerAsync(context, (caller, token) => calls.Campaigns.SubmitAsync(request, caller, token));
 
-    private async Task<T> Guard<T>(ServerCall call, Func<Task<T>> answer)
+    public override Task<V1.PlanReply> Plan(V1.SubmitRequest request, ServerCallContext context) =>
+        AnswerAsync(context, (caller, token) => calls.Campaigns.PlanAsync(request, caller, token));
+
+    public override Task<V1.ListCampaignsReply> ListCampaigns(
+        V1.ListCampaignsRequest request, ServerCallContext context) =>
+        AnswerAsync(context, (_, token) => calls.Campaigns.ListAsync(request, token));
+
+    public override Task<V1.ShowCampaignReply> ShowCampaign(
+        V1.ShowCampaignRequest request, ServerCallContext context) =>
+        AnswerAsync(context, (caller, token) => calls.Campaigns.ShowAsync(request, caller, token));
+
+    public override Task WatchCampaign(
+        V1.WatchCampaignRequest request,
+        IServerStreamWriter<V1.CampaignChange> responseStream,
+        ServerCallContext context) =>
+        StreamAsync(context, responseStream, (caller, token) => calls.Campaigns.WatchAsync(request, caller, token));
+
+    public override Task<V1.CancelCampaignReply> CancelCampaign(
+        V1.CancelCampaignRequest request, ServerCallContext context) =>
+        AnswerAsync(context, (caller, token) => calls.Campaigns.CancelAsync(request, caller, token));
+
+    public override Task<V1.RetryCampaignReply> RetryCampaign(
+        V1.RetryCampaignRequest request, ServerCallContext context) =>
+        AnswerAsync(context, (caller, token) => calls.Campaigns.RetryAsync(request, caller, token));
+
+    public override Task<V1.ActivityReply> ShowActivity(V1.ActivityRequest request, ServerCallContext context) =>
+        AnswerAsync(context, (caller, token) => calls.Activities.ShowAsync(request, caller, token));
+
+    public override Task<V1.ExplainReply> ExplainActivity(V1.ActivityRequest request, ServerCallContext context) =>
+        AnswerAsync(context, (caller, token) => calls.Activities.ExplainAsync(request, caller, token));
+
+    public override Task ActivityLogs(
+        V1.LogsRequest request, IServerStreamWriter<V1.LogChunk> responseStream, ServerCallContext context) =>
+        StreamAsync(context, responseStream, (caller, token) => calls.Activities.LogsAsync(request, caller, token));
+
+    public override Task Fetch(
+        V1.FetchRequest request, IServerStreamWriter<V1.FetchChunk> responseStream, ServerCallContext context) =>
+        StreamAsync(context, responseStream, (caller, token) => calls.Data.FetchAsync(request, caller, token));
+
+    public override Task<V1.LocateReply> Locate(V1.LocateRequest request, ServerCallContext context) =>
+        AnswerAsync(context, (caller, token) => calls.Data.LocateAsync(request, caller, token));
+
+    public override Task<V1.TransfersReply> Transfers(V1.TransfersRequest request, ServerCallContext context) =>
+        AnswerAsync(context, (_, token) => calls.Data.TransfersAsync(request, token));
+
+    public override Task<V1.AgentStatusReply> AgentStatus(V1.AgentStatusRequest request, ServerCallContext context) =>
+        AnswerAsync(context, (_, token) => calls.Agents.StatusAsync(token));
+
+    public override Task<V1.ListAgentsReply> ListAgents(V1.ListAgentsRequest request, ServerCallContext context) =>
+        AnswerAsync(context, (_, token) => calls.Agents.ListAsync(request, token));
+
+    public override Task<V1.ShowOverlayReply> ShowOverlay(V1.ShowOverlayRequest request, ServerCallContext context) =>
+        AnswerAsync(context, (_, token) => calls.Overlay.ShowAsync(request, token));
+
+    public override Task<V1.DrainReply> Drain(V1.DrainRequest request, ServerCallContext context) =>
+        OperateAsync(context, isOfSwarm: false, token => calls.Agents.DrainAsync(request, token));
+
+    public override Task<V1.StopReply> Stop(V1.StopRequest request, ServerCallContext context) =>
+        OperateAsync(context, isOfSwarm: false, token => calls.Agents.StopAsync(request, token));
+
+    public override Task<V1.EvictReply> Evict(V1.EvictRequest request, ServerCallContext context) =>
+        OperateAsync(context, isOfSwarm: true, token => calls.Members.EvictAsync(request, token));
+
+    public override Task<V1.PardonReply> Pardon(V1.PardonRequest request, ServerCallContext context) =>
+        OperateAsync(context, isOfSwarm: true, token => calls.Members.PardonAsync(request, token));
+
+    public override Task<V1.ListPluginsReply> ListPlugins(V1.ListPluginsRequest request, ServerCallContext context) =>
+        AnswerAsync(context, (_, token) => calls.Agents.PluginsAsync(request, token));
+
+    // For operators only: changes the agent itself, or the swarm.
+    private Task<T> OperateAsync<T>(
+        ServerCallContext context, bool isOfSwarm, Func<CancellationToken, Task<T>> answer) =>
+        AnswerAsync(context, (caller, token) =>
+        {
+            Callers.RequireOperator(context.GetHttpContext(), caller, isOfSwarm);
+            return answer(token);
+        });
+
+    private Task<bool> StreamAsync<T>(
+        ServerCallContext context,
+        IServerStreamWriter<T> responses,
+        Func<CampaignOwner, CancellationToken, IAsyncEnumerable<T>> answer) =>
+        AnswerAsync(context, async (caller, token) =>
+        {
+            await responses.WriteAllAsync(answer(caller, token), token);
+            return true;
+        });
+
+    private async Task<T> AnswerAsync<T>(
+        ServerCallContext context, Func<CampaignOwner, CancellationToken, Task<T>> answer)
     {
+        HttpContext call = context.GetHttpContext();
         try
         {
-            return await answer();
+            return await answer(callers.Of(call), context.CancellationToken);
         }
         catch (SwarmException refusal)
         {
@@ -105,18 +140,6 @@ internal sealed class ControlService(ControlCalls calls, Callers callers)
         {
             throw ControlErrors.ToGrpc(
                 new SwarmException(ErrorCode.BadReference, $"the request cannot be read: {bad.Message}", bad));
-        }
-    }
-
-    private async IAsyncEnumerable<T> Guard<T>(
-        ServerCall call,
-        IAsyncEnumerable<T> answers,
-        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        await using IAsyncEnumerator<T> each = answers.GetAsyncEnumerator(cancellationToken);
-        while (await Guard(call, async () => await each.MoveNextAsync()))
-        {
-            yield return each.Current;
         }
     }
 }

@@ -1,7 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
-using Swarm.Grpc;
-using Swarm.Grpc.Server;
+using Swarm.Agent.Rpc;
 
 namespace Swarm.Agent.Identity;
 
@@ -14,11 +15,13 @@ internal sealed class CallerCheck(AgentIdentity identity, ILogger log)
     /// <param name="caller">The certificate.</param>
     /// <param name="refusal">What the caller is told; it is logged here, once for a connection.</param>
     internal bool IsGood(
-        ServerCall call,
+        HttpContext call,
         PrincipalKind kind,
         [NotNullWhen(true)] out CertificateVerdict? caller,
         [NotNullWhen(false)] out string? refusal) =>
-        IsGood(new Inquiry(call.ConnectionItems, call.Peer, call.Method), kind, out caller, out refusal);
+        IsGood(
+            new Inquiry(
+                call.ConnectionItems(), call.CallerAddress(), call.MethodPath()), kind, out caller, out refusal);
 
     /// <summary>The same of whoever asks by other means.</summary>
     internal bool IsGood(
@@ -46,5 +49,5 @@ internal sealed class CallerCheck(AgentIdentity identity, ILogger log)
     internal static AgentId AgentOf(CertificateVerdict caller) => AgentId.Parse(caller.Who!.Name);
 
     /// <summary>The status by which a caller is refused.</summary>
-    internal static GrpcStatus Refuse(string reason) => new(GrpcStatusCode.Unauthenticated, reason);
+    internal static Status Refuse(string reason) => new(StatusCode.Unauthenticated, reason);
 }

@@ -1,7 +1,8 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
-using Swarm.Grpc;
+using Grpc.Core;
+using Swarm.Protocol;
 
 namespace Swarm.Agent.Peers;
 
@@ -44,7 +45,7 @@ internal sealed class BlobCaller : IDisposable
     /// <param name="offsetBytes">How much is left out at its beginning.</param>
     /// <param name="lengthBytes">How much is wanted from there on; 0 for all that follows.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="GrpcException">The agent does not answer, refuses, or has it no longer.</exception>
+    /// <exception cref="RpcException">The agent does not answer, refuses, or has it no longer.</exception>
     internal async Task<Stream> OpenAsync(
         Digest digest, long offsetBytes, long lengthBytes, CancellationToken cancellationToken)
     {
@@ -59,7 +60,7 @@ internal sealed class BlobCaller : IDisposable
         catch (HttpRequestException broken)
         {
             string reason = broken.GetBaseException().Message;
-            throw new GrpcException(new GrpcStatus(GrpcStatusCode.Unavailable, reason), cause: broken);
+            throw new RpcException(new Status(StatusCode.Unavailable, reason, broken));
         }
 
         Stream content = await response.Content.ReadAsStreamAsync(cancellationToken);
@@ -78,19 +79,19 @@ internal sealed class BlobCaller : IDisposable
     /// <summary>Closes its connections.</summary>
     public void Dispose() => _http.Dispose();
 
-    private static async Task<GrpcException> RefusalAsync(
+    private static async Task<RpcException> RefusalAsync(
         HttpResponseMessage response, Stream content, CancellationToken cancellationToken)
     {
         byte[] said = new byte[MaxRefusalBytes];
         int count = await content.ReadAtLeastAsync(said, said.Length, throwOnEndOfStream: false, cancellationToken);
-        GrpcMetadata trailers = [];
-        if (response.Headers.TryGetValues(PeerMethods.CodeTrailer, out IEnumerable<string>? codes))
+        Metadata trailers = [];
+        if (response.Headers.TryGetValues(WireProtocol.CodeTrailer, out IEnumerable<string>? codes))
         {
-            trailers.Add(PeerMethods.CodeTrailer, codes.First());
+            trailers.Add(WireProtocol.CodeTrailer, codes.First());
         }
 
-        GrpcStatusCode status = response.StatusCode == HttpStatusCode.Unauthorized
-            ? GrpcStatusCode.Unauthenticated : GrpcStatusCode.Internal;
-        return new GrpcException(new GrpcStatus(status, Encoding.UTF8.GetString(said, 0, count)), trailers);
+        StatusCode status = response.StatusCode == HttpStatusCode.Unauthorized
+            ? StatusCode.Unauthenticated : StatusCode.Internal;
+        return new RpcException(new Status(status, Encoding.UTF8.GetString(said, 0, count)), trailers);
     }
 }

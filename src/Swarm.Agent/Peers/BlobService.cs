@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Swarm.Agent.Identity;
+using Swarm.Protocol;
 
 namespace Swarm.Agent.Peers;
 
@@ -119,7 +120,7 @@ internal sealed class BlobService(PeerServing serving, CallerCheck callers)
     private static Task RefuseAsync(HttpContext http, int status, ErrorCode code, string sentence)
     {
         http.Response.StatusCode = status;
-        http.Response.Headers[PeerMethods.CodeTrailer] = ((int)code).ToString(CultureInfo.InvariantCulture);
+        http.Response.Headers[WireProtocol.CodeTrailer] = ((int)code).ToString(CultureInfo.InvariantCulture);
         return http.Response.WriteAsync(sentence, http.RequestAborted);
     }
 }

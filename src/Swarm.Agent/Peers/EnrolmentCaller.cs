@@ -1,6 +1,7 @@
 using Google.Protobuf;
+using Grpc.Core;
 using Swarm.Agent.Identity;
-using Swarm.Grpc;
+using Swarm.Protocol.Rpc;
 using Swarm.Protocol.V1;
 using Digest = Swarm.Model.Digest;
 using ErrorCode = Swarm.Model.ErrorCode;
@@ -15,22 +16,20 @@ internal sealed class EnrolmentCaller : IDisposable
 {
     private readonly string _endpoint;
     private readonly TimeProvider _time;
-    private readonly GrpcCallOptions _limited;
+    private readonly TimeSpan _timeout;
     private readonly ServerCheck _check = ServerCheck.OfAnybody();
-    private readonly GrpcChannel _channel;
+    private readonly AgentChannel _channel;
+    private readonly Peer.PeerClient _client;
 
     internal EnrolmentCaller(string endpoint, PeerOptions options, TimeProvider time)
     {
         _endpoint = endpoint;
         _time = time;
-        _limited = new GrpcCallOptions { Timeout = options.IntroductionLimit };
-        _channel = GrpcChannel.ForAddress(PeerAddress.Of(endpoint), new GrpcChannelOptions
-        {
-            ConnectTimeout = options.IntroductionLimit,
-            ThrowOperationCanceledOnCancellation = true,
-            ServerCertificateValidation = _check.Accepts,
-            Time = time,
-        });
+        _timeout = options.IntroductionLimit;
+        _channel = new AgentChannel(
+            PeerAddress.Of(endpoint),
+            new AgentChannelOptions { ConnectTimeout = _timeout, ValidateServer = _check.Accepts });
+        _client = new Peer.PeerClient(_channel.Invoker);
     }
 
     /// <summary>Asks with a token.</summary>
@@ -41,8 +40,7 @@ internal sealed class EnrolmentCaller : IDisposable
         EnrolmentToken token, EnrolmentRequest request, CancellationToken cancellationToken) =>
         ExplainedAsync(async () =>
         {
-            TrustList told =
-                await _channel.UnaryAsync(PeerMethods.Trust, new TrustList(), _limited, cancellationToken);
+            TrustList told = await _client.TrustAsync(new TrustList(), Limited(cancellationToken));
             TrustStore trust = EnrolmentCheck.Pin(told.Text, token.Authority, _time);
             if (trust.Judge(_check.Shown[0], [.. _check.Shown.Skip(1)]).Reason is { } reason)
             {
@@ -51,8 +49,7 @@ internal sealed class EnrolmentCaller : IDisposable
 
             EnrolRequest wire = EnrolmentWire.Write(request);
             wire.Token = ByteString.CopyFrom(token.Secret.Span);
-            return EnrolmentWire.Read(
-                await _channel.UnaryAsync(PeerMethods.Enrol, wire, _limited, cancellationToken));
+            return EnrolmentWire.Read(await _client.EnrolAsync(wire, Limited(cancellationToken)));
         });
 
     /// <summary>Asks by the swarm's secret.</summary>
@@ -70,17 +67,19 @@ internal sealed class EnrolmentCaller : IDisposable
                 Version = PeerVersion.Text,
                 Protocol = PeerVersion.Protocol,
             };
-            HelloReply reply = await _channel.UnaryAsync(PeerMethods.Hello, hello, _limited, cancellationToken);
+            HelloReply reply = await _client.HelloAsync(hello, Limited(cancellationToken));
             Introduction introduction = Check(hello, reply, self, secret);
             EnrolRequest wire = EnrolmentWire.Write(request);
             wire.NonceB = reply.NonceB;
             wire.ProofA = UnsafeByteOperations.UnsafeWrap(introduction.ProveEnter(secret));
-            return EnrolmentWire.Read(
-                await _channel.UnaryAsync(PeerMethods.Enrol, wire, _limited, cancellationToken));
+            return EnrolmentWire.Read(await _client.EnrolAsync(wire, Limited(cancellationToken)));
         });
 
     /// <summary>Closes the connection.</summary>
     public void Dispose() => _channel.Dispose();
+
+    private CallOptions Limited(CancellationToken cancellationToken) =>
+        new(deadline: AgentChannel.DeadlineIn(_timeout), cancellationToken: cancellationToken);
 
     private async Task<Enrolled> ExplainedAsync(Func<Task<Enrolled>> ask)
     {
@@ -88,7 +87,7 @@ internal sealed class EnrolmentCaller : IDisposable
         {
             return await ask();
         }
-        catch (GrpcException e)
+        catch (RpcException e)
         {
             throw PeerErrors.Explain(_endpoint, e);
         }

@@ -1,8 +1,8 @@
 using Google.Protobuf;
+using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Identity;
-using Swarm.Grpc;
-using Swarm.Grpc.Server;
+using Swarm.Agent.Rpc;
 using Swarm.Protocol.V1;
 using Digest = Swarm.Model.Digest;
 using ErrorCode = Swarm.Model.ErrorCode;
@@ -20,16 +20,9 @@ internal sealed class EnrolmentService(PeerIdentity identity, CallerCheck caller
 
     /// <summary>The methods that are open to whoever has no certificate.</summary>
     internal static bool IsOpen(string method) =>
-        method == PeerMethods.Hello.Path || method == PeerMethods.Trust.Path || method == PeerMethods.Enrol.Path;
+        method is "/swarm.v1.Peer/Hello" or "/swarm.v1.Peer/Trust" or "/swarm.v1.Peer/Enrol";
 
-    /// <summary>Binds the methods.</summary>
-    internal void Bind(GrpcServiceBuilder builder) => builder
-        .Unary(PeerMethods.Hello, HelloAsync)
-        .Unary(PeerMethods.Trust, TrustAsync)
-        .Unary(PeerMethods.Enrol, EnrolAsync)
-        .Unary(PeerMethods.Renew, RenewAsync);
-
-    private Task<HelloReply> HelloAsync(HelloRequest hello, ServerCall call)
+    internal Task<HelloReply> HelloAsync(HelloRequest hello, ServerCallContext call)
     {
         if (PeerVersion.WhyNot(hello.Agent, hello.Version, hello.Protocol) is { } other)
         {
@@ -66,10 +59,10 @@ internal sealed class EnrolmentService(PeerIdentity identity, CallerCheck caller
     }
 
     // What a stranger brings is looked at too: it is taken only if the authority signed it.
-    private Task<TrustList> TrustAsync(TrustList theirs, ServerCall call)
+    internal Task<TrustList> TrustAsync(TrustList theirs, ServerCallContext call)
     {
         TrustStore trust = identity.Credentials.Trust;
-        if (theirs.Text.Length > 0 && callers.IsGood(call, PrincipalKind.Agent, out _, out _))
+        if (theirs.Text.Length > 0 && callers.IsGood(call.GetHttpContext(), PrincipalKind.Agent, out _, out _))
         {
             trust.TryAdopt(theirs.Text);
         }
@@ -77,7 +70,7 @@ internal sealed class EnrolmentService(PeerIdentity identity, CallerCheck caller
         return Task.FromResult(new TrustList { Text = trust.Text });
     }
 
-    private async Task<EnrolReply> EnrolAsync(EnrolRequest wire, ServerCall call)
+    internal async Task<EnrolReply> EnrolAsync(EnrolRequest wire, ServerCallContext call)
     {
         EnrolmentRequest request = EnrolmentWire.Read(wire);
         try
@@ -90,17 +83,19 @@ internal sealed class EnrolmentService(PeerIdentity identity, CallerCheck caller
         }
         catch (SwarmException refused)
         {
-            Log.EnrolmentRefused(log, Printable.Of(wire.Agent, 60), call.Peer, refused.Message);
+            Log.EnrolmentRefused(
+                log, Printable.Of(wire.Agent, 60), call.GetHttpContext().CallerAddress(), refused.Message);
             await _pauses.TakeAsync(call.CancellationToken);
-            throw PeerErrors.Refusal(GrpcStatusCode.PermissionDenied, refused.Code, refused.Message);
+            throw PeerErrors.Refusal(StatusCode.PermissionDenied, refused.Code, refused.Message);
         }
     }
 
-    private async Task<EnrolReply> RenewAsync(RenewRequest wire, ServerCall call)
+    internal async Task<EnrolReply> RenewAsync(RenewRequest wire, ServerCallContext call)
     {
-        if (!callers.IsGood(call, PrincipalKind.Agent, out CertificateVerdict? caller, out string? refusal))
+        if (!callers.IsGood(
+            call.GetHttpContext(), PrincipalKind.Agent, out CertificateVerdict? caller, out string? refusal))
         {
-            throw PeerErrors.Refusal(GrpcStatusCode.Unauthenticated, ErrorCode.PeerRefused, refusal);
+            throw PeerErrors.Refusal(StatusCode.Unauthenticated, ErrorCode.PeerRefused, refusal);
         }
 
         try
@@ -110,12 +105,12 @@ internal sealed class EnrolmentService(PeerIdentity identity, CallerCheck caller
         }
         catch (SwarmException refused)
         {
-            throw PeerErrors.Refusal(GrpcStatusCode.PermissionDenied, refused.Code, refused.Message);
+            throw PeerErrors.Refusal(StatusCode.PermissionDenied, refused.Code, refused.Message);
         }
     }
 
     private async Task<Enrolled> AdmitAsync(
-        EnrolmentDesk desk, EnrolRequest wire, EnrolmentRequest request, ServerCall call)
+        EnrolmentDesk desk, EnrolRequest wire, EnrolmentRequest request, ServerCallContext call)
     {
         Introduction? introduction = wire.NonceB.Length == Digest.SizeBytes
             ? _pending.Take(new Digest(wire.NonceB.Span))
@@ -138,9 +133,9 @@ internal sealed class EnrolmentService(PeerIdentity identity, CallerCheck caller
         ErrorCode.PeerRefused,
         $"agent {identity.Self} enrols nobody: ask the one that founded the swarm, or one that has a delegation");
 
-    private GrpcException Refuse(ServerCall call, string reason)
+    private RpcException Refuse(ServerCallContext call, string reason)
     {
-        Log.HelloRefused(log, call.Peer, reason);
-        return PeerErrors.Refusal(GrpcStatusCode.FailedPrecondition, ErrorCode.PeerRefused, reason);
+        Log.HelloRefused(log, call.GetHttpContext().CallerAddress(), reason);
+        return PeerErrors.Refusal(StatusCode.FailedPrecondition, ErrorCode.PeerRefused, reason);
     }
 }

@@ -5,8 +5,8 @@ using Swarm.Agent.Ports;
 using Swarm.Agent.Wire;
 using Swarm.Core;
 using Swarm.Core.Fabric;
-using Swarm.Grpc;
 using Swarm.Protocol;
+using Swarm.Protocol.Rpc;
 using Swarm.Protocol.V1;
 using Digest = Swarm.Model.Digest;
 using Member = Swarm.Core.Membership.Member;
@@ -27,7 +27,6 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
     private readonly PeerIdentity _identity;
     private readonly PeerOptions _options;
     private readonly AgentMailbox _mailbox;
-    private readonly TimeProvider _time;
     private readonly LinkSettings _settings;
     private readonly BlobDoors _blobDoors;
     private readonly TaskCompletionSource _incarnated = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -49,7 +48,6 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         _options = options;
         _identity = identity;
         _mailbox = mailbox;
-        _time = time;
         _settings = new LinkSettings(
             _incarnated.Task.WaitAsync, () => _self.Key, identity.Credentials.Callers, options, log, time);
         _blobDoors = new BlobDoors((holder, endpoint) => OpenDoor(holder, endpoint));
@@ -131,17 +129,12 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using BlobDoors.Use use = _blobDoors.At(offer.Holder, offer.Endpoint);
-        PeerDoor door = use.Door;
         SmallRequest request = new();
         request.Digests.AddRange(digests.Select(ModelCodec.Encode));
-        await using IAsyncEnumerator<SmallReply>? replies = await PeerStream.BeginAsync(
-            door,
-            () => door.Channel.ServerStreaming(
-                PeerMethods.Small, request, GrpcCallOptions.Default, cancellationToken),
-            cancellationToken);
-        for (bool more = replies is not null; more; more = await PeerStream.MoveAsync(door, replies!))
+        await foreach (SmallReply reply in PeerStream.ReadAsync(
+            use.Door, peer => peer.Small(request, cancellationToken: cancellationToken), cancellationToken))
         {
-            foreach (Google.Protobuf.ByteString content in replies!.Current.Contents)
+            foreach (Google.Protobuf.ByteString content in reply.Contents)
             {
                 yield return content.Memory;
             }
@@ -153,13 +146,12 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         AgentId keeper, string endpoint, Digest digest, long sizeBytes, CancellationToken cancellationToken)
     {
         using BlobDoors.Use use = _blobDoors.At(keeper, endpoint);
-        PeerDoor door = use.Door;
         KeepRequest request = new() { Digest = ModelCodec.Encode(digest), SizeBytes = sizeBytes };
         TimeSpan limit = s_keepLimit + TimeSpan.FromSeconds(sizeBytes / SlowestBytesPerSecond);
         await PeerStream.AskAsync(
-            door,
-            () => door.Channel.UnaryAsync(
-                PeerMethods.Keep, request, new GrpcCallOptions { Timeout = limit }, cancellationToken),
+            use.Door,
+            peer => peer.KeepAsync(
+                request, deadline: AgentChannel.DeadlineIn(limit), cancellationToken: cancellationToken),
             cancellationToken);
     }
 
@@ -176,16 +168,11 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using BlobDoors.Use use = _blobDoors.At(peer, endpoint);
-        PeerDoor door = use.Door;
         PeerLogsRequest request = PeerLogs.Write(query);
-        await using IAsyncEnumerator<LogChunk>? chunks = await PeerStream.BeginAsync(
-            door,
-            () => door.Channel.ServerStreaming(
-                PeerMethods.Logs, request, GrpcCallOptions.Default, cancellationToken),
-            cancellationToken);
-        for (bool more = chunks is not null; more; more = await PeerStream.MoveAsync(door, chunks!))
+        await foreach (LogChunk chunk in PeerStream.ReadAsync(
+            use.Door, client => client.Logs(request, cancellationToken: cancellationToken), cancellationToken))
         {
-            yield return new LogPiece(chunks!.Current.Content.Memory, chunks.Current.IsError);
+            yield return new LogPiece(chunk.Content.Memory, chunk.IsError);
         }
     }
 
@@ -214,7 +201,7 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
     }
 
     private PeerDoor OpenDoor(AgentId? expected, string endpoint) =>
-        new(endpoint, expected, _identity, _options, _time);
+        new(endpoint, expected, _identity, _options, _settings.Time);
 
     private async Task CloseAsync(PeerLink link)
     {

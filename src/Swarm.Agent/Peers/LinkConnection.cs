@@ -4,9 +4,9 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Google.Protobuf;
+using Grpc.Core;
 using Swarm.Agent.Identity;
 using Swarm.Agent.Lines;
-using Swarm.Grpc;
 using Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Peers;
@@ -44,7 +44,7 @@ internal sealed class LinkConnection : IAsyncDisposable
     /// <param name="own">What is shown.</param>
     /// <param name="check">Judges who answers.</param>
     /// <param name="cancellationToken">Gives it up.</param>
-    /// <exception cref="GrpcException">Nobody answers there, or somebody else.</exception>
+    /// <exception cref="RpcException">Nobody answers there, or somebody else.</exception>
     internal static async Task<LinkConnection> OpenAsync(
         Uri address, SslStreamCertificateContext own, ServerCheck check, CancellationToken cancellationToken)
     {
@@ -61,7 +61,7 @@ internal sealed class LinkConnection : IAsyncDisposable
     }
 
     /// <summary>Enters, and agrees on datagrams.</summary>
-    /// <exception cref="GrpcException">The callee refuses, or the connection is gone.</exception>
+    /// <exception cref="RpcException">The callee refuses, or the connection is gone.</exception>
     internal async Task<EnterReply> EnterAsync(EnterRequest greeting, CancellationToken cancellationToken)
     {
         byte[] key = RandomBytes.New(DatagramSeal.KeyBytes);
@@ -96,7 +96,7 @@ internal sealed class LinkConnection : IAsyncDisposable
     }
 
     /// <summary>Says something.</summary>
-    /// <exception cref="GrpcException">The connection is gone.</exception>
+    /// <exception cref="RpcException">The connection is gone.</exception>
     internal async ValueTask WriteAsync(IMessage message, CancellationToken cancellationToken)
     {
         try
@@ -110,7 +110,7 @@ internal sealed class LinkConnection : IAsyncDisposable
     }
 
     /// <summary>What the callee says next.</summary>
-    /// <exception cref="GrpcException">It refuses, or the connection is gone.</exception>
+    /// <exception cref="RpcException">It refuses, or the connection is gone.</exception>
     internal async ValueTask<LinkReply> ReadAsync(CancellationToken cancellationToken)
     {
         LinkReply? reply;
@@ -120,14 +120,15 @@ internal sealed class LinkConnection : IAsyncDisposable
         }
         catch (FormatException malformed)
         {
-            throw new GrpcException(new GrpcStatus(GrpcStatusCode.Internal, malformed.Message), cause: malformed);
+            throw new RpcException(new Status(StatusCode.Internal, malformed.Message, malformed));
         }
         catch (Exception broken) when (IsOfTheWorld(broken))
         {
             throw Explain(broken);
         }
 
-        return reply is null ? throw new GrpcException(GrpcStatusCode.Unavailable, "it has closed the link")
+        return reply is null
+            ? throw new RpcException(new Status(StatusCode.Unavailable, "it has closed the link"))
             : reply.Refusal is { } refusal ? throw PeerErrors.Read(refusal)
             : reply;
     }
@@ -142,6 +143,6 @@ internal sealed class LinkConnection : IAsyncDisposable
     private static bool IsOfTheWorld(Exception broken) =>
         broken is SocketException or IOException or AuthenticationException;
 
-    private static GrpcException Explain(Exception broken) =>
-        new(new GrpcStatus(GrpcStatusCode.Unavailable, broken.Message), cause: broken);
+    private static RpcException Explain(Exception broken) =>
+        new(new Status(StatusCode.Unavailable, broken.Message, broken));
 }

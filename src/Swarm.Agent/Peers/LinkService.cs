@@ -1,12 +1,12 @@
 using System.IO.Pipelines;
 using System.Net;
 using System.Runtime.CompilerServices;
+using Grpc.Core;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Identity;
 using Swarm.Agent.Lines;
-using Swarm.Grpc;
 using Swarm.Protocol.V1;
 using ErrorCode = Swarm.Model.ErrorCode;
 
@@ -39,7 +39,7 @@ internal sealed class LinkService(
 
             await ServeAsync(connection, ended.Token);
         }
-        catch (GrpcException refused)
+        catch (RpcException refused)
         {
             await EndAsync(connection.Transport.Output, refused, ended.Token);
         }
@@ -47,7 +47,7 @@ internal sealed class LinkService(
         {
             await EndAsync(
                 connection.Transport.Output,
-                PeerErrors.Refusal(GrpcStatusCode.Internal, ErrorCode.PeerRefused, malformed.Message),
+                PeerErrors.Refusal(StatusCode.Internal, ErrorCode.PeerRefused, malformed.Message),
                 ended.Token);
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException)
@@ -70,7 +70,7 @@ internal sealed class LinkService(
             out CertificateVerdict? certificate,
             out string? refusal))
         {
-            throw new GrpcException(CallerCheck.Refuse(refusal));
+            throw new RpcException(CallerCheck.Refuse(refusal));
         }
 
         using CertificateWatch.Watched watched = certificates.Begin(certificate, cancellationToken);
@@ -98,7 +98,7 @@ internal sealed class LinkService(
         catch (OperationCanceledException) when (watched.Reason is not null)
         {
             Log.LinkEnded(log, caller, watched.Reason);
-            throw PeerErrors.Refusal(GrpcStatusCode.Unauthenticated, ErrorCode.PeerRefused, watched.Reason);
+            throw PeerErrors.Refusal(StatusCode.Unauthenticated, ErrorCode.PeerRefused, watched.Reason);
         }
     }
 
@@ -161,7 +161,7 @@ internal sealed class LinkService(
         }
     }
 
-    private static async Task EndAsync(PipeWriter output, GrpcException refused, CancellationToken cancellationToken)
+    private static async Task EndAsync(PipeWriter output, RpcException refused, CancellationToken cancellationToken)
     {
         try
         {

@@ -1,9 +1,10 @@
 using System.Net.Security;
 using System.Net.Sockets;
+using Grpc.Core;
 using Swarm.Agent.Identity;
 using Swarm.Core.Membership;
-using Swarm.Grpc;
 using Swarm.Protocol;
+using Swarm.Protocol.Rpc;
 using Swarm.Protocol.V1;
 using Digest = Swarm.Model.Digest;
 using ErrorCode = Swarm.Model.ErrorCode;
@@ -22,7 +23,7 @@ internal sealed class PeerDoor : IDisposable
     private readonly Uri _address;
     private readonly ServerCheck _check;
     private readonly SemaphoreSlim _entering = new(1);
-    private readonly List<GrpcChannel> _channels = [];
+    private readonly List<AgentChannel> _channels = [];
     private BlobCaller _blobs;
     private SslStreamCertificateContext? _shown;
     private PeerSession? _session;
@@ -43,8 +44,8 @@ internal sealed class PeerDoor : IDisposable
     /// <summary>Where it leads, as <c>host:port</c>.</summary>
     internal string Endpoint { get; }
 
-    /// <summary>The connection; another one after our certificate was renewed.</summary>
-    internal GrpcChannel Channel => _channels[^1];
+    /// <summary>Calls the peer; over another connection after our certificate was renewed.</summary>
+    internal Peer.PeerClient Client => new(_channels[^1].Invoker);
 
     /// <summary>What the peer told; asked now if it was not yet.</summary>
     /// <exception cref="SwarmException">The peer does not answer, refuses, or is not who is meant.</exception>
@@ -55,9 +56,9 @@ internal sealed class PeerDoor : IDisposable
         {
             Renew();
             return _session ??= await MeetAsync(
-                await Channel.UnaryAsync(PeerMethods.Enter, Greeting, Limited, cancellationToken), cancellationToken);
+                await Client.EnterAsync(Greeting, Limited(cancellationToken)), cancellationToken);
         }
-        catch (GrpcException e)
+        catch (RpcException e)
         {
             throw Explain(e);
         }
@@ -71,8 +72,9 @@ internal sealed class PeerDoor : IDisposable
     /// <exception cref="SwarmException">The peer does not answer, refuses, or is not who is meant.</exception>
     internal async Task<LinkConnection> LinkAsync(CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(_options.IntroductionLimit);
+        using CancellationTokenSource timeout = new(_options.IntroductionLimit, _time);
+        using CancellationTokenSource limit =
+            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         await _entering.WaitAsync(cancellationToken);
         LinkConnection? link = null;
         try
@@ -83,17 +85,17 @@ internal sealed class PeerDoor : IDisposable
             (LinkConnection open, link) = (link, null);
             return open;
         }
-        catch (GrpcException e)
+        catch (RpcException e)
         {
             throw Explain(e);
         }
         catch (SocketException e)
         {
-            throw Explain(new GrpcException(GrpcStatusCode.Unavailable, e.Message));
+            throw Explain(new RpcException(new Status(StatusCode.Unavailable, e.Message)));
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw Explain(new GrpcException(GrpcStatusCode.Unavailable, "the time to connect ran out"));
+            throw Explain(new RpcException(new Status(StatusCode.Unavailable, "the time to connect ran out")));
         }
         finally
         {
@@ -112,7 +114,7 @@ internal sealed class PeerDoor : IDisposable
         {
             return await _blobs.OpenAsync(digest, offsetBytes, lengthBytes, cancellationToken);
         }
-        catch (GrpcException e)
+        catch (RpcException e)
         {
             throw Explain(e);
         }
@@ -126,7 +128,7 @@ internal sealed class PeerDoor : IDisposable
         {
             await ExchangeAsync(cancellationToken);
         }
-        catch (GrpcException e)
+        catch (RpcException e)
         {
             throw Explain(e);
         }
@@ -139,18 +141,18 @@ internal sealed class PeerDoor : IDisposable
         RenewRequest renew = new() { Request = Google.Protobuf.ByteString.CopyFrom(request) };
         try
         {
-            return EnrolmentWire.Read(await Channel.UnaryAsync(PeerMethods.Renew, renew, Limited, cancellationToken));
+            return EnrolmentWire.Read(await Client.RenewAsync(renew, Limited(cancellationToken)));
         }
-        catch (GrpcException e)
+        catch (RpcException e)
         {
             throw Explain(e);
         }
     }
 
     /// <summary>Explains a failed call.</summary>
-    internal SwarmException Explain(GrpcException failed)
+    internal SwarmException Explain(RpcException failed)
     {
-        if (failed.Code == GrpcStatusCode.Unauthenticated)
+        if (failed.StatusCode == StatusCode.Unauthenticated)
         {
             _session = null;
         }
@@ -168,7 +170,8 @@ internal sealed class PeerDoor : IDisposable
         _entering.Dispose();
     }
 
-    private GrpcCallOptions Limited => new() { Timeout = _options.IntroductionLimit };
+    private CallOptions Limited(CancellationToken cancellationToken) =>
+        new(deadline: AgentChannel.DeadlineIn(_options.IntroductionLimit), cancellationToken: cancellationToken);
 
     // What goes on over the connection before ends with this door; our certificate changes every few weeks. Theirs may
     // have become bad since it was looked at: then they show another, or are refused.
@@ -187,15 +190,13 @@ internal sealed class PeerDoor : IDisposable
                 _check.Forget();
             }
 
-            _channels.Add(GrpcChannel.ForAddress(_address, new GrpcChannelOptions
+            _channels.Add(new AgentChannel(_address, new AgentChannelOptions
             {
                 ConnectTimeout = _options.IntroductionLimit,
-                KeepAlivePingDelay = _options.PingDelay,
-                KeepAlivePingTimeout = _options.PingLimit,
-                ThrowOperationCanceledOnCancellation = true,
-                ClientCertificateContext = context,
-                ServerCertificateValidation = _check.Accepts,
-                Time = _time,
+                PingDelay = _options.PingDelay,
+                PingTimeout = _options.PingLimit,
+                Certificate = context,
+                ValidateServer = _check.Accepts,
             }));
             _shown = context;
             _session = null;
@@ -227,8 +228,7 @@ internal sealed class PeerDoor : IDisposable
     private async Task ExchangeAsync(CancellationToken cancellationToken)
     {
         TrustStore trust = _identity.Credentials.Trust;
-        TrustList theirs = await Channel.UnaryAsync(
-            PeerMethods.Trust, new TrustList { Text = trust.Text }, Limited, cancellationToken);
+        TrustList theirs = await Client.TrustAsync(new TrustList { Text = trust.Text }, Limited(cancellationToken));
         trust.TryAdopt(theirs.Text);
     }
 

@@ -1,6 +1,6 @@
+using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Identity;
-using Swarm.Grpc;
 using Swarm.Protocol;
 using Swarm.Protocol.V1;
 using ErrorCode = Swarm.Model.ErrorCode;
@@ -15,7 +15,7 @@ internal sealed class PeerEntrance(PeerIdentity identity, PeerServing serving, I
     /// <param name="certificate">What it shows, found good before.</param>
     /// <param name="address">Where it is, for people.</param>
     /// <param name="cancellationToken">Gives it up.</param>
-    /// <exception cref="GrpcException">It may not enter, or not now.</exception>
+    /// <exception cref="RpcException">It may not enter, or not now.</exception>
     internal async Task<EnterReply> EnterAsync(
         EnterRequest enter, CertificateVerdict certificate, string address, CancellationToken cancellationToken)
     {
@@ -26,11 +26,11 @@ internal sealed class PeerEntrance(PeerIdentity identity, PeerServing serving, I
         if (wrong is not null)
         {
             Log.HelloRefused(log, address, wrong);
-            throw PeerErrors.Refusal(GrpcStatusCode.FailedPrecondition, ErrorCode.PeerRefused, wrong);
+            throw PeerErrors.Refusal(StatusCode.FailedPrecondition, ErrorCode.PeerRefused, wrong);
         }
 
         PeerWelcome welcome = serving.Welcome() ?? throw PeerErrors.Refusal(
-            GrpcStatusCode.Unavailable,
+            StatusCode.Unavailable,
             ErrorCode.NotReady,
             $"agent {identity.Self} is not in a swarm yet: try again in a moment");
         try
@@ -40,7 +40,7 @@ internal sealed class PeerEntrance(PeerIdentity identity, PeerServing serving, I
         }
         catch (SwarmException refused)
         {
-            throw PeerErrors.Refusal(GrpcStatusCode.Unavailable, refused.Code, refused.Message);
+            throw PeerErrors.Refusal(StatusCode.Unavailable, refused.Code, refused.Message);
         }
     }
 

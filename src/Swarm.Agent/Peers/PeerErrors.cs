@@ -1,5 +1,6 @@
 using System.Globalization;
-using Swarm.Grpc;
+using Grpc.Core;
+using Swarm.Protocol;
 using Swarm.Protocol.V1;
 using ErrorCode = Swarm.Model.ErrorCode;
 
@@ -9,39 +10,39 @@ namespace Swarm.Agent.Peers;
 internal static class PeerErrors
 {
     /// <summary>The status that refuses a call.</summary>
-    internal static GrpcException Refusal(GrpcStatusCode status, ErrorCode code, string sentence)
+    internal static RpcException Refusal(StatusCode status, ErrorCode code, string sentence)
     {
-        GrpcMetadata trailers = [];
-        trailers.Add(PeerMethods.CodeTrailer, ((int)code).ToString(CultureInfo.InvariantCulture));
-        return new GrpcException(new GrpcStatus(status, sentence), trailers);
+        Metadata trailers = [];
+        trailers.Add(WireProtocol.CodeTrailer, ((int)code).ToString(CultureInfo.InvariantCulture));
+        return new RpcException(new Status(status, sentence), trailers);
     }
 
     /// <summary>The same as the last word on a link.</summary>
-    internal static LinkReply Write(GrpcException refused) => new()
+    internal static LinkReply Write(RpcException refused) => new()
     {
         Refusal = new LinkReply.Types.Refusal
         {
-            Status = (int)refused.Code,
+            Status = (int)refused.StatusCode,
             Code = (int)(CodeOf(refused) ?? 0),
             Sentence = refused.Status.Detail,
         },
     };
 
     /// <summary>Reads that.</summary>
-    internal static GrpcException Read(LinkReply.Types.Refusal refusal) =>
-        Refusal((GrpcStatusCode)refusal.Status, (ErrorCode)refusal.Code, refusal.Sentence);
+    internal static RpcException Read(LinkReply.Types.Refusal refusal) =>
+        Refusal((StatusCode)refusal.Status, (ErrorCode)refusal.Code, refusal.Sentence);
 
     /// <summary>What a failed call to an agent means.</summary>
-    internal static SwarmException Explain(string endpoint, GrpcException failed)
+    internal static SwarmException Explain(string endpoint, RpcException failed)
     {
         ErrorCode? said = CodeOf(failed);
         string detail = Printable.Of(failed.Status.Detail, 400);
-        return (said, failed.Code) switch
+        return (said, failed.StatusCode) switch
         {
-            (_, GrpcStatusCode.Unauthenticated) => new SwarmException(
+            (_, StatusCode.Unauthenticated) => new SwarmException(
                 ErrorCode.PeerRefused, $"the agent at {endpoint} refuses: {detail}", failed),
             ({ } code, _) => new SwarmException(code, $"the agent at {endpoint} refuses: {detail}", failed),
-            (_, GrpcStatusCode.Unimplemented or GrpcStatusCode.Internal) => new SwarmException(
+            (_, StatusCode.Unimplemented or StatusCode.Internal) => new SwarmException(
                 ErrorCode.PeerRefused, $"what listens at {endpoint} is no agent that we understand: {detail}", failed),
             _ => new SwarmException(
                 ErrorCode.PeerUnreachable,
@@ -49,8 +50,8 @@ internal static class PeerErrors
                 failed),
         };
     }
-    private static ErrorCode? CodeOf(GrpcException failed) =>
-        int.TryParse(failed.Trailers.GetText(PeerMethods.CodeTrailer), NumberStyles.None, null, out int number)
+    private static ErrorCode? CodeOf(RpcException failed) =>
+        int.TryParse(failed.Trailers.GetValue(WireProtocol.CodeTrailer), NumberStyles.None, null, out int number)
         && Enum.IsDefined((ErrorCode)number)
             ? (ErrorCode)number
             : null;

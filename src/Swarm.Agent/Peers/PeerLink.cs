@@ -1,10 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Threading.Channels;
+using Grpc.Core;
 using Polly;
 using Polly.Retry;
 using Swarm.Agent.Identity;
 using Swarm.Agent.Lines;
-using Swarm.Grpc;
 using Swarm.Protocol.V1;
 using Kind = Swarm.Protocol.V1.PeerEnvelope.KindOneofCase;
 
@@ -197,7 +197,7 @@ internal sealed class PeerLink : IAsyncDisposable
         {
             return await part();
         }
-        catch (GrpcException e)
+        catch (RpcException e)
         {
             return _door.Explain(e).Message;
         }

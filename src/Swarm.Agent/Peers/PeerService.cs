@@ -1,11 +1,13 @@
 using Google.Protobuf;
+using Grpc.Core;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Fabric;
 using Swarm.Agent.Identity;
-using Swarm.Grpc;
-using Swarm.Grpc.Server;
+using Swarm.Agent.Rpc;
 using Swarm.Protocol;
 using Swarm.Protocol.V1;
 using Digest = Swarm.Model.Digest;
@@ -16,7 +18,7 @@ namespace Swarm.Agent.Peers;
 /// <summary>
 /// Answers other agents, whose names are those of their certificates. Strangers can only ask to be enrolled.
 /// </summary>
-internal sealed class PeerService
+internal sealed class PeerService : Peer.PeerBase
 {
     private const int ChunkBytes = 256 * 1024;
 
@@ -48,41 +50,57 @@ internal sealed class PeerService
     /// <summary>Takes a link.</summary>
     internal Task LinkAsync(ConnectionContext connection) => _links.ServeAsync(connection);
 
-    /// <summary>Puts the service behind an application's routes.</summary>
+    /// <summary>Puts the service behind an application's routes; it must be registered as a singleton there.</summary>
     internal void Map(IEndpointRouteBuilder endpoints)
     {
         new BlobService(_serving, _callers).Map(endpoints);
-        endpoints.MapGrpcService(builder =>
-        {
-            builder
-                .Authorize(Judge)
-                .Unary(PeerMethods.Enter, EnterAsync)
-                .ServerStreaming(PeerMethods.Small, SmallAsync)
-                .Unary(PeerMethods.Keep, KeepAsync)
-                .ServerStreaming(PeerMethods.Logs, LogsAsync);
-            _enrolment.Bind(builder);
-        });
+        endpoints.MapGrpcService<PeerService>().RequireCaller(Judge);
     }
 
-    private GrpcStatus? Judge(ServerCall call)
+    public override Task<HelloReply> Hello(HelloRequest request, ServerCallContext context) =>
+        _enrolment.HelloAsync(request, context);
+
+    public override Task<TrustList> Trust(TrustList request, ServerCallContext context) =>
+        _enrolment.TrustAsync(request, context);
+
+    public override Task<EnrolReply> Enrol(EnrolRequest request, ServerCallContext context) =>
+        _enrolment.EnrolAsync(request, context);
+
+    public override Task<EnrolReply> Renew(RenewRequest request, ServerCallContext context) =>
+        _enrolment.RenewAsync(request, context);
+
+    public override Task<EnterReply> Enter(EnterRequest request, ServerCallContext context)
     {
-        ConnectionNote.In(call.ConnectionItems)?.WasAsked = true;
-        return EnrolmentService.IsOpen(call.Method)
+        HttpContext call = context.GetHttpContext();
+        return _entrance.EnterAsync(request, CallerOf(call), call.CallerAddress(), context.CancellationToken);
+    }
+
+    public override Task Small(
+        SmallRequest request, IServerStreamWriter<SmallReply> responseStream, ServerCallContext context) =>
+        responseStream.WriteAllAsync(SmallAsync(request, context), context.CancellationToken);
+
+    public override Task<KeepReply> Keep(KeepRequest request, ServerCallContext context) => KeepAsync(request, context);
+
+    public override Task Logs(
+        PeerLogsRequest request, IServerStreamWriter<LogChunk> responseStream, ServerCallContext context) =>
+        responseStream.WriteAllAsync(LogsAsync(request, context), context.CancellationToken);
+
+    private Status? Judge(HttpContext call)
+    {
+        ConnectionNote.In(call.ConnectionItems())?.WasAsked = true;
+        return EnrolmentService.IsOpen(call.MethodPath())
             || _callers.IsGood(call, PrincipalKind.Agent, out _, out string? refusal)
             ? null
             : CallerCheck.Refuse(refusal);
     }
 
-    private CertificateVerdict CallerOf(ServerCall call) =>
+    private CertificateVerdict CallerOf(HttpContext call) =>
         _callers.IsGood(call, PrincipalKind.Agent, out CertificateVerdict? caller, out string? refusal)
             ? caller
-            : throw new GrpcException(CallerCheck.Refuse(refusal));
-
-    private Task<EnterReply> EnterAsync(EnterRequest enter, ServerCall call) =>
-        _entrance.EnterAsync(enter, CallerOf(call), call.Peer, call.CancellationToken);
+            : throw new RpcException(CallerCheck.Refuse(refusal));
 
     // Read on this thread: for files so short, handing them to another one takes longer than reading them.
-    private async IAsyncEnumerable<SmallReply> SmallAsync(SmallRequest request, ServerCall call)
+    private async IAsyncEnumerable<SmallReply> SmallAsync(SmallRequest request, ServerCallContext call)
     {
         Digest[] digests = ReadOr(() => request.Digests.Count <= SmallContents.MaxAtOnce
             ? request.Digests.Select(ModelCodec.Decode).ToArray()
@@ -115,7 +133,7 @@ internal sealed class PeerService
         yield return reply;
     }
 
-    private async Task<KeepReply> KeepAsync(KeepRequest request, ServerCall call)
+    private async Task<KeepReply> KeepAsync(KeepRequest request, ServerCallContext call)
     {
         Digest digest = ReadOr(() => request.SizeBytes >= 0
             ? ModelCodec.Decode(request.Digest)
@@ -127,18 +145,18 @@ internal sealed class PeerService
         }
         catch (SwarmException refusal)
         {
-            GrpcStatusCode status = refusal.Code == ErrorCode.DiskFull
-                ? GrpcStatusCode.ResourceExhausted : GrpcStatusCode.Aborted;
+            StatusCode status = refusal.Code == ErrorCode.DiskFull
+                ? StatusCode.ResourceExhausted : StatusCode.Aborted;
             throw PeerErrors.Refusal(status, refusal.Code, refusal.Message);
         }
     }
 
-    private async IAsyncEnumerable<LogChunk> LogsAsync(PeerLogsRequest request, ServerCall call)
+    private async IAsyncEnumerable<LogChunk> LogsAsync(PeerLogsRequest request, ServerCallContext call)
     {
         PeerLogQuery query = ReadOr(() => PeerLogs.Read(request));
         IAsyncEnumerable<LogPiece> pieces = _serving.OpenLogs(query, call.CancellationToken)
             ?? throw PeerErrors.Refusal(
-                GrpcStatusCode.NotFound,
+                StatusCode.NotFound,
                 ErrorCode.UnknownActivity,
                 $"activity {query.Activity} did not run on {_identity.Self}, or its output is not kept any longer");
         await foreach (LogPiece piece in pieces.WithCancellation(call.CancellationToken))
@@ -159,7 +177,7 @@ internal sealed class PeerService
         }
         catch (FormatException e)
         {
-            throw PeerErrors.Refusal(GrpcStatusCode.InvalidArgument, ErrorCode.BadReference, e.Message);
+            throw PeerErrors.Refusal(StatusCode.InvalidArgument, ErrorCode.BadReference, e.Message);
         }
     }
 }

@@ -1,96 +1,85 @@
-using Swarm.Grpc;
+using Grpc.Core;
+using Polly;
+using Polly.Retry;
+using Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>What a peer sends as an answer in many pieces.</summary>
+/// <summary>
+/// Calls a peer after entering. A call that finds its connection dead is made once more, on a new one.
+/// </summary>
 internal static class PeerStream
 {
-    /// <summary>
-    /// Asks, and returns when the first piece has come; null when there is none. A connection that was found to be dead
-    /// is made anew.
-    /// </summary>
+    // The usual cause is a peer that was restarted since the last call.
+    private static readonly ResiliencePipeline s_reconnect = new ResiliencePipelineBuilder()
+        .AddRetry(new RetryStrategyOptions
+        {
+            ShouldHandle = new PredicateBuilder().Handle<SwarmException>(
+                failure => failure.InnerException is RpcException { StatusCode: StatusCode.Unavailable }),
+            MaxRetryAttempts = 1,
+            Delay = TimeSpan.Zero,
+        })
+        .Build();
+
+    /// <summary>Makes a unary call.</summary>
     /// <exception cref="SwarmException">The peer does not answer, is another, or refuses.</exception>
-    internal static async Task<IAsyncEnumerator<T>?> BeginAsync<T>(
+    internal static ValueTask<T> AskAsync<T>(
+        PeerDoor door, Func<Peer.PeerClient, AsyncUnaryCall<T>> ask, CancellationToken cancellationToken) =>
+        s_reconnect.ExecuteAsync(
+            async token =>
+            {
+                await door.EnterAsync(token);
+                try
+                {
+                    return await ask(door.Client);
+                }
+                catch (RpcException failure)
+                {
+                    throw door.Explain(failure);
+                }
+            },
+            cancellationToken);
+
+    /// <summary>Makes a server-streaming call. It is repeated only before its first response.</summary>
+    /// <exception cref="SwarmException">The peer does not answer, is another, refuses, or breaks off.</exception>
+    internal static async IAsyncEnumerable<T> ReadAsync<T>(
         PeerDoor door,
-        Func<IAsyncEnumerable<T>> ask,
-        CancellationToken cancellationToken)
+        Func<Peer.PeerClient, AsyncServerStreamingCall<T>> ask,
+        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellationToken)
     {
+        AsyncServerStreamingCall<T>? call = null;
         try
         {
-            return await TryBeginAsync(door, ask, cancellationToken);
-        }
-        catch (SwarmException e) when (IsOfAnEarlierProcess(e))
-        {
-            return await TryBeginAsync(door, ask, cancellationToken);
-        }
-    }
-
-    /// <summary>Asks, and returns the one answer. A connection that was found to be dead is made anew.</summary>
-    /// <exception cref="SwarmException">The peer does not answer, is another, or refuses.</exception>
-    internal static async Task<T> AskAsync<T>(
-        PeerDoor door, Func<Task<T>> ask, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await TryAskAsync(door, ask, cancellationToken);
-        }
-        catch (SwarmException e) when (IsOfAnEarlierProcess(e))
-        {
-            return await TryAskAsync(door, ask, cancellationToken);
-        }
-    }
-
-    /// <summary>Waits for the next piece.</summary>
-    /// <exception cref="SwarmException">The peer broke off.</exception>
-    internal static async ValueTask<bool> MoveAsync<T>(PeerDoor door, IAsyncEnumerator<T> pieces)
-    {
-        try
-        {
-            return await pieces.MoveNextAsync();
-        }
-        catch (GrpcException e)
-        {
-            throw door.Explain(e);
-        }
-    }
-
-    // It was restarted since it was asked last.
-    private static bool IsOfAnEarlierProcess(SwarmException failure) =>
-        failure.InnerException is GrpcException { Code: GrpcStatusCode.Unavailable };
-
-    private static async Task<T> TryAskAsync<T>(
-        PeerDoor door, Func<Task<T>> ask, CancellationToken cancellationToken)
-    {
-        await door.EnterAsync(cancellationToken);
-        try
-        {
-            return await ask();
-        }
-        catch (GrpcException e)
-        {
-            throw door.Explain(e);
-        }
-    }
-
-    private static async Task<IAsyncEnumerator<T>?> TryBeginAsync<T>(
-        PeerDoor door,
-        Func<IAsyncEnumerable<T>> ask,
-        CancellationToken cancellationToken)
-    {
-        await door.EnterAsync(cancellationToken);
-        IAsyncEnumerator<T> pieces = ask().GetAsyncEnumerator(cancellationToken);
-        bool kept = false;
-        try
-        {
-            kept = await MoveAsync(door, pieces);
-            return kept ? pieces : null;
+            bool hasNext = await s_reconnect.ExecuteAsync(
+                async token =>
+                {
+                    call?.Dispose();
+                    await door.EnterAsync(token);
+                    call = ask(door.Client);
+                    return await MoveNextAsync(door, call);
+                },
+                cancellationToken);
+            for (; hasNext; hasNext = await MoveNextAsync(door, call))
+            {
+                yield return call!.ResponseStream.Current;
+            }
         }
         finally
         {
-            if (!kept)
-            {
-                await pieces.DisposeAsync();
-            }
+            call?.Dispose();
+        }
+    }
+
+    private static async Task<bool> MoveNextAsync<T>(PeerDoor door, AsyncServerStreamingCall<T> call)
+    {
+        try
+        {
+            // The token that the call was started with cancels the read.
+            return await call.ResponseStream.MoveNext(CancellationToken.None);
+        }
+        catch (RpcException failure)
+        {
+            throw door.Explain(failure);
         }
     }
 }

@@ -1,9 +1,12 @@
 using System.Runtime.CompilerServices;
-using Google.Protobuf;
-using Swarm.Grpc;
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+using Swarm.Protocol.Rpc;
 using Swarm.Protocol.V1;
+using ControlClient = Swarm.Protocol.V1.Control.ControlClient;
 using Digest = Swarm.Model.Digest;
 using ErrorCode = Swarm.Model.ErrorCode;
+using Feature = Swarm.Protocol.Feature;
 
 namespace Swarm.Sdk.Wire;
 
@@ -14,30 +17,25 @@ namespace Swarm.Sdk.Wire;
 internal sealed class AgentLink : IDisposable
 {
     private static readonly TimeSpan s_callLimit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan s_connectLimit = TimeSpan.FromSeconds(5);
+    private static readonly AgentChannelOptions s_options = new() { PingDelay = TimeSpan.FromSeconds(10) };
 
     private readonly AgentAddress[] _addresses;
-    private readonly GrpcChannel?[] _channels;
+    private readonly AgentChannel?[] _channels;
     private readonly Lazy<UserIdentity?>[] _users;
-    private readonly GrpcChannelOptions _options;
     private int _current;
 
-    internal AgentLink(IReadOnlyList<AgentAddress> addresses, TimeProvider time)
+    internal AgentLink(IReadOnlyList<AgentAddress> addresses, TimeProvider time, FeatureCheck features)
     {
         _addresses = [.. addresses];
-        _channels = new GrpcChannel?[_addresses.Length];
+        _channels = new AgentChannel?[_addresses.Length];
         _users = [.. _addresses.Select(address => new Lazy<UserIdentity?>(() => UserIdentity.Of(address)))];
         Time = time;
-        _options = new GrpcChannelOptions
-        {
-            ConnectTimeout = s_connectLimit,
-            KeepAlivePingDelay = TimeSpan.FromSeconds(10),
-            ThrowOperationCanceledOnCancellation = true,
-            Time = time,
-        };
+        Features = features;
     }
 
     internal TimeProvider Time { get; }
+
+    internal FeatureCheck Features { get; }
 
     /// <summary>The agent in use, as people name it.</summary>
     internal string Name => _addresses[Volatile.Read(ref _current)].ToString();
@@ -47,38 +45,41 @@ internal sealed class AgentLink : IDisposable
     /// </summary>
     /// <exception cref="SwarmException">Nobody answers, or somebody refused.</exception>
     internal Task<TReply> AskAsync<TRequest, TReply>(
-        GrpcMethod<TRequest, TReply> method, TRequest request, CancellationToken cancellationToken)
-        where TRequest : class, IMessage<TRequest>
-        where TReply : class, IMessage<TReply> =>
+        Func<ControlClient, TRequest, CallOptions, AsyncUnaryCall<TReply>> method,
+        TRequest request,
+        CancellationToken cancellationToken) =>
         AskAsync(method, request, s_callLimit, cancellationToken);
 
     /// <summary>
     /// Asks one question that may take longer, or, without a limit, as long as the agent lives: pings find out.
     /// </summary>
     /// <exception cref="SwarmException">Nobody answers, or somebody refused.</exception>
-    internal async Task<TReply> AskAsync<TRequest, TReply>(
-        GrpcMethod<TRequest, TReply> method, TRequest request, TimeSpan? limit, CancellationToken cancellationToken)
-        where TRequest : class, IMessage<TRequest>
-        where TReply : class, IMessage<TReply>
-    {
-        for (int tries = 1; ; tries++)
-        {
-            int used = Volatile.Read(ref _current);
-            try
-            {
-                GrpcCallOptions options = Options(used, method.Path) with { Timeout = limit };
-                return await Channel(used).UnaryAsync(method, request, options, cancellationToken)
-                    .ConfigureAwait(false);
-            }
-            catch (GrpcException failure) when (!cancellationToken.IsCancellationRequested)
-            {
-                if (!Refusals.IsLost(failure) || tries >= _addresses.Length)
-                {
-                    throw Refusals.Of(failure, AddressesTried(tries));
-                }
+    internal Task<TReply> AskAsync<TRequest, TReply>(
+        Func<ControlClient, TRequest, CallOptions, AsyncUnaryCall<TReply>> method,
+        TRequest request,
+        TimeSpan? limit,
+        CancellationToken cancellationToken) =>
+        AskAsync(method, request, limit, [], cancellationToken);
 
-                MoveOn(used);
-            }
+    /// <summary>Asks about a campaign that uses features, of an agent that has them.</summary>
+    /// <exception cref="SwarmException">Nobody answers, somebody refused, or the agent lacks a feature.</exception>
+    internal Task<TReply> AskAsync<TRequest, TReply>(
+        Func<ControlClient, TRequest, CallOptions, AsyncUnaryCall<TReply>> method,
+        TRequest request,
+        Feature[] needed,
+        CancellationToken cancellationToken) =>
+        AskAsync(method, request, s_callLimit, needed, cancellationToken);
+
+    /// <summary>Refuses to go on unless the agent has the features; asks nothing if none is needed.</summary>
+    /// <exception cref="SwarmException">Nobody answers, or the agent lacks one.</exception>
+    internal async Task RequireAsync(Feature[] needed, CancellationToken cancellationToken)
+    {
+        if (needed.Length > 0)
+        {
+            FeatureCheck.Require(
+                needed,
+                await AskAsync((c, r, o) => c.AgentStatusAsync(r, o), new AgentStatusRequest(), cancellationToken)
+                    .ConfigureAwait(false));
         }
     }
 
@@ -92,7 +93,7 @@ internal sealed class AgentLink : IDisposable
         {
             // Its status would have the agent ask the broker for the time.
             ListCampaignsRequest small = new() { Limit = 1 };
-            await AskAsync(ControlMethods.ListCampaigns, small, cancellationToken).ConfigureAwait(false);
+            await AskAsync((c, r, o) => c.ListCampaignsAsync(r, o), small, cancellationToken).ConfigureAwait(false);
         }
         catch (SwarmException refusal) when (refusal.Code != ErrorCode.PeerUnreachable)
         {
@@ -103,32 +104,24 @@ internal sealed class AgentLink : IDisposable
     /// <summary>
     /// Reads a stream from the agent in use. A stream that breaks throws; who reads it knows how to go on.
     /// </summary>
-    /// <exception cref="GrpcException">The stream broke or was refused.</exception>
+    /// <exception cref="RpcException">The stream broke or was refused.</exception>
     internal async IAsyncEnumerable<TReply> ReadAsync<TRequest, TReply>(
-        GrpcMethod<TRequest, TReply> method,
+        Func<ControlClient, TRequest, CallOptions, AsyncServerStreamingCall<TReply>> method,
         TRequest request,
         [EnumeratorCancellation] CancellationToken cancellationToken)
-        where TRequest : class, IMessage<TRequest>
-        where TReply : class, IMessage<TReply>
     {
-        int used = Volatile.Read(ref _current);
-        await foreach (
-            TReply reply in Channel(used).ServerStreaming(
-                method, request, Options(used, method.Path), cancellationToken).ConfigureAwait(false))
+        ControlClient client = Current;
+        await RequireAsync(client, Features.UsedByRequest(request!), cancellationToken).ConfigureAwait(false);
+        using AsyncServerStreamingCall<TReply> call =
+            method(client, request, new CallOptions(cancellationToken: cancellationToken));
+        while (await call.ResponseStream.MoveNext(CancellationToken.None).ConfigureAwait(false))
         {
-            yield return reply;
+            yield return call.ResponseStream.Current;
         }
     }
 
-    /// <summary>Opens a call whose requests are streamed.</summary>
-    internal Grpc.Client.DuplexCall<TRequest, TReply> Open<TRequest, TReply>(
-        GrpcMethod<TRequest, TReply> method, CancellationToken cancellationToken)
-        where TRequest : class, IMessage<TRequest>
-        where TReply : class, IMessage<TReply>
-    {
-        int used = Volatile.Read(ref _current);
-        return Channel(used).Duplex(method, Options(used, method.Path), cancellationToken);
-    }
+    /// <summary>The generated client of the agent in use, for calls that are not repeated elsewhere.</summary>
+    internal ControlClient Current => Client(Volatile.Read(ref _current));
 
     /// <summary>Shows whose campaign it is; null when the user has no certificate.</summary>
     internal Protocol.V1.OwnerProof? Prove(Digest campaign) =>
@@ -147,9 +140,54 @@ internal sealed class AgentLink : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        foreach (GrpcChannel? channel in _channels)
+        foreach (AgentChannel? channel in _channels)
         {
             channel?.Dispose();
+        }
+    }
+
+    private static CallOptions Options(TimeSpan? limit, CancellationToken cancellationToken) => new(
+        deadline: limit is { } timeout ? AgentChannel.DeadlineIn(timeout) : null,
+        cancellationToken: cancellationToken);
+
+    private static async Task RequireAsync(ControlClient agent, Feature[] needed, CancellationToken cancellationToken)
+    {
+        if (needed.Length > 0)
+        {
+            using AsyncUnaryCall<AgentStatusReply> status =
+                agent.AgentStatusAsync(new AgentStatusRequest(), Options(s_callLimit, cancellationToken));
+            FeatureCheck.Require(needed, await status.ResponseAsync.ConfigureAwait(false));
+        }
+    }
+
+    private async Task<TReply> AskAsync<TRequest, TReply>(
+        Func<ControlClient, TRequest, CallOptions, AsyncUnaryCall<TReply>> method,
+        TRequest request,
+        TimeSpan? limit,
+        Feature[] needed,
+        CancellationToken cancellationToken)
+    {
+        needed = [.. needed, .. Features.UsedByRequest(request!)];
+        for (int tries = 1; ; tries++)
+        {
+            int used = Volatile.Read(ref _current);
+            try
+            {
+                // Checked for each agent that is tried: during an upgrade the next one may be older.
+                ControlClient client = Client(used);
+                await RequireAsync(client, needed, cancellationToken).ConfigureAwait(false);
+                using AsyncUnaryCall<TReply> call = method(client, request, Options(limit, cancellationToken));
+                return await call.ResponseAsync.ConfigureAwait(false);
+            }
+            catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
+            {
+                if (!Refusals.IsLost(failure) || tries >= _addresses.Length)
+                {
+                    throw Refusals.Of(failure, AddressesTried(tries));
+                }
+
+                MoveOn(used);
+            }
         }
     }
 
@@ -158,22 +196,26 @@ internal sealed class AgentLink : IDisposable
     private string AddressesTried(int tries) =>
         tries == 1 ? Name : string.Join(", ", _addresses.Select(address => address.ToString()));
 
-    // Over the network TLS shows who asks.
-    private GrpcCallOptions Options(int index, string method) =>
-        _addresses[index].Socket is not null && _users[index].Value is { } user
-            ? GrpcCallOptions.Default with { Metadata = user.ProveCall(method, Time.GetUtcNow()) }
-            : GrpcCallOptions.Default;
+    private ControlClient Client(int index)
+    {
+        CallInvoker invoker = Channel(index).Invoker;
 
-    private GrpcChannel Channel(int index)
+        // Over the network TLS shows who asks.
+        return new ControlClient(_addresses[index].Socket is not null && _users[index].Value is { } user
+            ? invoker.Intercept(new CallerProofInterceptor(user, Time))
+            : invoker);
+    }
+
+    private AgentChannel Channel(int index)
     {
         if (Volatile.Read(ref _channels[index]) is { } open)
         {
             return open;
         }
 
-        GrpcChannel made = GrpcChannel.ForAddress(
-            _addresses[index].Uri, UserIdentity.Secure(_users[index].Value, _addresses[index], _options));
-        GrpcChannel? first = Interlocked.CompareExchange(ref _channels[index], made, null);
+        AgentChannel made = new(
+            _addresses[index].Uri, UserIdentity.Secure(_users[index].Value, _addresses[index], s_options));
+        AgentChannel? first = Interlocked.CompareExchange(ref _channels[index], made, null);
         if (first is not null)
         {
             made.Dispose();

@@ -11,4 +11,8 @@ internal static class CampaignBytes
     /// <summary>Writes a campaign.</summary>
     /// <exception cref="SwarmException">It is above a limit.</exception>
     internal static ReadOnlyMemory<byte> Encode(CampaignGraph graph) => CampaignCodec.Encode(graph);
+
+    /// <summary>Reads a campaign.</summary>
+    /// <exception cref="SwarmException">The bytes are no valid campaign.</exception>
+    internal static CampaignGraph Decode(ReadOnlyMemory<byte> bytes) => CampaignCodec.Decode(bytes);
 }

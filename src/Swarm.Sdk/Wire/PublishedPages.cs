@@ -14,14 +14,14 @@ internal sealed class PublishedPages(AgentLink link)
     /// <summary>A campaign with all files that it published.</summary>
     internal async Task<CampaignReport> ShowAsync(ShowCampaignRequest request, CancellationToken cancellationToken)
     {
-        ShowCampaignReply reply = await link.AskAsync(ControlMethods.ShowCampaign, request, cancellationToken)
-            .ConfigureAwait(false);
+        ShowCampaignReply reply = await link.AskAsync(
+            (c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken).ConfigureAwait(false);
         while (reply.NextPublished > request.SkipPublished && request.SkipPublished < MaxFiles)
         {
             request.SkipPublished = reply.NextPublished;
             request.Limit = 1;
-            ShowCampaignReply next = await link.AskAsync(ControlMethods.ShowCampaign, request, cancellationToken)
-                .ConfigureAwait(false);
+            ShowCampaignReply next = await link.AskAsync(
+                (c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken).ConfigureAwait(false);
             reply.Published.AddRange(next.Published);
             reply.NextPublished = next.NextPublished;
         }
@@ -32,12 +32,12 @@ internal sealed class PublishedPages(AgentLink link)
     /// <summary>An activity with all files that it left.</summary>
     internal async Task<ActivityReport> ShowAsync(ActivityRequest request, CancellationToken cancellationToken)
     {
-        ActivityReply reply = await link.AskAsync(ControlMethods.ShowActivity, request, cancellationToken)
+        ActivityReply reply = await link.AskAsync((c, r, o) => c.ShowActivityAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false);
         while (reply.NextOutputs > request.SkipOutputs && request.SkipOutputs < MaxFiles)
         {
             request.SkipOutputs = reply.NextOutputs;
-            ActivityReply next = await link.AskAsync(ControlMethods.ShowActivity, request, cancellationToken)
+            ActivityReply next = await link.AskAsync((c, r, o) => c.ShowActivityAsync(r, o), request, cancellationToken)
                 .ConfigureAwait(false);
             reply.Outputs.AddRange(next.Outputs);
             reply.NextOutputs = next.NextOutputs;

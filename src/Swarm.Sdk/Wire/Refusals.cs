@@ -1,4 +1,4 @@
-using Swarm.Grpc;
+using Grpc.Core;
 using Swarm.Protocol;
 
 namespace Swarm.Sdk.Wire;
@@ -7,21 +7,21 @@ namespace Swarm.Sdk.Wire;
 internal static class Refusals
 {
     /// <summary>Whether the call may go better with another agent, or with this one a little later.</summary>
-    internal static bool IsLost(GrpcException failure) =>
-        failure.Code is GrpcStatusCode.Unavailable or GrpcStatusCode.DeadlineExceeded
-        && WireProtocol.CodeOf(failure.Trailers.GetText(WireProtocol.CodeTrailer)) == ErrorCode.None;
+    internal static bool IsLost(RpcException failure) =>
+        failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded
+        && WireProtocol.CodeOf(failure.Trailers.GetValue(WireProtocol.CodeTrailer)) == ErrorCode.None;
 
     /// <summary>The refusal that the agent meant.</summary>
-    internal static SwarmException Of(GrpcException failure, string agent)
+    internal static SwarmException Of(RpcException failure, string agent)
     {
-        ErrorCode code = WireProtocol.CodeOf(failure.Trailers.GetText(WireProtocol.CodeTrailer));
+        ErrorCode code = WireProtocol.CodeOf(failure.Trailers.GetValue(WireProtocol.CodeTrailer));
         return code != ErrorCode.None ? new SwarmException(code, failure.Status.Detail, failure)
             : IsLost(failure) ? Unreachable(agent, failure)
-            : new SwarmException(CodeOf(failure.Code), $"{agent} says: {failure.Status.Detail}", failure);
+            : new SwarmException(CodeOf(failure.StatusCode), $"{agent} says: {failure.Status.Detail}", failure);
     }
 
     /// <summary>Nobody answers.</summary>
-    internal static SwarmException Unreachable(string agent, GrpcException? failure)
+    internal static SwarmException Unreachable(string agent, RpcException? failure)
     {
         // Of a socket the system only says that nobody is there.
         string why = failure?.Status.Detail is { } said && !said.Contains(" unix:", StringComparison.Ordinal)
@@ -35,12 +35,12 @@ internal static class Refusals
             failure);
     }
 
-    private static ErrorCode CodeOf(GrpcStatusCode status) => status switch
+    private static ErrorCode CodeOf(StatusCode status) => status switch
     {
-        GrpcStatusCode.NotFound => ErrorCode.UnknownCampaign,
-        GrpcStatusCode.AlreadyExists => ErrorCode.CampaignConflict,
-        GrpcStatusCode.InvalidArgument => ErrorCode.BadReference,
-        GrpcStatusCode.ResourceExhausted => ErrorCode.CampaignTooLarge,
+        StatusCode.NotFound => ErrorCode.UnknownCampaign,
+        StatusCode.AlreadyExists => ErrorCode.CampaignConflict,
+        StatusCode.InvalidArgument => ErrorCode.BadReference,
+        StatusCode.ResourceExhausted => ErrorCode.CampaignTooLarge,
         _ => ErrorCode.PeerRefused,
     };
 }

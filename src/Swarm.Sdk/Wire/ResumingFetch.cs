@@ -1,4 +1,4 @@
-using Swarm.Grpc;
+using Grpc.Core;
 using Swarm.Protocol.V1;
 using Digest = Swarm.Model.Digest;
 using ErrorCode = Swarm.Model.ErrorCode;
@@ -10,8 +10,9 @@ namespace Swarm.Sdk.Wire;
 /// </summary>
 internal sealed class ResumingFetch(AgentLink link, string reference, Stream destination)
 {
-    private readonly Backoff _backoff = new(link.Time);
+    private IAsyncEnumerator<FetchChunk>? _chunks;
     private long _offset;
+    private string _failedAgent = "";
 
     /// <summary>Writes all bytes to the destination.</summary>
     /// <param name="expected">Their digest; null to believe what the first answer says.</param>
@@ -22,22 +23,28 @@ internal sealed class ResumingFetch(AgentLink link, string reference, Stream des
     internal async Task RunAsync(Digest? expected, CancellationToken cancellationToken)
     {
         using DigestBuilder digest = new();
-        while (true)
+        try
         {
-            try
+            while (await Reconnect.RunAsync(NextAsync, IsTransient, link.Time, cancellationToken).ConfigureAwait(false)
+                is { } chunk)
             {
-                expected = await ReadOnAsync(expected, digest, cancellationToken).ConfigureAwait(false);
-                break;
-            }
-            catch (GrpcException failure) when (!cancellationToken.IsCancellationRequested)
-            {
-                string name = link.Name;
-                link.MoveOn();
-                if (!Refusals.IsLost(failure) || !await _backoff.WaitAsync(cancellationToken).ConfigureAwait(false))
+                if (chunk.File?.Digest is { } told)
                 {
-                    throw Refusals.Of(failure, name);
+                    expected ??= Protocol.ModelCodec.Decode(told);
                 }
+
+                await destination.WriteAsync(chunk.Content.Memory, cancellationToken).ConfigureAwait(false);
+                digest.Append(chunk.Content.Span);
+                _offset += chunk.Content.Length;
             }
+        }
+        catch (RpcException failure)
+        {
+            throw Refusals.Of(failure, _failedAgent);
+        }
+        finally
+        {
+            await CloseAsync().ConfigureAwait(false);
         }
 
         Digest actual = digest.Finish();
@@ -50,23 +57,30 @@ internal sealed class ResumingFetch(AgentLink link, string reference, Stream des
         }
     }
 
-    private async Task<Digest?> ReadOnAsync(Digest? expected, DigestBuilder digest, CancellationToken cancellationToken)
-    {
-        FetchRequest request = new() { Reference = reference, Offset = (ulong)_offset };
-        await foreach (FetchChunk chunk in link.ReadAsync(ControlMethods.Fetch, request, cancellationToken)
-            .ConfigureAwait(false))
-        {
-            if (chunk.File?.Digest is { } told)
-            {
-                expected ??= Protocol.ModelCodec.Decode(told);
-            }
+    private static bool IsTransient(Exception failure) => failure is RpcException call && Refusals.IsLost(call);
 
-            await destination.WriteAsync(chunk.Content.Memory, cancellationToken).ConfigureAwait(false);
-            digest.Append(chunk.Content.Span);
-            _offset += chunk.Content.Length;
-            _backoff.Reset();
+    // The next chunk, or null at the end. After a failure the next agent is asked for the rest.
+    private async Task<FetchChunk?> NextAsync(CancellationToken cancellationToken)
+    {
+        if (_chunks is null)
+        {
+            FetchRequest request = new() { Reference = reference, Offset = (ulong)_offset };
+            _chunks = link.ReadAsync((c, r, o) => c.Fetch(r, o), request, cancellationToken)
+                .GetAsyncEnumerator(cancellationToken);
         }
 
-        return expected;
+        try
+        {
+            return await _chunks.MoveNextAsync().ConfigureAwait(false) ? _chunks.Current : null;
+        }
+        catch (RpcException)
+        {
+            _failedAgent = link.Name;
+            link.MoveOn();
+            await CloseAsync().ConfigureAwait(false);
+            throw;
+        }
     }
+
+    private ValueTask CloseAsync() => Interlocked.Exchange(ref _chunks, null)?.DisposeAsync() ?? default;
 }

@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Swarm.Grpc;
+using Grpc.Core;
 using Swarm.Protocol.V1;
 using ErrorCode = Swarm.Model.ErrorCode;
 
@@ -15,81 +15,122 @@ namespace Swarm.Sdk.Wire;
 /// <param name="told">The highest number that an agent told before.</param>
 internal sealed class ResumingWatch(AgentLink link, string campaign, long after, long told)
 {
-    private readonly Backoff _backoff = new(link.Time);
+    private IAsyncEnumerator<CampaignChange>? _changes;
     private long _last = after;
     private long _told = told;
     private bool _began = after > 0;
-    private bool _isBroken;
+    private string _failedAgent = "";
+
+    // Whether a stream has just ended, and whether the last change on it was the campaign's end.
+    private bool _wasClosed;
+    private bool _sawEnd;
 
     /// <summary>The changes, each once, in order.</summary>
     /// <exception cref="SwarmException">Nobody has answered for two minutes, or the campaign is unknown.</exception>
     internal async IAsyncEnumerable<CampaignEvent> ReadAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        bool ended = false;
-        while (!ended)
+        try
         {
-            WatchCampaignRequest request = new() { Campaign = campaign, After = _last };
-            IAsyncEnumerator<CampaignChange> changes = link.ReadAsync(
-                ControlMethods.WatchCampaign, request, cancellationToken).GetAsyncEnumerator(cancellationToken);
-            await using ConfiguredAsyncDisposable closing = changes.ConfigureAwait(false);
-            while (await NextAsync(changes, cancellationToken).ConfigureAwait(false) is { } change)
+            while (await NextAsync(cancellationToken).ConfigureAwait(false) is { } change)
             {
                 yield return change;
-                ended = change.IsCampaignEnd;
             }
-
-            // Behind the end of one that was retried there is more.
-            ended = (ended && !_isBroken && _last >= _told)
-                || await IsOverAsync(ended, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            await CloseAsync().ConfigureAwait(false);
         }
     }
 
-    /// <summary>The next change, or null when the stream ended, broke off or told us that we lag.</summary>
-    private async Task<CampaignEvent?> NextAsync(
-        IAsyncEnumerator<CampaignChange> changes, CancellationToken cancellationToken)
+    private async Task<CampaignEvent?> NextAsync(CancellationToken cancellationToken)
     {
-        _isBroken = true;
         try
         {
-            while (await changes.MoveNextAsync().ConfigureAwait(false))
+            return await Reconnect.RunAsync(TryNextAsync, IsTransient, link.Time, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (RpcException failure)
+        {
+            throw Refusals.Of(failure, _failedAgent);
+        }
+    }
+
+    /// <summary>The next change, or null when there are no more.</summary>
+    private async Task<CampaignEvent?> TryNextAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            if (_changes is null)
             {
-                if (changes.Current.Lagged)
+                (bool wasClosed, bool sawEnd) = (_wasClosed, _sawEnd);
+                (_wasClosed, _sawEnd) = (false, false);
+                if (wasClosed && await IsOverAsync(sawEnd, cancellationToken).ConfigureAwait(false))
                 {
                     return null;
                 }
 
-                _backoff.Reset();
-                _began = true;
-                if (changes.Current.Number > _last)
-                {
-                    _last = changes.Current.Number;
-                    _told = Math.Max(_told, _last);
-                    return CampaignViews.Of(changes.Current);
-                }
+                WatchCampaignRequest request = new() { Campaign = campaign, After = _last };
+                _changes = link.ReadAsync((c, r, o) => c.WatchCampaign(r, o), request, cancellationToken)
+                    .GetAsyncEnumerator(cancellationToken);
             }
 
-            _isBroken = false;
-        }
-        catch (GrpcException failure) when (!cancellationToken.IsCancellationRequested && MayGoOn(failure))
-        {
-            string name = link.Name;
-            link.MoveOn();
-            if (!await _backoff.WaitAsync(cancellationToken).ConfigureAwait(false))
+            CampaignChange? change = await ReceiveAsync(_changes).ConfigureAwait(false);
+            if (change is null or { Lagged: true })
             {
-                throw Refusals.Of(failure, name);
+                await CloseAsync().ConfigureAwait(false);
+
+                // Behind the end of one that was retried there is more.
+                if (change is null && _sawEnd && _last >= _told)
+                {
+                    return null;
+                }
+
+                continue;
+            }
+
+            _began = true;
+            if (change.Number > _last)
+            {
+                _last = change.Number;
+                _told = Math.Max(_told, _last);
+                CampaignEvent next = CampaignViews.Of(change);
+                _sawEnd = next.IsCampaignEnd;
+                return next;
             }
         }
-        catch (GrpcException refused) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw Refusals.Of(refused, link.Name);
-        }
-
-        return null;
     }
 
+    private async Task<CampaignChange?> ReceiveAsync(IAsyncEnumerator<CampaignChange> changes)
+    {
+        try
+        {
+            return await changes.MoveNextAsync().ConfigureAwait(false) ? changes.Current : null;
+        }
+        catch (RpcException failure)
+        {
+            _failedAgent = link.Name;
+            if (MayGoOn(failure))
+            {
+                link.MoveOn();
+            }
+
+            await CloseAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private ValueTask CloseAsync()
+    {
+        _wasClosed = true;
+        return Interlocked.Exchange(ref _changes, null)?.DisposeAsync() ?? default;
+    }
+
+    private bool IsTransient(Exception failure) =>
+        failure is RpcException call ? MayGoOn(call) : failure is SwarmException { Code: ErrorCode.NotReady };
+
     /// <summary>An agent that does not know a campaign whose changes were seen has not read that far yet.</summary>
-    private bool MayGoOn(GrpcException failure) =>
+    private bool MayGoOn(RpcException failure) =>
         Refusals.IsLost(failure)
         || Refusals.Of(failure, "").Code is ErrorCode.NotReady or ErrorCode.Draining
         || (_began && Refusals.Of(failure, "").Code == ErrorCode.UnknownCampaign);
@@ -103,7 +144,7 @@ internal sealed class ResumingWatch(AgentLink link, string campaign, long after,
         try
         {
             ShowCampaignRequest request = new() { Campaign = campaign, Limit = 1, SkipPublished = -1 };
-            summary = (await link.AskAsync(ControlMethods.ShowCampaign, request, cancellationToken)
+            summary = (await link.AskAsync((c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken)
                 .ConfigureAwait(false)).Summary;
         }
         catch (SwarmException unreachable) when (
@@ -115,24 +156,15 @@ internal sealed class ResumingWatch(AgentLink link, string campaign, long after,
 
         if (summary.LastChange < _told)
         {
-            await LeaveLaggingAsync(summary.LastChange, cancellationToken).ConfigureAwait(false);
-            return false;
+            // What an agent that has not read all of the log takes for the end may be one before a retry.
+            string name = link.Name;
+            link.MoveOn();
+            throw new SwarmException(
+                ErrorCode.NotReady,
+                $"{name} has read {summary.LastChange} of {_told} changes of campaign {campaign} and gets no further. "
+                + "Ask another agent, or look at this one with 'swarm doctor'.");
         }
 
         return CampaignViews.Of(summary.State).IsFinal() && summary.LastChange <= _last;
-    }
-
-    /// <summary>What an agent takes for the end that has not read all of the log may be one before a retry.</summary>
-    private async Task LeaveLaggingAsync(long read, CancellationToken cancellationToken)
-    {
-        string name = link.Name;
-        link.MoveOn();
-        if (!await _backoff.WaitAsync(cancellationToken).ConfigureAwait(false))
-        {
-            throw new SwarmException(
-                ErrorCode.NotReady,
-                $"{name} has read {read} of {_told} changes of campaign {campaign} and gets no further. Ask another "
-                + "agent, or look at this one with 'swarm doctor'.");
-        }
     }
 }

@@ -1,6 +1,6 @@
 using Google.Protobuf;
-using Swarm.Grpc;
-using Swarm.Grpc.Client;
+using Grpc.Core;
+using Swarm.Protocol.Rpc;
 using Swarm.Protocol.V1;
 
 namespace Swarm.Sdk.Wire;
@@ -12,28 +12,44 @@ internal static class Upload
     internal const int PieceBytes = 256 * 1024;
 
     /// <summary>Sends everything and gives the agent's answer.</summary>
-    /// <exception cref="GrpcException">The agent refused, perhaps before it had everything.</exception>
+    /// <exception cref="RpcException">The agent refused, perhaps before it had everything.</exception>
     internal static async Task<PutReply> RunAsync(
-        DuplexCall<PutChunk, PutReply> call, Stream content, CancellationToken cancellationToken)
+        AsyncClientStreamingCall<PutChunk, PutReply> call, Stream content, CancellationToken cancellationToken)
     {
+        byte[] piece = new byte[PieceBytes];
         try
         {
-            byte[] piece = new byte[PieceBytes];
             int length;
             while ((length = await content.ReadAtLeastAsync(piece, PieceBytes, false, cancellationToken)
                 .ConfigureAwait(false)) > 0)
             {
-                PutChunk chunk = new() { Content = ByteString.CopyFrom(piece, 0, length) };
-                await call.WriteAsync(chunk, flush: true, cancellationToken).ConfigureAwait(false);
+                // The buffer is free again when the write has completed.
+                PutChunk chunk = new() { Content = UnsafeByteOperations.UnsafeWrap(piece.AsMemory(0, length)) };
+                await WriteAsync(call, chunk).ConfigureAwait(false);
             }
 
-            return await call.CompleteAndReadAsync(cancellationToken).ConfigureAwait(false);
+            await call.RequestStream.CompleteAsync().ConfigureAwait(false);
         }
-        catch (GrpcException) when (!cancellationToken.IsCancellationRequested)
+        catch (RpcException)
         {
-            // That the agent reads no more says little; its status, which this throws, says why.
-            await call.ReadAsync(cancellationToken).ConfigureAwait(false);
+            // A failed write only says that the call has ended; its status, which this throws, says why.
+            await call.ResponseAsync.ConfigureAwait(false);
             throw;
+        }
+
+        return await call.ResponseAsync.ConfigureAwait(false);
+    }
+
+    private static async Task WriteAsync(AsyncClientStreamingCall<PutChunk, PutReply> call, PutChunk chunk)
+    {
+        try
+        {
+            await call.RequestStream.WriteAsync(chunk).ConfigureAwait(false);
+        }
+        catch (Exception broken) when (broken is InvalidOperationException || TransportFailure.Covers(broken))
+        {
+            // The client passes these on as they are when the call ends during a write.
+            throw new RpcException(new Status(StatusCode.Unavailable, broken.Message, broken));
         }
     }
 }

@@ -1,9 +1,12 @@
 using System.Globalization;
+using System.Net.Security;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Google.Protobuf;
-using Swarm.Grpc;
+using Grpc.Core;
 using Swarm.Protocol;
+using Swarm.Protocol.Rpc;
 using Swarm.Protocol.V1;
 
 namespace Swarm.Sdk.Wire;
@@ -18,10 +21,23 @@ internal sealed class UserIdentity
     private const string CallPurpose = "swarm-call-1";
     private const string OrderPurpose = "swarm-order-1";
     private const string CertificateName = "certificate.pem";
+    private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
 
-    private readonly GrpcIdentity _identity;
+    private readonly X509Certificate2 _certificate;
+    private readonly X509Certificate2Collection _chain = [];
+    private readonly X509Certificate2Collection _roots = [];
 
-    private UserIdentity(GrpcIdentity identity) => _identity = identity;
+    private UserIdentity(string folder)
+    {
+        string certificateFile = Path.Combine(folder, CertificateName);
+        _chain.ImportFromPemFile(certificateFile);
+        _roots.ImportFromPemFile(Path.Combine(folder, "roots.pem"));
+        _certificate = X509Certificate2.CreateFromPemFile(certificateFile, Path.Combine(folder, "user.key"));
+    }
+
+    // The user's certificate first, then those that lead from it to the authority.
+    private IEnumerable<ByteString> Certificates =>
+        _chain.Select(one => UnsafeByteOperations.UnsafeWrap(one.RawDataMemory));
 
     /// <summary>Reads who the user is; null when there is no certificate and none is needed.</summary>
     /// <exception cref="SwarmException">It cannot be read, or is needed and not there.</exception>
@@ -35,10 +51,7 @@ internal sealed class UserIdentity
 
         try
         {
-            return new UserIdentity(GrpcIdentity.Load(
-                Path.Combine(folder, CertificateName),
-                Path.Combine(folder, "user.key"),
-                Path.Combine(folder, "roots.pem")));
+            return new UserIdentity(folder);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
         {
@@ -51,9 +64,15 @@ internal sealed class UserIdentity
     }
 
     /// <summary>The options by which an agent is connected to.</summary>
-    internal static GrpcChannelOptions Secure(
-        UserIdentity? user, AgentAddress address, GrpcChannelOptions options) =>
-        user is null || address.Socket is not null ? options : user._identity.Secure(options);
+    internal static AgentChannelOptions Secure(
+        UserIdentity? user, AgentAddress address, AgentChannelOptions options) =>
+        user is null || address.Socket is not null ? options : options with
+        {
+            // Offline: building the chain must not look for issuers on the network.
+            Certificate = SslStreamCertificateContext.Create(
+                user._certificate, [.. user._chain.Skip(1)], offline: true),
+            ValidateServer = user.IsOfOwnAuthority,
+        };
 
     /// <summary>Shows whose campaign it is.</summary>
     internal OwnerProof Prove(Model.Digest campaign) => Prove(Sign(CampaignPurpose, campaign.ToString()));
@@ -70,7 +89,7 @@ internal sealed class UserIdentity
     }
 
     /// <summary>Shows over a socket who asks.</summary>
-    internal GrpcMetadata ProveCall(string method, DateTimeOffset now)
+    internal Metadata ProveCall(string method, DateTimeOffset now)
     {
         long micros = MicrosOf(now);
         CallerProof proof = new()
@@ -78,8 +97,8 @@ internal sealed class UserIdentity
             AtMicros = micros,
             Signature = Sign(CallPurpose, method, micros.ToString(CultureInfo.InvariantCulture)),
         };
-        proof.Certificates.AddRange(_identity.Certificates.Select(one => UnsafeByteOperations.UnsafeWrap(one)));
-        GrpcMetadata metadata = [];
+        proof.Certificates.AddRange(Certificates);
+        Metadata metadata = [];
         metadata.Add(WireProtocol.CallerMetadata, proof.ToByteArray());
         return metadata;
     }
@@ -90,12 +109,34 @@ internal sealed class UserIdentity
     private OwnerProof Prove(ByteString signature)
     {
         OwnerProof proof = new() { Signature = signature };
-        proof.Certificates.AddRange(_identity.Certificates.Select(one => UnsafeByteOperations.UnsafeWrap(one)));
+        proof.Certificates.AddRange(Certificates);
         return proof;
     }
 
-    private ByteString Sign(params ReadOnlySpan<string> lines) =>
-        UnsafeByteOperations.UnsafeWrap(_identity.Sign(Encoding.UTF8.GetBytes(string.Join('\n', lines))));
+    private ByteString Sign(params ReadOnlySpan<string> lines)
+    {
+        using ECDsa key = _certificate.GetECDsaPrivateKey()
+            ?? throw new CryptographicException("the key of the certificate is not on an elliptic curve");
+        return UnsafeByteOperations.UnsafeWrap(
+            key.SignData(Encoding.UTF8.GetBytes(string.Join('\n', lines)), HashAlgorithmName.SHA256));
+    }
+
+    // The host name is not checked: the certificates of a swarm name agents, not hosts.
+    private bool IsOfOwnAuthority(object sender, X509Certificate? server, X509Chain? sent, SslPolicyErrors errors)
+    {
+        using X509Chain chain = new();
+        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
+        chain.ChainPolicy.DisableCertificateDownloads = true;
+        chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerAuthentication));
+        chain.ChainPolicy.CustomTrustStore.AddRange(_roots);
+        if (sent is not null)
+        {
+            chain.ChainPolicy.ExtraStore.AddRange(sent.ChainPolicy.ExtraStore);
+        }
+
+        return server is X509Certificate2 certificate && chain.Build(certificate);
+    }
 
     private static SwarmException Missing(AgentAddress address, string folder, Exception e) => new(
         Model.ErrorCode.PeerRefused,

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using Google.Protobuf;
-using Swarm.Grpc;
+using Grpc.Core;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Swarm.Protocol;
@@ -53,7 +53,7 @@ public sealed class HostileControlTests
             await RunOneAsync(swarm["alpha"], "known");
             using HttpMessageInvoker http = Connect(swarm["alpha"]);
             Random random = new(seed);
-            List<(string Request, GrpcStatusCode Status, string Words)> answers = [];
+            List<(string Request, StatusCode Status, string Words)> answers = [];
             foreach (int[] numbers in Enumerable.Range(0, RequestsPerSeed).Chunk(AtOnce))
             {
                 answers.AddRange(await Task.WhenAll(numbers.Select(async number =>
@@ -61,14 +61,14 @@ public sealed class HostileControlTests
                     (string method, IMessage good) = random.GetItems(Requests(number, random), 1)[0];
                     byte[] bad = good is V1.SubmitRequest && random.Next(2) == 0
                         ? good.ToByteArray() : Spoiling.Spoil(good.ToByteArray(), good.Descriptor.Parser, random);
-                    (GrpcStatusCode status, string words) = await PostAsync(http, method, bad);
+                    (StatusCode status, string words) = await PostAsync(http, method, bad);
                     return ($"{method} {Convert.ToHexStringLower(bad)}", status, words);
                 })));
             }
 
             string[] faults = [.. from one in answers where IsFault(one.Words) select $"{one.Request}: {one.Words}"];
             Assert.True(faults.Length == 0, $"seed {seed}:\n{string.Join('\n', faults.Distinct().Order())}");
-            Assert.InRange(answers.Count(one => one.Status == GrpcStatusCode.Ok), 1, RequestsPerSeed - 1);
+            Assert.InRange(answers.Count(one => one.Status == StatusCode.OK), 1, RequestsPerSeed - 1);
             await RunOneAsync(swarm["alpha"], "after");
         }
     }
@@ -136,7 +136,7 @@ public sealed class HostileControlTests
         },
     });
 
-    private static async Task<(GrpcStatusCode Status, string Words)> PostAsync(
+    private static async Task<(StatusCode Status, string Words)> PostAsync(
         HttpMessageInvoker http, string method, byte[] message)
     {
         byte[] framed = [.. new byte[PrefixBytes], .. message];
@@ -160,7 +160,7 @@ public sealed class HostileControlTests
             await response.Content.ReadAsByteArrayAsync(limit.Token);
             HttpHeaders said = response.Headers.Contains("grpc-status") ? response.Headers : response.TrailingHeaders;
             return (
-                Enum.Parse<GrpcStatusCode>(said.GetValues("grpc-status").Single()),
+                Enum.Parse<StatusCode>(said.GetValues("grpc-status").Single()),
                 said.TryGetValues("grpc-message", out IEnumerable<string>? words) ? words.Single() : "");
         }
         catch (OperationCanceledException)

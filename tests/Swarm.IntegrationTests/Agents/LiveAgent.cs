@@ -1,19 +1,20 @@
 using Google.Protobuf;
+using Grpc.AspNetCore.Server;
+using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent;
 using Swarm.Agent.Fabric;
 using Swarm.Core;
-using Swarm.Grpc;
-using Swarm.Grpc.Client;
 using Swarm.IntegrationTests.Broker;
 using Swarm.Model;
 using Swarm.Protocol;
+using Swarm.Protocol.Rpc;
 using Swarm.Protocol.V1;
 using Digest = Swarm.Model.Digest;
-using ServiceDescriptor = Google.Protobuf.Reflection.ServiceDescriptor;
 
 namespace Swarm.IntegrationTests.Agents;
 
@@ -23,11 +24,9 @@ internal sealed class LiveAgent : IAsyncDisposable
     private const int PieceBytes = 256 * 1024;
 
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
-    private static readonly ServiceDescriptor s_control =
-        ControlReflection.Descriptor.Services.Single(service => service.Name == "Control");
 
     private readonly WebApplication _app;
-    private readonly GrpcChannel _channel;
+    private readonly AgentChannel _channel;
     private bool _isOver;
 
     private LiveAgent(WebApplication app, AgentOptions options)
@@ -35,12 +34,27 @@ internal sealed class LiveAgent : IAsyncDisposable
         _app = app;
         Options = options;
         Agent = app.Services.GetRequiredService<SwarmAgent>();
-        _channel = GrpcChannel.ForAddress(new Uri($"unix:{options.Socket}"));
+        _channel = new AgentChannel(new Uri($"unix:{options.Socket}"), new AgentChannelOptions());
     }
 
     internal AgentOptions Options { get; }
 
     internal SwarmAgent Agent { get; }
+
+    /// <summary>Makes calls over its socket.</summary>
+    internal CallInvoker Invoker => _channel.Invoker;
+
+    internal Protocol.V1.Control.ControlClient Client => new(Invoker);
+
+    /// <summary>What it and the libraries have logged.</summary>
+    internal LogCollector Log => _app.Services.GetServices<ILoggerProvider>().OfType<LogCollector>().Single();
+
+    /// <summary>The paths of all gRPC methods that it serves.</summary>
+    internal IEnumerable<string> Methods =>
+        from endpoint in _app.Services.GetRequiredService<EndpointDataSource>().Endpoints
+        let method = endpoint.Metadata.GetMetadata<GrpcMethodMetadata>()
+        where method is not null
+        select method.Method.FullName;
 
     internal AgentId Name => AgentId.Parse(Options.Name);
 
@@ -52,7 +66,7 @@ internal sealed class LiveAgent : IAsyncDisposable
         Directory.CreateDirectory(options.Fabric.Root);
         File.Delete(options.Socket);
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
+        builder.Logging.ClearProviders().AddProvider(new LogCollector()).AddFilter("Microsoft", LogLevel.Warning);
         builder.Services.AddSwarmAgent(options);
         builder.WebHost.UseKestrelHttpsConfiguration();
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.ListenFor(options));
@@ -79,24 +93,23 @@ internal sealed class LiveAgent : IAsyncDisposable
     internal async Task<PutReply> PutAsync(byte[] content)
     {
         using CancellationTokenSource limit = new(s_patience);
-        GrpcMethod<PutChunk, PutReply> put =
-            GrpcMethod<PutChunk, PutReply>.From(s_control, "Put", WireParser.RequireShape);
-        await using DuplexCall<PutChunk, PutReply> call = _channel.Duplex(put, GrpcCallOptions.Default, limit.Token);
+        using AsyncClientStreamingCall<PutChunk, PutReply> call = Client.Put(cancellationToken: limit.Token);
         try
         {
             for (int at = 0; at < content.Length; at += PieceBytes)
             {
                 int length = Math.Min(PieceBytes, content.Length - at);
                 PutChunk piece = new() { Content = UnsafeByteOperations.UnsafeWrap(content.AsMemory(at, length)) };
-                await call.WriteAsync(piece, flush: true, limit.Token);
+                await call.RequestStream.WriteAsync(piece, limit.Token);
             }
 
-            return await call.CompleteAndReadAsync(limit.Token);
+            await call.RequestStream.CompleteAsync();
+            return await call;
         }
-        catch (GrpcException)
+        catch (RpcException)
         {
             // The status says why it reads no more.
-            await call.ReadAsync(limit.Token);
+            await call;
             throw;
         }
     }
@@ -111,33 +124,34 @@ internal sealed class LiveAgent : IAsyncDisposable
 
     /// <summary>Submits a campaign over its socket as a client wrote it.</summary>
     internal Task<SubmitReply> SubmitAsync(SubmitRequest request) =>
-        CallAsync<SubmitRequest, SubmitReply>("Submit", request);
+        CallAsync(Client.SubmitAsync, request);
 
     /// <summary>Asks over its socket what plugins and movers it has.</summary>
     internal Task<ListPluginsReply> PluginsAsync() =>
-        CallAsync<ListPluginsRequest, ListPluginsReply>("ListPlugins", new ListPluginsRequest());
+        CallAsync(Client.ListPluginsAsync, new ListPluginsRequest());
 
     /// <summary>Asks over its socket how it is.</summary>
     internal Task<AgentStatusReply> StatusAsync() =>
-        CallAsync<AgentStatusRequest, AgentStatusReply>("AgentStatus", new AgentStatusRequest());
+        CallAsync(Client.AgentStatusAsync, new AgentStatusRequest());
 
     /// <summary>Asks over its socket what came to it, for one campaign or for all.</summary>
     internal async Task<IReadOnlyList<LinkTraffic>> TransfersAsync(string campaign = "") =>
-        (await CallAsync<TransfersRequest, TransfersReply>(
-            "Transfers", new TransfersRequest { Campaign = campaign })).Links;
+        (await CallAsync(
+            Client.TransfersAsync, new TransfersRequest { Campaign = campaign })).Links;
 
     /// <summary>Asks over its socket where a campaign stands.</summary>
     internal Task<ShowCampaignReply> ShowAsync(ShowCampaignRequest request) =>
-        CallAsync<ShowCampaignRequest, ShowCampaignReply>("ShowCampaign", request);
+        CallAsync(Client.ShowCampaignAsync, request);
 
     /// <summary>Asks over its socket what is known of an activity.</summary>
     internal Task<ActivityReply> ShowAsync(ActivityRequest request) =>
-        CallAsync<ActivityRequest, ActivityReply>("ShowActivity", request);
+        CallAsync(Client.ShowActivityAsync, request);
 
     /// <summary>Asks over its socket why an activity stands where it does.</summary>
     internal async Task<IReadOnlyList<string>> ExplainAsync(CampaignId campaign, string activity) =>
-        (await CallAsync<ActivityRequest, ExplainReply>(
-            "ExplainActivity", new ActivityRequest { Campaign = campaign.Text, Activity = activity })).Reasons;
+        (await CallAsync(
+            Client.ExplainActivityAsync,
+            new ActivityRequest { Campaign = campaign.Text, Activity = activity })).Reasons;
 
     /// <summary>Runs a campaign to its end.</summary>
     internal async Task<CampaignReading> RunAsync(CampaignGraph graph)
@@ -185,13 +199,7 @@ internal sealed class LiveAgent : IAsyncDisposable
         await _app.DisposeAsync();
     }
 
-    private async Task<TReply> CallAsync<TRequest, TReply>(string name, TRequest request)
-        where TRequest : class, IMessage<TRequest>
-        where TReply : class, IMessage<TReply>
-    {
-        using CancellationTokenSource limit = new(s_patience);
-        GrpcMethod<TRequest, TReply> method =
-            GrpcMethod<TRequest, TReply>.From(s_control, name, WireParser.RequireShape);
-        return await _channel.UnaryAsync(method, request, GrpcCallOptions.Default, limit.Token);
-    }
+    private static async Task<TReply> CallAsync<TRequest, TReply>(
+        Func<TRequest, CallOptions, AsyncUnaryCall<TReply>> method, TRequest request) =>
+        await method(request, new CallOptions(deadline: AgentChannel.DeadlineIn(s_patience)));
 }

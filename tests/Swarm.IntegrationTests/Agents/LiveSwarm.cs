@@ -21,6 +21,8 @@ internal sealed class LiveSwarm : IAsyncDisposable
 
     internal IEnumerable<LiveAgent> Agents => _agents.Values;
 
+    internal NatsServer Broker => _broker;
+
     /// <summary>Starts agents, which then all see each other.</summary>
     internal static async Task<LiveSwarm> StartAsync(params string[] names)
     {

@@ -1,5 +1,5 @@
+using Grpc.Core;
 using Swarm.Agent.Fabric;
-using Swarm.Grpc;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Swarm.Protocol;
@@ -103,11 +103,11 @@ public sealed class UploadTests
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
 
-        GrpcException refused = await Assert.ThrowsAsync<GrpcException>(
+        RpcException refused = await Assert.ThrowsAsync<RpcException>(
             () => swarm["beta"].SubmitAsync(Reading(Digest.Of("nobody has it"u8), swarm["beta"].Name)));
 
         Assert.Equal(
-            ErrorCode.InputMissing, WireProtocol.CodeOf(refused.Trailers.GetText(WireProtocol.CodeTrailer)));
+            ErrorCode.InputMissing, WireProtocol.CodeOf(refused.Trailers.GetValue(WireProtocol.CodeTrailer)));
         Assert.Contains("dispatch the campaign again", refused.Status.Detail, StringComparison.Ordinal);
     }
 
@@ -120,10 +120,10 @@ public sealed class UploadTests
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         await swarm.AddAsync("beta", fabric => fabric with { Root = disk.Path });
 
-        GrpcException refused = await Assert.ThrowsAsync<GrpcException>(
+        RpcException refused = await Assert.ThrowsAsync<RpcException>(
             () => swarm["beta"].PutAsync(Large(5).Content));
 
-        Assert.Equal(ErrorCode.DiskFull, WireProtocol.CodeOf(refused.Trailers.GetText(WireProtocol.CodeTrailer)));
+        Assert.Equal(ErrorCode.DiskFull, WireProtocol.CodeOf(refused.Trailers.GetValue(WireProtocol.CodeTrailer)));
         Assert.Contains("fabric.root", refused.Status.Detail, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFiles(Path.Combine(disk.Path, ".swarm", "partial")));
     }

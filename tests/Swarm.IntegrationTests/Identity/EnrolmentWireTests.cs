@@ -1,10 +1,12 @@
 using Google.Protobuf;
+using Grpc.Core;
 using Swarm.Agent;
 using Swarm.Agent.Identity;
 using Swarm.Agent.Peers;
-using Swarm.Grpc;
 using Swarm.IntegrationTests.Peers;
 using Swarm.Model;
+using Swarm.Protocol;
+using Swarm.Protocol.Rpc;
 using Swarm.Protocol.V1;
 using Xunit;
 using Digest = Swarm.Model.Digest;
@@ -132,16 +134,16 @@ public sealed class EnrolmentWireTests : TestOverTls
         Assert.Contains("--secret-file", refused.Message, StringComparison.Ordinal);
 
         // Who ignores that and goes on all the same.
-        using GrpcChannel channel = Open(alice, out ServerCheck _);
-        HelloReply hello = await channel.UnaryAsync(PeerMethods.Hello, NewHello("eve"), GrpcCallOptions.Default, Ct);
+        using AgentChannel channel = Open(alice, out ServerCheck _);
+        HelloReply hello = await channel.Peer().HelloAsync(NewHello("eve"), cancellationToken: Ct);
         EnrolRequest request = EnrolmentWire.Write(keys.Request("eve"));
         request.NonceB = hello.NonceB;
         request.ProofA = ByteString.CopyFrom(new byte[32]);
-        GrpcException denied = await Assert.ThrowsAsync<GrpcException>(
-            () => channel.UnaryAsync(PeerMethods.Enrol, request, GrpcCallOptions.Default, Ct));
+        RpcException denied = await Assert.ThrowsAsync<RpcException>(
+            async () => await channel.Peer().EnrolAsync(request, cancellationToken: Ct));
 
-        Assert.Equal(GrpcStatusCode.PermissionDenied, denied.Code);
-        Assert.Equal("402", denied.Trailers.GetText(PeerMethods.CodeTrailer));
+        Assert.Equal(StatusCode.PermissionDenied, denied.StatusCode);
+        Assert.Equal("402", denied.Trailers.GetValue(WireProtocol.CodeTrailer));
         Assert.Contains("eve", Assert.Single(_log.Of(EnrolmentRefused)), StringComparison.Ordinal);
     }
 
@@ -151,12 +153,12 @@ public sealed class EnrolmentWireTests : TestOverTls
         using TestAuthority loose = new(isThrowaway: true);
         await using PeerNode alice = await FounderAsync(loose);
         using EnrolmentKeys keys = new(IdentityFolder.OfAgent(loose.NewState()), true, _log, TimeProvider.System);
-        using GrpcChannel channel = Open(alice, out ServerCheck check);
+        using AgentChannel channel = Open(alice, out ServerCheck check);
 
-        async Task<GrpcStatusCode> EnrolAsync(string name, Digest certificate, bool reflect, bool again)
+        async Task<StatusCode> EnrolAsync(string name, Digest certificate, bool reflect, bool again)
         {
             HelloRequest request = NewHello("bob");
-            HelloReply hello = await channel.UnaryAsync(PeerMethods.Hello, request, GrpcCallOptions.Default, Ct);
+            HelloReply hello = await channel.Peer().HelloAsync(request, cancellationToken: Ct);
             Introduction meeting = new(
                 new Digest(request.NonceA.Span), new Digest(hello.NonceB.Span), certificate, AgentId.Parse("bob"),
                 alice.Name);
@@ -165,26 +167,26 @@ public sealed class EnrolmentWireTests : TestOverTls
             enrol.ProofA = reflect ? hello.ProofB : ByteString.CopyFrom(meeting.ProveEnter(loose.Secret));
             try
             {
-                await channel.UnaryAsync(PeerMethods.Enrol, enrol, GrpcCallOptions.Default, Ct);
+                await channel.Peer().EnrolAsync(enrol, cancellationToken: Ct);
                 if (again)
                 {
-                    await channel.UnaryAsync(PeerMethods.Enrol, enrol, GrpcCallOptions.Default, Ct);
+                    await channel.Peer().EnrolAsync(enrol, cancellationToken: Ct);
                 }
 
-                return GrpcStatusCode.Ok;
+                return StatusCode.OK;
             }
-            catch (GrpcException refused)
+            catch (RpcException refused)
             {
-                return refused.Code;
+                return refused.StatusCode;
             }
         }
 
-        await channel.UnaryAsync(PeerMethods.Hello, NewHello("bob"), GrpcCallOptions.Default, Ct);
-        Assert.Equal(GrpcStatusCode.Ok, await EnrolAsync("bob", check.Fingerprint, reflect: false, again: false));
+        await channel.Peer().HelloAsync(NewHello("bob"), cancellationToken: Ct);
+        Assert.Equal(StatusCode.OK, await EnrolAsync("bob", check.Fingerprint, reflect: false, again: false));
         Assert.Equal(
             [
-                GrpcStatusCode.PermissionDenied, GrpcStatusCode.PermissionDenied, GrpcStatusCode.PermissionDenied,
-                GrpcStatusCode.PermissionDenied,
+                StatusCode.PermissionDenied, StatusCode.PermissionDenied, StatusCode.PermissionDenied,
+                StatusCode.PermissionDenied,
             ],
             await Task.WhenAll(
                 EnrolAsync("bob", check.Fingerprint, reflect: false, again: true),
@@ -214,12 +216,12 @@ public sealed class EnrolmentWireTests : TestOverTls
         Protocol = PeerVersion.Protocol,
     };
 
-    private static GrpcChannel Open(PeerNode node, out ServerCheck check)
+    private static AgentChannel Open(PeerNode node, out ServerCheck check)
     {
         check = ServerCheck.OfAnybody();
-        return GrpcChannel.ForAddress(
+        return new AgentChannel(
             new Uri($"https://{node.Endpoint}"),
-            new GrpcChannelOptions { ServerCertificateValidation = check.Accepts });
+            new AgentChannelOptions { ValidateServer = check.Accepts });
     }
 
     private async Task<PeerNode> IssuerAsync() =>

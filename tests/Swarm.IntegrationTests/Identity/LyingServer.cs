@@ -1,23 +1,25 @@
 using System.Net;
+using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swarm.Agent.Identity;
 using Swarm.Agent.Peers;
-using Swarm.Grpc.Server;
 using Swarm.Protocol.V1;
 
 namespace Swarm.IntegrationTests.Identity;
 
 /// <summary>A server with a certificate of its own that shows somebody else's list of whom to trust.</summary>
-internal sealed class LyingServer : IAsyncDisposable
+internal sealed class LyingServer : Peer.PeerBase, IAsyncDisposable
 {
-    private readonly WebApplication _app;
+    private readonly string _trust;
+    private WebApplication _app = null!;
     private int _enrolments;
 
-    private LyingServer(WebApplication app) => _app = app;
+    private LyingServer(string trust) => _trust = trust;
 
     public string Endpoint => new Uri(_app.Urls.Single()).Authority;
 
@@ -34,16 +36,21 @@ internal sealed class LyingServer : IAsyncDisposable
             listen.Protocols = HttpProtocols.Http2;
             TlsDoor.Secure(listen, () => identity.Credentials, NullLogger.Instance);
         }));
-        LyingServer server = new(builder.Build());
-        server._app.MapGrpcService(service => service
-            .Unary(PeerMethods.Trust, (_, _) => Task.FromResult(new TrustList { Text = trust }))
-            .Unary(PeerMethods.Enrol, (_, _) =>
-            {
-                Interlocked.Increment(ref server._enrolments);
-                return Task.FromResult(new EnrolReply());
-            }));
+        LyingServer server = new(trust);
+        builder.Services.AddSingleton(server).AddGrpc();
+        server._app = builder.Build();
+        server._app.MapGrpcService<LyingServer>();
         await server._app.StartAsync();
         return server;
+    }
+
+    public override Task<TrustList> Trust(TrustList request, ServerCallContext context) =>
+        Task.FromResult(new TrustList { Text = _trust });
+
+    public override Task<EnrolReply> Enrol(EnrolRequest request, ServerCallContext context)
+    {
+        Interlocked.Increment(ref _enrolments);
+        return Task.FromResult(new EnrolReply());
     }
 
     public async ValueTask DisposeAsync() => await _app.DisposeAsync();

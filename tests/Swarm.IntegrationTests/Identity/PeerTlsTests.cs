@@ -1,12 +1,15 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using Grpc.Core;
 using Swarm.Agent.Identity;
 using Swarm.Agent.Peers;
 using Swarm.Core;
-using Swarm.Grpc;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Peers;
 using Swarm.Model;
+using Swarm.Protocol.Rpc;
 using Swarm.Protocol.V1;
 using Xunit;
 using Digest = Swarm.Model.Digest;
@@ -31,19 +34,19 @@ public sealed class PeerTlsTests : TestOverTls
     public async Task Who_shows_no_certificate_is_told_how_to_get_one_and_nothing_else()
     {
         await using PeerNode alice = await AliceAsync();
-        using GrpcChannel channel = GrpcChannel.ForAddress(
+        using AgentChannel channel = new(
             new Uri($"https://{alice.Endpoint}"),
-            new GrpcChannelOptions { ServerCertificateValidation = ServerCheck.OfAnybody().Accepts });
+            new AgentChannelOptions { ValidateServer = ServerCheck.OfAnybody().Accepts });
 
-        GrpcException[] refused =
+        RpcException[] refused =
         [
-            await Assert.ThrowsAsync<GrpcException>(
-                () => channel.UnaryAsync(PeerMethods.Enter, new EnterRequest(), GrpcCallOptions.Default, Ct)),
-            await Assert.ThrowsAsync<GrpcException>(
-                () => channel.UnaryAsync(PeerMethods.Renew, new RenewRequest(), GrpcCallOptions.Default, Ct)),
+            await Assert.ThrowsAsync<RpcException>(
+                async () => await channel.Peer().EnterAsync(new EnterRequest(), cancellationToken: Ct)),
+            await Assert.ThrowsAsync<RpcException>(
+                async () => await channel.Peer().RenewAsync(new RenewRequest(), cancellationToken: Ct)),
         ];
 
-        Assert.All(refused, one => Assert.Equal(GrpcStatusCode.Unauthenticated, one.Code));
+        Assert.All(refused, one => Assert.Equal(StatusCode.Unauthenticated, one.StatusCode));
         Assert.All(refused, one => Assert.Contains("swarm ca join", one.Status.Detail, StringComparison.Ordinal));
         using HttpClient web = new(new SocketsHttpHandler
         {
@@ -86,16 +89,16 @@ public sealed class PeerTlsTests : TestOverTls
     public async Task Many_strangers_calls_at_once_are_all_refused_and_logged_once()
     {
         await using PeerNode alice = await AliceAsync();
-        using GrpcChannel channel = GrpcChannel.ForAddress(
+        using AgentChannel channel = new(
             new Uri($"https://{alice.Endpoint}"),
-            new GrpcChannelOptions { ServerCertificateValidation = ServerCheck.OfAnybody().Accepts });
-        await channel.UnaryAsync(PeerMethods.Trust, new TrustList(), GrpcCallOptions.Default, Ct);
+            new AgentChannelOptions { ValidateServer = ServerCheck.OfAnybody().Accepts });
+        await channel.Peer().TrustAsync(new TrustList(), cancellationToken: Ct);
 
-        GrpcStatusCode[] answers = await Task.WhenAll(Enumerable.Range(0, 500).Select(async _ =>
-            (await Assert.ThrowsAsync<GrpcException>(
-                () => channel.UnaryAsync(PeerMethods.Enter, new EnterRequest(), GrpcCallOptions.Default, Ct))).Code));
+        StatusCode[] answers = await Task.WhenAll(Enumerable.Range(0, 500).Select(async _ =>
+            (await Assert.ThrowsAsync<RpcException>(
+                async () => await channel.Peer().EnterAsync(new EnterRequest(), cancellationToken: Ct))).StatusCode));
 
-        Assert.All(answers, answer => Assert.Equal(GrpcStatusCode.Unauthenticated, answer));
+        Assert.All(answers, answer => Assert.Equal(StatusCode.Unauthenticated, answer));
         Assert.InRange(_log.Of(CallerRefused).Count, 1, 8);
     }
 
@@ -103,10 +106,10 @@ public sealed class PeerTlsTests : TestOverTls
     public async Task A_plain_connection_gets_nowhere_and_is_noticed()
     {
         await using PeerNode alice = await AliceAsync();
-        using GrpcChannel channel = GrpcChannel.ForAddress(new Uri($"http://{alice.Endpoint}"));
+        using AgentChannel channel = new(new Uri($"http://{alice.Endpoint}"), new AgentChannelOptions());
 
-        await Assert.ThrowsAsync<GrpcException>(
-            () => channel.UnaryAsync(PeerMethods.Enter, new EnterRequest(), GrpcCallOptions.Default, Ct));
+        await Assert.ThrowsAsync<RpcException>(
+            async () => await channel.Peer().EnterAsync(new EnterRequest(), cancellationToken: Ct));
 
         await SaysAsync(_log, CallerLeft);
     }
@@ -122,7 +125,7 @@ public sealed class PeerTlsTests : TestOverTls
         // The stranger does not believe us; one who does all the same is refused by us.
         SwarmException unbelieving =
             await Assert.ThrowsAsync<SwarmException>(() => eve.Transport.JoinAsync(alice.Endpoint, Ct));
-        GrpcException refused = await Assert.ThrowsAsync<GrpcException>(
+        RpcException refused = await Assert.ThrowsAsync<RpcException>(
             () => EnterBelievingAsync(alice, eve.Identity.Credentials));
         Link(eve, alice);
 
@@ -257,14 +260,19 @@ public sealed class PeerTlsTests : TestOverTls
         IdentityFolder folder = IdentityFolder.OfAgent(_swarm.NewState());
         await Assert.ThrowsAsync<SwarmException>(
             () => _swarm.EnrolAsync("ann", Path.GetDirectoryName(folder.Folder), new() { Kind = PrincipalKind.User }));
-        using GrpcChannel channel = GrpcChannel.ForAddress(
-            new Uri($"https://{alice.Endpoint}"),
-            GrpcIdentity.Load(folder.CertificateFile, folder.KeyFile, folder.RootsFile).Secure(new()));
+        X509Certificate2Collection chain = [];
+        chain.ImportFromPemFile(folder.CertificateFile);
+        using X509Certificate2 user = X509Certificate2.CreateFromPemFile(folder.CertificateFile, folder.KeyFile);
+        using AgentChannel channel = new(new Uri($"https://{alice.Endpoint}"), new AgentChannelOptions
+        {
+            Certificate = SslStreamCertificateContext.Create(user, chain, offline: true),
+            ValidateServer = ServerCheck.OfAnybody().Accepts,
+        });
 
-        GrpcException refused = await Assert.ThrowsAsync<GrpcException>(
-            () => channel.UnaryAsync(PeerMethods.Enter, new EnterRequest(), GrpcCallOptions.Default, Ct));
+        RpcException refused = await Assert.ThrowsAsync<RpcException>(
+            async () => await channel.Peer().EnterAsync(new EnterRequest(), cancellationToken: Ct));
 
-        Assert.Equal(GrpcStatusCode.Unauthenticated, refused.Code);
+        Assert.Equal(StatusCode.Unauthenticated, refused.StatusCode);
         Assert.Contains("user ann", refused.Status.Detail, StringComparison.Ordinal);
     }
 
@@ -306,14 +314,14 @@ public sealed class PeerTlsTests : TestOverTls
 
     private async Task EnterBelievingAsync(PeerNode to, AgentIdentity identity)
     {
-        using GrpcChannel channel = GrpcChannel.ForAddress(
+        using AgentChannel channel = new(
             new Uri($"https://{to.Endpoint}"),
-            new GrpcChannelOptions
+            new AgentChannelOptions
             {
-                ClientCertificateContext = identity.Context,
-                ServerCertificateValidation = ServerCheck.OfAnybody().Accepts,
+                Certificate = identity.Context,
+                ValidateServer = ServerCheck.OfAnybody().Accepts,
             });
-        await channel.UnaryAsync(PeerMethods.Enter, new EnterRequest(), GrpcCallOptions.Default, Ct);
+        await channel.Peer().EnterAsync(new EnterRequest(), cancellationToken: Ct);
     }
 
     private static async Task<string> SaysAsync(Said log, int id)

@@ -104,7 +104,7 @@ public sealed class HostileFrameTests : TestOverTls
             TlsDoor.Secure(listen, () => evil.Credentials, NullLogger.Instance);
         }));
         WebApplication app = builder.Build();
-        app.MapPost(PeerMethods.Enter.Path, async call =>
+        app.MapPost("/swarm.v1.Peer/Enter", async call =>
         {
             call.Response.ContentType = "application/grpc";
             call.Response.DeclareTrailer("grpc-status");

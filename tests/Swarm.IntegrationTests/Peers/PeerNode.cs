@@ -2,11 +2,13 @@ using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swarm.Agent;
 using Swarm.Agent.Identity;
 using Swarm.Agent.Peers;
+using Swarm.Agent.Rpc;
 using Swarm.Core;
 using Swarm.Core.Membership;
 using Swarm.IntegrationTests.Identity;
@@ -96,6 +98,7 @@ internal sealed class PeerNode : IAsyncDisposable
             logger,
             (TlsDoor.Link, connection => node!.Link(connection)),
             (TlsDoor.Relay, relay.ServeAsync))));
+        builder.Services.AddSingleton(service).AddGuardedGrpc();
         WebApplication app = builder.Build();
         service.Map(app);
         node = new PeerNode(app, options ?? new PeerOptions(), identity, mailbox, loggers)

@@ -2,16 +2,16 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Google.Protobuf;
+using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swarm.Agent.Identity;
 using Swarm.Agent.Peers;
 using Swarm.Core.Fabric;
-using Swarm.Grpc;
-using Swarm.Grpc.Server;
 using Swarm.IntegrationTests.Identity;
 using Swarm.Model;
 using Swarm.Protocol.V1;
@@ -57,10 +57,10 @@ public sealed class PeerServiceTests : TestOverTls
         using PeerDoor door = await DoorAsync("bob", alice);
         EnterRequest old = new() { Protocol = 0, Version = "0.0.9" };
 
-        GrpcException refused = await Assert.ThrowsAsync<GrpcException>(
-            () => door.Channel.UnaryAsync(PeerMethods.Enter, old, GrpcCallOptions.Default, Ct));
+        RpcException refused = await Assert.ThrowsAsync<RpcException>(
+            async () => await door.Client.EnterAsync(old, cancellationToken: Ct));
 
-        Assert.Equal(GrpcStatusCode.FailedPrecondition, refused.Code);
+        Assert.Equal(StatusCode.FailedPrecondition, refused.StatusCode);
         Assert.Contains("0.0.9", refused.Status.Detail, StringComparison.Ordinal);
         Assert.Contains(PeerVersion.Text, refused.Status.Detail, StringComparison.Ordinal);
         Assert.Contains("update that one", refused.Status.Detail, StringComparison.Ordinal);
@@ -145,7 +145,7 @@ public sealed class PeerServiceTests : TestOverTls
         Core.AgentInput.Peer said = await alice.NextAsync(Ct);
         LinkReply answer = await link.ReadAsync(Ct);
         await link.WriteAsync(new EnterReply { Swarm = new() { Sha256 = ByteString.CopyFrom(0xff) } }, Ct);
-        GrpcException ended = await Assert.ThrowsAsync<GrpcException>(async () => await link.ReadAsync(Ct));
+        RpcException ended = await Assert.ThrowsAsync<RpcException>(async () => await link.ReadAsync(Ct));
 
         Assert.Equal(new Core.PeerMessage.Heartbeat(2, 0, 0), said.Message);
         Assert.Equal("mallory@5", said.From.ToString());
@@ -353,14 +353,17 @@ public sealed class PeerServiceTests : TestOverTls
             listen.Protocols = HttpProtocols.Http2;
             TlsDoor.Secure(listen, () => newer.Credentials, NullLogger.Instance);
         }));
+        builder.Services.AddGrpc();
         WebApplication app = builder.Build();
-        app.MapGrpcService(service => service.Unary(PeerMethods.Enter, (_, _) => Task.FromResult(new EnterReply
-        {
-            Version = "9.9.9",
-            Protocol = PeerVersion.Protocol + 1,
-        })));
+        app.MapGrpcService<NewerPeer>();
         await app.StartAsync();
         return app;
+    }
+
+    private sealed class NewerPeer : Peer.PeerBase
+    {
+        public override Task<EnterReply> Enter(EnterRequest request, ServerCallContext context) =>
+            Task.FromResult(new EnterReply { Version = "9.9.9", Protocol = PeerVersion.Protocol + 1 });
     }
 
     /// <summary>Content that tells when nobody reads it any more.</summary>

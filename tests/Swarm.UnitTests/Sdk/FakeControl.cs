@@ -1,19 +1,17 @@
 using System.Collections.Concurrent;
 using Google.Protobuf;
+using Grpc.Core;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Swarm.Grpc;
-using Swarm.Grpc.Server;
 using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.Protocol.V1;
 using Swarm.Sdk;
 using Digest = Swarm.Model.Digest;
 using ErrorCode = Swarm.Model.ErrorCode;
-using ServiceDescriptor = Google.Protobuf.Reflection.ServiceDescriptor;
 
 namespace Swarm.UnitTests.Sdk;
 
@@ -23,9 +21,6 @@ namespace Swarm.UnitTests.Sdk;
 /// </summary>
 public sealed class FakeControl : IAsyncDisposable
 {
-    private static readonly ServiceDescriptor s_control =
-        ControlReflection.Descriptor.FindTypeByName<ServiceDescriptor>("Control");
-
     private readonly WebApplication _app;
 
     private FakeControl(DirectoryInfo folder, string name)
@@ -38,8 +33,14 @@ public sealed class FakeControl : IAsyncDisposable
         builder.WebHost.ConfigureKestrel(kestrel =>
             kestrel.ListenUnixSocket(Socket, listen => listen.Protocols = HttpProtocols.Http2));
         builder.Services.AddSingleton(TimeProvider.System);
+        builder.Services.AddSingleton(new Service(this)).AddGrpc();
         _app = builder.Build();
-        _app.MapGrpcService(Bind);
+        _app.Use((http, next) =>
+        {
+            Calls.Enqueue(Path.GetFileName(http.Request.Path.Value!));
+            return next(http);
+        });
+        _app.MapGrpcService<Service>();
     }
 
     /// <summary>The folder it owns.</summary>
@@ -50,6 +51,9 @@ public sealed class FakeControl : IAsyncDisposable
 
     /// <summary>Its socket.</summary>
     public string Socket { get; }
+
+    /// <summary>The names of the methods that were called, in order.</summary>
+    public ConcurrentQueue<string> Calls { get; } = new();
 
     /// <summary>What was put, by digest.</summary>
     public ConcurrentDictionary<Digest, byte[]> Kept { get; } = new();
@@ -146,64 +150,19 @@ public sealed class FakeControl : IAsyncDisposable
         Folder.Delete(recursive: true);
     }
 
-    private void Bind(GrpcServiceBuilder service) => service
-        .Authorize(_ => null)
-        .ClientStreaming(Method<PutChunk, PutReply>("Put"), PutAsync)
-        .Unary(Method<SubmitRequest, SubmitReply>("Submit"), (request, _) => Answer(() =>
-        {
-            Submitted.Enqueue(request);
-            Submitting?.Invoke();
-            return LosesSubmissions ? throw Lost() : new SubmitReply { Warnings = { Warnings } };
-        }))
-        .Unary(Method<SubmitRequest, PlanReply>("Plan"), (request, _) => Answer(() => Plan(request)))
-        .Unary(Method<ListCampaignsRequest, ListCampaignsReply>("ListCampaigns"), (_, _) =>
-            Answer(() => new ListCampaignsReply { Campaigns = { Campaign.Summary } }))
-        .Unary(Method<ShowCampaignRequest, ShowCampaignReply>("ShowCampaign"), (request, _) =>
-            Answer(() => Show(request)))
-        .ServerStreaming(
-            Method<WatchCampaignRequest, CampaignChange>("WatchCampaign"), (request, _) => WatchAsync(request))
-        .Unary(Method<CancelCampaignRequest, CancelCampaignReply>("CancelCampaign"), (request, _) =>
-            Answer(() => new CancelCampaignReply { Canceled = Cancels.GetValueOrDefault(request.Campaign, true) }))
-        .Unary(Method<RetryCampaignRequest, RetryCampaignReply>("RetryCampaign"), (request, _) =>
-            Answer(() => new RetryCampaignReply { Reopened = request.Activities.Count }))
-        .Unary(Method<ActivityRequest, ActivityReply>("ShowActivity"), (request, _) =>
-            Answer(() => Activities[
-                request.SkipOutputs == 0 ? request.Activity : $"{request.Activity}+{request.SkipOutputs}"]))
-        .ServerStreaming(Method<LogsRequest, LogChunk>("ActivityLogs"), (_, _) => Logs.ToAsyncEnumerable())
-        .Unary(Method<ListAgentsRequest, ListAgentsReply>("ListAgents"), (_, _) => Answer(() => Agents))
-        .Unary(Method<ShowOverlayRequest, ShowOverlayReply>("ShowOverlay"), (_, _) => Answer(() => Overlay))
-        .ServerStreaming(Method<FetchRequest, FetchChunk>("Fetch"), (request, _) => FetchAsync(request))
-        .Unary(Method<LocateRequest, LocateReply>("Locate"), (_, call) => Answer(() =>
-        {
-            LocateDeadline = call.Deadline;
-            return Located;
-        }))
-        .Unary(Method<StopRequest, StopReply>("Stop"), (_, _) => Answer(() =>
-        {
-            IsStopped = true;
-            return new StopReply { ProcessId = Status.ProcessId };
-        }))
-        .Unary(Method<AgentStatusRequest, AgentStatusReply>("AgentStatus"), (_, _) =>
-            Answer(() => IsStopped ? throw Lost() : Status));
-
-    private static GrpcMethod<TRequest, TReply> Method<TRequest, TReply>(string name)
-        where TRequest : class, IMessage<TRequest>
-        where TReply : class, IMessage<TReply> =>
-        GrpcMethod<TRequest, TReply>.From(s_control, name, WireParser.RequireShape);
-
     private Task<T> Answer<T>(Func<T> answer) =>
         Refusal == ErrorCode.None ? Task.FromResult(answer()) : throw Refused();
 
-    private static GrpcException Lost() => new(GrpcStatusCode.Unavailable, "the connection broke");
+    private static RpcException Lost() => new(new Status(StatusCode.Unavailable, "the connection broke"));
 
-    private GrpcException Refused()
+    private RpcException Refused()
     {
-        GrpcMetadata trailers = [];
+        Metadata trailers = [];
         trailers.Add(WireProtocol.CodeTrailer, WireProtocol.TextOf(Refusal));
-        return new GrpcException(new GrpcStatus(GrpcStatusCode.FailedPrecondition, RefusalText), trailers);
+        return new RpcException(new Status(StatusCode.FailedPrecondition, RefusalText), trailers);
     }
 
-    private async Task<PutReply> PutAsync(IAsyncEnumerable<PutChunk> chunks, ServerCall call)
+    private async Task<PutReply> PutAsync(IAsyncEnumerable<PutChunk> chunks, ServerCallContext call)
     {
         using MemoryStream bytes = new();
         await foreach (PutChunk chunk in chunks)
@@ -290,7 +249,89 @@ public sealed class FakeControl : IAsyncDisposable
     {
         if (!found)
         {
-            throw new GrpcException(GrpcStatusCode.NotFound, "nobody has it");
+            throw new RpcException(new Status(StatusCode.NotFound, "nobody has it"));
+        }
+    }
+
+    private sealed class Service(FakeControl fake) : Swarm.Protocol.V1.Control.ControlBase
+    {
+        public override Task<PutReply> Put(IAsyncStreamReader<PutChunk> requestStream, ServerCallContext context) =>
+            fake.PutAsync(requestStream.ReadAllAsync(context.CancellationToken), context);
+
+        public override Task<SubmitReply> Submit(SubmitRequest request, ServerCallContext context) =>
+            fake.Answer(() =>
+            {
+                fake.Submitted.Enqueue(request);
+                fake.Submitting?.Invoke();
+                return fake.LosesSubmissions ? throw Lost() : new SubmitReply { Warnings = { fake.Warnings } };
+            });
+
+        public override Task<PlanReply> Plan(SubmitRequest request, ServerCallContext context) =>
+            fake.Answer(() => FakeControl.Plan(request));
+
+        public override Task<ListCampaignsReply> ListCampaigns(
+            ListCampaignsRequest request, ServerCallContext context) =>
+            fake.Answer(() => new ListCampaignsReply { Campaigns = { fake.Campaign.Summary } });
+
+        public override Task<ShowCampaignReply> ShowCampaign(ShowCampaignRequest request, ServerCallContext context) =>
+            fake.Answer(() => fake.Show(request));
+
+        public override Task WatchCampaign(
+            WatchCampaignRequest request,
+            IServerStreamWriter<CampaignChange> responseStream,
+            ServerCallContext context) =>
+            WriteAllAsync(fake.WatchAsync(request), responseStream);
+
+        public override Task<CancelCampaignReply> CancelCampaign(
+            CancelCampaignRequest request, ServerCallContext context) =>
+            fake.Answer(() =>
+                new CancelCampaignReply { Canceled = fake.Cancels.GetValueOrDefault(request.Campaign, true) });
+
+        public override Task<RetryCampaignReply> RetryCampaign(
+            RetryCampaignRequest request, ServerCallContext context) =>
+            fake.Answer(() => new RetryCampaignReply { Reopened = request.Activities.Count });
+
+        public override Task<ActivityReply> ShowActivity(ActivityRequest request, ServerCallContext context) =>
+            fake.Answer(() => fake.Activities[
+                request.SkipOutputs == 0 ? request.Activity : $"{request.Activity}+{request.SkipOutputs}"]);
+
+        public override Task ActivityLogs(
+            LogsRequest request, IServerStreamWriter<LogChunk> responseStream, ServerCallContext context) =>
+            WriteAllAsync(fake.Logs.ToAsyncEnumerable(), responseStream);
+
+        public override Task<ListAgentsReply> ListAgents(ListAgentsRequest request, ServerCallContext context) =>
+            fake.Answer(() => fake.Agents);
+
+        public override Task<ShowOverlayReply> ShowOverlay(ShowOverlayRequest request, ServerCallContext context) =>
+            fake.Answer(() => fake.Overlay);
+
+        public override Task Fetch(
+            FetchRequest request, IServerStreamWriter<FetchChunk> responseStream, ServerCallContext context) =>
+            WriteAllAsync(fake.FetchAsync(request), responseStream);
+
+        public override Task<LocateReply> Locate(LocateRequest request, ServerCallContext context) =>
+            fake.Answer(() =>
+            {
+                fake.LocateDeadline = context.Deadline == DateTime.MaxValue ? null : context.Deadline;
+                return fake.Located;
+            });
+
+        public override Task<StopReply> Stop(StopRequest request, ServerCallContext context) =>
+            fake.Answer(() =>
+            {
+                fake.IsStopped = true;
+                return new StopReply { ProcessId = fake.Status.ProcessId };
+            });
+
+        public override Task<AgentStatusReply> AgentStatus(AgentStatusRequest request, ServerCallContext context) =>
+            fake.Answer(() => fake.IsStopped ? throw Lost() : fake.Status);
+
+        private static async Task WriteAllAsync<T>(IAsyncEnumerable<T> messages, IServerStreamWriter<T> responses)
+        {
+            await foreach (T message in messages)
+            {
+                await responses.WriteAsync(message);
+            }
         }
     }
 }

@@ -42,7 +42,7 @@ internal static class TaskRules
             ],
         },
         new("Libraries leave the caller's context, nobody else thinks about it", tree => TidyRule.Matches(
-            tree.Sources.Where(file => !file.IsUnder("src/Swarm.Sdk")),
+            tree.Sources.Where(file => !file.IsUnder("src/Swarm.Sdk") && !file.IsUnder("src/Swarm.Protocol/Rpc")),
             @"\.ConfigureAwait\s*\(\s*(false|true)",
             "only the SDK calls ConfigureAwait"))
         {
