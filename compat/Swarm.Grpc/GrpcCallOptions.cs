@@ -1,6 +1,7 @@
 namespace Swarm.Grpc;
 
 /// <summary>What one call may have of its own; everything is optional.</summary>
+[Obsolete("Use Grpc.Core.CallOptions.", DiagnosticId = "SWARM0002")]
 public sealed record GrpcCallOptions
 {
     /// <summary>No metadata, no deadline, the channel's limits.</summary>

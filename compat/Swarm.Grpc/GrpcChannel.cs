@@ -1,5 +1,8 @@
 using Google.Protobuf;
+using Grpc.Core;
 using Swarm.Grpc.Client;
+using OfficialChannel = Grpc.Net.Client.GrpcChannel;
+using OfficialOptions = Grpc.Net.Client.GrpcChannelOptions;
 
 namespace Swarm.Grpc;
 
@@ -7,21 +10,21 @@ namespace Swarm.Grpc;
 /// The client's end of the wire to one server: HTTP/2 over TCP, TLS or a Unix socket. Connects when first used and
 /// again when the connection was lost; many calls share it, from any thread.
 /// </summary>
-/// <remarks>
-/// It stands where <c>Grpc.Net.Client.GrpcChannel</c> would: that package's dependencies cannot be had where Swarm is
-/// built. Names and meanings follow it, so that going back is a change of call sites and no change of design.
-/// </remarks>
+[Obsolete("Use Grpc.Net.Client.GrpcChannel.", DiagnosticId = "SWARM0002")]
 public sealed class GrpcChannel : IDisposable
 {
     private readonly CancellationTokenSource _disposed = new();
+    private readonly SocketsHttpHandler _connections;
+    private readonly Uri _authority;
 
     private GrpcChannel(Uri address, GrpcChannelOptions options)
     {
         Address = address;
         Options = options;
         bool isSocket = address.Scheme == UnixSocketConnector.Scheme;
-        Authority = isSocket ? new Uri("http://localhost") : new Uri(address.GetLeftPart(UriPartial.Authority));
-        Invoker = new HttpMessageInvoker(Transport.Create(address, options), disposeHandler: true);
+        _authority = isSocket ? new Uri("http://localhost") : new Uri(address.GetLeftPart(UriPartial.Authority));
+        _connections = Transport.Create(address, options);
+        Official = CreateOfficial(options.Limits, null);
     }
 
     /// <summary>Where the server is, as it was given.</summary>
@@ -29,9 +32,7 @@ public sealed class GrpcChannel : IDisposable
 
     internal GrpcChannelOptions Options { get; }
 
-    internal Uri Authority { get; }
-
-    internal HttpMessageInvoker Invoker { get; }
+    internal OfficialChannel Official { get; }
 
     internal CancellationToken Disposed => _disposed.Token;
 
@@ -75,7 +76,7 @@ public sealed class GrpcChannel : IDisposable
         where TResponse : class, IMessage<TResponse>
     {
         method.Require(method.Kind == GrpcMethodKind.Unary, nameof(UnaryAsync));
-        return UnaryCall.RunAsync(new HttpExchange(this, method.Path, options, cancellationToken), method, request);
+        return CallUnaryAsync(method, request, options, cancellationToken);
     }
 
     /// <summary>
@@ -96,7 +97,7 @@ public sealed class GrpcChannel : IDisposable
     {
         method.Require(method.Kind == GrpcMethodKind.ServerStreaming, nameof(ServerStreaming));
         return new ServerStreamCall<TRequest, TResponse>(
-            () => new HttpExchange(this, method.Path, options, cancellationToken), method, request);
+            () => new ClientCall(this, method.Path, options, null, cancellationToken), method, request);
     }
 
     /// <summary>
@@ -112,14 +113,46 @@ public sealed class GrpcChannel : IDisposable
         where TResponse : class, IMessage<TResponse>
     {
         method.Require(method.Descriptor.IsClientStreaming, nameof(Duplex));
+        RequestBatcher batcher = new(_connections);
         return new DuplexCall<TRequest, TResponse>(
-            new HttpExchange(this, method.Path, options, cancellationToken), method);
+            new ClientCall(this, method.Path, options, batcher, cancellationToken), batcher, method);
     }
 
     /// <summary>Closes the connections; calls in flight end with CANCELLED.</summary>
     public void Dispose()
     {
         _disposed.Cancel();
-        Invoker.Dispose();
+        Official.Dispose();
+        _connections.Dispose();
+    }
+
+    /// <summary>An official channel over the connections of this one.</summary>
+    internal OfficialChannel CreateOfficial(GrpcLimits limits, RequestBatcher? batcher) =>
+        OfficialChannel.ForAddress(_authority, new OfficialOptions
+        {
+            // With an HttpClient the official channel leaves connecting to the handler, and never backs off.
+            HttpClient = new HttpClient((HttpMessageHandler?)batcher ?? _connections, disposeHandler: false)
+            {
+                Timeout = Timeout.InfiniteTimeSpan,
+            },
+            DisposeHttpClient = true,
+            MaxReceiveMessageSize = limits.MaxReceiveSizeBytes,
+            CompressionProviders = [],
+        });
+
+    private async Task<GrpcReply<TResponse>> CallUnaryAsync<TRequest, TResponse>(
+        GrpcMethod<TRequest, TResponse> method,
+        TRequest request,
+        GrpcCallOptions options,
+        CancellationToken cancellationToken)
+        where TRequest : class, IMessage<TRequest>
+        where TResponse : class, IMessage<TResponse>
+    {
+        using ClientCall call = new(this, method.Path, options, null, cancellationToken);
+        using AsyncServerStreamingCall<TResponse> official = call.Start(method.Official, request);
+        TResponse response =
+            await call.ReadSingleAsync(official.ResponseStream, official.GetTrailers).ConfigureAwait(false);
+        GrpcMetadata headers = await call.ReadHeadersAsync(official.ResponseHeadersAsync).ConfigureAwait(false);
+        return new GrpcReply<TResponse>(response, headers, call.Trailers);
     }
 }

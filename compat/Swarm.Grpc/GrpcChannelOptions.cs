@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Swarm.Grpc;
 
 /// <summary>How a channel connects; every value has a default that suits a local network.</summary>
+[Obsolete("Use Grpc.Net.Client.GrpcChannelOptions.", DiagnosticId = "SWARM0002")]
 public sealed record GrpcChannelOptions
 {
     /// <summary>Message sizes of calls that do not bring their own. Default: 4 MiB both ways.</summary>

@@ -3,6 +3,7 @@ namespace Swarm.Grpc;
 /// <summary>
 /// A call that did not end with OK: thrown by clients, and by server methods to choose the status they answer.
 /// </summary>
+[Obsolete("Use Grpc.Core.RpcException.", DiagnosticId = "SWARM0002")]
 public sealed class GrpcException : Exception
 {
     /// <summary>Makes the exception of a status.</summary>

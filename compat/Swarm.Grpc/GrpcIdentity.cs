@@ -8,6 +8,7 @@ namespace Swarm.Grpc;
 /// Who a client is, and which authority a server must be of: a certificate with its key, and the authority's own. The
 /// name of the host is not looked at, for the certificates of such authorities name no hosts.
 /// </summary>
+[Obsolete("Use SslClientAuthenticationOptions with Grpc.Net.Client.", DiagnosticId = "SWARM0002")]
 public sealed class GrpcIdentity
 {
     private const string ServerUsage = "1.3.6.1.5.5.7.3.1";

@@ -6,6 +6,7 @@ namespace Swarm.Grpc;
 /// </summary>
 /// <param name="MaxSendSizeBytes">Largest encoded message sent, in bytes, without its framing.</param>
 /// <param name="MaxReceiveSizeBytes">Largest encoded message taken, in bytes, without its framing.</param>
+[Obsolete("Use MaxSendMessageSize and MaxReceiveMessageSize of grpc-dotnet.", DiagnosticId = "SWARM0002")]
 public sealed record GrpcLimits(int MaxSendSizeBytes, int MaxReceiveSizeBytes)
 {
     /// <summary>Four MiB both ways, which is what stock gRPC takes.</summary>

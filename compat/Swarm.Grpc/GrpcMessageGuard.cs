@@ -9,4 +9,5 @@ namespace Swarm.Grpc;
 /// <param name="message">What the bytes claim to be.</param>
 /// <param name="bytes">All bytes of one message.</param>
 /// <exception cref="FormatException">The bytes are no such message; the call ends with INTERNAL.</exception>
+[Obsolete("Use a Grpc.Core.Marshaller<T>.", DiagnosticId = "SWARM0002")]
 public delegate void GrpcMessageGuard(MessageDescriptor message, ReadOnlySpan<byte> bytes);

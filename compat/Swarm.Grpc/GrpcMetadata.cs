@@ -9,6 +9,7 @@ namespace Swarm.Grpc;
 /// </summary>
 /// <remarks>Each entry is a lower-case name and its value as on the wire: bytes are base64 text.</remarks>
 [SuppressMessage("Naming", "CA1710", Justification = "It is called metadata in every gRPC library.")]
+[Obsolete("Use Grpc.Core.Metadata.", DiagnosticId = "SWARM0002")]
 public sealed class GrpcMetadata : IReadOnlyCollection<KeyValuePair<string, string>>
 {
     private const string BinarySuffix = "-bin";
@@ -68,24 +69,22 @@ public sealed class GrpcMetadata : IReadOnlyCollection<KeyValuePair<string, stri
 
     /// <summary>The last bytes under a name, or null if there are none or they are not base64.</summary>
     /// <param name="name">In any case, ending in <c>-bin</c>.</param>
-    public byte[]? GetBytes(string name)
-    {
-        if (GetText(name) is not { } text)
-        {
-            return null;
-        }
+    public byte[]? GetBytes(string name) => GetText(name) is { } text ? DecodeBytes(text) : null;
 
+    /// <summary>Walks the entries in their order.</summary>
+    public IEnumerator<KeyValuePair<string, string>> GetEnumerator() => _entries.GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    /// <summary>The bytes of a binary value; null if it is not base64.</summary>
+    internal static byte[]? DecodeBytes(string text)
+    {
         // Senders may pad or not; .NET wants the padding.
         string padded = text.TrimEnd('=');
         padded = padded.PadRight((padded.Length + 3) / 4 * 4, '=');
         byte[] bytes = new byte[padded.Length / 4 * 3];
         return Convert.TryFromBase64String(padded, bytes, out int sizeBytes) ? bytes[..sizeBytes] : null;
     }
-
-    /// <summary>Walks the entries in their order.</summary>
-    public IEnumerator<KeyValuePair<string, string>> GetEnumerator() => _entries.GetEnumerator();
-
-    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     /// <summary>Takes a header off the wire, unless it belongs to HTTP or to gRPC itself.</summary>
     internal void AddReceived(string name, string? value)

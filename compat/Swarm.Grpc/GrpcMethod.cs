@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
-using Swarm.Grpc.Framing;
+using Grpc.Core;
 
 namespace Swarm.Grpc;
 
@@ -10,6 +10,7 @@ namespace Swarm.Grpc;
 /// </summary>
 /// <typeparam name="TRequest">The message the client sends.</typeparam>
 /// <typeparam name="TResponse">The message the server sends.</typeparam>
+[Obsolete("Use the stubs that Grpc.Tools generates.", DiagnosticId = "SWARM0002")]
 public sealed class GrpcMethod<TRequest, TResponse>
     where TRequest : class, IMessage<TRequest>
     where TResponse : class, IMessage<TResponse>
@@ -25,8 +26,14 @@ public sealed class GrpcMethod<TRequest, TResponse>
             (true, false) => GrpcMethodKind.ClientStreaming,
             (true, true) => GrpcMethodKind.Duplex,
         };
-        Requests = new MessageDecoder<TRequest>(descriptor.InputType, guard);
-        Responses = new MessageDecoder<TResponse>(descriptor.OutputType, guard);
+
+        // All kinds look the same on the wire. Bound as a stream, a request is read after the rules have passed.
+        Official = new Method<TRequest, TResponse>(
+            MethodType.DuplexStreaming,
+            descriptor.Service.FullName,
+            descriptor.Name,
+            MessageMarshaller.Create<TRequest>(descriptor.InputType, guard),
+            MessageMarshaller.Create<TResponse>(descriptor.OutputType, guard));
     }
 
     /// <summary>What the <c>.proto</c> file says about the method.</summary>
@@ -38,9 +45,7 @@ public sealed class GrpcMethod<TRequest, TResponse>
     /// <summary>Which sides stream.</summary>
     public GrpcMethodKind Kind { get; }
 
-    internal MessageDecoder<TRequest> Requests { get; }
-
-    internal MessageDecoder<TResponse> Responses { get; }
+    internal Method<TRequest, TResponse> Official { get; }
 
     /// <summary>Finds a method in its service's descriptor.</summary>
     /// <param name="service">The generated descriptor, as in <c>PeerReflection.Descriptor.Services[0]</c>.</param>

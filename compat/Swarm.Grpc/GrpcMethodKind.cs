@@ -1,6 +1,7 @@
 namespace Swarm.Grpc;
 
 /// <summary>Which sides of a method send more than one message.</summary>
+[Obsolete("Use Grpc.Core.MethodType.", DiagnosticId = "SWARM0002")]
 public enum GrpcMethodKind
 {
     /// <summary>One request, one response.</summary>

@@ -5,4 +5,5 @@ namespace Swarm.Grpc;
 /// <param name="Message">The response.</param>
 /// <param name="Headers">Metadata that came before it.</param>
 /// <param name="Trailers">Metadata that came after it.</param>
+[Obsolete("Use Grpc.Core.AsyncUnaryCall<T>.", DiagnosticId = "SWARM0002")]
 public sealed record GrpcReply<TResponse>(TResponse Message, GrpcMetadata Headers, GrpcMetadata Trailers);

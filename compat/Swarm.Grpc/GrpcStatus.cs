@@ -5,6 +5,7 @@ namespace Swarm.Grpc;
 /// <param name="Detail">
 /// The sentence the trailers carry as <c>grpc-message</c>; any Unicode, empty if there is none.
 /// </param>
+[Obsolete("Use Grpc.Core.Status.", DiagnosticId = "SWARM0002")]
 public sealed record GrpcStatus(GrpcStatusCode Code, string Detail)
 {
     /// <summary>The call succeeded.</summary>

@@ -1,6 +1,7 @@
 namespace Swarm.Grpc;
 
 /// <summary>The seventeen ways a call can end, numbered as on the wire.</summary>
+[Obsolete("Use Grpc.Core.StatusCode.", DiagnosticId = "SWARM0002")]
 public enum GrpcStatusCode
 {
     /// <summary>The call did what it was asked.</summary>

@@ -1,7 +1,6 @@
-using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
-using Swarm.Grpc.Framing;
+using Grpc.Core;
 
 namespace Swarm.Grpc.Client;
 
@@ -11,36 +10,32 @@ namespace Swarm.Grpc.Client;
 /// </summary>
 /// <typeparam name="TRequest">The message the client sends.</typeparam>
 /// <typeparam name="TResponse">The message the server sends.</typeparam>
+[Obsolete("Use Grpc.Core.AsyncDuplexStreamingCall or AsyncClientStreamingCall.", DiagnosticId = "SWARM0002")]
 public sealed class DuplexCall<TRequest, TResponse> : IAsyncDisposable
     where TRequest : class, IMessage<TRequest>
     where TResponse : class, IMessage<TResponse>
 {
-    private readonly HttpExchange _exchange;
-    private readonly OpenContent _content = new();
-    private readonly Task<HttpResponseMessage> _response;
-    private readonly ResponseReader<TResponse> _reader;
-    private PipeWriter? _writer;
-    private long _unsentSizeBytes;
-    private bool _disposed;
+    private readonly ClientCall _call;
+    private readonly RequestBatcher _batcher;
+    private readonly AsyncDuplexStreamingCall<TRequest, TResponse> _official;
 
-    internal DuplexCall(HttpExchange exchange, GrpcMethod<TRequest, TResponse> method)
+    internal DuplexCall(ClientCall call, RequestBatcher batcher, GrpcMethod<TRequest, TResponse> method)
     {
-        _exchange = exchange;
-        _reader = new ResponseReader<TResponse>(exchange, method.Responses);
-        _response = exchange.SendAsync(_content);
+        _call = call;
+        _batcher = batcher;
+        _official = call.Start(method.Official);
     }
 
     /// <summary>Metadata after the last response; empty until reading ended.</summary>
-    public GrpcMetadata Trailers => _exchange.Trailers;
+    public GrpcMetadata Trailers => _call.Trailers;
 
     /// <summary>Waits for the server's headers: the proof that somebody answers.</summary>
     /// <param name="cancellationToken">Gives the whole call up.</param>
     /// <exception cref="GrpcException">The call ended instead.</exception>
     public async Task<GrpcMetadata> ReadHeadersAsync(CancellationToken cancellationToken)
     {
-        using CancellationTokenRegistration cancel = CancelWith(cancellationToken);
-        await _response.ConfigureAwait(false);
-        return _exchange.Headers;
+        using CancellationTokenRegistration cancel = _call.CancelWith(cancellationToken);
+        return await _call.ReadHeadersAsync(_official.ResponseHeadersAsync).ConfigureAwait(false);
     }
 
     /// <summary>Sends a request.</summary>
@@ -53,33 +48,17 @@ public sealed class DuplexCall<TRequest, TResponse> : IAsyncDisposable
     /// <exception cref="GrpcException">The call has ended; reading gives its status if the server sent one.</exception>
     public async ValueTask WriteAsync(TRequest message, bool flush, CancellationToken cancellationToken)
     {
-        int sizeBytes = FrameWriter.Measure(message, _exchange.Limits.MaxSendSizeBytes);
-        PipeWriter writer = _writer ?? await OpenAsync(cancellationToken).ConfigureAwait(false);
-        FrameWriter.Write(writer, message, sizeBytes);
-        _unsentSizeBytes += FrameReader.PrefixSizeBytes + sizeBytes;
-        if (flush || _unsentSizeBytes >= FrameWriter.BatchSizeBytes)
-        {
-            await FlushAsync(cancellationToken).ConfigureAwait(false);
-        }
+        MessageMarshaller.RequireSize(message, _call.Limits);
+        _batcher.Holds = !flush;
+        await SendAsync(() => _official.RequestStream.WriteAsync(message), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Sends what waits.</summary>
     /// <param name="cancellationToken">Gives the whole call up.</param>
     /// <exception cref="GrpcException">The call has ended; reading gives its status if the server sent one.</exception>
-    public async ValueTask FlushAsync(CancellationToken cancellationToken)
-    {
-        using CancellationTokenRegistration cancel = CancelWith(cancellationToken);
-        PipeWriter writer = _writer ?? await OpenAsync(cancellationToken).ConfigureAwait(false);
-        try
-        {
-            _unsentSizeBytes = 0;
-            await writer.FlushAsync(_exchange.Ended).ConfigureAwait(false);
-        }
-        catch (Exception broken) when (TransportErrors.Covers(broken))
-        {
-            throw ExplainWrite(broken);
-        }
-    }
+    public async ValueTask FlushAsync(CancellationToken cancellationToken) =>
+        await SendAsync(() => _batcher.FlushAsync(_call.Options.CancellationToken), cancellationToken)
+            .ConfigureAwait(false);
 
     /// <summary>Sends what waits and tells the server that no request follows; responses may still come.</summary>
     /// <param name="cancellationToken">Gives the whole call up.</param>
@@ -87,7 +66,7 @@ public sealed class DuplexCall<TRequest, TResponse> : IAsyncDisposable
     public async Task CompleteAsync(CancellationToken cancellationToken)
     {
         await FlushAsync(cancellationToken).ConfigureAwait(false);
-        _content.Complete();
+        await SendAsync(_official.RequestStream.CompleteAsync, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The next response, or null when the call ended with OK.</summary>
@@ -95,9 +74,8 @@ public sealed class DuplexCall<TRequest, TResponse> : IAsyncDisposable
     /// <exception cref="GrpcException">The call did not end with OK.</exception>
     public async ValueTask<TResponse?> ReadAsync(CancellationToken cancellationToken)
     {
-        using CancellationTokenRegistration cancel = CancelWith(cancellationToken);
-        HttpResponseMessage response = await _response.ConfigureAwait(false);
-        return await _reader.ReadAsync(response).ConfigureAwait(false);
+        using CancellationTokenRegistration cancel = _call.CancelWith(cancellationToken);
+        return await _call.ReadAsync(_official.ResponseStream, _official.GetTrailers).ConfigureAwait(false);
     }
 
     /// <summary>All responses that are still to come.</summary>
@@ -117,77 +95,38 @@ public sealed class DuplexCall<TRequest, TResponse> : IAsyncDisposable
     /// <exception cref="GrpcException">The call did not end with OK and exactly one response.</exception>
     public async Task<TResponse> CompleteAndReadAsync(CancellationToken cancellationToken)
     {
-        using CancellationTokenRegistration cancel = CancelWith(cancellationToken);
+        using CancellationTokenRegistration cancel = _call.CancelWith(cancellationToken);
         await CompleteAsync(cancellationToken).ConfigureAwait(false);
-        HttpResponseMessage response = await _response.ConfigureAwait(false);
-        return await _reader.ReadSingleAsync(response).ConfigureAwait(false);
+        return await _call.ReadSingleAsync(_official.ResponseStream, _official.GetTrailers).ConfigureAwait(false);
     }
 
     /// <summary>Ends the call; one that has not ended of itself is given up on both sides.</summary>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync()
     {
-        if (_disposed)
-        {
-            return;
-        }
-
-        _disposed = true;
-        _exchange.Cancel();
-        _content.Complete();
-        await ((Task)_response).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_writer is not null)
-        {
-            // With an exception the pipe drops what waits instead of writing it to a stream that is gone.
-            await _writer.CompleteAsync(new OperationCanceledException()).ConfigureAwait(false);
-        }
-
-        _reader.Dispose();
-        _exchange.Dispose();
+        _official.Dispose();
+        _call.Dispose();
+        return default;
     }
 
-    private CancellationTokenRegistration CancelWith(CancellationToken cancellationToken) =>
-        cancellationToken.UnsafeRegister(static call => ((HttpExchange)call!).Cancel(), _exchange);
-
-    private async Task<PipeWriter> OpenAsync(CancellationToken cancellationToken)
+    private async Task SendAsync(Func<Task> send, CancellationToken cancellationToken)
     {
-        using CancellationTokenRegistration cancel = CancelWith(cancellationToken);
-
-        // Either the body opens or the call fails: a refused connection never asks for its body.
-        if (await Task.WhenAny(_content.Stream, _response).ConfigureAwait(false) == _response)
-        {
-            await _response.ConfigureAwait(false);
-        }
-
-        Stream stream = await OpenStreamAsync().ConfigureAwait(false);
-        _writer = PipeWriter.Create(
-            stream, new StreamPipeWriterOptions(minimumBufferSize: 16 << 10, leaveOpen: true));
-        return _writer;
-    }
-
-    private async Task<Stream> OpenStreamAsync()
-    {
+        using CancellationTokenRegistration cancel = _call.CancelWith(cancellationToken);
         try
         {
-            return await _content.Stream.WaitAsync(_exchange.Ended).ConfigureAwait(false);
+            await send().ConfigureAwait(false);
         }
-        catch (OperationCanceledException closed)
+        catch (RpcException failure) when (failure.StatusCode != StatusCode.OK)
         {
-            throw ExplainWrite(closed);
+            throw _call.Explain(failure);
         }
-    }
-
-    /// <summary>What a failed write means: where the server has ended the call, its word says more.</summary>
-    private Exception ExplainWrite(Exception broken)
-    {
-        if (_exchange.Ended.IsCancellationRequested || !_response.IsCompletedSuccessfully)
+        catch (Exception failure) when (ClientCall.IsOfCall(failure) || failure is InvalidOperationException)
         {
-            return _exchange.Explain(broken);
+            throw _call.Options.CancellationToken.IsCancellationRequested
+                ? _call.Explain(new OperationCanceledException(failure.Message, failure))
+                : new GrpcException(
+                    new(GrpcStatusCode.Unavailable, "The server has ended the call; read its responses to learn why."),
+                    Trailers,
+                    failure);
         }
-
-        GrpcStatus status = _reader.Status is { Code: not GrpcStatusCode.Ok } known
-            ? known
-            : new GrpcStatus(
-                GrpcStatusCode.Unavailable, "The server has ended the call; read its responses to learn why.");
-        return new GrpcException(status, _exchange.Trailers, broken);
     }
 }

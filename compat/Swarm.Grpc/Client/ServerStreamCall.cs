@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
-using Swarm.Grpc.Framing;
+using Grpc.Core;
 
 namespace Swarm.Grpc.Client;
 
@@ -10,18 +10,19 @@ namespace Swarm.Grpc.Client;
 /// <typeparam name="TRequest">The message the client sends.</typeparam>
 /// <typeparam name="TResponse">The message the server sends.</typeparam>
 /// <remarks>The enumeration throws <see cref="GrpcException"/> when the call does not end with OK.</remarks>
+[Obsolete("Use Grpc.Core.AsyncServerStreamingCall<T>.", DiagnosticId = "SWARM0002")]
 public sealed class ServerStreamCall<TRequest, TResponse> : IAsyncEnumerable<TResponse>
     where TRequest : class, IMessage<TRequest>
     where TResponse : class, IMessage<TResponse>
 {
-    private readonly Func<HttpExchange> _begin;
+    private readonly Func<ClientCall> _begin;
     private readonly GrpcMethod<TRequest, TResponse> _method;
     private readonly TRequest _request;
-    private HttpExchange? _exchange;
+    private ClientCall? _call;
     private int _enumerations;
 
     internal ServerStreamCall(
-        Func<HttpExchange> begin, GrpcMethod<TRequest, TResponse> method, TRequest request)
+        Func<ClientCall> begin, GrpcMethod<TRequest, TResponse> method, TRequest request)
     {
         _begin = begin;
         _method = method;
@@ -29,10 +30,10 @@ public sealed class ServerStreamCall<TRequest, TResponse> : IAsyncEnumerable<TRe
     }
 
     /// <summary>Metadata before the first response; empty until that came.</summary>
-    public GrpcMetadata Headers => _exchange?.Headers ?? [];
+    public GrpcMetadata Headers => _call?.Headers ?? [];
 
     /// <summary>Metadata after the last response; empty until the enumeration ended.</summary>
-    public GrpcMetadata Trailers => _exchange?.Trailers ?? [];
+    public GrpcMetadata Trailers => _call?.Trailers ?? [];
 
     /// <summary>Sends the request and walks the responses as they come.</summary>
     /// <param name="cancellationToken">Gives the call up, as the call's own token does.</param>
@@ -50,15 +51,11 @@ public sealed class ServerStreamCall<TRequest, TResponse> : IAsyncEnumerable<TRe
     private async IAsyncEnumerable<TResponse> ReadAllAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using HttpExchange exchange = _begin();
-        _exchange = exchange;
-        using CancellationTokenRegistration cancel =
-            cancellationToken.UnsafeRegister(static call => ((HttpExchange)call!).Cancel(), exchange);
-        int sizeBytes = FrameWriter.Measure(_request, exchange.Limits.MaxSendSizeBytes);
-        using ResponseReader<TResponse> reader = new(exchange, _method.Responses);
-        HttpResponseMessage response =
-            await exchange.SendAsync(new MessageContent(_request, sizeBytes)).ConfigureAwait(false);
-        while (await reader.ReadAsync(response).ConfigureAwait(false) is { } message)
+        using ClientCall call = _call = _begin();
+        using CancellationTokenRegistration cancel = call.CancelWith(cancellationToken);
+        using AsyncServerStreamingCall<TResponse> official = call.Start(_method.Official, _request);
+        await call.ReadHeadersAsync(official.ResponseHeadersAsync).ConfigureAwait(false);
+        while (await call.ReadAsync(official.ResponseStream, official.GetTrailers).ConfigureAwait(false) is { } message)
         {
             yield return message;
         }

@@ -1,9 +1,9 @@
-using System.Net;
 using System.Security.Authentication;
+using Grpc.Core;
 
 namespace Swarm.Grpc.Client;
 
-/// <summary>Says in gRPC's words what HTTP said in its own.</summary>
+/// <summary>Reports a failed connection as UNAVAILABLE; the official client uses several codes.</summary>
 internal static class TransportErrors
 {
     /// <summary>Whether an exception is how the HTTP layer reports that a call broke.</summary>
@@ -11,14 +11,14 @@ internal static class TransportErrors
         exception is HttpRequestException or IOException or OperationCanceledException or ObjectDisposedException;
 
     /// <summary>The status of a call that the transport broke off.</summary>
-    internal static GrpcStatus ToStatus(Exception exception, Uri address)
+    internal static GrpcStatus ToStatus(Exception exception, RpcException? reported, Uri address)
     {
         for (Exception? cause = exception; cause is not null; cause = cause.InnerException)
         {
             switch (cause)
             {
                 case HttpProtocolException { ErrorCode: >= 0 and <= 13 } protocol:
-                    return OfStreamError(protocol, address);
+                    return OfStreamError(protocol, reported, address);
                 case AuthenticationException tls:
                     return Unreachable(address, $"TLS failed: {tls.Message} Check the certificates of both sides.");
                 case TimeoutException:
@@ -36,32 +36,11 @@ internal static class TransportErrors
             $"The connection to {address} was lost: {exception.GetBaseException().Message}");
     }
 
-    /// <summary>The status of an HTTP answer that carries none of its own.</summary>
-    internal static GrpcStatusCode OfHttp(HttpStatusCode status) => (int)status switch
-    {
-        400 => GrpcStatusCode.Internal,
-        401 => GrpcStatusCode.Unauthenticated,
-        403 => GrpcStatusCode.PermissionDenied,
-        404 => GrpcStatusCode.Unimplemented,
-        429 or 502 or 503 or 504 => GrpcStatusCode.Unavailable,
-        _ => GrpcStatusCode.Unknown,
-    };
-
-    /// <summary>
-    /// The status of an HTTP/2 error code, after the table of the gRPC specification. But PROTOCOL_ERROR (1) is
-    /// UNAVAILABLE: it is the BCL's word for a peer that answers no pings, and for one that does not speak HTTP/2.
-    /// </summary>
-    internal static GrpcStatusCode OfHttp2(long errorCode) => errorCode switch
-    {
-        1 or 7 => GrpcStatusCode.Unavailable,
-        8 => GrpcStatusCode.Cancelled,
-        11 => GrpcStatusCode.ResourceExhausted,
-        12 => GrpcStatusCode.PermissionDenied,
-        _ => GrpcStatusCode.Internal,
-    };
-
-    private static GrpcStatus OfStreamError(HttpProtocolException protocol, Uri address) =>
-        new(OfHttp2(protocol.ErrorCode), $"The call to {address} broke off: {protocol.Message}");
+    // PROTOCOL_ERROR (1) is how .NET reports a peer that answers no pings or does not speak HTTP/2.
+    private static GrpcStatus OfStreamError(HttpProtocolException protocol, RpcException? reported, Uri address) => new(
+        protocol.ErrorCode == 1
+            ? GrpcStatusCode.Unavailable : reported?.Status.ToLayer().Code ?? GrpcStatusCode.Internal,
+        $"The call to {address} broke off: {protocol.Message}");
 
     private static GrpcStatus OfRequestError(HttpRequestException http, Uri address) => http.HttpRequestError switch
     {

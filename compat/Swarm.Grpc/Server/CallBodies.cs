@@ -1,113 +1,83 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
-using Swarm.Grpc.Framing;
+using Grpc.Core;
 
 namespace Swarm.Grpc.Server;
 
-/// <summary>Joins a method's typed answer to the bytes of its call: one shape for each kind of method.</summary>
+/// <summary>Adapts the official streams to the shapes that <see cref="GrpcServiceBuilder"/> hands to methods.</summary>
 internal static class CallBodies
 {
     /// <summary>Reads the one request of a call.</summary>
-    internal static async Task<T> ReadSingleAsync<T>(ServerCall call, MessageDecoder<T> decoder)
-        where T : class, IMessage<T>
+    internal static async Task<T> ReadSingleAsync<T>(ServerCall call, IAsyncStreamReader<T> requests)
     {
-        try
-        {
-            return await Reader(call, decoder).ReadSingleAsync(call.CancellationToken).ConfigureAwait(false);
-        }
-        catch (IOException broken)
-        {
-            throw ClientGone(broken);
-        }
+        T request = await MoveNextAsync(requests, call.CancellationToken).ConfigureAwait(false)
+            ? requests.Current
+            : throw new GrpcException(GrpcStatusCode.Internal, "The one expected message did not come.");
+        return await MoveNextAsync(requests, call.CancellationToken).ConfigureAwait(false)
+            ? throw new GrpcException(GrpcStatusCode.Internal, "More than the one expected message came.")
+            : request;
     }
 
     /// <summary>Reads the requests of a call as they come.</summary>
     internal static async IAsyncEnumerable<T> ReadAllAsync<T>(
-        ServerCall call, MessageDecoder<T> decoder, [EnumeratorCancellation] CancellationToken cancellationToken)
-        where T : class, IMessage<T>
+        ServerCall call, IAsyncStreamReader<T> requests, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        MessageReader<T> reader = Reader(call, decoder);
-        while (await ReadNextAsync(reader, call, cancellationToken).ConfigureAwait(false) is { } message)
+        cancellationToken = cancellationToken.CanBeCanceled ? cancellationToken : call.CancellationToken;
+        while (await MoveNextAsync(requests, cancellationToken).ConfigureAwait(false))
         {
-            yield return message;
+            yield return requests.Current;
         }
     }
 
-    /// <summary>Appends a response without sending it yet; gives its size on the wire in bytes.</summary>
-    internal static int Write<T>(ServerCall call, T message)
-        where T : class, IMessage<T>
+    /// <summary>Sends a response.</summary>
+    internal static async Task WriteAsync<T>(ServerCall call, IServerStreamWriter<T> responses, T message)
+        where T : IMessage
     {
-        int sizeBytes = FrameWriter.Measure(message, call.Limits.MaxSendSizeBytes);
+        MessageMarshaller.RequireSize(message, call.Limits);
         call.BeginResponse();
-        FrameWriter.Write(call.Http.Response.BodyWriter, message, sizeBytes);
-        return FrameReader.PrefixSizeBytes + sizeBytes;
-    }
-
-    /// <summary>
-    /// Writes responses as they come. Those that are ready together go out together: a flush waits until the method
-    /// has nothing more to say at once, or a batch is full. The last of them leave with the status.
-    /// </summary>
-    internal static async Task WriteAllAsync<T>(ServerCall call, IAsyncEnumerable<T> messages)
-        where T : class, IMessage<T>
-    {
-        IAsyncEnumerator<T> source = messages.GetAsyncEnumerator(call.CancellationToken);
-        await using ConfiguredAsyncDisposable _ = source.ConfigureAwait(false);
-        int unsentSizeBytes = 0;
-        while (true)
+        try
         {
-            ValueTask<bool> next = source.MoveNextAsync();
-            bool flush = unsentSizeBytes > 0 && (!next.IsCompleted || unsentSizeBytes >= FrameWriter.BatchSizeBytes);
-            Task flushed = flush ? FlushAsync(call) : Task.CompletedTask;
-            bool more;
-            try
-            {
-                more = await next.ConfigureAwait(false);
-            }
-            finally
-            {
-                // Also when the source failed: its status must not overtake its messages.
-                await flushed.ConfigureAwait(false);
-            }
-
-            if (!more)
-            {
-                return;
-            }
-
-            call.CancellationToken.ThrowIfCancellationRequested();
-            unsentSizeBytes = (flush ? 0 : unsentSizeBytes) + Write(call, source.Current);
+            await responses.WriteAsync(message).ConfigureAwait(false);
+        }
+        catch (InvalidOperationException over) when (call.IsOver)
+        {
+            throw new OperationCanceledException("The client no longer reads.", over);
         }
     }
 
-    private static MessageReader<T> Reader<T>(ServerCall call, MessageDecoder<T> decoder)
-        where T : class, IMessage<T> =>
-        new(call.Http.Request.BodyReader, decoder, call.Limits.MaxReceiveSizeBytes);
+    /// <summary>Sends responses as they come.</summary>
+    internal static async Task WriteAllAsync<T>(
+        ServerCall call, IServerStreamWriter<T> responses, IAsyncEnumerable<T> messages)
+        where T : IMessage
+    {
+        await foreach (T message in messages.WithCancellation(call.CancellationToken).ConfigureAwait(false))
+        {
+            await WriteAsync(call, responses, message).ConfigureAwait(false);
+        }
+    }
 
-    private static async ValueTask<T?> ReadNextAsync<T>(
-        MessageReader<T> reader, ServerCall call, CancellationToken cancellationToken)
-        where T : class, IMessage<T>
+    private static async Task<bool> MoveNextAsync<T>(
+        IAsyncStreamReader<T> requests, CancellationToken cancellationToken)
     {
         try
         {
-            cancellationToken = cancellationToken.CanBeCanceled ? cancellationToken : call.CancellationToken;
-            return await reader.ReadAsync(cancellationToken).ConfigureAwait(false);
+            return await requests.MoveNext(cancellationToken).ConfigureAwait(false);
         }
-        catch (IOException broken)
+        catch (RpcException refused)
         {
-            throw ClientGone(broken);
+            throw refused.ToLayer();
+        }
+        catch (InvalidDataException badPrefix)
+        {
+            throw new GrpcException(badPrefix.ToStatus(), cause: badPrefix);
+        }
+        catch (IOException huge) when (huge.Message.StartsWith("Message too large", StringComparison.Ordinal))
+        {
+            throw new GrpcException(new GrpcStatus(GrpcStatusCode.ResourceExhausted, huge.Message), cause: huge);
+        }
+        catch (Exception gone) when (gone is IOException or InvalidOperationException)
+        {
+            throw new OperationCanceledException("The client ended the call or the connection was lost.", gone);
         }
     }
-
-    private static async Task FlushAsync(ServerCall call)
-    {
-        System.IO.Pipelines.FlushResult flushed =
-            await call.Http.Response.BodyWriter.FlushAsync(call.CancellationToken).ConfigureAwait(false);
-        if (flushed.IsCompleted)
-        {
-            throw new OperationCanceledException("The client no longer reads.");
-        }
-    }
-
-    private static OperationCanceledException ClientGone(IOException broken) =>
-        new("The client ended the call or the connection was lost.", broken);
 }

@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -7,10 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Swarm.Grpc.Server;
 
 /// <summary>Puts gRPC methods behind Kestrel's routes.</summary>
-/// <remarks>
-/// It stands where <c>Grpc.AspNetCore.Server</c> would: that package's dependencies cannot be had where Swarm is
-/// built. The entry point keeps its name, <c>MapGrpcService</c>.
-/// </remarks>
+[Obsolete("Use MapGrpcService<T> of Grpc.AspNetCore.", DiagnosticId = "SWARM0002")]
 public static class GrpcEndpoints
 {
     /// <summary>
@@ -25,17 +21,19 @@ public static class GrpcEndpoints
     {
         GrpcServiceBuilder service = new();
         configure(service);
-        GrpcDispatch dispatch = new(
+        LayerService layer = new(
             service.Rules,
             service.Ended,
-            endpoints.ServiceProvider.GetService<TimeProvider>() ?? TimeProvider.System,
             endpoints.ServiceProvider.GetRequiredService<ILoggerFactory>().CreateLogger("Swarm.Grpc"));
 
         RouteGroupBuilder group = endpoints.MapGroup("");
-        foreach (BoundMethod method in service.Methods)
+        foreach (IGrouping<GrpcLimits, BoundMethod> methods in service.Methods.GroupBy(method => method.Limits))
         {
-            group.MapPost(method.Path, (RequestDelegate)(http => dispatch.RunAsync(http, method)))
-                .WithDisplayName($"gRPC {method.Path}");
+            OfficialHandlers handlers = new(layer, methods.Key, [.. methods]);
+            foreach (BoundMethod method in methods)
+            {
+                group.MapPost(method.Path, handlers.For(method)).WithDisplayName($"gRPC {method.Path}");
+            }
         }
 
         if (!endpoints.DataSources.OfType<UnknownMethods>().Any())

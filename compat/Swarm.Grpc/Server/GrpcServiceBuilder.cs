@@ -1,8 +1,10 @@
 using Google.Protobuf;
+using Grpc.Core;
 
 namespace Swarm.Grpc.Server;
 
 /// <summary>Lists the methods a server answers, what may be called, and how large messages may be.</summary>
+[Obsolete("Use a generated service base class with Grpc.AspNetCore.", DiagnosticId = "SWARM0002")]
 public sealed class GrpcServiceBuilder
 {
     private readonly List<BoundMethod> _methods = [];
@@ -51,16 +53,16 @@ public sealed class GrpcServiceBuilder
         GrpcLimits? limits = null)
         where TRequest : class, IMessage<TRequest>
         where TResponse : class, IMessage<TResponse> =>
-        Add(method, GrpcMethodKind.Unary, limits, async call =>
+        Add(method, GrpcMethodKind.Unary, limits, async (call, requests, responses) =>
         {
-            TRequest request = await CallBodies.ReadSingleAsync(call, method.Requests).ConfigureAwait(false);
+            TRequest request = await CallBodies.ReadSingleAsync(call, requests).ConfigureAwait(false);
             TResponse response = await answer(request, call).ConfigureAwait(false);
-            CallBodies.Write(call, response);
+            await CallBodies.WriteAsync(call, responses, response).ConfigureAwait(false);
         });
 
     /// <summary>Answers a method of one request and many responses.</summary>
     /// <param name="method">The method.</param>
-    /// <param name="answer">Gives the responses; they are flushed whenever the next one is not there at once.</param>
+    /// <param name="answer">Gives the responses; each is sent at once.</param>
     /// <param name="limits">Message sizes of this method; null for the builder's.</param>
     public GrpcServiceBuilder ServerStreaming<TRequest, TResponse>(
         GrpcMethod<TRequest, TResponse> method,
@@ -68,10 +70,10 @@ public sealed class GrpcServiceBuilder
         GrpcLimits? limits = null)
         where TRequest : class, IMessage<TRequest>
         where TResponse : class, IMessage<TResponse> =>
-        Add(method, GrpcMethodKind.ServerStreaming, limits, async call =>
+        Add(method, GrpcMethodKind.ServerStreaming, limits, async (call, requests, responses) =>
         {
-            TRequest request = await CallBodies.ReadSingleAsync(call, method.Requests).ConfigureAwait(false);
-            await CallBodies.WriteAllAsync(call, answer(request, call)).ConfigureAwait(false);
+            TRequest request = await CallBodies.ReadSingleAsync(call, requests).ConfigureAwait(false);
+            await CallBodies.WriteAllAsync(call, responses, answer(request, call)).ConfigureAwait(false);
         });
 
     /// <summary>Answers a method of many requests and one response.</summary>
@@ -84,12 +86,12 @@ public sealed class GrpcServiceBuilder
         GrpcLimits? limits = null)
         where TRequest : class, IMessage<TRequest>
         where TResponse : class, IMessage<TResponse> =>
-        Add(method, GrpcMethodKind.ClientStreaming, limits, async call =>
+        Add(method, GrpcMethodKind.ClientStreaming, limits, async (call, requests, responses) =>
         {
             IAsyncEnumerable<TRequest> incoming =
-                CallBodies.ReadAllAsync(call, method.Requests, CancellationToken.None);
+                CallBodies.ReadAllAsync(call, requests, CancellationToken.None);
             TResponse response = await answer(incoming, call).ConfigureAwait(false);
-            CallBodies.Write(call, response);
+            await CallBodies.WriteAsync(call, responses, response).ConfigureAwait(false);
         });
 
     /// <summary>Answers a method of many requests and many responses.</summary>
@@ -104,20 +106,32 @@ public sealed class GrpcServiceBuilder
         GrpcLimits? limits = null)
         where TRequest : class, IMessage<TRequest>
         where TResponse : class, IMessage<TResponse> =>
-        Add(method, GrpcMethodKind.Duplex, limits, call =>
+        Add(method, GrpcMethodKind.Duplex, limits, (call, requests, responses) =>
         {
             IAsyncEnumerable<TRequest> incoming =
-                CallBodies.ReadAllAsync(call, method.Requests, CancellationToken.None);
-            return CallBodies.WriteAllAsync(call, answer(incoming, call));
+                CallBodies.ReadAllAsync(call, requests, CancellationToken.None);
+            return CallBodies.WriteAllAsync(call, responses, answer(incoming, call));
         });
 
     private GrpcServiceBuilder Add<TRequest, TResponse>(
-        GrpcMethod<TRequest, TResponse> method, GrpcMethodKind kind, GrpcLimits? limits, Func<ServerCall, Task> body)
+        GrpcMethod<TRequest, TResponse> method,
+        GrpcMethodKind kind,
+        GrpcLimits? limits,
+        Func<ServerCall, IAsyncStreamReader<TRequest>, IServerStreamWriter<TResponse>, Task> body)
         where TRequest : class, IMessage<TRequest>
         where TResponse : class, IMessage<TResponse>
     {
         method.Require(method.Kind == kind, kind.ToString());
-        _methods.Add(new BoundMethod(method.Path, method.Descriptor.IsClientStreaming, limits ?? _limits, body));
+        GrpcLimits chosen = limits ?? _limits;
+        _methods.Add(new BoundMethod(
+            method.Path,
+            method.Descriptor.IsClientStreaming,
+            chosen,
+            official => official.AddDuplexStreamingMethod(
+                method.Official,
+                [],
+                (service, requests, responses, context) =>
+                    service.RunAsync(context, chosen, call => body(call, requests, responses)))));
         return this;
     }
 }

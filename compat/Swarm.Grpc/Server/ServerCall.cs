@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Grpc.Core;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
@@ -8,30 +9,20 @@ using Microsoft.Extensions.Primitives;
 namespace Swarm.Grpc.Server;
 
 /// <summary>What a server method knows of the call it answers.</summary>
+[Obsolete("Use Grpc.Core.ServerCallContext.", DiagnosticId = "SWARM0002")]
 public sealed class ServerCall : IDisposable
 {
-    private readonly CancellationTokenSource? _deadline;
-    private readonly CancellationTokenSource? _ended;
+    private readonly ServerCallContext _context;
     private GrpcMetadata? _requestHeaders;
+    private bool _hasBegun;
 
-    internal ServerCall(HttpContext http, GrpcLimits limits, TimeSpan? timeout, TimeProvider time)
+    internal ServerCall(ServerCallContext context, GrpcLimits limits)
     {
-        Http = http;
+        _context = context;
+        Http = context.GetHttpContext();
         Limits = limits;
-        CancellationToken = http.RequestAborted;
-        if (timeout is not { } left)
-        {
-            return;
-        }
-
-        DateTimeOffset now = time.GetUtcNow();
-        Deadline = left < DateTimeOffset.MaxValue - now ? now + left : DateTimeOffset.MaxValue;
-        if (left <= Grpc.Deadline.LongestTimer)
-        {
-            _deadline = new CancellationTokenSource(left, time);
-            _ended = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, _deadline.Token);
-            CancellationToken = _ended.Token;
-        }
+        CancellationToken = context.CancellationToken;
+        Deadline = context.Deadline == DateTime.MaxValue ? null : new DateTimeOffset(context.Deadline, TimeSpan.Zero);
     }
 
     /// <summary>The method as the client wrote it: <c>/package.Service/Method</c>.</summary>
@@ -73,9 +64,10 @@ public sealed class ServerCall : IDisposable
 
     internal GrpcLimits Limits { get; }
 
-    internal bool HasBegun { get; private set; }
+    // Grpc.AspNetCore sets this status at the deadline, before it cancels the token.
+    internal bool DeadlinePassed => _context.Status.StatusCode == StatusCode.DeadlineExceeded;
 
-    internal bool DeadlinePassed => _deadline is { IsCancellationRequested: true };
+    internal bool IsOver => DeadlinePassed || Http.RequestAborted.IsCancellationRequested;
 
     /// <summary>
     /// Sends <see cref="ResponseHeaders"/> now, not with the first response, so that the client knows it is heard.
@@ -89,30 +81,23 @@ public sealed class ServerCall : IDisposable
         await Http.Response.BodyWriter.FlushAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Lets the deadline's timer go; the server does it.</summary>
+    /// <summary>Does nothing: Grpc.AspNetCore owns the resources of the call.</summary>
     public void Dispose()
     {
-        _ended?.Dispose();
-        _deadline?.Dispose();
     }
 
-    /// <summary>Puts the headers in place, once; from here on the status goes into the trailers.</summary>
+    /// <summary>Puts the headers in place, once.</summary>
     internal void BeginResponse()
     {
-        if (HasBegun)
+        if (_hasBegun || Http.Response.HasStarted)
         {
             return;
         }
 
-        HasBegun = true;
-        CopyTo(Http.Response.Headers, ResponseHeaders);
-    }
-
-    internal static void CopyTo(IHeaderDictionary headers, GrpcMetadata metadata)
-    {
-        foreach ((string name, string value) in metadata)
+        _hasBegun = true;
+        foreach ((string name, string value) in ResponseHeaders)
         {
-            headers.Append(name, value);
+            Http.Response.Headers.Append(name, value);
         }
     }
 

@@ -15,7 +15,7 @@ internal sealed class UnknownMethods : EndpointDataSource
     public override IReadOnlyList<Endpoint> Endpoints { get; } =
     [
         new RouteEndpoint(
-            GrpcDispatch.RunUnknown,
+            Answer,
             RoutePatternFactory.Parse("{**path}"),
             order: int.MaxValue,
             EndpointMetadataCollection.Empty,
@@ -24,4 +24,19 @@ internal sealed class UnknownMethods : EndpointDataSource
 
     /// <inheritdoc />
     public override IChangeToken GetChangeToken() => NullChangeToken.Singleton;
+
+    private static Task Answer(HttpContext http)
+    {
+        if (http.Request.ContentType?.Split(';', '+')[0].Equals("application/grpc", StringComparison.OrdinalIgnoreCase)
+            != true)
+        {
+            http.Response.StatusCode = StatusCodes.Status404NotFound;
+            return Task.CompletedTask;
+        }
+
+        http.Response.ContentType = "application/grpc";
+        http.Response.Headers.GrpcStatus = $"{GrpcStatusCode.Unimplemented:D}";
+        http.Response.Headers.GrpcMessage = $"There is no method {http.Request.Path.ToUriComponent()}.";
+        return Task.CompletedTask;
+    }
 }
