@@ -47,7 +47,7 @@ internal sealed class LocalFiles(FabricOptions options, string root)
         new TreeWalk(path, ErrorCode.BadReference) { LeavesOutOwn = true }.Files(path);
 
     private static bool IsBelow(string path, string folder) =>
-        RefPath.IsWithin(path, FileCalls.RealPath(folder) ?? Path.GetFullPath(folder).TrimEnd('/'));
+        RefPath.IsWithin(path, (FileCalls.RealPath(folder) ?? Path.GetFullPath(folder)).TrimEnd('/'));
 
     private static void RefuseOwn(string path, string shownAs)
     {
