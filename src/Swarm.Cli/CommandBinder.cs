@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Swarm.Cli.Local;
 using Swarm.Cli.Output;
 using Swarm.Sdk;
 
@@ -10,6 +11,7 @@ namespace Swarm.Cli;
 internal sealed class CommandBinder(Terminal terminal, Func<string, string?> variable, TimeProvider time)
 {
     private readonly AgentLocator _locator = new(variable);
+    private readonly Dictionary<Command, (Option<bool> Flag, LocalUse Use)> _local = [];
 
     /// <summary>How the answer is written.</summary>
     internal Option<OutputForm> Output { get; } = new("--output", "-o")
@@ -31,6 +33,14 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
     internal void CompleteAgents() =>
         Agent.CompletionSources.Add(_ => _locator.Local().Select(agent => agent.Text));
 
+    /// <summary>Adds <c>--local</c> to a command.</summary>
+    internal Command WithLocal(Command command, LocalUse use = LocalUse.Read)
+    {
+        _local[command] = (LocalOption.Create(use), use);
+        command.Add(_local[command].Flag);
+        return command;
+    }
+
     /// <summary>Gives a command its work.</summary>
     /// <param name="command">The command.</param>
     /// <param name="read">Reads its options.</param>
@@ -45,7 +55,11 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
             CommandContext context = ContextOf(parsed);
             try
             {
-                return await run(read(parsed), context, cancellationToken);
+                TOptions options = read(parsed);
+                return _local.TryGetValue(command, out var local) && parsed.GetValue(local.Flag)
+                    ? await LocalOption.RunAsync(
+                        local.Use, context, inner => run(options, inner, cancellationToken), cancellationToken)
+                    : await run(options, context, cancellationToken);
             }
             catch (Exception failure) when (variable("SWARM_DEBUG") != "1")
             {

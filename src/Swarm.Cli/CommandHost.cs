@@ -84,8 +84,8 @@ internal sealed class CommandHost : IDisposable
     }
 
     private static string Hint(string word, Command command) =>
-        EditDistance.Nearest(word, command.Subcommands.Select(verb => verb.Name)) is { } nearest
-            ? $"; did you mean '{nearest}'?" : ".";
+        EditDistance.Nearest(word, command.Subcommands.Where(verb => !verb.Hidden).Select(verb => verb.Name))
+            is { } nearest ? $"; did you mean '{nearest}'?" : ".";
 
     private static string PathOf(CommandResult command) =>
         command.Parent is CommandResult parent ? $"{PathOf(parent)} {command.Command.Name}" : "swarm";

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Swarm.Cli.Local;
 
 namespace Swarm.Cli;
 
@@ -10,31 +11,45 @@ internal static class SwarmCommands
     {
         binder.CompleteAgents();
         return new RootCommand(
-            "Swarm: decentralized science workflows. See 'swarm agent start' and 'swarm campaign run'.")
+            "Swarm: decentralized science workflows. To begin: 'swarm campaign new NAME', then 'swarm campaign run "
+            + "NAME/campaign.cs --local'.")
         {
             binder.Output,
             binder.Agent,
             Noun(
                 "agent", "Start, stop and look at agents",
-                Agent.StartCommand.Create(binder), Agent.StopCommand.Create(binder), Agent.StatusCommand.Create(binder),
-                Agent.ListCommand.Create(binder), Agent.DrainCommand.Create(binder), Agent.LogsCommand.Create(binder),
-                Agent.EvictCommand.Create(binder), Agent.PardonCommand.Create(binder),
-                Agent.DoctorCommand.Create(binder)),
+                Agent.StartCommand.Create(binder),
+                binder.WithLocal(Agent.StopCommand.Create(binder), LocalUse.Manage),
+                binder.WithLocal(Agent.StatusCommand.Create(binder), LocalUse.Manage),
+                binder.WithLocal(Agent.ListCommand.Create(binder)),
+                Agent.DrainCommand.Create(binder),
+                binder.WithLocal(Agent.LogsCommand.Create(binder), LocalUse.Manage),
+                Agent.EvictCommand.Create(binder),
+                Agent.PardonCommand.Create(binder),
+                Agent.DoctorCommand.Create(binder),
+                ServeCommand.Create(binder)),
             Noun(
                 "campaign", "Run campaigns and see how they go",
-                Campaign.RunCommand.Create(binder), Campaign.PlanCommand.Create(binder), Campaign.ListCommand.Create(
-                    binder),
-                Campaign.ShowCommand.Create(binder), Campaign.WatchCommand.Create(binder),
-                Campaign.CancelCommand.Create(binder), Campaign.RetryCommand.Create(binder),
-                Campaign.ExportCommand.Create(binder)),
+                Campaign.NewCommand.Create(binder),
+                binder.WithLocal(Campaign.RunCommand.Create(binder), LocalUse.Write),
+                binder.WithLocal(Campaign.PlanCommand.Create(binder)),
+                binder.WithLocal(Campaign.ListCommand.Create(binder)),
+                binder.WithLocal(Campaign.ShowCommand.Create(binder)),
+                binder.WithLocal(Campaign.WatchCommand.Create(binder)),
+                binder.WithLocal(Campaign.CancelCommand.Create(binder)),
+                binder.WithLocal(Campaign.RetryCommand.Create(binder), LocalUse.Write),
+                binder.WithLocal(Campaign.ExportCommand.Create(binder))),
             Noun(
                 "activity", "Look at one activity of a campaign",
-                Activity.ShowCommand.Create(binder), Activity.ExplainCommand.Create(binder),
-                Activity.LogsCommand.Create(binder)),
+                binder.WithLocal(Activity.ShowCommand.Create(binder)),
+                binder.WithLocal(Activity.ExplainCommand.Create(binder)),
+                binder.WithLocal(Activity.LogsCommand.Create(binder))),
             Noun(
                 "data", "Move data in and out of the swarm",
-                Data.GetCommand.Create(binder), Data.PutCommand.Create(binder), Data.LocateCommand.Create(binder),
-                Data.TransfersCommand.Create(binder)),
+                binder.WithLocal(Data.GetCommand.Create(binder)),
+                binder.WithLocal(Data.PutCommand.Create(binder), LocalUse.Write),
+                binder.WithLocal(Data.LocateCommand.Create(binder)),
+                binder.WithLocal(Data.TransfersCommand.Create(binder))),
             Noun(
                 "overlay", "Look at the rings over which agents talk",
                 Overlay.ShowCommand.Create(binder), Overlay.BenchCommand.Create(binder)),
@@ -43,7 +58,8 @@ internal static class SwarmCommands
                 Lab.StartCommand.Create(binder), Lab.StopCommand.Create(binder)),
             Noun(
                 "plugin", "See what agents can run",
-                Plugin.ListCommand.Create(binder), Plugin.CheckCommand.Create(binder)),
+                binder.WithLocal(Plugin.ListCommand.Create(binder)),
+                binder.WithLocal(Plugin.CheckCommand.Create(binder))),
             Noun(
                 "ca", "Say who belongs to a swarm: its authority, and the certificates of its agents and users",
                 Ca.InitCommand.Create(binder), Ca.UserCommand.Create(binder), Ca.TokenCommand.Create(binder),

@@ -65,8 +65,8 @@ public sealed class AgentLocator(Func<string, string?> variable)
         {
             throw new SwarmException(
                 ErrorCode.PeerUnreachable,
-                "No agent runs on this machine. Start one with 'swarm agent start', or name another with --agent or "
-                    + "SWARM_AGENT.");
+                "No agent runs on this machine. Add --local to use a private one, as in 'swarm campaign run FILE "
+                    + "--local'. Or start one with 'swarm agent start', or name another with --agent or SWARM_AGENT.");
         }
 
         if (local.Count > 1)

@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
 using Swarm.Agent;
+using Swarm.Cli.Output;
 using Swarm.Model;
 
 namespace Swarm.Cli.Agent;
@@ -21,10 +22,10 @@ internal static class AgentHost
 
     /// <summary>Runs an agent.</summary>
     /// <exception cref="SwarmException">This host cannot run it as configured.</exception>
-    internal static async Task RunAsync(IConfiguration configuration, CancellationToken cancellationToken)
+    internal static async Task RunAsync(
+        IConfiguration configuration, Terminal terminal, CancellationToken cancellationToken)
     {
         AgentOptions options = Settle(OptionsOf(configuration));
-        using AgentTelemetry? telemetry = AgentTelemetry.Start(options.Name);
         // Nothing but what an agent uses: no settings from a file that happens to lie in this folder, and less memory.
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration();
@@ -38,11 +39,27 @@ internal static class AgentHost
         });
         builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
         builder.Logging.SetMinimumLevel(options.LogLevel);
+        TelemetrySettings telemetry = TelemetrySettings.Read(AgentPlace.Variables());
+        foreach (string warning in telemetry.Warnings)
+        {
+            terminal.Say($"Warning: {warning}");
+        }
+
+        if (telemetry.IsEnabled)
+        {
+            AgentTelemetry.AddTo(builder, telemetry, options.Name);
+        }
+
         builder.Services.AddSwarmAgent(options, new PilotProgram(configuration));
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.ListenFor(options));
         OwnerOnly.CreateFolder(Path.GetDirectoryName(options.Socket)!);
         File.Delete(options.Socket);
         await using WebApplication app = builder.Build();
+        if (telemetry.IsEnabled)
+        {
+            AgentTelemetry.Start(app.Services);
+        }
+
         await app.RunSwarmAgentAsync(cancellationToken);
         File.Delete(options.Socket);
     }

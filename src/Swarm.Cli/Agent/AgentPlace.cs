@@ -27,15 +27,18 @@ internal sealed record AgentPlace(string Name, string StateFolder, string Socket
     /// <summary>The name of the log file in a state folder.</summary>
     internal static string LogFileName => "agent.log";
 
+    /// <summary>The environment of this process.</summary>
+    internal static KeyValuePair<string, string>[] Variables() =>
+    [
+        .. Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
+            .Select(pair => KeyValuePair.Create((string)pair.Key, pair.Value as string ?? "")),
+    ];
+
     /// <summary>Settles who an agent is: what is not configured follows from the host.</summary>
     /// <exception cref="HostUnfitException">A setting is wrong.</exception>
     internal static AgentPlace Settle(AgentOrder order, CommandContext context)
     {
-        KeyValuePair<string, string>[] variables =
-        [
-            .. Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
-                .Select(pair => KeyValuePair.Create((string)pair.Key, pair.Value as string ?? "")),
-        ];
+        KeyValuePair<string, string>[] variables = Variables();
         AgentSettings read = AgentSettings.Read(AgentHost.Options, order.ConfigFile, variables, order.Flags);
         string name = read.Get(NameKey) ?? NameOfHost();
         if (!AgentId.TryParse(name, out _))

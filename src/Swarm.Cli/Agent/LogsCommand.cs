@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Swarm.Cli.Local;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -37,14 +38,19 @@ internal static class LogsCommand
     internal static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
-        string folder = options.State ?? FolderOf(options.Name ?? context.Agent, context);
+        if (context.Local is not null)
+        {
+            LocalOption.RefuseOther(options.Name ?? options.State);
+        }
+
+        string folder = context.Local?.Path ?? options.State ?? FolderOf(options.Name ?? context.Agent, context);
         string file = Path.Combine(folder, AgentPlace.LogFileName);
         if (!File.Exists(file))
         {
             throw new SwarmException(
                 ErrorCode.PeerUnreachable,
-                $"There is no log at '{file}'. Only an agent that was started with --detach writes one; another "
-                    + "--state DIR may be meant.");
+                $"There is no log at '{file}'. " + (context.Local is not null ? "The local agent has not run yet."
+                    : "Only an agent that was started with --detach writes one; another --state DIR may be meant."));
         }
 
         try

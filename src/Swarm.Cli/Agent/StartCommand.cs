@@ -73,7 +73,7 @@ internal static class StartCommand
         Task greeting = GreetAsync(place, context, ended.Token);
         try
         {
-            await AgentHost.RunAsync(place.Settings.Configuration, cancellationToken);
+            await AgentHost.RunAsync(place.Settings.Configuration, context.Terminal, cancellationToken);
         }
         catch (SwarmException refused) when (refused.Code is ErrorCode.PluginRefused or ErrorCode.BrokerUnavailable)
         {

@@ -28,8 +28,7 @@ internal static class StateFolder
                 refused);
         }
 
-        string format = FormatOf(folder);
-        if (s_networkFormats.Contains(format, StringComparer.OrdinalIgnoreCase))
+        if (NetworkFormatOf(folder) is { } format)
         {
             throw new HostUnfitException(
                 $"The state folder '{folder}' is on a network file system ({format}), which can neither lock nor "
@@ -55,6 +54,11 @@ internal static class StateFolder
                 taken);
         }
     }
+
+    /// <summary>The network file system a folder is on; null when it is on none.</summary>
+    internal static string? NetworkFormatOf(string folder) =>
+        FormatOf(folder) is var format && s_networkFormats.Contains(format, StringComparer.OrdinalIgnoreCase)
+            ? format : null;
 
     /// <summary>The kind of file system a folder is on.</summary>
     internal static string FormatOf(string folder)

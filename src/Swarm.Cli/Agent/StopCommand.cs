@@ -46,6 +46,7 @@ internal static class StopCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         AgentAddress address = context.Locate(options.Name);
+        options = options with { WithBroker = options.WithBroker || context.Local is not null };
         using SwarmClient client = SwarmClient.Connect([address]);
         (int processId, PidFile? process, bool hears) =
             await AskAsync(options, address, client, context, cancellationToken);
@@ -59,7 +60,7 @@ internal static class StopCommand
                 context.Terminal.Say(
                     $"Agent '{address}' (process {processId}) still runs after {Units.Span(patience)}. "
                     + (options.Now ? "End that process on its own host."
-                        : $"End it at once with 'swarm agent stop {address} --now'."));
+                        : $"End it at once with 'swarm agent stop {WordFor(address, context)} --now'."));
                 return ExitCode.Failed;
             }
 
@@ -130,7 +131,7 @@ internal static class StopCommand
                 throw new SwarmException(
                     silent.Code,
                     $"Agent '{address}' runs as process {written.ProcessId} but does not answer. "
-                    + $"End it with 'swarm agent stop {address} --now'.",
+                    + $"End it with 'swarm agent stop {WordFor(address, context)} --now'.",
                     silent);
             }
 
@@ -152,8 +153,12 @@ internal static class StopCommand
         }
     }
 
+    private static string WordFor(AgentAddress address, CommandContext context) =>
+        context.Local is null ? address.Text : Local.LocalOption.Name;
+
     private static string? StateFolderOf(AgentAddress address, CommandContext context) =>
-        AgentId.TryParse(address.Text, out AgentId name) ? context.Locator.StateFolderOf(name.Text)
+        context.Local is { } local ? local.Path
+        : AgentId.TryParse(address.Text, out AgentId name) ? context.Locator.StateFolderOf(name.Text)
         : Path.GetDirectoryName(address.Socket);
 
     private static async Task<bool> IsGoneAsync(

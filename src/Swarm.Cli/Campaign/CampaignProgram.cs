@@ -15,7 +15,7 @@ internal sealed class CampaignProgram : IDisposable
 {
     private static readonly TimeSpan s_lastWords = TimeSpan.FromSeconds(5);
 
-    private readonly DirectoryInfo _folder;
+    private readonly string _pipe;
     private readonly Socket _listener;
     private readonly Process _process;
     private readonly CommandContext _context;
@@ -23,13 +23,12 @@ internal sealed class CampaignProgram : IDisposable
     private CampaignProgram(ProgramOrder order, CommandContext context)
     {
         _context = context;
-        _folder = Directory.CreateTempSubdirectory("swarm-");
-        string pipe = Path.Combine(_folder.FullName, "pipe");
+        _pipe = SocketFolder.CreateFor("pipe");
         _listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        _listener.Bind(new UnixDomainSocketEndPoint(pipe));
-        OwnerOnly.Close(pipe);
+        _listener.Bind(new UnixDomainSocketEndPoint(_pipe));
+        OwnerOnly.Close(_pipe);
         _listener.Listen();
-        _process = new Process { StartInfo = StartOf(order, pipe, context) };
+        _process = new Process { StartInfo = StartOf(order, _pipe, context) };
     }
 
     /// <summary>Its exit code, once it ended.</summary>
@@ -39,6 +38,7 @@ internal sealed class CampaignProgram : IDisposable
     /// <exception cref="HostUnfitException">There is no dotnet.</exception>
     internal static CampaignProgram Start(ProgramOrder order, CommandContext context)
     {
+        EditorSdk.RefreshBeside(order.File, context.Terminal);
         CampaignProgram program = new(order, context);
         if (context.Terminal.IsInteractive)
         {
@@ -114,7 +114,7 @@ internal sealed class CampaignProgram : IDisposable
         Kill();
         _process.Dispose();
         _listener.Dispose();
-        _folder.Delete(recursive: true);
+        SocketFolder.Remove(_pipe);
     }
 
     private void Kill()

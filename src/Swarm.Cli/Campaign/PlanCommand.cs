@@ -3,10 +3,14 @@ using Swarm.Sdk;
 using Swarm.Sdk.Authoring;
 using Swarm.Sdk.Formats;
 using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary><c>swarm campaign plan</c>: order, candidate agents and bytes to move, without running anything.</summary>
+/// <summary>
+/// <c>swarm campaign plan</c>: checks a campaign and shows its order, without running anything. With an agent it also
+/// shows candidate agents and the bytes to move.
+/// </summary>
 internal static class PlanCommand
 {
     /// <summary>What can be said on the command line.</summary>
@@ -18,40 +22,59 @@ internal static class PlanCommand
         Option<double> scale = ReplayOption.Create();
         Argument<string[]> arguments = ProgramArguments.Create();
         return binder.Bind(
-            new Command("plan", "Show what a campaign would do, without running it") { file, scale, arguments },
+            new Command("plan", "Check a campaign and show what it would do, without running it; needs no agent")
+            {
+                file, scale, arguments,
+            },
             parsed => new Options(
-                parsed.GetRequiredValue(file), parsed.GetValue(scale), parsed.GetValue(arguments) ?? []),
+                ProgramOrder.Checked(parsed.GetRequiredValue(file), id: null),
+                parsed.GetValue(scale),
+                parsed.GetValue(arguments) ?? []),
             RunAsync);
     }
 
     internal static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
+        IReadOnlyList<AgentAddress> agents = context.HasAgent ? context.LocateAll() : [];
         if (CampaignDocument.Is(options.File))
         {
             WfFormatOptions replay = new() { TimeScale = options.TimeScale };
             Sdk.Campaign campaign = await CampaignDocument.ReadAsync(options.File, replay, context, cancellationToken);
             FrozenCampaign frozen = await campaign.FreezeAsync(cancellationToken);
-            using SwarmClient asked = context.Connect();
-            CampaignNotice notice = new(frozen.Graph.Id.Text, frozen.Graph.Name, "", 0);
-            return Write(notice, await asked.PlanAsync(frozen.Bytes, cancellationToken), context);
+            return await WriteAsync(frozen.Graph.Name, frozen.Bytes, agents, context, cancellationToken);
         }
 
-        ProgramOrder order = ProgramOrder.Of(options.File, CampaignNotice.PlanMode, null, options.Arguments, context);
-        using SwarmClient client = context.Connect();
+        ProgramOrder order = ProgramOrder.Of(options.File, CampaignNotice.PlanMode, null, options.Arguments, agents);
         using CampaignProgram program = CampaignProgram.Start(order, context);
         Task pump = program.PumpAsync(cancellationToken);
         (CampaignNotice Notice, byte[] Campaign)? handed = await program.NextAsync(cancellationToken);
         await program.WaitAsync(cancellationToken);
         await pump;
         return handed is { } found
-            ? Write(found.Notice, await client.PlanAsync(found.Campaign, cancellationToken), context)
+            ? await WriteAsync(found.Notice.Name, found.Campaign, agents, context, cancellationToken)
             : ProgramEnd.WithoutCampaign(program.ExitCode, options.File, context);
     }
 
-    private static int Write(CampaignNotice notice, CampaignPlan plan, CommandContext context)
+    private static async Task<int> WriteAsync(
+        string name,
+        ReadOnlyMemory<byte> campaign,
+        IReadOnlyList<AgentAddress> agents,
+        CommandContext context,
+        CancellationToken cancellationToken)
     {
-        context.Output.Write(PlanReports.Of(notice, plan));
+        if (agents.Count == 0)
+        {
+            context.Output.Write(PlanReports.WithoutAgent(CampaignBytes.Decode(campaign)));
+            context.Terminal.Say(
+                "The campaign is valid. No agent runs on this machine, so placement, plugins and resources were not "
+                + "checked; add --local or --agent for that.");
+            return ExitCode.Done;
+        }
+
+        using SwarmClient client = SwarmClient.Connect(agents);
+        CampaignPlan plan = await client.PlanAsync(campaign, cancellationToken);
+        context.Output.Write(PlanReports.Of(name, plan));
         return plan.Problems.Count == 0 ? ExitCode.Done : ExitCode.NotFound;
     }
 }

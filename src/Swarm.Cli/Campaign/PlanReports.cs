@@ -1,5 +1,5 @@
 using Swarm.Cli.Output;
-using Swarm.Sdk.Authoring;
+using Swarm.Model;
 using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Campaign;
@@ -8,8 +8,9 @@ namespace Swarm.Cli.Campaign;
 internal static class PlanReports
 {
     /// <summary>A plan.</summary>
-    internal static Report Of(CampaignNotice notice, CampaignPlan plan) => new Report()
-        .Field("name", "campaign", notice.Name)
+    internal static Report Of(string name, CampaignPlan plan) => new Report()
+        .Field("name", "campaign", name)
+        .Field("placementChecked", "", new Cell(true, ""))
         .Field("waves", "waves", Cell.Of(plan.Activities.Select(activity => activity.Wave + 1).DefaultIfEmpty(0).Max()))
         .Field("bytesToMove", "to move", Cell.Bytes(plan.BytesToMove))
         .Table("activities", "", Grid.Of(
@@ -23,6 +24,34 @@ internal static class PlanReports
             new("runMicros", "runs", a => Cell.Of(Best(a)?.Run ?? default), IsNumber: true)))
         .Lines("problems", "nobody can run", plan.Problems, Tone.Bad)
         .InShort(plan.Activities.Select(activity => activity.Name));
+
+    /// <summary>
+    /// What is known without an agent. Programs get the keys of <see cref="Of"/> too, with empty values.
+    /// </summary>
+    internal static Report WithoutAgent(CampaignGraph graph)
+    {
+        int[] waves = Waves.Of(graph);
+        int[] order = [.. Enumerable.Range(0, waves.Length).OrderBy(index => waves[index])];
+        return new Report()
+            .Field("name", "campaign", graph.Name)
+            .Field("placementChecked", "", new Cell(false, ""))
+            .Field("waves", "waves", Cell.Of(waves.DefaultIfEmpty(-1).Max() + 1))
+            .Field("bytesToMove", "", new Cell(0L, ""))
+            .Table("activities", "", Grid.Of(
+                order,
+                new Column<int>("activity", "activity", i => Cell.Of(graph.Activities[i].Name)),
+                new("wave", "wave", i => Cell.Of(waves[i]), IsNumber: true),
+                new("plugin", "plugin", i => Cell.Of(graph.Activities[i].Plugin)),
+                new("placement", "on", i => Cell.Of(graph.Activities[i].Placement.ToString())),
+                new("needs", "needs", i => Cell.Of(graph.Activities[i].Resources)),
+                new("best", "", _ => Cell.Of("")),
+                new("others", "", _ => Cell.Of([])),
+                new("moveBytes", "", _ => Cell.Bytes(0)),
+                new("waitMicros", "", _ => Cell.Of(TimeSpan.Zero)),
+                new("runMicros", "", _ => Cell.Of(TimeSpan.Zero))))
+            .Lines("problems", "", [])
+            .InShort(order.Select(index => graph.Activities[index].Name));
+    }
 
     /// <summary>Agents as candidates, with the terms of their cost.</summary>
     internal static Grid Candidates(IReadOnlyList<Candidate> candidates) => Grid.Of(

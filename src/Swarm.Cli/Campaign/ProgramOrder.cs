@@ -1,3 +1,5 @@
+using Swarm.Sdk;
+
 namespace Swarm.Cli.Campaign;
 
 /// <summary>How a campaign file is to be run.</summary>
@@ -13,15 +15,22 @@ internal sealed record ProgramOrder(
     internal bool NoReuse { get; init; }
 
     /// <summary>
-    /// Checks what was asked for and finds the agents, so that a mistake shows before anything is compiled.
+    /// Returns a campaign file after checking it, before any agent is started or anything is compiled.
     /// </summary>
-    /// <exception cref="FormatException">The file is not there or no C# file, or the id is none.</exception>
-    internal static ProgramOrder Of(
-        FileInfo file, string mode, string? id, IReadOnlyList<string> arguments, CommandContext context)
+    /// <exception cref="FormatException">The file is missing or of no known kind, or the id is invalid.</exception>
+    internal static FileInfo Checked(FileInfo file, string? id)
     {
         if (!file.Exists)
         {
-            throw new FormatException($"There is no file '{file}'. Name a campaign file.");
+            string within = Path.Combine(file.ToString(), Starter.CampaignFile);
+            throw new FormatException(System.IO.File.Exists(within)
+                ? $"'{file}' is a folder. Name the campaign file in it: '{within}'."
+                : $"There is no file '{file}'. Name a campaign file.");
+        }
+
+        if (CampaignDocument.Is(file))
+        {
+            return file;
         }
 
         if (file.Extension != ".cs")
@@ -36,8 +45,11 @@ internal sealed record ProgramOrder(
             _ = Model.CampaignId.Parse(id);
         }
 
-        string agents = string.Join(',', context.Locator.Locate(context.Agent, context.Terminal.Say)
-            .Select(agent => agent.Socket ?? agent.Text));
-        return new ProgramOrder(file.FullName, mode, id, agents, arguments);
+        return file;
     }
+
+    /// <summary>Orders a run of a file with some agents.</summary>
+    internal static ProgramOrder Of(
+        FileInfo file, string mode, string? id, IReadOnlyList<string> arguments, IEnumerable<AgentAddress> agents) =>
+        new(file.FullName, mode, id, string.Join(',', agents.Select(agent => agent.Socket ?? agent.Text)), arguments);
 }

@@ -44,7 +44,7 @@ internal static class RunCommand
                 file, id, cancel, fresh, scale, arguments,
             },
             parsed => new Options(
-                parsed.GetRequiredValue(file),
+                ProgramOrder.Checked(parsed.GetRequiredValue(file), parsed.GetValue(id)),
                 parsed.GetValue(id),
                 parsed.GetValue(cancel),
                 parsed.GetValue(scale),
@@ -73,13 +73,14 @@ internal static class RunCommand
     private static async Task<int> RunProgramAsync(
         Options options, OpenCampaigns open, CommandContext context, CancellationToken cancellationToken)
     {
-        ProgramOrder order = ProgramOrder.Of(options.File, Mode, options.Id, options.Arguments, context) with
+        IReadOnlyList<AgentAddress> agents = context.LocateAll();
+        ProgramOrder order = ProgramOrder.Of(options.File, Mode, options.Id, options.Arguments, agents) with
         {
             NoReuse = options.NoReuse,
         };
         open.WhenNone = $"Interrupted; if '{options.File.Name}' was just sending a campaign, "
             + $"'swarm campaign list{context.AgentFlag}' shows whether it was accepted.";
-        using SwarmClient client = context.Connect();
+        using SwarmClient client = SwarmClient.Connect(agents);
         using CampaignProgram program = CampaignProgram.Start(order, context);
         Task pump = program.PumpAsync(cancellationToken);
         int code = ExitCode.Done;

@@ -10,14 +10,16 @@ internal static class SdkReference
 {
     private const string Sdk = "Swarm.Sdk";
     private const string Directive = "#:";
-    private const string Targets = "campaign.targets";
+
+    /// <summary>The MSBuild file that references the SDK in its own folder.</summary>
+    internal static string TargetsFile => Path.Combine(AppContext.BaseDirectory, "campaign.targets");
 
     /// <summary>What <c>dotnet run</c> is told for a campaign file.</summary>
     internal static IEnumerable<string> ArgumentsFor(string file) => IsNamedIn(File.ReadLines(file))
         ? []
         :
         [
-            $"--property:CustomBeforeMicrosoftCommonTargets={Path.Combine(AppContext.BaseDirectory, Targets)}",
+            $"--property:CustomBeforeMicrosoftCommonTargets={TargetsFile}",
             // Said here, for else 'dotnet run' fetches a compiler of 225 MB before it reads the targets.
             "--property:PublishAot=false",
 

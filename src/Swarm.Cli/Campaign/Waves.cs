@@ -1,3 +1,4 @@
+using Swarm.Model;
 using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Campaign;
@@ -5,6 +6,27 @@ namespace Swarm.Cli.Campaign;
 /// <summary>Orders activities so that each comes after those it depends on, as a reader follows them.</summary>
 internal static class Waves
 {
+    /// <summary>The wave of each activity of a graph: one more than the latest of its parents.</summary>
+    internal static int[] Of(CampaignGraph graph)
+    {
+        int[] waves = new int[graph.Activities.Count];
+        int[] waiting = [.. Enumerable.Range(0, waves.Length).Select(index => graph.Parents(index).Length)];
+        Queue<int> ready = new(Enumerable.Range(0, waves.Length).Where(index => waiting[index] == 0));
+        while (ready.TryDequeue(out int index))
+        {
+            foreach (int child in graph.Children(index))
+            {
+                waves[child] = Math.Max(waves[child], waves[index] + 1);
+                if (--waiting[child] == 0)
+                {
+                    ready.Enqueue(child);
+                }
+            }
+        }
+
+        return waves;
+    }
+
     /// <summary>The activities by wave, and within a wave by index.</summary>
     internal static IReadOnlyList<ActivitySummary> InOrder(IReadOnlyList<ActivitySummary> activities)
     {

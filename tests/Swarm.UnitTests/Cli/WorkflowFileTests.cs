@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.Protocol.V1;
@@ -49,6 +50,39 @@ public sealed class WorkflowFileTests : IAsyncLifetime
 
         Assert.Equal(0, await swarm.RunAsync("campaign", "plan", file, "-a", _agent.Socket, "-o", "quiet"));
         Assert.Equal(["step0_00000", "step1_00001", "step2_00002"], swarm.Output.Split('\n')[..3]);
+    }
+
+    [Fact]
+    public async Task Without_any_agent_a_plan_has_the_waves_and_the_same_keys()
+    {
+        string file = Write(Workflows.Draw("chain", 3, new WorkflowLoad(10, 1000), 1));
+        SwarmLine alone = new(("HOME", _agent.Folder.FullName));
+        SwarmLine asked = new(("SWARM_AGENT", _agent.Socket));
+
+        Assert.Equal(0, await alone.RunAsync("campaign", "plan", file, "-o", "json"));
+        Assert.Equal(0, await asked.RunAsync("campaign", "plan", file, "-o", "json"));
+
+        JsonElement plan = JsonDocument.Parse(alone.Output).RootElement;
+        JsonElement full = JsonDocument.Parse(asked.Output).RootElement;
+        Assert.Equal(
+            [0, 1, 2],
+            plan.GetProperty("activities").EnumerateArray().Select(one => one.GetProperty("wave").GetInt32()));
+        Assert.False(plan.GetProperty("placementChecked").GetBoolean());
+        Assert.True(full.GetProperty("placementChecked").GetBoolean());
+        Assert.Contains("were not checked", alone.Error);
+        Assert.Equal(KeysOf(full), KeysOf(plan));
+        Assert.Subset(KeysOf(plan.GetProperty("activities")[0]), KeysOf(full.GetProperty("activities")[0]));
+
+        static HashSet<string> KeysOf(JsonElement item) => [.. item.EnumerateObject().Select(key => key.Name)];
+    }
+
+    [Fact]
+    public async Task A_plan_for_a_named_agent_that_does_not_answer_is_exit_3()
+    {
+        string file = Write(Workflows.Draw("chain", 3, new WorkflowLoad(10, 1000), 1));
+        SwarmLine swarm = new(("HOME", _agent.Folder.FullName), ("SWARM_AGENT", "absent"));
+
+        Assert.Equal(3, await swarm.RunAsync("campaign", "plan", file));
     }
 
     [Theory]

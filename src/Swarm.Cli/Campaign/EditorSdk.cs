@@ -1,0 +1,88 @@
+using System.Reflection;
+using Swarm.Cli.Output;
+using Swarm.Sdk;
+
+namespace Swarm.Cli.Campaign;
+
+/// <summary>
+/// The copy of the SDK in a starter campaign's folder, which editors and <c>dotnet build</c> compile against.
+/// </summary>
+/// <remarks>
+/// A copy needs no package feed and no path of this machine, so the folder still builds after the tool was upgraded or
+/// removed, and on another machine.
+/// </remarks>
+internal static class EditorSdk
+{
+    /// <summary>The file that refers to the copy. A folder whose file does so wants the copy kept current.</summary>
+    internal const string PropsFile = "Directory.Build.props";
+
+    private const string Folder = ".swarm/sdk";
+    private const string StampFile = "version";
+
+    private static Assembly Sdk => typeof(CampaignRun).Assembly;
+
+    private static string Stamp => Sdk.ManifestModule.ModuleVersionId.ToString();
+
+    /// <summary>Updates the copy beside a campaign file if it is missing or of another version.</summary>
+    internal static void RefreshBeside(string campaignFile, Terminal terminal)
+    {
+        string folder = Path.GetDirectoryName(campaignFile)!;
+        string props = Path.Combine(folder, PropsFile);
+        string stamp = Path.Combine(folder, Folder, StampFile);
+        try
+        {
+            if (File.Exists(props) && File.ReadAllText(props).Contains(Folder, StringComparison.Ordinal)
+                && !(File.Exists(stamp) && File.ReadAllText(stamp) == Stamp))
+            {
+                CopyTo(folder);
+            }
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            terminal.Say($"Note: the editor's copy of the SDK in '{Folder}' was not updated: {refused.Message}");
+        }
+    }
+
+    /// <summary>Writes the copy into a campaign's folder.</summary>
+    internal static void CopyTo(string campaignFolder)
+    {
+        string target = Directory.CreateDirectory(Path.Combine(campaignFolder, Folder)).FullName;
+        HashSet<string> assemblies = [];
+        AddWithReferences(Sdk, assemblies);
+        IEnumerable<string> files = assemblies
+            .Concat(assemblies.Select(path => Path.ChangeExtension(path, ".xml")).Where(File.Exists))
+            .Append(SdkReference.TargetsFile);
+        foreach (string file in files)
+        {
+            // Replaced by renaming: an editor or another run may be reading it.
+            string copy = Path.Combine(target, Path.GetFileName(file));
+            string draft = $"{copy}.{Path.GetRandomFileName()}";
+            try
+            {
+                File.Copy(file, draft);
+                File.Move(draft, copy, overwrite: true);
+            }
+            finally
+            {
+                File.Delete(draft);
+            }
+        }
+
+        File.WriteAllText(Path.Combine(target, StampFile), Stamp);
+    }
+
+    // The shared frameworks are left out, also where a self-contained installation has them in the same folder.
+    private static void AddWithReferences(Assembly assembly, HashSet<string> paths)
+    {
+        if (paths.Add(assembly.Location))
+        {
+            foreach (AssemblyName reference in assembly.GetReferencedAssemblies().Where(name => !IsFramework(name)))
+            {
+                AddWithReferences(Assembly.Load(reference), paths);
+            }
+        }
+    }
+
+    private static bool IsFramework(AssemblyName name) =>
+        name.Name!.Split('.')[0] is "System" or "Microsoft" or "netstandard" or "mscorlib";
+}

@@ -1,0 +1,30 @@
+using System.CommandLine;
+using Swarm.Cli.Output;
+using Swarm.Sdk;
+
+namespace Swarm.Cli.Campaign;
+
+/// <summary><c>swarm campaign new</c>: writes a starter campaign.</summary>
+internal static class NewCommand
+{
+    /// <summary>The command line's options.</summary>
+    internal sealed record Options(string Folder);
+
+    internal static Command Create(CommandBinder binder)
+    {
+        Argument<string> name = new("NAME") { Description = "The campaign's name, and the folder to create for it" };
+        return binder.Bind(
+            new Command("new", "Write a starter campaign that runs as it is and opens in an editor") { name },
+            parsed => new Options(parsed.GetRequiredValue(name)),
+            RunAsync);
+    }
+
+    internal static Task<int> RunAsync(Options options, CommandContext context, CancellationToken cancellationToken)
+    {
+        string name = Starter.Write(options.Folder);
+        string file = Path.Combine(options.Folder, Starter.CampaignFile);
+        context.Output.Write(new Report().Field("name", "campaign", name).Field("file", "file", file).InShort(file));
+        context.Terminal.Say($"Run it with: swarm campaign run {ShellWords.Quote(file)} --local");
+        return Task.FromResult(ExitCode.Done);
+    }
+}

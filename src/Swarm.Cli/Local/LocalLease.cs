@@ -1,0 +1,210 @@
+using System.Diagnostics;
+using Swarm.Agent.Broker;
+using Swarm.Cli.Agent;
+using Swarm.Cli.Output;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Cli.Local;
+
+/// <summary>
+/// One command's use of the local agent. Acquiring it starts the agent if none runs; releasing the last one stops the
+/// agent, unless a campaign has not ended.
+/// </summary>
+/// <remarks>
+/// Both happen under the transition lock, so no command joins an agent that another has decided to stop. A command
+/// that is killed loses its lease to the kernel, and <see cref="ServeCommand"/> then stops the agent.
+/// </remarks>
+internal sealed class LocalLease : IAsyncDisposable
+{
+    /// <summary>How long the agent may take to be ready, replay of its log included.</summary>
+    internal static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(5);
+
+    private static readonly TimeSpan s_stopLimit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(20);
+
+    private readonly LocalFolder _folder;
+    private readonly CommandContext _context;
+    private readonly FileLock _use;
+
+    private LocalLease(LocalFolder folder, CommandContext context, FileLock use, AgentStatus status)
+    {
+        _folder = folder;
+        _context = context;
+        _use = use;
+        Status = status;
+    }
+
+    /// <summary>The agent's status when the lease began.</summary>
+    internal AgentStatus Status { get; }
+
+    /// <summary>Returns when the agent is ready.</summary>
+    /// <exception cref="HostUnfitException">It cannot be started on this host.</exception>
+    /// <exception cref="SwarmException">It is not ready in time.</exception>
+    internal static async Task<LocalLease> AcquireAsync(
+        LocalFolder folder, CommandContext context, CancellationToken cancellationToken)
+    {
+        folder.Prepare();
+        using FileLock transition = await TakeTurnAsync(folder, StartLimit + s_stopLimit, context, cancellationToken)
+            ?? throw new SwarmException(
+                ErrorCode.NotReady,
+                $"Another command has been starting or stopping the local agent for {Units.Span(StartLimit)}. End "
+                + $"the process that has locked '{folder.TransitionLock}', then try again.");
+        FileLock use = FileLock.TryShared(folder.UsersLock)
+            ?? throw new HostUnfitException(
+                $"Another program has locked '{folder.UsersLock}'. End it, then try again.");
+        try
+        {
+            return new LocalLease(folder, context, use, await EnsureReadyAsync(folder, context, cancellationToken));
+        }
+        catch
+        {
+            use.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Ends the lease. If it was the last one and nothing is left to run, waits until the agent is gone.
+    /// </summary>
+    public async ValueTask DisposeAsync()
+    {
+        using CancellationTokenSource limit = new(s_stopLimit, _context.Time);
+        try
+        {
+            using FileLock? transition = await TakeTurnAsync(_folder, s_stopLimit, _context, limit.Token);
+            _use.Dispose();
+            if (transition is not null && !LocalWork.HasUsers(_folder))
+            {
+                await StopIfIdleAsync(limit.Token);
+            }
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or SwarmException or HostUnfitException)
+        {
+            // The command's own result stands.
+            _context.Terminal.Say(
+                "The local agent may still be running. See 'swarm agent logs --local'; end it with 'swarm agent stop "
+                + "--local --now'.");
+        }
+        finally
+        {
+            _use.Dispose();
+        }
+    }
+
+    private async Task StopIfIdleAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<string>? unfinished = await LocalWork.UnfinishedAsync(_folder, cancellationToken);
+        if (unfinished is [{ } newest, ..])
+        {
+            string more = unfinished.Count > 1 ? $" and {unfinished.Count - 1} more" : "";
+            _context.Terminal.Say(
+                $"The local agent keeps running for campaign {newest}{more}, and stops when nothing is left. To stop "
+                + "it now: swarm agent stop --local");
+            return;
+        }
+
+        if (_folder.Process is { } process)
+        {
+            if (unfinished is not null && _folder.Address is { } address)
+            {
+                using SwarmClient client = SwarmClient.Connect([address]);
+                await client.StopAsync(s_grace, withBroker: true, cancellationToken);
+            }
+
+            // An agent that is not ready is stopping already, or its own idle check will stop it.
+            while (process.IsAlive())
+            {
+                await Task.Delay(s_poll, _context.Time, cancellationToken);
+            }
+        }
+
+        // An agent that was killed has left its broker running.
+        await LeftBroker.EndAsync(_folder.Path, _context.Time, cancellationToken);
+    }
+
+    private static async Task<FileLock?> TakeTurnAsync(
+        LocalFolder folder, TimeSpan limit, CommandContext context, CancellationToken cancellationToken)
+    {
+        long began = context.Time.GetTimestamp();
+        FileLock? turn;
+        while ((turn = FileLock.TryExclusive(folder.TransitionLock)) is null
+            && context.Time.GetElapsedTime(began) < limit)
+        {
+            await Task.Delay(s_poll, context.Time, cancellationToken);
+        }
+
+        return turn;
+    }
+
+    // The agent may be absent, ready, still starting for a command that was killed, or stopping on request.
+    private static async Task<AgentStatus> EnsureReadyAsync(
+        LocalFolder folder, CommandContext context, CancellationToken cancellationToken)
+    {
+        long began = context.Time.GetTimestamp();
+        long logStart = 0;
+        Process? child = null;
+        try
+        {
+            while (context.Time.GetElapsedTime(began) < StartLimit)
+            {
+                if (await LocalWork.ReadyStatusAsync(folder, cancellationToken) is { } status)
+                {
+                    return status;
+                }
+
+                if (child is { HasExited: true, ExitCode: not (ExitCode.Done or ServeCommand.AlreadyRunning) })
+                {
+                    throw StartFailure(folder, logStart, child.ExitCode);
+                }
+
+                if (child is null or { HasExited: true } && folder.Process is null)
+                {
+                    logStart = File.Exists(folder.LogFile) ? new FileInfo(folder.LogFile).Length : 0;
+                    child?.Dispose();
+                    child = null;
+                    child = Start(folder, context);
+                }
+
+                await Task.Delay(s_poll, context.Time, cancellationToken);
+            }
+
+            throw new SwarmException(
+                ErrorCode.NotReady,
+                $"The local agent is not ready after {Units.Span(StartLimit)}. See 'swarm agent logs --local'; end it "
+                + "with 'swarm agent stop --local --now'.");
+        }
+        catch (OperationCanceledException) when (child is { HasExited: false })
+        {
+            Detachment.End(child.Id);
+            await child.WaitForExitAsync(CancellationToken.None)
+                .WaitAsync(s_stopLimit, context.Time, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            throw;
+        }
+        finally
+        {
+            child?.Dispose();
+        }
+    }
+
+    private static Process Start(LocalFolder folder, CommandContext context)
+    {
+        // Mistakes in the settings are reported here in full; of the agent's log only the last line would be.
+        _ = LocalSettings.Read(folder, "", LocalSettings.FileOf(context.Variable), AgentPlace.Variables());
+        IReadOnlyList<string> self = OwnProgram.Words();
+        ProcessStartInfo start = new(self[0], [.. self.Skip(1), "agent", ServeCommand.Name]);
+        Detachment.Ask(start.Environment, folder.LogFile);
+        return Process.Start(start)!;
+    }
+
+    private static HostUnfitException StartFailure(LocalFolder folder, long logStart, int exitCode)
+    {
+        string reason = LogTail.LastLineSince(folder.LogFile, logStart) ?? $"it exited with {exitCode}";
+        reason = reason.StartsWith("swarm: ", StringComparison.Ordinal) ? reason["swarm: ".Length..] : reason;
+        return new HostUnfitException(
+            $"The local agent did not start: {reason.TrimEnd('.')}.\nIts log is {folder.LogFile}");
+    }
+}

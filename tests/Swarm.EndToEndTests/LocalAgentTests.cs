@@ -1,0 +1,173 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text.Json;
+using Swarm.EndToEndTests.Support;
+using Xunit;
+
+namespace Swarm.EndToEndTests;
+
+/// <summary>The life cycle of the private agent behind <c>--local</c>.</summary>
+public sealed class LocalAgentTests : IAsyncLifetime
+{
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(2);
+
+    private readonly List<KeyValuePair<string, string?>> _variables = [];
+
+    private TestHome Home { get; } = new();
+
+    private string State => Assert.Single(Directory.GetDirectories(Home.StateOf("_local")));
+
+    public Task InitializeAsync()
+    {
+        // Probing for the tools of the other plugins is most of the CPU time of a start.
+        _variables.AddRange([new("SWARM_PLUGINS", "noop"), new("XDG_CONFIG_HOME", Home.File("config"))]);
+        return Task.CompletedTask;
+    }
+
+    public async Task DisposeAsync() => await Home.DisposeAsync();
+
+    [RequiresTool("nats-server")]
+    public async Task A_run_leaves_no_process_and_its_results_last_whatever_is_set_for_other_agents()
+    {
+        _variables.AddRange(
+        [
+            new("SWARM_AGENT", "absent"), new("SWARM_NAME", "other"), new("SWARM_STATE", Home.File("other")),
+            new("SWARM_FABRIC__ROOT", Home.File("other")),
+        ]);
+        (await RunAsync("ca", "init")).Well();
+
+        (await RunAsync("campaign", "run", Campaign("first", 0), "--local")).Well();
+
+        Assert.Empty(Home.Residents());
+        Assert.False(Directory.Exists(Home.File("other")));
+        Assert.Equal(
+            UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, File.GetUnixFileMode(State));
+
+        // Another program may take the broker's port while the agent is stopped.
+        using TcpListener squatter = new(IPAddress.Loopback, int.Parse(File.ReadAllText($"{State}/broker/port")));
+        squatter.Start();
+        (await RunAsync("data", "get", "first/work", Home.File("result"), "--local")).Well();
+        Assert.Equal(50, new FileInfo(Home.File("result")).Length);
+        (await RunAsync("campaign", "show", "frist", "--local")).Refused(4, "'swarm campaign list --local'");
+        (await RunAsync("agent", "status", "--local")).Refused(3, "not running", State);
+        Assert.Empty(Home.Residents());
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Concurrent_runs_share_one_agent_that_discovery_misses_and_a_detached_campaign_keeps()
+    {
+        await using ChildProgram slow = Start("campaign", "run", Campaign("slow", 3600), "--local", "--id", "slow-1");
+        CommandResult[] quick = await Task.WhenAll(Enumerable.Range(0, 2).Select(
+            i => RunAsync("campaign", "run", Campaign($"quick{i}", 0), "--local")));
+        await HasStartedAsync(slow);
+        int agent = await AgentProcessAsync();
+
+        Assert.All(quick, run => run.Well());
+        (await RunAsync("campaign", "list")).Refused(3, "No agent runs", "--local");
+        (await RunAsync("campaign", "list", "--agent", "localhost")).Refused(3, "No agent answers");
+
+        Signals.Interrupt(slow.ProcessId);
+        CommandResult detached = await slow.WaitAsync(s_limit);
+        Assert.Equal(130, detached.ExitCode);
+        Assert.Contains("swarm campaign cancel slow-1 --local", detached.Error, StringComparison.Ordinal);
+        Assert.Contains("keeps running for campaign slow-1", detached.Error, StringComparison.Ordinal);
+
+        JsonElement all = (await RunAsync("campaign", "list", "--local", "-o", "json")).Well().Json;
+        Assert.Equal(
+            ["quick0 Completed", "quick1 Completed", "slow Running"],
+            all.EnumerateArray().Select(one => $"{one.GetProperty("name")} {one.GetProperty("state")}").Order());
+        Assert.Equal(agent, await AgentProcessAsync());
+        (await RunAsync("campaign", "cancel", "slow-1", "--local")).Well();
+        await IsGoneAsync();
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task The_agent_of_a_killed_command_finishes_the_campaign_and_stops_by_itself()
+    {
+        await using ChildProgram run = Start("campaign", "run", Campaign("orphan", 3), "--local");
+        await HasStartedAsync(run);
+
+        await run.KillAsync();
+
+        await IsGoneAsync();
+        Assert.Equal(50, new FileInfo(Assert.Single(
+            Directory.GetFiles($"{State}/data/campaigns", "result", SearchOption.AllDirectories))).Length);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task The_next_command_recovers_from_a_killed_agent_and_stop_leaves_a_campaign_for_later()
+    {
+        await using ChildProgram run = Start("campaign", "run", Campaign("slow", 3600), "--local");
+        await HasStartedAsync(run);
+        int agent = await AgentProcessAsync();
+        await run.KillAsync();
+        Signals.Kill(agent);
+        await Until.HoldsAsync(() => !Home.Residents().Contains(agent), s_limit, "the agent is gone");
+
+        CommandResult shown = (await RunAsync("campaign", "show", "slow", "--local", "-o", "json")).Well();
+
+        Assert.Equal("Running", shown.Json.GetProperty("state").GetString());
+        Assert.Contains("swarm agent stop --local", shown.Error, StringComparison.Ordinal);
+        (await RunAsync("agent", "stop", "--local", "--grace", "0")).Well();
+        Assert.Empty(Home.Residents());
+        Assert.Contains(
+            "stopping", (await RunAsync("agent", "logs", "--local")).Well().Output, StringComparison.Ordinal);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task State_in_memory_under_a_path_too_long_for_a_socket_gives_a_warning_and_a_result()
+    {
+        string memory = $"/dev/shm/{Path.GetFileName(Home.Folder)}";
+        string temporary = Directory.CreateDirectory(Home.File("tmp")).FullName;
+        _variables.AddRange(
+        [
+            new("XDG_STATE_HOME", Path.Combine(memory, new string('x', 120))), new("TMPDIR", temporary),
+        ]);
+        try
+        {
+            CommandResult run = (await RunAsync("campaign", "run", Campaign("volatile", 0), "--local")).Well();
+
+            Assert.Contains(
+                "Warning: the local agent's state is not proved durable", run.Error, StringComparison.Ordinal);
+            Assert.Contains("Completed", run.Output, StringComparison.Ordinal);
+            Assert.Empty(Directory.GetDirectories(temporary));
+        }
+        finally
+        {
+            await Processes.EndAsync(Home.Folder);
+            Directory.Delete(memory, recursive: true);
+        }
+    }
+
+    [Fact]
+    public async Task A_missing_broker_is_named_with_its_package()
+    {
+        _variables.Add(new("SWARM_BROKER__EXECUTABLE", Home.File("nats-server")));
+
+        CommandResult run = await RunAsync("campaign", "run", Campaign("first", 0), "--local");
+
+        run.Refused(78, "The local agent did not start", "apt-get install nats-server");
+        Assert.DoesNotContain("pool.url", run.Error, StringComparison.Ordinal);
+        Assert.Empty(Home.Residents());
+    }
+
+    private static Task HasStartedAsync(ChildProgram run) => Until.HoldsAsync(
+        () => run.Error.Any(line => line.Contains("work Running", StringComparison.Ordinal)), s_limit, "the work runs");
+
+    private Task IsGoneAsync() => Until.HoldsAsync(() => Home.Residents().Count == 0, s_limit, "the agent stops");
+
+    private async Task<int> AgentProcessAsync() =>
+        (await RunAsync("agent", "status", "--local", "-o", "json")).Well().Json.GetProperty("processId").GetInt32();
+
+    private string Campaign(string name, int seconds) => Home.File($"{name}.json", WorkflowText.Waiting(name, seconds));
+
+    // A test run in the background of a shell ignores SIGINT, and so would the command.
+    private ChildProgram Start(params string[] words) =>
+        Home.Start(new AgentPlace(["env", "--default-signal=INT"], _variables, []), words);
+
+    private async Task<CommandResult> RunAsync(params string[] words)
+    {
+        await using ChildProgram program = Start(words);
+        return await program.WaitAsync(s_limit);
+    }
+}
