@@ -79,7 +79,7 @@ attend scripts/install.sh run campaigns || exit $?
 
 # 2. Build, if a source is newer than the last build that went well
 
-sources=(src proto campaigns/microscopy/tool campaigns/Directory.Build.props Directory.*.props global.json nuget.config)
+sources=(src compat packaging proto campaigns/microscopy/tool campaigns/Directory.Build.props Directory.*.props global.json nuget.config)
 if [ ! -e "$built/stamp" ] || [ ! -x "$swarm" ] || [ ! -x "$built/microscopy" ] \
     || [ -n "$(find "${sources[@]}" ! -name '*.md' -newer "$built/stamp" -print -quit)" ]; then
   step "Building (once)"

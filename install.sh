@@ -1,0 +1,118 @@
+#!/usr/bin/env bash
+# Builds Swarm from this clone and installs the command `swarm`. Run it again to upgrade.
+#
+#   ./install.sh [--prefix DIR]               installs DIR/bin/swarm and DIR/lib/swarm; DIR is ~/.local by default
+#   ./install.sh [--prefix DIR] --uninstall   removes both; state and results stay
+#
+# It needs the .NET SDK 10. It needs root only to install missing Debian packages; without root it lists them.
+# Exit codes: 0 done · 1 the build or the installation failed · 2 bad usage, or the SDK is missing.
+set -euo pipefail
+source=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
+
+die() { local code=$1; shift; printf 'install.sh: %s\n' "$*" >&2; exit "$code"; }
+
+prefix=${HOME:+$HOME/.local}
+uninstall=no
+while [ $# -gt 0 ]; do
+  case $1 in
+    --prefix)
+      [[ $# -ge 2 && $2 != --* ]] || die 2 "--prefix needs a folder"
+      prefix=$2; shift ;;
+    --prefix=*) prefix=${1#*=} ;;
+    --uninstall) uninstall=yes ;;
+    -h | --help) sed -n '2,8s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; exit 0 ;;
+    *) die 2 "unknown argument '$1'; see ./install.sh --help" ;;
+  esac
+  shift
+done
+[ -n "$prefix" ] || die 2 "--prefix needs a folder"
+# The shell does not expand a tilde after '='.
+[[ $prefix != \~ && $prefix != \~/* ]] || prefix=$HOME${prefix:1}
+prefix=$(realpath -ms -- "$prefix")
+lib=$prefix/lib/swarm
+command=$prefix/bin/swarm
+marker=$lib/.installed-by-install-sh
+launcher_note="# Written by Swarm's install.sh."
+
+# Nothing that this script did not create is replaced or removed.
+if [ -e "$command" ] || [ -L "$command" ]; then
+  [ "$(readlink "$command")" = "$lib/current/swarm" ] || grep -qsxF "$launcher_note" "$command" \
+    || die 1 "$command exists and was not installed by this script; remove it, or choose another --prefix"
+fi
+[ ! -e "$lib" ] || [ -e "$marker" ] || [ -z "$(ls -A "$lib")" ] \
+  || die 1 "$lib exists and was not installed by this script; remove it, or choose another --prefix"
+
+# in_use FOLDER: whether a process that this user can see runs a program from there.
+in_use() {
+  local running
+  running=$(readlink /proc/[0-9]*/exe 2>/dev/null || true)
+  [[ $'\n'$running == *$'\n'"$(readlink -f "$1")"/* ]]
+}
+
+if [ "$uninstall" = yes ]; then
+  [ -e "$marker" ] || die 1 "Swarm is not installed in $prefix; name the folder with --prefix"
+  ! in_use "$lib" || die 1 "Swarm is running from $lib; stop it first ('swarm agent stop NAME', or --local)"
+  rm -rf "$command" "$lib"
+  echo "Removed $command and $lib. State and results stay in ${XDG_STATE_HOME:-~/.local/state}/swarm."
+  exit 0
+fi
+
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+cd "$source"
+dotnet --version >/dev/null 2>&1 || die 2 "the .NET SDK 10 is missing; install it and put 'dotnet' on PATH"
+{ mkdir -p "$prefix/bin" "$lib" && [ -w "$prefix/bin" ] && touch "$marker"; } 2>/dev/null \
+  || die 1 "$prefix cannot be written; choose another --prefix"
+exec 9<"$marker"
+flock -n 9 || die 1 "another installation into $prefix is running"
+
+# Commands that only talk to an agent work without these packages, so the installation goes on.
+scripts/install.sh run 9<&- || true
+
+# Each installation has a folder of its own: a running agent goes on loading files from the one that it started in.
+build=$(mktemp -d "$lib/build-$(date -u +%Y%m%d-%H%M%S)-XXXX")
+log=$(mktemp)
+trap '[ "$(readlink "$lib/current")" = "${build##*/}" ] || rm -rf "$build"; rm -f "$log"' EXIT
+echo "Building Swarm; this takes about a minute." >&2
+# MSBuild gives ',' and ';' in a path a meaning, so it publishes below the clone.
+published=artifacts/install
+rm -rf "$published"
+dotnet publish src/Swarm.Cli -c Release -o "$published" -p:RunAnalyzers=false -nodeReuse:false -v quiet >"$log" 2>&1 9<&- \
+  || { tail -n 20 "$log" >&2; die 1 "the build failed; an earlier installation is unchanged"; }
+cp -R "$published/." LICENSE "$build"
+chmod -R u=rwX,go=rX "$build"
+
+# Where .NET is not in a standard place, the command has to be told where it is.
+if version=$(env -u DOTNET_ROOT "$build/swarm" --version 2>/dev/null); then
+  ln -sfn "$lib/current/swarm" "$command.new"
+else
+  runtime=$(dotnet --list-runtimes | sed -n 's|^Microsoft.NETCore.App [^ ]* \[\(.*\)/shared/.*|\1|p' | tail -n 1)
+  version=$(DOTNET_ROOT=$runtime "$build/swarm" --version) || die 1 "the new command does not start; see above"
+  rm -f "$command.new"
+  # shellcheck disable=SC2016 # The launcher expands these.
+  printf '#!/usr/bin/env bash\n%s\n[ -n "${DOTNET_ROOT:-}" ] || export DOTNET_ROOT=%q\nexec %q "$@"\n' \
+    "$launcher_note" "$runtime" "$lib/current/swarm" >"$command.new"
+  chmod 755 "$command.new"
+fi
+
+previous=$(readlink "$lib/current" || true)
+ln -sfn "${build##*/}" "$lib/current.new"
+mv -T "$lib/current.new" "$lib/current"
+mv -T "$command.new" "$command"
+
+# The previous build stays for agents that this user cannot see, such as pilots on hosts that share the folder.
+for old in "$lib"/build-*; do
+  [ "$old" = "$build" ] || [ "${old##*/}" = "$previous" ] || in_use "$old" || rm -rf "$old"
+done
+
+echo "Installed swarm $version as $command."
+[ -z "$previous" ] || echo "Running agents keep their version until they are restarted."
+missing=$(scripts/install.sh --list run | paste -sd ' ')
+[ -z "$missing" ] || echo "Agents, and --local, also need: sudo apt-get install $missing"
+found=$(command -v swarm || true)
+if [ ! "$found" -ef "$command" ]; then
+  [ -z "$found" ] || echo "Another swarm comes first on PATH: $found"
+  echo "Add this line to your shell's profile, and run it now:"
+  # shellcheck disable=SC2016 # The user's shell expands it.
+  printf '  export PATH=%q:"$PATH"\n' "$prefix/bin"
+fi
+echo "Try it:  swarm campaign new first && swarm campaign run first/campaign.cs --local"

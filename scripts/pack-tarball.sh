@@ -1,0 +1,44 @@
+#!/usr/bin/env bash
+# Makes a tarball of Swarm with its own .NET runtime, for agent hosts without .NET, and prints its path.
+#
+#   scripts/pack-tarball.sh [--runtime RID] [FOLDER]
+#
+# RID is linux-x64 or linux-arm64; by default that of this machine. FOLDER is artifacts/package by default.
+# Exit codes: 0 done · 1 the build failed · 2 bad usage, or the SDK is missing.
+set -euo pipefail
+root=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
+
+die() { local code=$1; shift; printf 'pack-tarball.sh: %s\n' "$*" >&2; exit "$code"; }
+
+runtime=linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')
+folder=
+while [ $# -gt 0 ]; do
+  case $1 in
+    --runtime) runtime=${2:-}; shift $(($# > 1)) ;;
+    -h | --help) sed -n '2,7s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"; exit 0 ;;
+    -*) die 2 "unknown option '$1'; see --help" ;;
+    *) [ -z "$folder" ] || die 2 "name one folder, not '$folder' and '$1'"; folder=$1 ;;
+  esac
+  shift
+done
+[[ $runtime == linux-x64 || $runtime == linux-arm64 ]] || die 2 "--runtime is linux-x64 or linux-arm64, not '$runtime'"
+folder=$(realpath -m -- "${folder:-$root/artifacts/package}")
+
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+cd "$root"
+dotnet --version >/dev/null 2>&1 || die 2 "the .NET SDK 10 is missing; install it and put 'dotnet' on PATH"
+mkdir -p "$folder" artifacts || die 1 "$folder cannot be created; name another folder"
+
+name=swarm-$(dotnet msbuild src/Swarm.Cli -getProperty:Version)-$runtime
+stage=$(mktemp -d artifacts/tarball-XXXXXX)
+trap 'rm -rf "$stage" "$folder/$name.tar.gz.new"' EXIT
+dotnet publish src/Swarm.Cli -c Release -r "$runtime" --self-contained -o "$stage/$name/lib/swarm" \
+  -p:RunAnalyzers=false -nodeReuse:false -v quiet >"$stage/build.log" 2>&1 \
+  || { tail -n 20 "$stage/build.log" >&2; die 1 "the build failed"; }
+
+mkdir -p "$stage/$name/bin" "$stage/$name/share/swarm"
+ln -s ../lib/swarm/swarm "$stage/$name/bin/swarm"
+cp -R LICENSE agents docs/swarm-agent.service "$stage/$name/share/swarm"
+tar -C "$stage" --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX -czf "$folder/$name.tar.gz.new" "$name"
+mv "$folder/$name.tar.gz.new" "$folder/$name.tar.gz"
+echo "$folder/$name.tar.gz"

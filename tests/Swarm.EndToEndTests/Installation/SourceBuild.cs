@@ -1,0 +1,114 @@
+using Xunit;
+
+namespace Swarm.EndToEndTests.Installation;
+
+/// <summary>The tests that share one <see cref="SourceBuild"/>.</summary>
+[CollectionDefinition(Name)]
+public sealed class InstallationCollection : ICollectionFixture<SourceBuild>
+{
+    /// <summary>The collection's name.</summary>
+    public const string Name = "Installation";
+}
+
+/// <summary>
+/// Everything that can be installed, built once from a clone of the working tree outside the checkout. The clone is
+/// removed before any test runs.
+/// </summary>
+public sealed class SourceBuild : IAsyncLifetime
+{
+    internal static readonly TimeSpan Limit = TimeSpan.FromMinutes(12);
+
+    private TestHome Home { get; } = new();
+
+    /// <summary>The prefix of <c>install.sh</c>, which ran twice.</summary>
+    internal string Prefix => Home.File("my prefix");
+
+    /// <summary>The command that <c>install.sh</c> installed.</summary>
+    internal string Command => Path.Combine(Prefix, "bin", "swarm");
+
+    /// <summary>The folder that the first run of <c>install.sh</c> made.</summary>
+    internal string FirstBuild { get; private set; } = "";
+
+    /// <summary>What the first run of <c>install.sh</c> printed.</summary>
+    internal string InstallOutput { get; private set; } = "";
+
+    /// <summary>The output of <c>dotnet pack</c>.</summary>
+    internal string Feed => Home.File("feed");
+
+    /// <summary>The package that <c>scripts/pack-sdk.sh</c> made.</summary>
+    internal string SdkPackage { get; private set; } = "";
+
+    /// <summary>The version of the packages.</summary>
+    internal string Version => Path.GetFileNameWithoutExtension(SdkPackage)["Swarm.Sdk.".Length..];
+
+    /// <summary>The self-contained tarball.</summary>
+    internal string Tarball { get; private set; } = "";
+
+    /// <summary>The clone's example campaigns, without the files that tie them to the sources.</summary>
+    internal string Campaigns => Home.File("campaigns");
+
+    /// <summary>Variables for builds: one compiler server for all of them, which ends with this fixture.</summary>
+    internal IEnumerable<KeyValuePair<string, string?>> Compiler =>
+    [
+        new("MSBUILDDISABLENODEREUSE", "1"), new("UseSharedCompilation", "true"),
+        new("SharedCompilationId", Path.GetFileName(Home.Folder)), new("RunAnalyzers", "false"),
+
+        // No build here lives long enough for recompiling its hot code to pay.
+        new("DOTNET_TC_CallCounting", "0"),
+    ];
+
+    public async Task InitializeAsync()
+    {
+        // A repository of its own has the working tree as it is now, and needs neither the checkout's nor an identity.
+        string origin = Home.File("origin.git");
+        string clone = Home.File("clone");
+        string[] git =
+        [
+            "git", $"--git-dir={origin}", $"--work-tree={SwarmBinary.Repository}", "-c", "user.name=test", "-c",
+            "user.email=test@example.invalid",
+        ];
+        await RunAsync(Home.Folder, "git", "init", "--quiet", "--bare", origin);
+        await RunAsync(SwarmBinary.Repository, [.. git, "add", "--all"]);
+        await RunAsync(SwarmBinary.Repository, [.. git, "commit", "--quiet", "--message", "Snapshot"]);
+        await RunAsync(Home.Folder, "git", "clone", "--quiet", $"file://{origin}", clone);
+
+        InstallOutput = await RunAsync(Home.Folder, $"{clone}/install.sh", "--prefix", Path.GetFileName(Prefix));
+        FirstBuild = Directory.ResolveLinkTarget($"{Prefix}/lib/swarm/current", returnFinalTarget: true)!.FullName;
+        await RunAsync(clone, "./install.sh", $"--prefix={Prefix}");
+        Tarball = await RunAsync(Home.Folder, $"{clone}/scripts/pack-tarball.sh", "tarball");
+        await RunAsync(clone, "dotnet", "pack", "-o", Feed, "-v", "quiet");
+        SdkPackage = await RunAsync(clone, "scripts/pack-sdk.sh", Home.File("sdk-feed"));
+
+        Directory.Move($"{clone}/campaigns", Campaigns);
+        Array.ForEach(Directory.GetFiles(Campaigns, "Directory.Build.*"), File.Delete);
+        Directory.Delete(clone, recursive: true);
+        Directory.Delete(origin, recursive: true);
+    }
+
+    public async Task DisposeAsync() => await Home.DisposeAsync();
+
+    /// <summary>Runs a program as the user of a test's own home, and waits for its end.</summary>
+    internal async Task<CommandResult> RunAsync(
+        TestHome user, IReadOnlyList<string> command, params KeyValuePair<string, string?>[] variables)
+    {
+        await using ChildProgram program = ChildProgram.Start(
+            command, [.. user.Variables, new("XDG_CONFIG_HOME", user.File("config")), .. Compiler, .. variables],
+            user.Folder);
+        return await program.WaitAsync(Limit);
+    }
+
+    private async Task<string> RunAsync(string folder, params string[] command)
+    {
+        IEnumerable<KeyValuePair<string, string?>> inherited = Environment.GetEnvironmentVariables().Keys.Cast<string>()
+            .Where(name => name.StartsWith("GIT_", StringComparison.Ordinal))
+            .Select(name => KeyValuePair.Create(name, (string?)null));
+        await using ChildProgram program = ChildProgram.Start(
+            ["env", "--", .. command],
+            [
+                .. Ambient.Variables, .. Compiler, .. inherited, new("GIT_CONFIG_GLOBAL", "/dev/null"),
+                new("GIT_CONFIG_NOSYSTEM", "1"), new("XDG_STATE_HOME", Home.File("state")),
+            ],
+            folder);
+        return (await program.WaitAsync(Limit)).Well().Output.Trim();
+    }
+}

@@ -1,0 +1,44 @@
+using System.Text.Json;
+using Swarm.EndToEndTests.Support;
+using Xunit;
+
+namespace Swarm.EndToEndTests.Installation;
+
+/// <summary>The self-contained tarball on a host without .NET.</summary>
+[Collection(InstallationCollection.Name)]
+public sealed class TarballTests(SourceBuild build)
+{
+    [RequiresTool("nats-server")]
+    public async Task Its_agent_runs_campaigns_with_its_own_runtime_and_says_what_needs_dotnet()
+    {
+        await using TestHome host = new();
+        (await build.RunAsync(host, ["tar", "-xzf", build.Tarball, "--strip-components=1"])).Well();
+        string tools = Directory.CreateDirectory(host.File("tools")).FullName;
+        foreach (string tool in new[] { "nats-server", "setsid", "sh", "tr" })
+        {
+            File.CreateSymbolicLink(Path.Combine(tools, tool), RequiresToolAttribute.Find(tool)!);
+        }
+
+        Task<CommandResult> SwarmAsync(params string[] words) => build.RunAsync(
+            host, [host.File("bin/swarm"), .. words], new("PATH", tools), new("DOTNET_ROOT", host.File("absent")),
+            new("DOTNET_HOST_PATH", null));
+        string[] start = ["agent", "start", "--detach", "--name", "bare", "--port", "0", "--accept-data-loss"];
+        JsonElement started = (await SwarmAsync([.. start, "-o", "json"])).Well().Json;
+
+        string mapped = await File.ReadAllTextAsync($"/proc/{started.GetProperty("processId")}/maps");
+        Assert.Contains(host.File("lib/swarm/libcoreclr.so"), mapped, StringComparison.Ordinal);
+        Assert.DoesNotContain("/shared/Microsoft.", mapped, StringComparison.Ordinal);
+        (await SwarmAsync("campaign", "run", host.File("one.json", WorkflowText.Waiting("one", 0)))).Well();
+        string hello = Path.Combine(build.Campaigns, "hello", "campaign.cs");
+        (await SwarmAsync("campaign", "run", hello)).Refused(78, "Install the .NET SDK");
+        Assert.Contains(
+            "install the .NET runtime", (await SwarmAsync("plugin", "check", "function")).Output,
+            StringComparison.Ordinal);
+
+        // Where the SDK is installed, the tarball's command compiles campaigns too.
+        (await build.RunAsync(host, [host.File("bin/swarm"), "campaign", "run", hello])).Well();
+        (await SwarmAsync("data", "get", "hello/shout/loud.txt")).Well();
+        Assert.Equal("HELLO, SWARM\n", File.ReadAllText(host.File("loud.txt")));
+        (await SwarmAsync("agent", "stop", "bare")).Well();
+    }
+}

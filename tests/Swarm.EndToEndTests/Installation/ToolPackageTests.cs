@@ -1,0 +1,48 @@
+using Xunit;
+
+namespace Swarm.EndToEndTests.Installation;
+
+/// <summary>The tool package, installed from a folder, and the starter campaign that it writes.</summary>
+[Collection(InstallationCollection.Name)]
+public sealed class ToolPackageTests(SourceBuild build)
+{
+    [Fact]
+    public void Packing_the_solution_gives_the_tool_and_two_libraries() => Assert.Equal(
+        new[] { "Cli", "Plugins", "Sdk" }.Select(name => $"Swarm.{name}.{build.Version}.nupkg"),
+        Directory.GetFiles(build.Feed).Select(Path.GetFileName).Order(StringComparer.Ordinal));
+
+    [RequiresTool("nats-server")]
+    public async Task A_starter_campaign_runs_as_it_is_and_builds_for_a_colleague_without_the_tool_or_a_feed()
+    {
+        await using TestHome user = new();
+        const string NoSources = "<configuration><packageSources><clear /></packageSources></configuration>";
+        user.File("nuget.config", NoSources);
+        KeyValuePair<string, string?> packages = new("NUGET_PACKAGES", user.File("packages"));
+        (await build.RunAsync(
+            user, ["dotnet", "tool", "install", "Swarm.Cli", "--tool-path", "tool", "--source", build.Feed],
+            packages)).Well();
+        string swarm = user.File("tool/swarm");
+        (await build.RunAsync(user, [swarm, "campaign", "new", "first"])).Well();
+
+        // As after 'git clone', which leaves the copy of the SDK behind.
+        Directory.Delete(user.File("first/.swarm"), recursive: true);
+        CommandResult plan = await build.RunAsync(
+            user, [swarm, "campaign", "plan", "first/campaign.cs", "-o", "quiet"], packages);
+        Assert.Equal("square-1\nsquare-2\nsquare-3\ntotal", plan.Well().Output);
+        Assert.False(Directory.Exists(user.StateOf("_local")));
+        CommandResult run = await build.RunAsync(
+            user, [swarm, "campaign", "run", "first/campaign.cs", "--local", "-o", "quiet"], packages,
+            new("SWARM_PLUGINS", "shell"));
+        string results = Assert.Single(Directory.GetDirectories(user.StateOf("_local"))) + "/data/campaigns";
+        Assert.Equal("14\n", File.ReadAllText($"{results}/{run.Well().Output}/total/total.txt"));
+
+        await using TestHome colleague = new();
+        colleague.File("nuget.config", NoSources);
+        Directory.Move(user.File("first"), colleague.File("copy"));
+        Directory.Delete(user.File("tool"), recursive: true);
+        (await build.RunAsync(colleague, ["dotnet", "build", "copy", "-warnaserror"], packages)).Well();
+        Assert.Contains(
+            "M:Swarm.Sdk.Campaign.Shell", File.ReadAllText(colleague.File("copy/.swarm/sdk/Swarm.Sdk.xml")),
+            StringComparison.Ordinal);
+    }
+}
