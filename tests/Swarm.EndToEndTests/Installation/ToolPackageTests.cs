@@ -7,8 +7,8 @@ namespace Swarm.EndToEndTests.Installation;
 public sealed class ToolPackageTests(SourceBuild build)
 {
     [Fact]
-    public void Packing_the_solution_gives_the_tool_and_two_libraries() => Assert.Equal(
-        new[] { "Cli", "Plugins", "Sdk" }.Select(name => $"Swarm.{name}.{build.Version}.nupkg"),
+    public void Packing_the_solution_gives_the_tool_and_the_libraries() => Assert.Equal(
+        new[] { "Cli", "Grpc", "Nats", "Plugins", "Sdk" }.Select(name => $"Swarm.{name}.{build.Version}.nupkg"),
         Directory.GetFiles(build.Feed).Select(Path.GetFileName).Order(StringComparer.Ordinal));
 
     [RequiresTool("nats-server")]
