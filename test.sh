@@ -1,70 +1,118 @@
 #!/usr/bin/env bash
-# Proves it: installs what the tests need, builds once, checks the format and runs every test.
+# Installs what the tests need, builds once in Release, and runs the linters and every test.
 #
 #   ./test.sh            everything
-#   ./test.sh --fast     the unit tests alone: no external tools, nothing installed
+#   ./test.sh --fast     the unit tests alone: no analyzers, no external tools, nothing installed
 #
 # The last line is the sum: "N passed, N failed", and ", N skipped" when some were. The exit code is 0 only if something
 # ran and nothing failed. With SWARM_REQUIRE_TOOLS=1 a missing tool is a failure instead of a skipped test.
 set -uo pipefail
 cd "$(dirname "$0")" || exit
 
-projects=(UnitTests IntegrationTests EndToEndTests)
 case ${1:-} in
-  "") ;;
-  --fast) projects=(UnitTests) ;;
+  "") fast=no ;;
+  --fast) fast=yes ;;
   *) sed -n '2,8s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
 esac
 
 command -v dotnet >/dev/null || { echo "test.sh: the .NET SDK is missing; global.json names the version" >&2; exit 2; }
-[ "${1:-}" = --fast ] || scripts/install.sh test || exit $?
+[ $fast = yes ] || scripts/install.sh test || exit $?
+SECONDS=0
 
 # Both make a build two to four times slower.
 unset MSBUILDDISABLENODEREUSE UseSharedCompilation
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+# Instrumenting hot code costs the compiler and the tests more time than it gains them.
+export DOTNET_TieredPGO=0
 results=$PWD/artifacts/test-results
 rm -rf "$results"; mkdir -p "$results"
-format=    # the process that looks at the format
-trap '{ [ -z "$format" ] || kill "$format"; dotnet build-server shutdown; } >/dev/null 2>&1' EXIT
+declare -A running=()   # name -> process id, which is also the id of its process group
+broken=0                # failures that no failed test accounts for
 
-step() { printf '\n== %s\n' "$*"; }
-broken=0   # what failed without a failed test to show for it
+cleanup() {
+  local pid
+  for pid in "${running[@]}"; do kill -TERM -- "-$pid"; done
+  dotnet build-server shutdown
+}
+trap 'cleanup >/dev/null 2>&1' EXIT
+trap 'exit 130' INT TERM
 
-step build
-# The end-to-end tests drive what people use, which is compiled ahead; the analyzers have seen its sources by then.
-export SWARM_PUBLISHED=$PWD/artifacts/swarm
-publish() { dotnet publish src/Swarm.Cli -o "$SWARM_PUBLISHED" -p:RunAnalyzers=false -nologo -v quiet; }
-if ! dotnet build Swarm.sln -nologo -v quiet -clp:NoSummary || ! { [ "${1:-}" = --fast ] || publish; }; then
-  echo "the build failed, nothing was tested"
-  echo "0 passed, 1 failed"
-  exit 1
-fi
+say() { printf '%2d:%02d  %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"; }
 
-# Looking at the format takes one core for more than a minute, which tests that wait leave idle.
-if [ "${1:-}" != --fast ]; then
-  nice dotnet format --verify-no-changes --no-restore >"$results/format.log" 2>&1 &
-  format=$!
-fi
+# start NAME NICENESS COMMAND...: in the background, with Ctrl-C enabled for the programs that tests interrupt.
+start() {
+  set -m
+  nice -n "$2" env --default-signal=INT "${@:3}" >"$results/$1.log" 2>&1 </dev/null &
+  running[$1]=$!
+  set +m
+}
 
-for project in "${projects[@]}"; do
-  step "$project"
-  # What a shell starts in the background ignores Ctrl-C, and so would the programs that tests interrupt.
-  env --default-signal=INT dotnet test "tests/Swarm.$project" --no-build -nologo -v quiet \
-    --results-directory "$results" \
-    --logger "trx;LogFileName=$project.trx" --logger "console;verbosity=quiet" >"$results/$project.log" 2>&1
-  code=$?
-  # A test run that dies has no failed test to name.
-  if [ $code -ne 0 ] && ! grep -qs 'outcome="Failed" testListId' "$results/$project.trx"; then
-    tail -n 30 "$results/$project.log"
-    echo "$project ended with code $code: see artifacts/test-results/$project.log"
-    broken=$((broken + 1))
+# start_tests NAME NICENESS PROJECT PARALLEL_CLASSES [FILTER]
+start_tests() {
+  start "$1" "$2" dotnet test "artifacts/bin/Swarm.$3/release/Swarm.$3.dll" ${5:+--filter "$5"} \
+    --results-directory "$results" --logger "trx;LogFileName=$1.trx" --logger "console;verbosity=normal" \
+    -- "xUnit.MaxParallelThreads=$4"
+}
+
+progress() {
+  local name line="" passed failed
+  for name in "${!running[@]}"; do
+    passed=$(grep -c '^  Passed ' "$results/$name.log")
+    failed=$(grep -c '^  Failed ' "$results/$name.log")
+    line+="$name"
+    [ "$passed" = 0 ] || line+=" $passed passed"
+    [ "$failed" = 0 ] || line+=" $failed FAILED"
+    line+=", "
+  done
+  say "running: ${line%, }"
+}
+
+# finish NAME...: waits for these, and reports on everything that runs twice a minute.
+finish() {
+  local name code reported=$SECONDS
+  for name in "$@"; do
+    while kill -0 "${running[$name]}" 2>/dev/null; do
+      sleep 1
+      if ((SECONDS - reported >= 30)); then progress; reported=$SECONDS; fi
+    done
+    wait "${running[$name]}"; code=$?
+    unset "running[$name]"
+    say "$name: $([ $code -eq 0 ] && echo passed || echo FAILED)"
+    if [ $code -ne 0 ] && ! grep -qs 'outcome="Failed" testListId' "$results/$name.trx"; then
+      tail -n 30 "$results/$name.log"
+      echo "$name ended with code $code: see artifacts/test-results/$name.log"
+      broken=$((broken + 1))
+    fi
+  done
+}
+
+build() {
+  if [ $fast = yes ]; then
+    dotnet build tests/Swarm.UnitTests -c Release -p:RunAnalyzers=false -nologo -v quiet -clp:NoSummary
+  else
+    # The end-to-end tests drive the precompiled command that users get.
+    export SWARM_PUBLISHED=$PWD/artifacts/swarm
+    dotnet build Swarm.sln -c Release -nologo -v quiet -clp:NoSummary &&
+      dotnet publish src/Swarm.Cli -o "$SWARM_PUBLISHED" -p:RunAnalyzers=false -nologo -v quiet
   fi
-done
+}
 
-if [ -n "$format" ]; then
-  wait "$format" || { step format; cat "$results/format.log"; echo "run: dotnet format"; broken=$((broken + 1)); }
-  format=
+say building
+build || { echo "the build failed, nothing was tested"; echo "0 passed, 1 failed"; exit 1; }
+say built
+
+if [ $fast = yes ]; then
+  start_tests UnitTests 0 UnitTests "$(nproc)"
+  finish UnitTests
+else
+  # Tests of real servers mostly wait. What only computes runs beside them at a lower priority, so that it fills the
+  # idle time without delaying their heartbeats.
+  start_tests EndToEndTests 0 EndToEndTests 3 'FullyQualifiedName!~EndToEndTests.Installation.'
+  start_tests IntegrationTests 0 IntegrationTests 2
+  start_tests InstallationTests 3 EndToEndTests 1 'FullyQualifiedName~EndToEndTests.Installation.'
+  start_tests UnitTests 3 UnitTests 1
+  start lint 10 scripts/lint.sh
+  finish UnitTests IntegrationTests EndToEndTests InstallationTests lint
 fi
 
-step sum
 scripts/sum-trx.sh "$results" "$broken"

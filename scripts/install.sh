@@ -14,10 +14,10 @@ declare -A PROOF=(
   [nats-server]=nats-server [rsync]=rsync [openssh-client]=ssh [openssh-server]=sshd [e2fsprogs]=chattr [xfsprogs]=mkfs.xfs
   [python3-grpcio]=py:grpc [python3-grpc-tools]=py:grpc_tools [strace]=strace [iptables]=iptables [iproute2]=ip [gcc]=gcc
   [bowtie2]=bowtie2 [bowtie2-examples]=/usr/share/doc/bowtie2/examples [samtools]=samtools [bcftools]=bcftools
-  [imagemagick]=convert [libnats-dev]=/usr/include/nats/nats.h [parallel]=parallel [snakemake]=snakemake
+  [imagemagick]=convert [parallel]=parallel [snakemake]=snakemake
   [python3-distributed]=py:distributed [etcd-server]=etcd [faketime]=faketime [time]=/usr/bin/time
   [podman]=podman [runc]=runc [bubblewrap]=bwrap [cwltool]=cwltool
-  [environment-modules]=/etc/profile.d/modules.sh
+  [environment-modules]=/etc/profile.d/modules.sh [shellcheck]=shellcheck [git]=git
   [slurmctld]=slurmctld [slurmd]=slurmd [slurm-client]=sbatch [munge]=munged
   [slurm-wlm-basic-plugins]=/usr/share/doc/slurm-wlm-basic-plugins
   [slurmdbd]=slurmdbd [mariadb-server-core]=mariadbd
@@ -28,9 +28,9 @@ ACCOUNTS="slurmdbd mariadb-server-core"
 CAMPAIGNS="bowtie2 bowtie2-examples samtools bcftools imagemagick"
 FLOWS="podman runc bubblewrap python3-distributed snakemake cwltool environment-modules"
 TEST="$RUN openssh-server $CAMPAIGNS $SLURM $ACCOUNTS $FLOWS strace iptables iproute2 gcc time xfsprogs"
-TEST="$TEST python3-grpcio python3-grpc-tools"
+TEST="$TEST python3-grpcio python3-grpc-tools shellcheck git"
 FAULTS="$RUN strace iptables iproute2 faketime"
-BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server libnats-dev gcc parallel snakemake python3-distributed etcd-server"
+BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemake python3-distributed etcd-server"
 
 has() {  # has PACKAGE: whether its proof is found
   local proof=${PROOF[$1]}
@@ -57,14 +57,14 @@ for word in "$@"; do
 done
 [ ${#words[@]} -gt 0 ] || { sed -n '2,8s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 
-# Debian 12 has neither Apptainer nor conda. Who has micromamba gets them for the tests from conda-forge, below the build's
+# Debian 12 has no Apptainer, conda, grpcurl or ruff. Who has micromamba gets them for the tests from conda-forge, below the build's
 # output; for others those tests are skipped.
 forge=artifacts/tools/conda-forge
-if [ "$list" = no ] && [ "$tests" = yes ] && [ ! -e $forge/complete ] && command -v micromamba >/dev/null; then
-  echo "Installing apptainer and conda from conda-forge (log: artifacts/conda-forge.log)" >&2
+if [ "$list" = no ] && [ "$tests" = yes ] && [ ! -e $forge/complete -o ! -e $forge/bin/ruff ] && command -v micromamba >/dev/null; then
+  echo "Installing apptainer, conda, grpcurl, ruff and mypy from conda-forge (log: artifacts/conda-forge.log)" >&2
   mkdir -p artifacts
   rm -rf $forge
-  micromamba create -y -p "$PWD/$forge" -c conda-forge --override-channels apptainer conda >artifacts/conda-forge.log 2>&1 \
+  micromamba create -y -p "$PWD/$forge" -c conda-forge --override-channels apptainer conda grpcurl ruff mypy >artifacts/conda-forge.log 2>&1 \
     && touch $forge/complete \
     || { tail -n 5 artifacts/conda-forge.log >&2; echo "install.sh: they are not there, and their tests find none" >&2; }
 fi

@@ -47,7 +47,10 @@ internal sealed class IdentityArrival(AgentOptions options, ILoggerFactory logge
 
         bool isThrowaway = identity.Trust.Bundle.IsThrowaway;
         RequireFit(isThrowaway);
-        return new PeerIdentity(options.Id, identity, isThrowaway ? Secret(authority is not null) : null);
+        return new PeerIdentity(options.Id, identity, isThrowaway ? Secret(authority is not null) : null)
+        {
+            Protocols = new ProtocolRange { Highest = options.Agreement.Protocol },
+        };
     }
 
     private AuthorityFolder OpenAuthority() =>

@@ -220,6 +220,7 @@ public sealed class SwarmAgent : IAsyncDisposable
     // none is reached by nobody, and does no harm.
     private void FollowRoster(AgentCore core)
     {
+        _parts.Identity.Protocols.Active = core.Reading.Protocol;
         Member[] peers = [.. core.Reading.Candidates.Where(one => PeerAddress.IsOne(one.Endpoint))];
         if (core.Self != default)
         {

@@ -1,12 +1,10 @@
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>Daemons agree in the other modes and choose by the other policies, as the simulator's agents do.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class AgreementTests(TestPrograms programs, ITestOutputHelper output)
+public sealed class AgreementTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int Activities = 24;
 

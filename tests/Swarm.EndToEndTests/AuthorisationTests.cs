@@ -1,14 +1,12 @@
 using System.Text.Json;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>A swarm of several users: whose campaigns run where, and who may do what with those of others.</summary>
-[Collection(SwarmCollection.Name)]
 public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper output)
-    : IAsyncLifetime, IAsyncDisposable
+    : IClassFixture<TestPrograms>, IAsyncLifetime, IAsyncDisposable
 {
     private const int NotFound = 4;
     private const int NotAllowed = 77;

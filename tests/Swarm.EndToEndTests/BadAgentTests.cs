@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 
 namespace Swarm.EndToEndTests;
@@ -8,7 +7,6 @@ namespace Swarm.EndToEndTests;
 /// <summary>
 /// Fault 8, first half: an agent that cannot start says why in a line, and leaves nothing half-written.
 /// </summary>
-[Collection(SwarmCollection.Name)]
 public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
 {
     private const int HostUnfit = 78;

@@ -1,12 +1,10 @@
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>Fault 8, second half: a campaign that cannot be is refused whole, in words that name the remedy.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper output)
+public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int Usage = 2;
     private const int NotFound = 4;

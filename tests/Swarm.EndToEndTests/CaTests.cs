@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
-using Swarm.EndToEndTests.Support;
 using Swarm.Protocol.V1;
 using Xunit;
 using Xunit.Abstractions;
@@ -11,8 +10,8 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>A swarm with an operator: who is let in, who is turned away, and what nobody gets to see.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class CaTests(TestPrograms programs, ITestOutputHelper output) : IAsyncLifetime, IAsyncDisposable
+public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
+    : IClassFixture<TestPrograms>, IAsyncLifetime, IAsyncDisposable
 {
     private const int HostUnfit = 78;
     private const int Usage = 2;

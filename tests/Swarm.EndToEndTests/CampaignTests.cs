@@ -5,8 +5,8 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>The campaigns of this repository at sites of several kinds, with the same results everywhere.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class CampaignTests(TestPrograms programs, ITestOutputHelper output)
+[Collection(CheckoutBuildCollection.Name)]
+public sealed class CampaignTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(4);
 

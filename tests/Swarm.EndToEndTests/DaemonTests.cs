@@ -1,10 +1,8 @@
-using Swarm.EndToEndTests.Support;
 using Xunit;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>What becomes of an agent, its broker and its log when the one at the other end is gone.</summary>
-[Collection(SwarmCollection.Name)]
 public sealed class DaemonTests : IAsyncLifetime, IAsyncDisposable
 {
     private const UnixFileMode Program = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;

@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>The demonstration itself, with a folder of its own and the programs that these tests test.</summary>
-[Collection(SwarmCollection.Name)]
+[Collection(CheckoutBuildCollection.Name)]
 public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime, IAsyncDisposable
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(4);

@@ -1,14 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>An agent on a host of its own, whose gateway lets nobody in: it works through another agent.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output) : IAsyncLifetime, IAsyncDisposable
+public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output)
+    : IClassFixture<TestPrograms>, IAsyncLifetime, IAsyncDisposable
 {
     private const string Outside = "10.97.31.1";
     private const string Inside = "10.97.31.2";

@@ -1,12 +1,10 @@
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>Fault 7, without the power cut: disks fill up, and agents outlive it.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class DiskFullTests(TestPrograms programs, ITestOutputHelper output)
+public sealed class DiskFullTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int DataAtRisk = 74;
     private const int DiskFull = 302;

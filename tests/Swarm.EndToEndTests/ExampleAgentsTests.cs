@@ -1,14 +1,12 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>The example files of agents, used as the README and the demonstration use them.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed partial class ExampleAgentsTests(TestPrograms programs, ITestOutputHelper output)
+public sealed partial class ExampleAgentsTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static string Folder => Path.Combine(SwarmBinary.Repository, "agents");
 

@@ -1,13 +1,11 @@
 using System.Text.Json;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>What goes wrong in life, done to real daemons: whatever happens, each activity is committed once.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output)
+public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
 

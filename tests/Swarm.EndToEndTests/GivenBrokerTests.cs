@@ -1,6 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -8,8 +7,7 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>A broker that others run, set up as docs/operations.md says, with the permissions that stand there.
 /// </summary>
-[Collection(SwarmCollection.Name)]
-public sealed partial class GivenBrokerTests(TestPrograms programs, ITestOutputHelper output)
+public sealed partial class GivenBrokerTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int HostUnfit = 78;
 

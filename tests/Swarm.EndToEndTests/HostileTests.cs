@@ -1,13 +1,11 @@
 using System.Text.Json;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>A member that was taken over says everything but the truth; the others drop it, say so and go on.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class HostileTests(TestPrograms programs, ITestOutputHelper output)
+public sealed class HostileTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int Seed = 20;
     private const int Messages = 3_000;

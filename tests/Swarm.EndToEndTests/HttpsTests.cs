@@ -4,15 +4,14 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>A web server of a site that has an authority of its own, which an agent is told by a variable.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class HttpsTests(TestPrograms programs, ITestOutputHelper output) : IDisposable
+public sealed class HttpsTests(TestPrograms programs, ITestOutputHelper output)
+    : IClassFixture<TestPrograms>, IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
 

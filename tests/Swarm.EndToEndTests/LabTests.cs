@@ -1,11 +1,9 @@
 using System.Text.Json;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>Agents of one machine that play to be far apart are so in all that they measure.</summary>
-[Collection(SwarmCollection.Name)]
 public sealed class LabTests : IAsyncLifetime, IAsyncDisposable
 {
     private static readonly string[] s_agents = ["oslo-1", "lima-1", "perth-1", "rome-1"];

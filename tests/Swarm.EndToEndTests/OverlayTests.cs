@@ -1,13 +1,11 @@
 using System.Text.Json;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>Real agents measure how far they are from each other and agree on rings.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class OverlayTests(TestPrograms programs, ITestOutputHelper output)
+public sealed class OverlayTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
 

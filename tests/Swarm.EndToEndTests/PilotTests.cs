@@ -1,13 +1,11 @@
 using System.Text.Json;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>An agent that grows by jobs of a real cluster.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class PilotTests(TestPrograms programs, ITestOutputHelper output)
+public sealed class PilotTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
 

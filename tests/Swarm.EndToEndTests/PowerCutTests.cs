@@ -1,12 +1,10 @@
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>Fault 7: the host of the founder and its broker loses power in the middle of the work.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class PowerCutTests(TestPrograms programs, ITestOutputHelper output)
+public sealed class PowerCutTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int Tasks = 60;
 

@@ -1,12 +1,10 @@
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>A site's program as a plugin, in front of work that outlives the agent.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class SitePluginTests(TestPrograms programs, ITestOutputHelper output)
+public sealed class SitePluginTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     [RequiresTool("nats-server", "setsid")]
     public async Task What_a_program_began_is_not_run_twice_when_the_agent_dies()

@@ -1,13 +1,11 @@
 using System.Text.Json;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>An agent in front of a real cluster: it hands activities to Slurm, and a job outlives it.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class SlurmCampaignTests(TestPrograms programs, ITestOutputHelper output)
+public sealed class SlurmCampaignTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
 

@@ -1,13 +1,11 @@
 using System.Text.Json;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>What one agent alone does for its user, from the first command to the last.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output)
+public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 

@@ -1,13 +1,11 @@
 using System.Text.Json;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>What three agents do together when nothing goes wrong.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class TrioTests(TestPrograms programs, ITestOutputHelper output)
+public sealed class TrioTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 

@@ -1,13 +1,11 @@
 using System.Text.Json;
-using Swarm.EndToEndTests.Support;
 using Xunit;
 using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
 /// <summary>A recorded workflow is played by real agents, written down again, and played once more.</summary>
-[Collection(SwarmCollection.Name)]
-public sealed class WorkflowFileTests(TestPrograms programs, ITestOutputHelper output)
+public sealed class WorkflowFileTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const string Diamond =
         """

@@ -1,3 +1,4 @@
+using Swarm.Agent.Peers;
 using Swarm.Agent.Wire;
 using Swarm.Core;
 using Swarm.Core.Membership;
@@ -33,8 +34,16 @@ public sealed class Replay(Stream recording, Action<string>? tell = null)
         {
             if (Steps > 0 && step.EffectsBefore != _outbox.Effects.Count)
             {
-                return $"step {Steps} had {step.EffectsBefore} effects when it was recorded and has "
-                    + $"{_outbox.Effects.Count} now: another version decided, or one that is not repeatable";
+                string difference = $"step {Steps} had {step.EffectsBefore} effects when it was recorded and has "
+                    + $"{_outbox.Effects.Count} now";
+                if (process.Version.Split('+')[0] == PeerVersion.Text)
+                {
+                    return $"{difference}: another build decided, or one that is not repeatable";
+                }
+
+                tell?.Invoke($"{difference}: another version decided, so only the inputs follow");
+                PrintInputs(step);
+                return null;
             }
 
             Steps++;
@@ -45,6 +54,16 @@ public sealed class Replay(Stream recording, Action<string>? tell = null)
         }
 
         return null;
+    }
+
+    private void PrintInputs(RecordedStep first)
+    {
+        _outbox.Clear();
+        for (RecordedStep? next = first; next is { } step; next = RecordingCodec.ReadStep(recording))
+        {
+            Steps++;
+            Tell(step);
+        }
     }
 
     private string? Repeat(AgentCore core, RecordedStep step)

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
+using Polly;
+using Polly.Retry;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Fabric;
@@ -13,6 +15,15 @@ internal sealed class RemoteTransfer(
 {
     private const int MaxTransfers = 3;
     private const int MaxFiles = 1_000_000;
+
+    private static readonly ResiliencePipeline s_retries = new ResiliencePipelineBuilder()
+        .AddRetry(new RetryStrategyOptions
+        {
+            MaxRetryAttempts = MaxTransfers - 1,
+            Delay = TimeSpan.Zero,
+            ShouldHandle = new PredicateBuilder().Handle<SwarmException>(IsWorthRepeating),
+        })
+        .Build();
 
     private readonly ConcurrentDictionary<string, OutputFile> _here = new(StringComparer.Ordinal);
 
@@ -45,6 +56,9 @@ internal sealed class RemoteTransfer(
         return new RemoteOutcome(ErrorCode.None, [.. _here.Values], Flow.Bytes, "");
     }
 
+    private static bool IsWorthRepeating(SwarmException failure) =>
+        failure.Code is ErrorCode.TransferFailed or ErrorCode.ChecksumMismatch;
+
     private long? HeldBytes(ContentPins.Use use, Digest digest)
     {
         use.Pin(digest);
@@ -72,28 +86,27 @@ internal sealed class RemoteTransfer(
         Digest name = NameOf(files);
         string folder = Path.Combine(store.Folders.Partial, name.ToString());
         using IDisposable turn = await store.EnterPartialAsync(name, cancellationToken);
-        SwarmException? last = null;
-        for (int transfer = 0; transfer < MaxTransfers && _here.Count < files.Count; transfer++)
-        {
-            try
+        await s_retries.ExecuteAsync(
+            async token =>
             {
-                await FetchOnceAsync(files, folder, use, cancellationToken);
-            }
-            catch (SwarmException broken) when (broken.Code is ErrorCode.TransferFailed or ErrorCode.ChecksumMismatch)
-            {
-                Log.RemoteFailed(ports.Logger, place.ToString(), mover.Name, broken.Message);
-                last = broken;
-            }
-            catch (IOException failure)
-            {
-                throw OutOfRoom(folder) ?? DiskFailure.Of(failure, folder);
-            }
-        }
-
-        if (_here.Count < files.Count)
-        {
-            throw last!;
-        }
+                try
+                {
+                    await FetchOnceAsync(files, folder, use, token);
+                }
+                catch (SwarmException broken) when (IsWorthRepeating(broken))
+                {
+                    Log.RemoteFailed(ports.Logger, place.ToString(), mover.Name, broken.Message);
+                    if (_here.Count < files.Count)
+                    {
+                        throw;
+                    }
+                }
+                catch (IOException failure)
+                {
+                    throw OutOfRoom(folder) ?? DiskFailure.Of(failure, folder);
+                }
+            },
+            cancellationToken);
 
         FolderRemoval.Remove(folder);
     }

@@ -207,12 +207,18 @@ internal sealed class PeerDoor : IDisposable
         (await PeerDial.OpenAsync(
             _address, SslApplicationProtocol.Http11, _identity.Credentials.Context, _check, cancellationToken)).Stream);
 
-    private static EnterRequest Greeting => new() { Version = PeerVersion.Text, Protocol = PeerVersion.Protocol };
+    private EnterRequest Greeting => new()
+    {
+        Version = PeerVersion.Text,
+        Protocol = _identity.Protocols.Active,
+        MaxProtocol = _identity.Protocols.Highest,
+    };
 
     private async Task<PeerSession> MeetAsync(EnterReply entered, CancellationToken cancellationToken)
     {
         CertificateVerdict host = _check.Found!;
-        if (PeerVersion.WhyNot(host.Who!.Name, entered.Version, entered.Protocol) is { } reason)
+        if (_identity.Protocols.WhyNot(host.Who!.Name, entered.Version, entered.Protocol, entered.MaxProtocol)
+            is { } reason)
         {
             throw Refuse(reason);
         }

@@ -20,7 +20,7 @@ internal sealed class PeerEntrance(PeerIdentity identity, PeerServing serving, I
         EnterRequest enter, CertificateVerdict certificate, string address, CancellationToken cancellationToken)
     {
         AgentId caller = CallerCheck.AgentOf(certificate);
-        string? wrong = PeerVersion.WhyNot(caller.Text, enter.Version, enter.Protocol)
+        string? wrong = identity.Protocols.WhyNot(caller.Text, enter.Version, enter.Protocol, enter.MaxProtocol)
             ?? (caller == identity.Self
                 ? $"this agent is called {caller} itself: one certificate is used by two agents" : null);
         if (wrong is not null)
@@ -49,7 +49,8 @@ internal sealed class PeerEntrance(PeerIdentity identity, PeerServing serving, I
         EnterReply reply = new()
         {
             Version = PeerVersion.Text,
-            Protocol = PeerVersion.Protocol,
+            Protocol = identity.Protocols.Active,
+            MaxProtocol = identity.Protocols.Highest,
             TrustVersion = identity.Credentials.Trust.Bundle.Version,
             Swarm = ModelCodec.Encode(welcome.Swarm),
             BrokerUrl = welcome.BrokerUrl,

@@ -8,4 +8,8 @@ namespace Swarm.Agent.Peers;
 /// <param name="Secret">
 /// The secret by which others may be enrolled; null where an operator's tokens alone enrol.
 /// </param>
-internal sealed record PeerIdentity(AgentId Self, AgentIdentity Credentials, SwarmSecret? Secret);
+internal sealed record PeerIdentity(AgentId Self, AgentIdentity Credentials, SwarmSecret? Secret)
+{
+    /// <summary>The protocol versions that it can speak.</summary>
+    internal ProtocolRange Protocols { get; init; } = new();
+}

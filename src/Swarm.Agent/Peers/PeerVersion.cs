@@ -5,7 +5,7 @@ namespace Swarm.Agent.Peers;
 /// <summary>Which protocol this agent speaks, and which version it is.</summary>
 internal static class PeerVersion
 {
-    /// <summary>The protocol's number, the same on both sides. It changes with what old agents would misread.</summary>
+    /// <summary>The version of the enrolment exchange. Members negotiate a <see cref="ProtocolRange"/>.</summary>
     internal const int Protocol = 4;
 
     /// <summary>The version, for people.</summary>

@@ -16,7 +16,8 @@ internal sealed class ProtocolUpgrader(CoreSettings settings, LogFold fold, Appe
     /// <summary>Reports a new active version.</summary>
     internal void OnFolded(AgentInput.PoolEntry entry, FoldNews news, Outbox outbox)
     {
-        if (news.Ignored is not null || entry.Event is not (PoolEvent.Founded or PoolEvent.ProtocolActivated))
+        if (news.Ignored is not null || entry.Event is not (PoolEvent.Founded or PoolEvent.ProtocolActivated)
+            || fold.Views.Protocol == ProtocolVersion.Oldest)
         {
             return;
         }

@@ -3,6 +3,8 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Polly;
+using Polly.Retry;
 using Swarm.Model;
 
 namespace Swarm.Plugins.Movers;
@@ -25,39 +27,49 @@ internal sealed class GlobusCalls(GlobusOptions options, MoverTools tools)
     internal async Task<JsonNode> CallAsync(
         HttpMethod method, string path, JsonObject? body, CancellationToken cancellationToken)
     {
-        string last = "";
-        TimeSpan pause = s_firstPause;
-        for (int tries = 0; tries < MaxTries; tries++)
+        int tries = 0;
+        int pauses = 0;
+        ResiliencePipeline<Reply> pipeline = new ResiliencePipelineBuilder<Reply> { TimeProvider = tools.Time }
+            .AddRetry(new RetryStrategyOptions<Reply>
+            {
+                MaxRetryAttempts = MaxTries - 1,
+                ShouldHandle = attempt => new(attempt.Outcome.Result is { Body: null }),
+                DelayGenerator = attempt => new(
+                    attempt.Outcome.Result is { IsBusy: true } ? s_firstPause * (1 << pauses++) : TimeSpan.Zero),
+            })
+            .Build();
+        Reply reply = await pipeline.ExecuteAsync(
+            async token => Classify(await TryAsync(method, path, body, token), isFirst: tries++ == 0),
+            cancellationToken);
+        return reply.Body ?? throw new SwarmException(
+            ErrorCode.PeerUnreachable, $"Globus does not answer, asked {MaxTries} times: {reply.Problem}");
+    }
+
+    // A reply without a body is retried: at once with a new token, or after a pause when the service is busy.
+    private Reply Classify((HttpStatusCode Status, JsonNode Body) response, bool isFirst)
+    {
+        (HttpStatusCode status, JsonNode told) = response;
+        string problem = $"{(string?)told["code"]}: {Printable.Of((string?)told["message"], 200)}";
+        if ((int)status is >= 200 and < 300)
         {
-            (HttpStatusCode status, JsonNode told) = await TryAsync(method, path, body, cancellationToken);
-            last = $"{(string?)told["code"]}: {Printable.Of((string?)told["message"], 200)}";
-            if ((int)status is >= 200 and < 300)
-            {
-                return told;
-            }
-
-            if (status == HttpStatusCode.Unauthorized && tries == 0)
-            {
-                _tokens.Forget();
-                continue;
-            }
-
-            if (told["required_scopes"] is JsonArray scopes)
-            {
-                Widen(scopes, last);
-                continue;
-            }
-
-            if ((int)status is not (0 or 429 or 502 or 503 or 504))
-            {
-                throw Refused(status, last);
-            }
-
-            await Task.Delay(pause, tools.Time, cancellationToken);
-            pause *= 2;
+            return new Reply(told, problem);
         }
 
-        throw new SwarmException(ErrorCode.PeerUnreachable, $"Globus does not answer, asked {MaxTries} times: {last}");
+        if (status == HttpStatusCode.Unauthorized && isFirst)
+        {
+            _tokens.Forget();
+            return new Reply(null, problem);
+        }
+
+        if (told["required_scopes"] is JsonArray scopes)
+        {
+            Widen(scopes, problem);
+            return new Reply(null, problem);
+        }
+
+        return (int)status is 0 or 429 or 502 or 503 or 504
+            ? new Reply(null, problem, IsBusy: true)
+            : throw Refused(status, problem);
     }
 
     // What this application may not have by itself, a person must give it.
@@ -115,4 +127,6 @@ internal sealed class GlobusCalls(GlobusOptions options, MoverTools tools)
     }
 
     private static JsonObject Says(string message) => new() { ["code"] = "NoAnswer", ["message"] = message };
+
+    private sealed record Reply(JsonNode? Body, string Problem, bool IsBusy = false);
 }

@@ -34,7 +34,8 @@ internal static class SwarmBinary
         return folder?.FullName ?? throw new DirectoryNotFoundException("the tests lie outside the repository");
     }
 
-    private static string Built(string project) => Path.Combine(Repository, "artifacts", "bin", project, Configuration);
+    /// <summary>The build output folder of a project.</summary>
+    internal static string Built(string project) => Path.Combine(Repository, "artifacts", "bin", project, Configuration);
 
     private static string[] Find(string folder, string name)
     {

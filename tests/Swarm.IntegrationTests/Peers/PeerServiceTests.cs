@@ -363,7 +363,7 @@ public sealed class PeerServiceTests : TestOverTls
     private sealed class NewerPeer : Peer.PeerBase
     {
         public override Task<EnterReply> Enter(EnterRequest request, ServerCallContext context) =>
-            Task.FromResult(new EnterReply { Version = "9.9.9", Protocol = PeerVersion.Protocol + 1 });
+            Task.FromResult(new EnterReply { Version = "9.9.9", Protocol = Swarm.Core.Membership.ProtocolVersion.Latest + 1 });
     }
 
     /// <summary>Content that tells when nobody reads it any more.</summary>

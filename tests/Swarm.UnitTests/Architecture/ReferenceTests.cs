@@ -50,6 +50,12 @@ public sealed class ReferenceTests
             Files, file => Regex.IsMatch(file.Value.Text, @"<Using\s+Include=""(NATS\.|Swarm\.Protocol)"));
 
     [Fact]
+    public void The_product_does_not_reference_the_obsolete_layers() =>
+        Assert.DoesNotContain(
+            Files.Values,
+            file => file.IsUnder("src") && Read(file.Text).References.Any(name => name is "Nats" or "Grpc"));
+
+    [Fact]
     public void No_arrow_runs_in_a_circle()
     {
         HashSet<string> done = [];

@@ -38,7 +38,7 @@ internal sealed class SoloSwarm
             MayFound = true,
         };
         Core = new AgentCore(Settings, _id, 1);
-        Recorder = record?.Invoke(new RecordedProcess(_id, "test", 1, Settings));
+        Recorder = record?.Invoke(new RecordedProcess(_id, Swarm.Agent.Peers.PeerVersion.Text, 1, Settings));
         _inputs.Enqueue(new AgentInput.CaughtUp());
         Pass(1_000_000);
     }

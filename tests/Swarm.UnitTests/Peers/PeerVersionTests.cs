@@ -15,4 +15,17 @@ public sealed class PeerVersionTests
         Assert.EndsWith(
             "update this one", PeerVersion.WhyNot("a", "9", PeerVersion.Protocol + 1), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData(4, 5, 4, 0, null)]
+    [InlineData(4, 5, 5, 5, null)]
+    [InlineData(5, 5, 4, 6, null)]
+    [InlineData(5, 5, 4, 0, "update that one")]
+    [InlineData(4, 4, 5, 5, "update this one")]
+    public void Members_link_when_their_ranges_overlap(int active, int highest, int theirs, int theirHighest, string? remedy)
+    {
+        string? refusal = new ProtocolRange { Active = active, Highest = highest }.WhyNot("a", "9", theirs, theirHighest);
+
+        Assert.Equal(remedy, refusal?.Split(": ")[^1]);
+    }
 }

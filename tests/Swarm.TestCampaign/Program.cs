@@ -1,6 +1,3 @@
-#!/usr/bin/env -S dotnet run --file
-#:project ../../../src/Swarm.Sdk/Swarm.Sdk.csproj
-#:property PublishAot=false
 using Swarm.Sdk;
 
 // A campaign in the shape its arguments give it: first its name, then activities, each with the verbs that follow it.

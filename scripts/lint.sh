@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# Runs the linters that the build does not: dotnet format, shellcheck, ruff and mypy. Needs a restored solution.
+# A missing linter is skipped, unless SWARM_REQUIRE_TOOLS=1 and scripts/install.sh could have installed it.
+set -uo pipefail
+cd "$(dirname "$0")/.." || exit
+PATH=$PATH:$PWD/artifacts/tools/conda-forge/bin
+
+# Scripts from before these checks are exempt.
+exempt='^\./(bench\.sh|demo\.sh|scripts/(install\.sh|pack-sdk\.sh|sum-trx\.sh|workflows\.py)|tests/kernel\.sh'
+exempt+='|campaigns/image-sequence/(animate|frame)\.sh|campaigns/variant-calling/(align|by-hand|call|index|merge|split)\.sh'
+exempt+='|test\.sh|src/Swarm\.Plugins/Python/driver\.py'
+exempt+='|tests/Swarm\.IntegrationTests/Grpc/py/(client|server|echo_wire)\.py)$'
+scripts() { find . \( -name artifacts -o -name '.?*' -o -name node_modules \) -prune -o -name "$1" -print | grep -Ev "$exempt"; }
+
+status=0
+lint() {
+  if command -v "$1" >/dev/null; then
+    "$@" || { echo "lint.sh: failed: $1 $2"; status=1; }
+  elif [ "${SWARM_REQUIRE_TOOLS:-}" = 1 ] && { [ "$1" = shellcheck ] || command -v micromamba >/dev/null; }; then
+    echo "lint.sh: $1 is missing; run scripts/install.sh test"; status=1
+  else
+    echo "lint.sh: $1 is not installed, skipped"
+  fi
+}
+
+mapfile -t shell < <(scripts '*.sh')
+mapfile -t python < <(scripts '*.py')
+lint shellcheck "${shell[@]}"
+lint ruff check --no-cache --line-length 120 "${python[@]}"
+lint mypy --strict --ignore-missing-imports --cache-dir artifacts/mypy "${python[@]}"
+
+# The build has already run the analyzers, with warnings as errors; these two add whitespace and the order of imports.
+lint dotnet format whitespace Swarm.sln --verify-no-changes --no-restore
+lint dotnet format style Swarm.sln --verify-no-changes --no-restore --diagnostics IMPORTS
+exit $status

@@ -1,0 +1,57 @@
+using System.Text;
+using System.Text.Json;
+
+namespace Swarm.EndToEndTests.Compatibility;
+
+/// <summary>Runs commands with <c>--output json</c> and collects the path and type of every field in their output.</summary>
+internal sealed class JsonFields(TestHome home)
+{
+    private readonly HashSet<string> _lines = [];
+
+    internal IReadOnlyCollection<string> Lines => _lines;
+
+    /// <summary>Runs a command, whose first two words name it. Returns its last JSON document.</summary>
+    internal async Task<JsonElement> RunAsync(params string[] words)
+    {
+        await using ChildProgram program = home.Start([.. words, "--output", "json"]);
+        return Add(words, await program.WaitAsync(TimeSpan.FromMinutes(2)));
+    }
+
+    internal JsonElement Add(string[] words, CommandResult result)
+    {
+        Xunit.Assert.True(result.Output.Length > 0, $"swarm {string.Join(' ', words)}: {result.Error}");
+        Utf8JsonReader reader = new(Encoding.UTF8.GetBytes(result.Output), new() { AllowMultipleValues = true });
+        JsonElement document = default;
+        while (reader.Read())
+        {
+            document = JsonElement.ParseValue(ref reader);
+            Add($"{words[0]} {words[1]} $", document);
+        }
+
+        return document;
+    }
+
+    private void Add(string path, JsonElement value)
+    {
+        if (value.ValueKind != JsonValueKind.Null)
+        {
+            _lines.Add($"{path} {(value.ValueKind is JsonValueKind.True or JsonValueKind.False ? "Boolean" : value.ValueKind)}");
+        }
+
+        if (value.ValueKind == JsonValueKind.Object)
+        {
+            foreach (JsonProperty field in value.EnumerateObject())
+            {
+                _lines.Add($"{path}.{field.Name}");
+                Add($"{path}.{field.Name}", field.Value);
+            }
+        }
+        else if (value.ValueKind == JsonValueKind.Array)
+        {
+            foreach (JsonElement item in value.EnumerateArray())
+            {
+                Add($"{path}[]", item);
+            }
+        }
+    }
+}

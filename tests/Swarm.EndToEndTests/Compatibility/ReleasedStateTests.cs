@@ -1,0 +1,108 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging.Abstractions;
+using Swarm.Agent.Identity;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Swarm.EndToEndTests.Compatibility;
+
+/// <summary>Today's agent opens the state folder that the released agent left when it was killed.</summary>
+public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+{
+    [RequiresTool("nats-server")]
+    public async Task The_log_replays_to_the_same_state_and_the_unfinished_campaign_completes()
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        ReleasedFixture.ExtractTo(swarm.Home.Folder);
+        string state = swarm.Home.File("alpha");
+        await IssueNewCertificateAsync(state, swarm.Home.File("issuer"));
+
+        // Held at the released protocol first, as in a rolling upgrade that may still be undone.
+        TestAgent alpha = await swarm.AddAsync("alpha", "--state", state, "--set", "agreement.maxProtocol=4");
+        CampaignFacts resumed = await swarm.EndOfAsync("half-done", "alpha");
+
+        Assert.Equal("Completed", resumed.State);
+        Assert.Equal([1, 2, 1], ((string[])["first", "second", "third"]).Select(resumed.AttemptsOf));
+        Assert.Equal("one\ntwo\nthree\n", await FetchAsync(swarm, "half-done/third/three.txt"));
+        await AssertAsReleasedAsync(swarm);
+        Assert.DoesNotContain(alpha.Log, line => line.Contains("uses protocol", StringComparison.Ordinal));
+
+        (await swarm.RunAsync("agent", "stop", "alpha")).Well();
+        await alpha.StartAsync("--state", state);
+        await alpha.SaysAsync("the swarm uses protocol");
+        await AssertAsReleasedAsync(swarm);
+
+        (await swarm.RunAsync("agent", "stop", "alpha")).Well();
+        alpha.Launch("--state", state, "--set", "agreement.maxProtocol=4");
+        CommandResult refused = await alpha.EndAsync(TestHome.CommandLimit);
+        Assert.Equal(78, refused.ExitCode);
+        Assert.Contains("this agent supports only 4", refused.Error, StringComparison.Ordinal);
+    }
+
+    private static async Task AssertAsReleasedAsync(TestSwarm swarm)
+    {
+        string[] files = Directory.GetFiles(swarm.Home.File("expected"));
+        Assert.Equal(12, files.Length);
+        foreach (string file in files.Where(file => Path.GetFileName(file) != "half-done.json"))
+        {
+            string name = Path.GetFileNameWithoutExtension(file).Replace('.', '/');
+            JsonElement today = await swarm.JsonAsync(name.Contains('/') ? "activity" : "campaign", "show", name);
+            AssertContains(JsonNode.Parse(File.ReadAllText(file)), JsonSerializer.SerializeToNode(today), name);
+        }
+
+        Assert.Equal("STORED DATA OPENS\n", await FetchAsync(swarm, "completed/upper/b.txt"));
+        Assert.Equal("1\n2\n3\n", await FetchAsync(swarm, "completed/flaky/d/c.txt"));
+        CommandResult logs = (await swarm.RunAsync("activity", "logs", "failed/fails")).Well();
+        Assert.Contains("broken", logs.Output + logs.Error, StringComparison.Ordinal);
+    }
+
+    // Fields may be added. Every released one keeps its value, including the timestamps.
+    private static void AssertContains(JsonNode? released, JsonNode? today, string path)
+    {
+        switch (released)
+        {
+            case JsonObject fields:
+                Assert.All(fields, field => AssertContains(field.Value, today?[field.Key], $"{path}.{field.Key}"));
+                break;
+            case JsonArray items:
+                Assert.True(items.Count == today?.AsArray().Count, $"{path} was {released} and is {today}");
+                Assert.All(items, (item, index) => AssertContains(item, today![index], $"{path}[{index}]"));
+                break;
+            default:
+                Assert.True(JsonNode.DeepEquals(released, today), $"{path} was {released} and is {today}");
+                break;
+        }
+    }
+
+    private static async Task<string> FetchAsync(TestSwarm swarm, string reference)
+    {
+        string file = swarm.Home.File(Path.GetRandomFileName());
+        (await swarm.RunAsync("data", "get", reference, file)).Well();
+        return File.ReadAllText(file);
+    }
+
+    // The fixture has no private keys. The agent gets a new key under a second root, as during 'swarm ca rotate'; the
+    // released root stays trusted, so the signatures in the log are really checked against it.
+    private static async Task IssueNewCertificateAsync(string state, string issuerFolder)
+    {
+        TimeProvider time = TimeProvider.System;
+        IdentityFolder folder = IdentityFolder.OfAgent(state);
+        TrustBundle released = SignedTrust.Parse(File.ReadAllText(folder.TrustFile)).Bundle;
+        using ECDsa key = CertificateKeys.New();
+        X509Certificate2 root = CertificateAuthority.NewRoot(key, released.Swarm, time);
+        SignedTrust trust = SignedTrust.Sign(
+            released with { Version = released.Version + 1, Roots = [.. released.Roots, root] }, [key]);
+        Directory.CreateDirectory(issuerFolder);
+        using EnrolmentDesk issuer = new(
+            new CertificateAuthority(released.Swarm, root.CopyWithPrivateKey(key), isRoot: true, time),
+            new DeskBook(issuerFolder, time),
+            () => trust.Text,
+            NullLogger.Instance,
+            time);
+        using EnrolmentKeys keys = new(folder, delegates: false, NullLogger.Instance, time);
+        keys.Keep(await issuer.AdmitAsync(keys.Request("alpha"), default), TrustBundle.FingerprintOf(root));
+    }
+}
