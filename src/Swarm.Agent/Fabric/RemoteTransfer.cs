@@ -86,29 +86,32 @@ internal sealed class RemoteTransfer(
         Digest name = NameOf(files);
         string folder = Path.Combine(store.Folders.Partial, name.ToString());
         using IDisposable turn = await store.EnterPartialAsync(name, cancellationToken);
-        await s_retries.ExecuteAsync(
-            async token =>
-            {
-                try
-                {
-                    await FetchOnceAsync(files, folder, use, token);
-                }
-                catch (SwarmException broken) when (IsWorthRepeating(broken))
-                {
-                    Log.RemoteFailed(ports.Logger, place.ToString(), mover.Name, broken.Message);
-                    if (_here.Count < files.Count)
-                    {
-                        throw;
-                    }
-                }
-                catch (IOException failure)
-                {
-                    throw OutOfRoom(folder) ?? DiskFailure.Of(failure, folder);
-                }
-            },
-            cancellationToken);
+        try
+        {
+            await s_retries.ExecuteAsync(TransferAsync, cancellationToken);
+        }
+        catch (IOException failure)
+        {
+            throw OutOfRoom(folder) ?? DiskFailure.Of(failure, folder);
+        }
 
         FolderRemoval.Remove(folder);
+
+        async ValueTask TransferAsync(CancellationToken token)
+        {
+            try
+            {
+                await FetchOnceAsync(files, folder, use, token);
+            }
+            catch (SwarmException broken) when (IsWorthRepeating(broken))
+            {
+                Log.RemoteFailed(ports.Logger, place.ToString(), mover.Name, broken.Message);
+                if (_here.Count < files.Count)
+                {
+                    throw;
+                }
+            }
+        }
     }
 
     private async Task FetchOnceAsync(
