@@ -22,8 +22,10 @@ SECONDS=0
 # Both make a build two to four times slower.
 unset MSBUILDDISABLENODEREUSE UseSharedCompilation
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
-# Instrumenting hot code costs the compiler and the tests more time than it gains them.
-export DOTNET_TieredPGO=0
+# Hundreds of short-lived processes start faster without profiling and without remapping each page of compiled code.
+export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0
+simulator_gen0=0x4000000   # what a simulation allocates dies young
+lanes=$(nproc)             # test classes that run at a time
 results=$PWD/artifacts/test-results
 rm -rf "$results"; mkdir -p "$results"
 declare -A running=()   # name -> process id, which is also the id of its process group
@@ -102,17 +104,18 @@ build || { echo "the build failed, nothing was tested"; echo "0 passed, 1 failed
 say built
 
 if [ $fast = yes ]; then
-  start_tests UnitTests 0 UnitTests "$(nproc)"
+  DOTNET_GCgen0size=$simulator_gen0 start_tests UnitTests 0 UnitTests "$lanes"
   finish UnitTests
 else
-  # Tests of real servers mostly wait. What only computes runs beside them at a lower priority, so that it fills the
-  # idle time without delaying their heartbeats.
-  start_tests EndToEndTests 0 EndToEndTests 3 'FullyQualifiedName!~EndToEndTests.Installation.'
-  start_tests IntegrationTests 0 IntegrationTests 2
-  start_tests InstallationTests 3 EndToEndTests 1 'FullyQualifiedName~EndToEndTests.Installation.'
-  start_tests UnitTests 3 UnitTests 1
-  start lint 10 scripts/lint.sh
-  finish UnitTests IntegrationTests EndToEndTests InstallationTests lint
+  # An agent takes two seconds of CPU to start, and the agents' timeouts are real. So the end-to-end tests share the
+  # machine only with work of the lowest priority, which fills the time in which they wait.
+  start_tests EndToEndTests 0 EndToEndTests "$lanes" 'FullyQualifiedName!~EndToEndTests.Installation.'
+  start lint 19 scripts/lint.sh
+  finish EndToEndTests
+  start_tests IntegrationTests 0 IntegrationTests "$lanes"
+  start_tests InstallationTests 0 EndToEndTests 1 'FullyQualifiedName~EndToEndTests.Installation.'
+  DOTNET_GCgen0size=$simulator_gen0 start_tests UnitTests 0 UnitTests 1
+  finish IntegrationTests UnitTests InstallationTests lint
 fi
 
 scripts/sum-trx.sh "$results" "$broken"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the linters that the build does not: dotnet format, shellcheck, ruff and mypy. Needs a restored solution.
+# Runs the linters that the build does not: dotnet format, shellcheck, ruff and mypy.
 # A missing linter is skipped, unless SWARM_REQUIRE_TOOLS=1 and scripts/install.sh could have installed it.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
@@ -29,7 +29,7 @@ lint shellcheck "${shell[@]}"
 lint ruff check --no-cache --line-length 120 "${python[@]}"
 lint mypy --strict --ignore-missing-imports --cache-dir artifacts/mypy "${python[@]}"
 
-# The build has already run the analyzers, with warnings as errors; these two add whitespace and the order of imports.
-lint dotnet format whitespace Swarm.sln --verify-no-changes --no-restore
-lint dotnet format style Swarm.sln --verify-no-changes --no-restore --diagnostics IMPORTS
+# The build has already run the analyzers and the code style rules, with warnings as errors, and an architecture test
+# checks the order of imports. That leaves whitespace, for which no project has to be loaded.
+lint dotnet format whitespace --folder --exclude artifacts --verify-no-changes
 exit $status

@@ -73,6 +73,7 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
             .. _home.Variables,
             new("DEMO_HOME", _home.File("demo")),
             new("DEMO_CONFIGURATION", SwarmBinary.Configuration == "release" ? "Release" : "Debug"),
+            new("RunAnalyzers", "false"),
             new("TMPDIR", TemporaryFolder),
         ],
         SwarmBinary.Repository);

@@ -5,10 +5,10 @@ namespace Swarm.Tests;
 /// <summary>The campaign program of these tests (Swarm.TestCampaign); its arguments describe the campaign.</summary>
 public sealed class TestPrograms : IAsyncLifetime
 {
-    // A build server would outlive the build and hold its output open.
+    // A build server would outlive the build and hold its output open. The solution's build has run the analyzers.
     internal static readonly KeyValuePair<string, string?>[] NoServers =
     [
-        new("MSBUILDDISABLENODEREUSE", "1"), new("UseSharedCompilation", "false"),
+        new("MSBUILDDISABLENODEREUSE", "1"), new("UseSharedCompilation", "false"), new("RunAnalyzers", "false"),
     ];
 
     private readonly string _folder = Directory.CreateTempSubdirectory("swarm-shape-").FullName;

@@ -18,6 +18,11 @@ internal static class HygieneRules
             Bad = TidyRule.Samples("src/A.cs", "#region A\n#endregion"),
             Good = TidyRule.Samples("src/A.cs", "string s = \"\"\"\n#region\n\"\"\";"),
         },
+        new("Imports are sorted, System first", tree => Ours(tree).SelectMany(UnsortedImports))
+        {
+            Bad = TidyRule.Samples("src/A.cs", "using B;\nusing A;", "using A;\nusing System.Text;"),
+            Good = TidyRule.Samples("src/A.cs", "using System.Text;\nusing A;\nusing A.B;\nusing C = A.C;"),
+        },
         new("No this.", tree => TidyRule.Matches(Ours(tree), @"\bthis\s*\.", "the underscore already says it"))
         {
             Bad = TidyRule.Samples("src/A.cs", "this.a = b;", "s = $\"{this.A}\";"),
@@ -60,6 +65,15 @@ internal static class HygieneRules
             Good = TidyRule.Samples("a.md", "a NuGet package", "the registry"),
         },
     ];
+
+    private static IEnumerable<string> UnsortedImports(SourceFile file)
+    {
+        string[] names =
+            [.. Regex.Matches(file.Code, @"^using ([\w.]+);", RegexOptions.Multiline).Select(one => one.Groups[1].Value)];
+        IEnumerable<string> sorted = names.OrderBy(name => name.Split('.')[0] != "System")
+            .ThenBy(name => name, StringComparer.OrdinalIgnoreCase);
+        return names.SequenceEqual(sorted) ? [] : [$"{file.Path}: run dotnet format"];
+    }
 
     private static IEnumerable<SourceFile> Ours(SourceTree tree) => tree.CSharp("src", "compat", "tests", "campaigns");
 
