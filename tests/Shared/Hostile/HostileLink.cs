@@ -15,8 +15,8 @@ internal sealed class HostileLink(string endpoint, SslStreamCertificateContext? 
 {
     private const int PrefixBytes = 4;
 
-    // The protocol's number is in Swarm.Agent, which this must not lean on.
-    private const int Protocol = 4;
+    // It claims to support every protocol version, so that it is let in whichever one is active.
+    private static readonly EnterRequest s_greeting = new() { Version = "evil", Protocol = 4, MaxProtocol = int.MaxValue };
 
     private SslStream? _stream;
 
@@ -46,7 +46,7 @@ internal sealed class HostileLink(string endpoint, SslStreamCertificateContext? 
             if (_stream is null)
             {
                 _stream = await ConnectAsync(ct);
-                await AskAsync(Framed(new EnterRequest { Version = "evil", Protocol = Protocol }), isLast: false, ct);
+                await AskAsync(Framed(s_greeting), isLast: false, ct);
             }
 
             await AskAsync(bytes, isLast, ct);
