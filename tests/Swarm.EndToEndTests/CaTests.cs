@@ -322,6 +322,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     }
 
     /// <summary>Makes an authority and the first agent, which lets others in and is reached on every address.</summary>
+    // These tests remove one of two members, for which the other waits. FaultTests keep the real timeouts.
     private async Task<TestAgent> FoundAsync()
     {
         (await Home.RunAsync("ca", "init", "--title", "lab")).Well();
@@ -330,7 +331,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         int port = LoopbackPort.Reserve();
         return await StartAsync(
             "a", "--accept-data-loss", "--set", "listen=0.0.0.0", "--set", $"advertise=127.0.0.1:{port}",
-            "--set", $"port={port}");
+            "--set", $"port={port}", "--set", "agreement.lossWait=2s");
     }
 
     // Whoever came in by a token needs no flags to find the others.

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
@@ -20,6 +21,7 @@ internal static class AgentTelemetry
     private const string SourceName = "Swarm";
 
     /// <summary>Adds OpenTelemetry to the agent's host, which flushes it when it is disposed.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
     internal static void AddTo(WebApplicationBuilder builder, TelemetrySettings settings, string agent)
     {
         // The SDK reads its variables from the host's configuration, and this host has no other sources.
@@ -57,6 +59,7 @@ internal static class AgentTelemetry
     }
 
     /// <summary>Starts collecting. The host would do so only after the agent has begun to work.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)] // Inlined, it would load OpenTelemetry where that is off.
     internal static void Start(IServiceProvider services)
     {
         _ = services.GetRequiredService<TracerProvider>();

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swarm.Agent.Identity;
 using Xunit;
@@ -50,7 +51,7 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
         {
             string name = Path.GetFileNameWithoutExtension(file).Replace('.', '/');
             JsonElement today = await swarm.JsonAsync(name.Contains('/') ? "activity" : "campaign", "show", name);
-            AssertContains(JsonNode.Parse(File.ReadAllText(file)), JsonSerializer.SerializeToNode(today), name);
+            AssertContains(Parse(File.ReadAllText(file)), Parse(today.GetRawText()), name);
         }
 
         Assert.Equal("STORED DATA OPENS\n", await FetchAsync(swarm, "completed/upper/b.txt"));
@@ -58,6 +59,9 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
         CommandResult logs = (await swarm.RunAsync("activity", "logs", "failed/fails")).Well();
         Assert.Contains("broken", logs.Output + logs.Error, StringComparison.Ordinal);
     }
+
+    // The state folder was unpacked in another place, and paths of published files say where it is now.
+    private static JsonNode? Parse(string json) => JsonNode.Parse(Regex.Replace(json, "/[^\" ]*/alpha/data/", "DATA/"));
 
     // Fields may be added. Every released one keeps its value, including the timestamps.
     private static void AssertContains(JsonNode? released, JsonNode? today, string path)

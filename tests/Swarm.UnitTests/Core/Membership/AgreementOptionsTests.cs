@@ -1,0 +1,33 @@
+using Swarm.Agent;
+using Swarm.Core.Membership;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.UnitTests.Core.Membership;
+
+public sealed class AgreementOptionsTests
+{
+    [Fact]
+    public void The_loss_wait_goes_into_the_rules_of_the_founding_entry()
+    {
+        Assert.Equal(ReplayLimits.Default, new AgreementOptions().Rules.Limits);
+        Assert.Equal(2_000_000, new AgreementOptions { LossWait = TimeSpan.FromSeconds(2) }.Rules.Limits.LossWaitMicros);
+    }
+
+    [Fact]
+    public void A_value_out_of_range_is_refused_with_its_key_and_the_remedy()
+    {
+        Assert.Equal(
+            "'agreement.deadAfter' is 0.1 s: use 1.5 s to 1 h",
+            Refusal(() => new AgreementOptions { DeadAfter = TimeSpan.FromSeconds(0.1) }.DeadAfterMicros));
+        Assert.Equal(
+            $"'agreement.maxProtocol' is 3: use 4 to {ProtocolVersion.Latest}",
+            Refusal(() => new AgreementOptions { MaxProtocol = 3 }.Protocol));
+        Assert.StartsWith(
+            "'agreement.lossWait' needs protocol 5",
+            Refusal(() => new AgreementOptions { MaxProtocol = 4, LossWait = TimeSpan.FromSeconds(2) }.Rules),
+            StringComparison.Ordinal);
+    }
+
+    private static string Refusal(Func<object> read) => Assert.Throws<SwarmException>(read).Message;
+}
