@@ -59,6 +59,7 @@ start_tests() {
 progress() {
   local name line="" passed failed
   for name in "${!running[@]}"; do
+    kill -0 "${running[$name]}" 2>/dev/null || continue
     passed=$(grep -c '^  Passed ' "$results/$name.log")
     failed=$(grep -c '^  Failed ' "$results/$name.log")
     line+="$name"
