@@ -44,7 +44,7 @@ internal sealed class LinkConnection : IAsyncDisposable
     /// <param name="own">What is shown.</param>
     /// <param name="check">Judges who answers.</param>
     /// <param name="cancellationToken">Gives it up.</param>
-    /// <exception cref="RpcException">Nobody answers there, or somebody else.</exception>
+    /// <exception cref="RpcException">The peer is unreachable, or is not the expected agent.</exception>
     internal static async Task<LinkConnection> OpenAsync(
         Uri address, SslStreamCertificateContext own, ServerCheck check, CancellationToken cancellationToken)
     {

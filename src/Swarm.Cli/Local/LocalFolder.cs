@@ -17,7 +17,7 @@ internal sealed record LocalFolder(string Path)
     private const string SocketName = "local.sock";
 
     /// <summary>
-    /// Locked exclusively by whoever starts, joins, leaves or stops the agent, so that they take turns.
+    /// An exclusive lock that serializes starting and stopping the agent with commands attaching and detaching.
     /// </summary>
     internal string TransitionLock => In("transition.lock");
 

@@ -18,7 +18,7 @@ internal sealed class CampaignLedger
     private readonly SortedDictionary<CampaignId, CampaignRecord> _campaigns = [];
     private readonly Dictionary<CampaignId, CampaignRecord> _byId = [];
     private readonly LedgerMoves _moves;
-    private readonly LossBook _losses;
+    private readonly PoisonTaskTracker _losses;
     private ulong _sequence;
     private long _micros;
     private long _workMicros;
@@ -27,7 +27,7 @@ internal sealed class CampaignLedger
     {
         _limits = limits;
         _moves = new LedgerMoves(limits, policy);
-        _losses = new LossBook(limits, this);
+        _losses = new PoisonTaskTracker(limits, this);
     }
 
     /// <summary>The activities that can run.</summary>

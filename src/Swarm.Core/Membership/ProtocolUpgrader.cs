@@ -34,7 +34,7 @@ internal sealed class ProtocolUpgrader(CoreSettings settings, LogFold fold, Appe
         }
     }
 
-    /// <summary>Appends the activation. Members take turns by rank, so that usually only one does.</summary>
+    /// <summary>Appends the activation. Each member waits by its rank, so usually only one appends.</summary>
     internal void Work(MemberKey self, Instant now, Outbox outbox)
     {
         int common = fold.Views.CommonProtocol;

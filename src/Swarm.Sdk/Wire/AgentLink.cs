@@ -62,7 +62,7 @@ internal sealed class AgentLink : IDisposable
         AskAsync(method, request, limit, [], cancellationToken);
 
     /// <summary>Asks about a campaign that uses features, of an agent that has them.</summary>
-    /// <exception cref="SwarmException">Nobody answers, somebody refused, or the agent lacks a feature.</exception>
+    /// <exception cref="SwarmException">No agent answers, the call is refused, or a feature is missing.</exception>
     internal Task<TReply> AskAsync<TRequest, TReply>(
         Func<ControlClient, TRequest, CallOptions, AsyncUnaryCall<TReply>> method,
         TRequest request,
@@ -71,7 +71,7 @@ internal sealed class AgentLink : IDisposable
         AskAsync(method, request, s_callLimit, needed, cancellationToken);
 
     /// <summary>Refuses to go on unless the agent has the features; asks nothing if none is needed.</summary>
-    /// <exception cref="SwarmException">Nobody answers, or the agent lacks one.</exception>
+    /// <exception cref="SwarmException">No agent answers, or the agent lacks one.</exception>
     internal async Task RequireAsync(Feature[] needed, CancellationToken cancellationToken)
     {
         if (needed.Length > 0)

@@ -13,7 +13,7 @@ namespace Swarm.Core.Ledger;
 /// </remarks>
 /// <param name="limits">The limits of the founding entry.</param>
 /// <param name="ledger">Where the campaigns are.</param>
-internal sealed class LossBook(Func<ReplayLimits> limits, CampaignLedger ledger)
+internal sealed class PoisonTaskTracker(Func<ReplayLimits> limits, CampaignLedger ledger)
 {
     private readonly Dictionary<ActivityId, HashSet<MemberKey>> _lost = [];
     private readonly SortedSet<ActivityId> _suspects = [];
