@@ -21,6 +21,7 @@ internal sealed class ActivityCheck(ActivitySpec activity, ProblemList problems)
         CheckOutputs();
         CheckFolder(activity.WorkingDirectory, NamedFolder.WorkingDir, "working directory");
         CheckFolder(activity.OutputDirectory, NamedFolder.OutputDir, "output directory");
+        new ControlCheck(activity, problems).Run();
         return Place();
     }
 

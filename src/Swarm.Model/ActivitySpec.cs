@@ -58,5 +58,38 @@ public sealed record ActivitySpec
     /// </summary>
     public bool IsIntermediate { get; init; }
 
+    /// <summary>Its priority among the ready activities of its owner; higher runs first. The default is 0.</summary>
+    public int Priority { get; init; }
+
+    /// <summary>The named concurrency limits that it counts against while it runs.</summary>
+    public IReadOnlyList<ConcurrencyLimit> Limits { get; init; } = [];
+
+    /// <summary>How a retry differs from the failed attempt; null for an immediate retry with the same limits.</summary>
+    public RetryPolicy? RetryPolicy { get; init; }
+
+    /// <summary>The files that are saved for its next attempt; null for none.</summary>
+    public CheckpointPolicy? Checkpoint { get; init; }
+
+    /// <summary>Those of <see cref="Outputs"/> that may be missing when it completes.</summary>
+    public IReadOnlyList<DataRef> OptionalOutputs { get; init; } = [];
+
+    /// <summary>Further outputs, whose names are known only after it has run.</summary>
+    public IReadOnlyList<OutputPattern> OutputPatterns { get; init; } = [];
+
+    /// <summary>The file that its program reads as standard input, below the working directory; null for none.</summary>
+    public string? StandardInput { get; init; }
+
+    /// <summary>The file that receives standard output, below the working directory; null for the log.</summary>
+    public string? StandardOutput { get; init; }
+
+    /// <summary>The file that receives standard error, below the working directory; null for the log.</summary>
+    public string? StandardError { get; init; }
+
+    /// <summary>
+    /// Regular expressions that fail the attempt if one matches a line of standard output or standard error, whatever
+    /// the exit code. They are valid with <see cref="System.Text.RegularExpressions.RegexOptions.NonBacktracking"/>.
+    /// </summary>
+    public IReadOnlyList<string> FailurePatterns { get; init; } = [];
+
     private static IReadOnlyDictionary<string, string> NoWords { get; } = new Dictionary<string, string>();
 }

@@ -4,13 +4,16 @@ namespace Swarm.Model;
 /// Finds everything that is wrong with a campaign as a whole; one activity alone is <see cref="ActivityCheck"/>'s.
 /// </summary>
 internal sealed class CampaignCheck(
-    string name, IReadOnlyList<ActivitySpec> activities, IReadOnlyList<CarriedFile> files)
+    string name, IReadOnlyList<ActivitySpec> activities, IReadOnlyList<CarriedFile> files, CampaignSettings settings)
 {
     private static readonly System.Collections.IComparer s_byPath = Comparer<object>.Create(
         (left, right) => string.CompareOrdinal(PathOf(left), PathOf(right)));
 
     /// <summary>Everything that was found.</summary>
     internal ProblemList Problems { get; } = new();
+
+    /// <summary>The campaign's settings.</summary>
+    internal CampaignSettings Settings => settings;
 
     /// <summary>The index of each name.</summary>
     internal Dictionary<string, int> Indexes { get; } = new(activities.Count, StringComparer.Ordinal);
@@ -29,6 +32,7 @@ internal sealed class CampaignCheck(
             return null;
         }
 
+        ControlCheck.CheckPriority(null, settings.Priority, Problems);
         CheckFiles();
         for (int i = 0; i < activities.Count; i++)
         {
@@ -144,7 +148,8 @@ internal sealed class CampaignCheck(
 
     private void CheckOutput(ActivitySpec activity, DataRef.Output output)
     {
-        if (Indexes.TryGetValue(output.Activity, out int index) && activities[index].Outputs.Count == 0)
+        if (Indexes.TryGetValue(output.Activity, out int index)
+            && activities[index] is { Outputs.Count: 0, OutputPatterns.Count: 0 })
         {
             Add(
                 activity.Name,

@@ -2,7 +2,7 @@ namespace Swarm.Model;
 
 /// <summary>
 /// A campaign that was checked: unique names, no cycle, every input made or external. Immutable; made only by
-/// <see cref="Create"/>, which reports every problem at once.
+/// <c>Create</c>, which reports every problem at once.
 /// </summary>
 public sealed class CampaignGraph
 {
@@ -17,6 +17,7 @@ public sealed class CampaignGraph
 
     private CampaignGraph(CampaignId id, string name, CampaignCheck check, AdjacencyList parents)
     {
+        Settings = check.Settings;
         Id = id;
         Name = name;
         Activities = check.Settled;
@@ -40,14 +41,29 @@ public sealed class CampaignGraph
     /// <summary>The files it brings along, in order of path.</summary>
     public IReadOnlyList<CarriedFile> Files { get; }
 
+    /// <summary>Its priority, and the campaign that it resumes.</summary>
+    public CampaignSettings Settings { get; }
+
+    /// <summary>Checks a campaign with default settings and makes its graph.</summary>
+    /// <exception cref="CampaignInvalidException">
+    /// Something is wrong; the first hundred problems are listed, more are counted.
+    /// </exception>
+    public static CampaignGraph Create(
+        CampaignId id, string name, IReadOnlyList<ActivitySpec> activities, IReadOnlyList<CarriedFile> files) =>
+        Create(id, name, activities, files, CampaignSettings.Default);
+
     /// <summary>Checks a campaign and makes its graph.</summary>
     /// <exception cref="CampaignInvalidException">
     /// Something is wrong; the first hundred problems are listed, more are counted.
     /// </exception>
     public static CampaignGraph Create(
-        CampaignId id, string name, IReadOnlyList<ActivitySpec> activities, IReadOnlyList<CarriedFile> files)
+        CampaignId id,
+        string name,
+        IReadOnlyList<ActivitySpec> activities,
+        IReadOnlyList<CarriedFile> files,
+        CampaignSettings settings)
     {
-        CampaignCheck check = new(name, activities, files);
+        CampaignCheck check = new(name, activities, files, settings);
         AdjacencyList? parents = check.Run();
         return parents is null
             ? throw new CampaignInvalidException(check.Problems.Kept, check.Problems.Unlisted)

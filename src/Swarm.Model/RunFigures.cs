@@ -12,4 +12,10 @@ public sealed record RunFigures(long StagedBytes = 0, long StagingMicros = 0, lo
 
     /// <summary>What its programs used.</summary>
     public ProgramUsage Usage { get; init; } = ProgramUsage.None;
+
+    /// <summary>Whether the outputs are those of an earlier run, so that no program was started.</summary>
+    public bool IsReused { get; init; }
+
+    /// <summary>In a resumed campaign, why the earlier result was not reused; otherwise empty.</summary>
+    public string RerunReason { get; init; } = "";
 }

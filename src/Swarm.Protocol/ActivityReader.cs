@@ -24,7 +24,7 @@ internal sealed class ActivityReader(List<CampaignProblem> problems)
         Options = ReadPairs(wire.Options),
         Environment = ReadPairs(wire.Environment),
         Inputs = ReadInputs(wire),
-        Outputs = ReadOutputs(wire),
+        Outputs = ReadOutputs(wire, wire.Outputs),
         After = ReadWords(wire.After),
         WorkingDirectory = ReadFolder(wire, wire.WorkingDirectory),
         OutputDirectory = ReadFolder(wire, wire.OutputDirectory),
@@ -35,7 +35,27 @@ internal sealed class ActivityReader(List<CampaignProblem> problems)
         ExpectedTime = ReadTime(wire, wire.ExpectedMicros),
         IsRepeatable = wire.Repeatable,
         IsIntermediate = wire.Intermediate,
+        Priority = wire.Priority,
+        Limits = wire.Limits.Count == 0
+            ? Array.Empty<ConcurrencyLimit>()
+            : [.. wire.Limits.Select(limit => new ConcurrencyLimit(_words.Get(limit.Name), limit.Max))],
+        RetryPolicy = wire.RetryPolicy is { } retry
+            ? new(retry.MemoryPercent, retry.TimePercent, ReadTime(wire, retry.DelayMicros) ?? TimeSpan.Zero)
+            : null,
+        Checkpoint = wire.Checkpoint is { } saved
+            ? new(ReadWords(saved.Paths), ReadTime(wire, saved.IntervalMicros), ReadTime(wire, saved.GraceMicros))
+            : null,
+        OptionalOutputs = ReadOutputs(wire, wire.OptionalOutputs),
+        OutputPatterns = wire.OutputPatterns.Count == 0
+            ? Array.Empty<OutputPattern>()
+            : [.. wire.OutputPatterns.Select(pattern => new OutputPattern(_words.Get(pattern.Glob), pattern.IsOptional))],
+        StandardInput = ReadOptional(wire.StandardInput),
+        StandardOutput = ReadOptional(wire.StandardOutput),
+        StandardError = ReadOptional(wire.StandardError),
+        FailurePatterns = ReadWords(wire.FailurePatterns),
     };
+
+    private string? ReadOptional(string text) => text.Length == 0 ? null : _words.Get(text);
 
     private string[] ReadWords(RepeatedField<string> wire)
     {
@@ -77,26 +97,29 @@ internal sealed class ActivityReader(List<CampaignProblem> problems)
         {
             if (Parsed(wire, _references, input.Reference) is { } reference)
             {
-                inputs[count++] = new ActivityInput(reference, _words.Get(input.Name), input.Executable);
+                inputs[count++] = new ActivityInput(reference, _words.Get(input.Name), input.Executable)
+                {
+                    IsReadOnly = input.ReadOnly,
+                };
             }
         }
 
         return count == inputs.Length ? inputs : inputs[..count];
     }
 
-    private DataRef[] ReadOutputs(V1.Activity wire)
+    private DataRef[] ReadOutputs(V1.Activity wire, RepeatedField<string> references)
     {
-        if (wire.Outputs.Count == 0)
+        if (references.Count == 0)
         {
             return [];
         }
 
-        DataRef[] outputs = new DataRef[wire.Outputs.Count];
+        DataRef[] outputs = new DataRef[references.Count];
         for (int i = 0; i < outputs.Length; i++)
         {
             // Something stands in for an unreadable output, lest its readers be told that there is none. No readable
             // reference has a control character, so it is mistaken for none.
-            outputs[i] = Parsed(wire, _references, wire.Outputs[i]) ?? new DataRef.Relative($"\0{i}");
+            outputs[i] = Parsed(wire, _references, references[i]) ?? new DataRef.Relative($"\0{i}");
         }
 
         return outputs;

@@ -22,6 +22,12 @@ internal static class ActivityWriter
             ExpectedMicros = MicrosOf(activity.ExpectedTime),
             Repeatable = activity.IsRepeatable,
             Intermediate = activity.IsIntermediate,
+            Priority = activity.Priority,
+            RetryPolicy = Write(activity.RetryPolicy),
+            Checkpoint = Write(activity.Checkpoint),
+            StandardInput = activity.StandardInput ?? "",
+            StandardOutput = activity.StandardOutput ?? "",
+            StandardError = activity.StandardError ?? "",
         };
         wire.Arguments.AddRange(activity.Arguments);
         WritePairs(activity.Options, wire.Options);
@@ -29,6 +35,12 @@ internal static class ActivityWriter
         wire.Inputs.AddRange(activity.Inputs.Select(Write));
         wire.Outputs.AddRange(activity.Outputs.Select(output => output.ToString()));
         wire.After.AddRange(activity.After);
+        wire.Limits.AddRange(
+            activity.Limits.Select(limit => new V1.ConcurrencyLimit { Name = limit.Name, Max = limit.Max }));
+        wire.OptionalOutputs.AddRange(activity.OptionalOutputs.Select(output => output.ToString()));
+        wire.OutputPatterns.AddRange(activity.OutputPatterns.Select(
+            pattern => new V1.OutputPattern { Glob = pattern.Glob, IsOptional = pattern.IsOptional }));
+        wire.FailurePatterns.AddRange(activity.FailurePatterns);
         return wire;
     }
 
@@ -46,6 +58,21 @@ internal static class ActivityWriter
         Reference = input.Ref.ToString(),
         Name = input.Name,
         Executable = input.Executable,
+        ReadOnly = input.IsReadOnly,
+    };
+
+    private static V1.RetryPolicy? Write(RetryPolicy? policy) => policy is null ? null : new()
+    {
+        MemoryPercent = policy.MemoryPercent,
+        TimePercent = policy.TimePercent,
+        DelayMicros = policy.Delay.Ticks / TimeSpan.TicksPerMicrosecond,
+    };
+
+    private static V1.CheckpointPolicy? Write(CheckpointPolicy? policy) => policy is null ? null : new()
+    {
+        Paths = { policy.Paths },
+        IntervalMicros = MicrosOf(policy.Interval),
+        GraceMicros = MicrosOf(policy.Grace),
     };
 
     /// <summary>In order of keys, because a map on the wire has the order in which it was filled.</summary>

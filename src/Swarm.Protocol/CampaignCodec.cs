@@ -60,6 +60,8 @@ public static class CampaignCodec
 
         piece.Activities.Clear();
         piece.Files.AddRange(graph.Files.Select(ActivityWriter.Write));
+        piece.Priority = graph.Settings.Priority;
+        piece.ResumeFrom = graph.Settings.ResumeFrom?.Text ?? "";
         piece.WriteTo(bytes);
         CampaignLimits.RequireEncodedSize(bytes.WrittenCount);
         return bytes.WrittenMemory;

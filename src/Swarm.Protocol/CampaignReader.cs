@@ -16,6 +16,9 @@ internal sealed class CampaignReader
     private static readonly uint s_name = Tag(V1.Campaign.NameFieldNumber);
     private static readonly uint s_activity = Tag(V1.Campaign.ActivitiesFieldNumber);
     private static readonly uint s_file = Tag(V1.Campaign.FilesFieldNumber);
+    private static readonly uint s_resume = Tag(V1.Campaign.ResumeFromFieldNumber);
+    private static readonly uint s_priority =
+        WireFormat.MakeTag(V1.Campaign.PriorityFieldNumber, WireFormat.WireType.Varint);
 
     private readonly List<CampaignProblem> _problems = [];
     private readonly List<ActivitySpec> _activities = [];
@@ -23,6 +26,7 @@ internal sealed class CampaignReader
     private readonly ActivityReader _reader;
     private string _id = "";
     private string _name = "";
+    private CampaignSettings _settings = CampaignSettings.Default;
     private int _unlisted;
 
     internal CampaignReader() => _reader = new ActivityReader(_problems);
@@ -73,7 +77,7 @@ internal sealed class CampaignReader
     {
         try
         {
-            return CampaignGraph.Create(id, _name, _activities, _files);
+            return CampaignGraph.Create(id, _name, _activities, _files, _settings);
         }
         catch (CampaignInvalidException more)
         {
@@ -95,9 +99,29 @@ internal sealed class CampaignReader
         {
             _name = input.ReadString();
         }
+        else if (tag == s_priority)
+        {
+            _settings = _settings with { Priority = input.ReadSInt32() };
+        }
+        else if (tag == s_resume)
+        {
+            ReadResumeFrom(input.ReadString());
+        }
         else
         {
             input.SkipLastField();
+        }
+    }
+
+    private void ReadResumeFrom(string text)
+    {
+        if (CampaignId.TryParse(text, out CampaignId earlier))
+        {
+            _settings = _settings with { ResumeFrom = earlier };
+        }
+        else if (text.Length > 0)
+        {
+            Add($"it resumes '{Printable.Of(text)}', which is not a campaign id", "'swarm campaign list' shows the ids");
         }
     }
 

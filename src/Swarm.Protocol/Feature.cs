@@ -10,10 +10,35 @@ namespace Swarm.Protocol;
 /// <param name="Description">What the user asked for, to complete "does not support …" in the error.</param>
 internal sealed record Feature(string Name, string Description)
 {
+    /// <summary>
+    /// The features of a campaign that every agent of the swarm must understand: they need protocol 6 to be active.
+    /// </summary>
+    internal static IReadOnlyList<Feature> CampaignControls { get; } =
+    [
+        new("priorities", "priorities")
+        {
+            IsUsedByCampaign = campaign =>
+                campaign.Settings.Priority != 0 || campaign.Activities.Any(activity => activity.Priority != 0),
+        },
+        new("resume", "resuming a campaign") { IsUsedByCampaign = campaign => campaign.Settings.ResumeFrom is not null },
+        OfActivity("concurrency-limits", "concurrency limits", activity => activity.Limits.Count > 0),
+        OfActivity("retry-policies", "retries with raised limits or a delay", activity => activity.RetryPolicy is not null),
+        OfActivity("checkpoints", "checkpoints", activity => activity.Checkpoint is not null),
+        OfActivity("optional-outputs", "optional outputs", activity => activity.OptionalOutputs.Count > 0),
+        OfActivity("output-patterns", "output patterns", activity => activity.OutputPatterns.Count > 0),
+        OfActivity(
+            "standard-streams",
+            "files for the standard streams",
+            activity => (activity.StandardInput ?? activity.StandardOutput ?? activity.StandardError) is not null),
+        OfActivity("failure-patterns", "failure patterns", activity => activity.FailurePatterns.Count > 0),
+        OfActivity("read-only-inputs", "read-only inputs", activity => activity.Inputs.Any(input => input.IsReadOnly)),
+    ];
+
     /// <summary>Every feature of this version. Add one for each addition that an older agent must not ignore.</summary>
     internal static IReadOnlyList<Feature> All { get; } =
     [
         new("strict-campaigns", "refusing campaigns with unknown fields"),
+        .. CampaignControls,
     ];
 
     /// <summary>Whether a campaign uses it; null if no campaign can.</summary>
@@ -21,4 +46,7 @@ internal sealed record Feature(string Name, string Description)
 
     /// <summary>Whether a request message of a unary or server-streaming method uses it; null if none can.</summary>
     internal Func<object, bool>? IsUsedByRequest { get; init; }
+
+    private static Feature OfActivity(string name, string description, Func<ActivitySpec, bool> isUsed) =>
+        new(name, description) { IsUsedByCampaign = campaign => campaign.Activities.Any(isUsed) };
 }

@@ -42,6 +42,8 @@ public static class ModelCodec
         RunMicros = figures.RunMicros,
         KeepMicros = figures.KeepMicros,
         Usage = Encode(figures.Usage),
+        Reused = figures.IsReused,
+        RerunReason = figures.RerunReason,
     };
 
     /// <summary>To the wire; nothing when nothing was measured.</summary>
@@ -76,6 +78,8 @@ public static class ModelCodec
             ? new RunFigures(wire.StagedBytes, Time(wire.StagingMicros), Time(wire.RunMicros), Time(wire.KeepMicros))
             {
                 Usage = Decode(wire.Usage),
+                IsReused = wire.Reused,
+                RerunReason = wire.RerunReason,
             }
             : throw new FormatException("a run's figures are negative");
     }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Swarm.Sdk.Authoring;
 
@@ -46,6 +47,94 @@ public sealed class Activity
         return this;
     }
 
+    /// <summary>Declares outputs that it does not always write. Readers get those that exist.</summary>
+    /// <param name="outputs">Files or folders, as for <see cref="Writes"/>.</param>
+    public Activity MayWrite(params string[] outputs)
+    {
+        _draft.OptionalOutputs = [.. _draft.OptionalOutputs, .. outputs];
+        return this;
+    }
+
+    /// <summary>Declares the files and folders that match a pattern as outputs.</summary>
+    /// <param name="pattern">
+    /// A pattern relative to the output directory, with <c>*</c>, <c>?</c>, <c>[...]</c> and <c>**</c>.
+    /// </param>
+    /// <param name="optional">Whether the activity completes although nothing matches.</param>
+    public Activity WritesMatching(string pattern, bool optional = false)
+    {
+        _draft.OutputPatterns = [.. _draft.OutputPatterns, new OutputPattern(pattern, optional)];
+        return this;
+    }
+
+    /// <summary>Reads one file and gives it to the program as standard input.</summary>
+    public Activity Stdin(Input file)
+    {
+        _draft.StandardInput = file;
+        return Reads(file);
+    }
+
+    /// <summary>Writes the program's standard output to a file, which is an output.</summary>
+    /// <param name="path">A path below the working directory.</param>
+    public Activity Stdout(string path)
+    {
+        _draft.StandardOutput = path;
+        return this;
+    }
+
+    /// <summary>Writes the program's standard error to a file, which is an output.</summary>
+    /// <param name="path">A path below the working directory; it may be that of <see cref="Stdout"/>.</param>
+    public Activity Stderr(string path)
+    {
+        _draft.StandardError = path;
+        return this;
+    }
+
+    /// <summary>Fails the attempt if the program prints a matching line, even if it exits with 0.</summary>
+    /// <param name="pattern">A regular expression, searched in each line of standard output and standard error.</param>
+    public Activity FailsOn([StringSyntax(StringSyntaxAttribute.Regex)] string pattern)
+    {
+        _draft.FailurePatterns = [.. _draft.FailurePatterns, pattern];
+        return this;
+    }
+
+    /// <summary>
+    /// Saves files of an unfinished attempt and gives them to the next attempt, on any agent. They are saved
+    /// periodically, and after SIGTERM at a time limit, drain or preemption.
+    /// </summary>
+    /// <param name="paths">Files or folders below the working directory.</param>
+    public Activity Checkpoint(params string[] paths)
+    {
+        CheckpointPolicy before = _draft.Checkpoint ?? new CheckpointPolicy([]);
+        _draft.Checkpoint = before with { Paths = [.. before.Paths, .. paths] };
+        return this;
+    }
+
+    /// <summary>Sets when the files of <see cref="Checkpoint"/> are saved.</summary>
+    /// <param name="interval">The time between saves while it runs.</param>
+    /// <param name="grace">The time that the program has between SIGTERM and SIGKILL; null for the default.</param>
+    public Activity CheckpointEvery(TimeSpan interval, TimeSpan? grace = null)
+    {
+        _draft.Checkpoint = new CheckpointPolicy(_draft.Checkpoint?.Paths ?? [], interval, grace);
+        return this;
+    }
+
+    /// <summary>Sets its priority among your ready activities. It does not affect the share of other users.</summary>
+    /// <param name="priority">-1000 to 1000; higher runs first. The default is 0.</param>
+    public Activity Priority(int priority)
+    {
+        _draft.Priority = priority;
+        return this;
+    }
+
+    /// <summary>Limits how many of your activities with this limit run at a time, on all agents together.</summary>
+    /// <param name="name">The limit's name, such as <c>"downloads"</c>; it is shared by all your campaigns.</param>
+    /// <param name="max">How many may run at a time.</param>
+    public Activity Limit(string name, int max)
+    {
+        _draft.Limits = [.. _draft.Limits.Where(limit => limit.Name != name), new ConcurrencyLimit(name, max)];
+        return this;
+    }
+
     /// <summary>Sets the working directory, by default <c>@agentdir/NAME</c>.</summary>
     public Activity WorksIn(string folder)
     {
@@ -91,6 +180,18 @@ public sealed class Activity
     {
         _draft.Retries = times;
         return this;
+    }
+
+    /// <summary>Retries it after a failure of its own, with raised limits or after a delay.</summary>
+    /// <param name="times">How often, 0 to 1000.</param>
+    /// <param name="memoryFactor">Multiplies the memory limit each time it runs out of memory; 1 to 100.</param>
+    /// <param name="timeFactor">Multiplies the time limit each time it runs out of time; 1 to 100.</param>
+    /// <param name="backoff">The wait before the first retry. It doubles with each further failure.</param>
+    public Activity Retry(int times, double memoryFactor = 1, double timeFactor = 1, TimeSpan backoff = default)
+    {
+        RetryPolicy policy = new((int)Math.Round(memoryFactor * 100), (int)Math.Round(timeFactor * 100), backoff);
+        _draft.RetryPolicy = policy == new RetryPolicy() ? null : policy;
+        return Retry(times);
     }
 
     /// <summary>Limits how long one attempt may run.</summary>

@@ -14,6 +14,9 @@ public sealed class Campaign
     /// <summary>The option by which a shell gets the line whole.</summary>
     internal const string ShellOption = "shell";
 
+    /// <summary>What <see cref="Bash"/> puts before a script, on its first line so that line numbers stay.</summary>
+    internal const string StrictMode = "set -euo pipefail; ";
+
     private readonly List<Activity> _activities = [];
 
     /// <summary>Begins a campaign.</summary>
@@ -40,7 +43,23 @@ public sealed class Campaign
     /// <summary>Its activities, in the order in which they were added.</summary>
     public IReadOnlyList<Activity> Activities => _activities;
 
+    /// <summary>
+    /// Its priority among your campaigns, -1000 to 1000; higher runs first. It does not affect the share of other users.
+    /// </summary>
+    public int Priority { get; set; }
+
     internal string File { get; }
+
+    /// <summary>
+    /// Adds an activity that runs a Bash script with <c>-euo pipefail</c>: a failing command, a failing part of a pipe
+    /// or an unset variable fails the activity.
+    /// </summary>
+    /// <param name="name">Its name, unique in the campaign.</param>
+    /// <param name="script">The script's text, of one or more lines.</param>
+    /// <param name="program">A program that is fetched into the working directory and made executable.</param>
+    public Activity Bash(string name, string script, Input? program = null) =>
+        // A campaign file that was saved on Windows has CRLF in its multi-line strings.
+        Shell(name, StrictMode + script.Replace("\r\n", "\n", StringComparison.Ordinal), program, "/bin/bash");
 
     /// <summary>Adds an activity that runs a program by a command line.</summary>
     /// <param name="name">Its name, unique in the campaign.</param>
@@ -204,7 +223,7 @@ public sealed class Campaign
     private static string TextOf(Input input) => Read(input)?.ToString() ?? input.Reference;
 
     // What is wrong with a reference is said with everything else, when the campaign is frozen.
-    private static DataRef? Read(Input input)
+    internal static DataRef? Read(Input input)
     {
         try
         {

@@ -8,6 +8,12 @@ namespace Swarm.Sdk;
 /// <param name="Name">Its path below the working directory; null for its usual name.</param>
 public readonly record struct Input(string Reference, string? Name = null)
 {
+    /// <summary>Whether the activity only reads it; see <see cref="ReadOnly"/>.</summary>
+    public bool IsReadOnly { get; init; }
+
+    /// <summary>The same, marked as never modified: it is shared instead of copied where that is safe.</summary>
+    public Input ReadOnly() => this with { IsReadOnly = true };
+
     /// <summary>The same under another name.</summary>
     /// <param name="name">A path below the working directory of the activity that reads it.</param>
     public Input As(string name) => this with { Name = name };

@@ -15,6 +15,12 @@ public static class ProtocolVersion
     /// </summary>
     public const int FoundingLimits = 5;
 
+    /// <summary>
+    /// Campaigns can have priorities, concurrency limits, checkpoints and retry policies, can resume another, and single
+    /// activities can be canceled.
+    /// </summary>
+    public const int CampaignControls = 6;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = FoundingLimits;
+    public const int Latest = CampaignControls;
 }

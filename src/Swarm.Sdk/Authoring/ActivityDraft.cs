@@ -43,4 +43,24 @@ internal sealed class ActivityDraft(string name, string plugin)
     internal bool IsRepeatable { get; set; }
 
     internal bool IsIntermediate { get; set; }
+
+    internal int Priority { get; set; }
+
+    internal IReadOnlyList<ConcurrencyLimit> Limits { get; set; } = [];
+
+    internal RetryPolicy? RetryPolicy { get; set; }
+
+    internal CheckpointPolicy? Checkpoint { get; set; }
+
+    internal IReadOnlyList<string> OptionalOutputs { get; set; } = [];
+
+    internal IReadOnlyList<OutputPattern> OutputPatterns { get; set; } = [];
+
+    internal Input? StandardInput { get; set; }
+
+    internal string? StandardOutput { get; set; }
+
+    internal string? StandardError { get; set; }
+
+    internal IReadOnlyList<string> FailurePatterns { get; set; } = [];
 }

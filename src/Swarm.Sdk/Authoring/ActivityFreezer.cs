@@ -16,6 +16,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
                 "write such values into files, and give the names of the files");
         }
 
+        DataRef[] optional = [.. _draft.OptionalOutputs.Select(Reference).OfType<DataRef>()];
         return new ActivitySpec
         {
             Name = _draft.Name,
@@ -24,7 +25,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             Options = _draft.Options,
             Environment = _draft.Environment,
             Inputs = Inputs(arguments),
-            Outputs = [.. _draft.Outputs.Select(Reference).OfType<DataRef>()],
+            Outputs = Outputs(optional),
             After = After(),
             WorkingDirectory = Folder(_draft.WorkingDirectory),
             OutputDirectory = Folder(_draft.OutputDirectory),
@@ -35,7 +36,55 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             ExpectedTime = _draft.ExpectedTime,
             IsRepeatable = _draft.IsRepeatable && !CampaignFreezer.IsFresh,
             IsIntermediate = _draft.IsIntermediate,
+            Priority = _draft.Priority,
+            Limits = _draft.Limits,
+            RetryPolicy = _draft.RetryPolicy,
+            Checkpoint = _draft.Checkpoint is { } saved
+                ? saved with { Paths = [.. saved.Paths.Select(Plain).Distinct()] } : null,
+            OptionalOutputs = optional,
+            OutputPatterns = [.. _draft.OutputPatterns.Select(pattern => pattern with { Glob = Plain(pattern.Glob) })],
+            StandardInput = StandardInput(),
+            StandardOutput = _draft.StandardOutput is { } output ? Plain(output) : null,
+            StandardError = _draft.StandardError is { } error ? Plain(error) : null,
+            FailurePatterns = _draft.FailurePatterns,
         };
+    }
+
+    // "./state/" means "state". Any other fault of a path is reported by the model's check.
+    private static string Plain(string path) =>
+        path.StartsWith("./", StringComparison.Ordinal) ? Plain(path[2..]) : path.TrimEnd('/');
+
+    private List<DataRef> Outputs(DataRef[] optional)
+    {
+        List<DataRef> outputs = [.. _draft.Outputs.Select(Reference).OfType<DataRef>(), .. optional];
+        foreach (string? stream in (ReadOnlySpan<string?>)[_draft.StandardOutput, _draft.StandardError])
+        {
+            if (stream is not null && Plain(stream) is var path && RefPath.IsPlain(path))
+            {
+                DataRef file = _draft.OutputDirectory is null
+                    ? new DataRef.Relative(path) : new DataRef.Folder(NamedFolder.WorkingDir, path);
+                if (!outputs.Contains(file))
+                {
+                    outputs.Add(file);
+                }
+            }
+        }
+
+        return outputs;
+    }
+
+    private string? StandardInput()
+    {
+        // A reference that cannot be read is reported with the inputs.
+        string? name = _draft.StandardInput is { } input && Campaign.Read(input) is { } reference
+            ? input.Name ?? ActivityInput.Of(reference).Name : null;
+        if (name is "")
+        {
+            Add("its standard input is a whole output", "name one file, as in .Stdin(other.Output[\"reads.fq\"])");
+            return null;
+        }
+
+        return name;
     }
 
     private Resources Needs()
@@ -94,7 +143,10 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
         }
     }
 
-    private ActivityInput? InputOf(InputDraft input) => Reference(input.Input.Reference) switch
+    private ActivityInput? InputOf(InputDraft input) =>
+        Named(input) is { } named ? named with { IsReadOnly = input.Input.IsReadOnly } : null;
+
+    private ActivityInput? Named(InputDraft input) => Reference(input.Input.Reference) switch
     {
         null => null,
         { } reference when input.Input.Name is { } name => new ActivityInput(reference, name, input.IsScript),

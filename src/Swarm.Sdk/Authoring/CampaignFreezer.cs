@@ -68,10 +68,11 @@ internal sealed class CampaignFreezer(Campaign campaign)
 
     private CampaignGraph Check(CampaignId id, ActivitySpec[] activities, IReadOnlyList<LocalFile> files)
     {
+        CampaignSettings settings = new() { Priority = campaign.Priority };
         try
         {
             CampaignGraph graph = CampaignGraph.Create(
-                id, campaign.Name, activities, [.. files.Select(file => file.Carried)]);
+                id, campaign.Name, activities, [.. files.Select(file => file.Carried)], settings);
             return _problems.Count == 0 ? graph : throw new CampaignInvalidException(_problems);
         }
         catch (CampaignInvalidException found) when (_problems.Count > 0 && found.Problems != _problems)

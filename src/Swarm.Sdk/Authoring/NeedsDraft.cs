@@ -9,6 +9,10 @@ internal sealed record NeedsDraft(double Cores, string? Memory, int Gpus)
     [
         ("KiB", 1L << 10), ("MiB", 1L << 20), ("GiB", 1L << 30), ("TiB", 1L << 40),
         ("KB", 1e3), ("MB", 1e6), ("GB", 1e9), ("TB", 1e12), ("B", 1),
+
+        // As Slurm, Docker and Java read them.
+        ("K", 1L << 10), ("M", 1L << 20), ("G", 1L << 30), ("T", 1L << 40),
+        ("Ki", 1L << 10), ("Mi", 1L << 20), ("Gi", 1L << 30), ("Ti", 1L << 40),
     ];
 
     /// <summary>The needs in the model's units, without the memory.</summary>

@@ -1,0 +1,17 @@
+namespace Swarm.Model;
+
+/// <summary>The settings of a campaign as a whole.</summary>
+public sealed record CampaignSettings
+{
+    /// <summary>The highest priority of a campaign or an activity. The lowest is its negative.</summary>
+    public const int MaxPriority = 1000;
+
+    /// <summary>The settings of a campaign that sets none.</summary>
+    public static CampaignSettings Default { get; } = new();
+
+    /// <summary>Its priority among the campaigns of its owner; higher runs first. The default is 0.</summary>
+    public int Priority { get; init; }
+
+    /// <summary>The earlier campaign whose unchanged results are reused; null for none.</summary>
+    public CampaignId? ResumeFrom { get; init; }
+}

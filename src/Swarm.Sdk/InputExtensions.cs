@@ -1,0 +1,11 @@
+namespace Swarm.Sdk;
+
+/// <summary>Marks references and outputs as read-only inputs, as in <c>.Reads("hpc://genome".ReadOnly())</c>.</summary>
+public static class InputExtensions
+{
+    /// <summary>A reference as an input that is never modified, and so is shared instead of copied.</summary>
+    public static Input ReadOnly(this string reference) => new Input(reference).ReadOnly();
+
+    /// <summary>An output as an input that is never modified, and so is shared instead of copied.</summary>
+    public static Input ReadOnly(this Output output) => Input.FromOutput(output).ReadOnly();
+}
