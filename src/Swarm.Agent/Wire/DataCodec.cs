@@ -13,6 +13,7 @@ internal static class DataCodec
         Digest = need.Digest is { } digest ? ModelCodec.Encode(digest) : null,
         At = need.At?.ToString() ?? "",
         SizeBytes = need.SizeBytes,
+        IsSizeOnly = need.IsSizeOnly,
     };
 
     internal static DataNeed Read(Raw.Need wire)
@@ -25,7 +26,10 @@ internal static class DataCodec
                 Checked.Count(wire.Number, "a need's number"),
                 digest,
                 at,
-                Checked.Count(wire.SizeBytes, "a content's length"));
+                Checked.Count(wire.SizeBytes, "a content's length"))
+            {
+                IsSizeOnly = wire.IsSizeOnly,
+            };
     }
 
     internal static Raw.Offer Write(DataOffer offer) => new()

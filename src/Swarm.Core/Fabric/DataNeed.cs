@@ -11,4 +11,10 @@ public sealed record DataNeed(long Number, Digest? Digest, DataRef.At? At, long 
     /// The activity that left it; null where that is not known. The log tells who may have it, so nobody else is told.
     /// </summary>
     public ActivityId? MadeBy { get; init; }
+
+    /// <summary>
+    /// Whether only the total size at <see cref="At"/> is wanted, for a bid. The holder then hashes nothing, and its
+    /// offer has no digest.
+    /// </summary>
+    public bool IsSizeOnly { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace Swarm.Core.Ledger;
 
-/// <summary>An activity that can run, in the order in which the swarm gives work away.</summary>
+/// <summary>An activity that can run, in its order within its campaign.</summary>
 /// <param name="Urgency">How much the policy wants it to go before others.</param>
 /// <param name="Accepted">The place of its campaign in the log; earlier campaigns go first among equals.</param>
 /// <param name="IsSuspect">Whether agents were lost with it; such go last of their campaign.</param>
@@ -9,12 +9,20 @@ namespace Swarm.Core.Ledger;
 internal readonly record struct ReadyActivity(
     long Urgency, ulong Accepted, bool IsSuspect, CampaignId Campaign, int Index) : IComparable<ReadyActivity>
 {
+    /// <summary>The priority that its author gave it; it counts before everything else.</summary>
+    internal short Priority { get; init; }
+
     /// <summary>The activity.</summary>
     internal ActivityId Activity => new(Campaign, Index);
 
     /// <inheritdoc/>
     public int CompareTo(ReadyActivity other)
     {
+        if (Priority != other.Priority)
+        {
+            return other.Priority.CompareTo(Priority);
+        }
+
         int urgency = other.Urgency.CompareTo(Urgency);
         if (urgency != 0)
         {

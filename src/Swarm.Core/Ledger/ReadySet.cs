@@ -18,6 +18,39 @@ internal sealed class ReadySet
     /// <summary>How many ever became ready.</summary>
     internal long Added { get; private set; }
 
+    /// <summary>The named concurrency limits.</summary>
+    internal ConcurrencyTable Limits { get; } = new();
+
+    /// <summary>What owners and campaigns hold.</summary>
+    internal FairShareTable Shares { get; } = new();
+
+    /// <summary>Whether an owner's campaigns get equal shares.</summary>
+    internal bool SharesFairly { get; init; }
+
+    /// <summary>Sets the position and time of the next entry, and the protocol version that applies to it.</summary>
+    internal void At(ulong sequence, long brokerMicros, int protocol)
+    {
+        Limits.At(sequence, protocol);
+        Shares.BrokerMicros = brokerMicros;
+    }
+
+    /// <summary>Counts an attempt that was opened.</summary>
+    internal void OnAssigned(CampaignRecord campaign, int index)
+    {
+        Limits.OnAssigned(campaign, index);
+        Shares.CountOpen(campaign, campaign.Graph.Activities[index].Resources, 1);
+    }
+
+    /// <summary>Counts an attempt that was closed.</summary>
+    internal void OnClosed(CampaignRecord campaign, int index)
+    {
+        Limits.OnClosed(campaign, index);
+        Shares.CountOpen(campaign, campaign.Graph.Activities[index].Resources, -1);
+    }
+
+    /// <summary>Adds an activity that became ready.</summary>
+    internal void Add(CampaignRecord campaign, int index) => Add(campaign.Ready(index));
+
     internal void Add(ReadyActivity ready)
     {
         Invariant.That(_buckets[Spread.Bucket(ready.Activity, _view)].Add(ready), "an activity becomes ready once");

@@ -42,6 +42,9 @@ internal sealed class BidMaker(
     /// <summary>Whether it bids for whatever is ready, as in a small swarm.</summary>
     internal bool IsAskedAll => _asked.IsAll;
 
+    /// <summary>What activities cost here.</summary>
+    internal CostModel Costs => costs;
+
     /// <summary>This agent was given something.</summary>
     internal void OnGiven() => _idleSince = null;
 

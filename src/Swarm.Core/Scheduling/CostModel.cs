@@ -13,6 +13,9 @@ internal sealed class CostModel(CoreSettings settings, LogFold fold, LinkTable l
 {
     private const int MaxChildren = 64;
 
+    /// <summary>The sizes of inputs at other agents.</summary>
+    internal InputSizeTable Sizes { get; } = new(fold);
+
     /// <summary>The terms that depend on the activity.</summary>
     internal BidItem Terms(CampaignRecord campaign, int index, MemberKey self)
     {

@@ -62,6 +62,10 @@ internal sealed class Marketplace(
         }
     }
 
+    /// <summary>Takes a holder's answer to a size query; answers to other needs are ignored.</summary>
+    internal void OnOffered(AgentId from, PeerMessage.Offered offered, Instant now) =>
+        _isTouched |= bids.Costs.Sizes.OnAnswer(from, offered, now);
+
     /// <summary>Takes note of what was given away.</summary>
     internal void OnOpened(ActivityId activity, MemberKey winner, MemberKey self)
     {

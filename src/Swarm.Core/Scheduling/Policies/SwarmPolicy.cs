@@ -15,6 +15,9 @@ internal sealed class SwarmPolicy : ISchedulingPolicy
     public bool BindsEarly => false;
 
     /// <inheritdoc/>
+    public bool SharesFairly => true;
+
+    /// <inheritdoc/>
     public long Urgency(ReadyWork work) => work.Graph.Rank(work.Index);
 
     /// <inheritdoc/>

@@ -1,0 +1,109 @@
+using Swarm.Core.Fabric;
+using Swarm.Core.Membership;
+
+namespace Swarm.Core.Scheduling;
+
+/// <summary>
+/// The sizes of files and folders at other agents (<c>AGENT://</c> inputs). The holder is asked when this agent first
+/// bids for an activity that reads one, and again when the answer is old or missing.
+/// </summary>
+internal sealed class InputSizeTable(LogFold fold)
+{
+    /// <summary>Size queries are numbered from here, apart from the needs of runs.</summary>
+    internal const long FirstNumber = 1L << 62;
+
+    private const int MaxEntries = 16_384;
+    private const int MaxQueriesAtOnce = 64;
+    private const long FirstRetryMicros = 1_000_000;
+    private const long RefreshMicros = 60_000_000;
+
+    private readonly Dictionary<DataRef.At, Entry> _entries = [];
+    private readonly Dictionary<long, Entry> _byNumber = [];
+    private readonly List<Entry> _due = [];
+    private long _number = FirstNumber;
+
+    /// <summary>Counts the answers that changed a size.</summary>
+    internal long Revision { get; private set; }
+
+    /// <summary>The size that the holder reported; null while it has not.</summary>
+    internal long? SizeOf(DataRef.At input) => _entries.GetValueOrDefault(input)?.SizeBytes;
+
+    /// <summary>Schedules a query unless a recent one exists.</summary>
+    internal void Want(DataRef.At input, Instant now)
+    {
+        if (_due.Count >= MaxQueriesAtOnce)
+        {
+            return;
+        }
+
+        if (!_entries.TryGetValue(input, out Entry? entry))
+        {
+            if (_entries.Count >= MaxEntries)
+            {
+                _entries.Clear();
+                _byNumber.Clear();
+            }
+
+            _entries[input] = _byNumber[_number] = entry = new Entry(input, _number++) { DueAt = now };
+        }
+
+        if (now >= entry.DueAt)
+        {
+            entry.DueAt = now.Plus(entry.WaitMicros);
+            entry.WaitMicros = Math.Min(RefreshMicros, 2 * entry.WaitMicros);
+            _due.Add(entry);
+        }
+    }
+
+    /// <summary>Sends the scheduled queries. An older agent is not asked: it would hash the whole input.</summary>
+    internal void Send(Outbox outbox)
+    {
+        foreach (Entry entry in _due)
+        {
+            Member? holder = fold.View.At(entry.Input.Place).FirstOrDefault(
+                member => fold.Views.Roster.ProtocolOf(member.Agent) >= ProtocolVersion.CampaignControls);
+            if (holder is not null)
+            {
+                entry.Asked = holder.Agent;
+                DataNeed need = new(entry.Number, null, entry.Input with { Digest = null }, 0) { IsSizeOnly = true };
+                outbox.Send(holder.Agent, new PeerMessage.Needed(need));
+            }
+        }
+
+        _due.Clear();
+    }
+
+    /// <summary>Takes an answer from the agent that was asked.</summary>
+    /// <returns>Whether it changed a size.</returns>
+    internal bool OnAnswer(AgentId from, PeerMessage.Offered answer, Instant now)
+    {
+        if (answer.Offer is not { } offer || !_byNumber.TryGetValue(answer.Number, out Entry? entry)
+            || entry.Asked != from)
+        {
+            return false;
+        }
+
+        bool isNew = entry.SizeBytes != offer.SizeBytes;
+        Revision += isNew ? 1 : 0;
+        entry.SizeBytes = offer.SizeBytes;
+        entry.DueAt = now.Plus(RefreshMicros);
+        entry.WaitMicros = FirstRetryMicros;
+        return isNew;
+    }
+
+    /// <summary>One path, and the state of its query.</summary>
+    private sealed class Entry(DataRef.At input, long number)
+    {
+        internal DataRef.At Input => input;
+
+        internal long Number => number;
+
+        internal AgentId Asked { get; set; }
+
+        internal long? SizeBytes { get; set; }
+
+        internal Instant DueAt { get; set; }
+
+        internal long WaitMicros { get; set; } = FirstRetryMicros;
+    }
+}
