@@ -64,7 +64,8 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
             }
 
             await RecordAsync(slot, child);
-            bool inTime = await EndsInTime(child, process.TimeLimit, cancellationToken);
+            bool inTime = await EndsInTime(
+                child, process.TimeLimit, confinement.Grace ?? options.KillGrace, cancellationToken);
             ProgramExit exit = await child.Ended;
             await GroupIsGone(child.Pid);
             return Result(exit, inTime, child, confinement);
@@ -163,7 +164,8 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
         }
     }
 
-    private async Task<bool> EndsInTime(ChildProcess child, TimeSpan? limit, CancellationToken cancellationToken)
+    private async Task<bool> EndsInTime(
+        ChildProcess child, TimeSpan? limit, TimeSpan grace, CancellationToken cancellationToken)
     {
         TimeSpan wait = limit is { } some && some < s_longest ? some : Timeout.InfiniteTimeSpan;
         try
@@ -173,21 +175,21 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
         }
         catch (TimeoutException)
         {
-            await End(child);
+            await End(child, grace);
             return false;
         }
         catch (OperationCanceledException)
         {
-            await End(child);
+            await End(child, grace);
             await GroupIsGone(child.Pid);
             throw;
         }
     }
 
     // A shell mostly dies at once of the signal that the programs behind it heed: they have the grace too.
-    private async Task End(ChildProcess child)
+    private async Task End(ChildProcess child, TimeSpan wait)
     {
-        using CancellationTokenSource grace = new(options.KillGrace, time);
+        using CancellationTokenSource grace = new(wait, time);
         child.Terminate();
         try
         {

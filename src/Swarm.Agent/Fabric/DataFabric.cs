@@ -73,6 +73,29 @@ internal sealed class DataFabric : IAsyncDisposable
     /// </summary>
     internal Task<Exception> Failed => _looks.Failed;
 
+    /// <summary>The digests of files that are read in place.</summary>
+    internal OutsideFiles Outside => _outside;
+
+    /// <summary>The services that move content for an attempt.</summary>
+    internal FabricTools ToolsFor(Workspace workspace, Travel travel) =>
+        new(_store, _fetcher, _ports, travel, workspace.InUse) { Remote = _remote, Small = _small };
+
+    /// <summary>Resolves an attempt's inputs to files.</summary>
+    internal InputPlanner PlannerFor(Workspace workspace, FabricTools tools) =>
+        new(workspace.Order, _facts, _local, tools);
+
+    /// <summary>Makes stored files the outputs of an attempt that did not run.</summary>
+    internal ValueTask<OutputManifest> AdoptAsync(
+        IReadOnlyList<OutputFile> files, Workspace workspace, CancellationToken cancellationToken) =>
+        _keeper.TellAsync(files, workspace, cancellationToken);
+
+    /// <summary>Uploads the outputs that belong outside the swarm.</summary>
+    internal ValueTask SendOutputsAsync(Workspace workspace, CancellationToken cancellationToken) =>
+        _sender.SendAsync(workspace, cancellationToken);
+
+    /// <summary>Starts removing superseded checkpoints and spent intermediate outputs.</summary>
+    internal void CollectGarbage() => _intermediates.Begin();
+
     /// <summary>Brings an attempt's inputs into its workspace.</summary>
     /// <param name="workspace">Where they are to lie; it is on disk.</param>
     /// <param name="announce">Called once if something has to travel.</param>
@@ -95,12 +118,7 @@ internal sealed class DataFabric : IAsyncDisposable
         }
 
         Travel travel = new(announce);
-        FabricTools tools = new(_store, _fetcher, _ports, travel, workspace.InUse)
-        {
-            Remote = _remote,
-            Small = _small,
-        };
-        InputPlanner planner = new(workspace.Order, _facts, _local, tools);
+        InputPlanner planner = PlannerFor(workspace, ToolsFor(workspace, travel));
         try
         {
             IReadOnlyList<PlannedFile>[] plans =
@@ -116,6 +134,7 @@ internal sealed class DataFabric : IAsyncDisposable
             return new Staging(staged, travel.Bytes, null)
             {
                 Key = Staging.KeyOf(plans.SelectMany(files => files)),
+                Plans = plans,
             };
         }
         catch (StagingEndedException ended)
@@ -194,6 +213,9 @@ internal sealed class DataFabric : IAsyncDisposable
         }
 
         _store.MarkUpload(digest);
+
+        // The copy may be a checkpoint that is superseded later.
+        _intermediates.Begin();
     }
 
     /// <summary>Brings content here that somebody asked for by its path at an agent, unless it lies here.</summary>
@@ -306,6 +328,11 @@ internal sealed class DataFabric : IAsyncDisposable
         if (need.At is not { } at || !_facts.IsMeantBy(at.Place) || _local.Find(at) is not { } path)
         {
             return null;
+        }
+
+        if (need.IsSizeOnly)
+        {
+            return Offer(default, LocalFiles.Walk(path).Sum(file => file.Facts.SizeBytes));
         }
 
         FileFacts? facts = FileCalls.FactsOf(path, follow: false);

@@ -15,6 +15,9 @@ internal sealed record Staging(IReadOnlyList<StagedInput> Inputs, long StagedByt
     /// <summary>Differs when an input is another than it was for an earlier attempt.</summary>
     internal string Key { get; init; } = "";
 
+    /// <summary>The files of each declared input.</summary>
+    internal IReadOnlyList<IReadOnlyList<PlannedFile>> Plans { get; init; } = [];
+
     /// <summary>The key of some files. To hash those that are read in place would cost a read of each.</summary>
     internal static string KeyOf(IEnumerable<PlannedFile> files)
     {

@@ -15,6 +15,9 @@ internal sealed class Confinement
     /// <summary>The size that none of their files may pass; 0 for no limit.</summary>
     internal long FileBytes { get; init; }
 
+    /// <summary>The time between SIGTERM and SIGKILL; null for the agent's setting.</summary>
+    internal TimeSpan? Grace { get; set; }
+
     /// <summary>The memory group they are in; null when the limit is kept by looking.</summary>
     internal MemoryCell? Cell { get; init; }
 
