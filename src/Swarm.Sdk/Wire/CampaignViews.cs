@@ -54,7 +54,10 @@ internal static class CampaignViews
     internal static Explanation Of(ExplainReply wire) => new([.. wire.Reasons], [.. wire.Candidates.Select(Of)]);
 
     internal static DataPlaces Of(LocateReply wire) =>
-        new([.. wire.Files.Select(ModelCodec.Decode)], [.. wire.Locations.Select(Of)]);
+        new([.. wire.Files.Select(ModelCodec.Decode)], [.. wire.Locations.Select(Of)])
+        {
+            EmptyDirectories = [.. wire.EmptyDirectories],
+        };
 
     internal static LogPiece Of(LogChunk wire) => new(wire.Content.Memory, wire.IsError);
 
