@@ -91,9 +91,15 @@ internal sealed class LogFold
             return;
         }
 
+        if (!entry.Event.IsKnownIn(Views.Protocol))
+        {
+            news.Ignored = $"protocol {Views.Protocol} has no such entry";
+            return;
+        }
+
         WorkMicros += Math.Clamp(entry.BrokerMicros - BrokerMicros, 0, Limits.MaxSilenceMicros);
         BrokerMicros = Math.Max(BrokerMicros, entry.BrokerMicros);
-        Ledger.At(entry.Sequence, BrokerMicros, WorkMicros);
+        Ledger.At(entry.Sequence, BrokerMicros, WorkMicros, Views.Protocol);
         Ledger.Hear(entry.Author);
         if (ViewLog.Concerns(entry.Event))
         {
@@ -163,6 +169,9 @@ internal sealed class LogFold
                 news.Ignored = trusted.Problem;
                 break;
             case PoolEvent.CampaignCanceled canceled:
+                Ledger.Cancel(canceled, news);
+                break;
+            case PoolEvent.ActivitiesCanceled canceled:
                 Ledger.Cancel(canceled, news);
                 break;
             case PoolEvent.CampaignRetried retried:

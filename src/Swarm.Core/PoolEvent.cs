@@ -11,6 +11,13 @@ public abstract record PoolEvent
     {
     }
 
+    /// <summary>
+    /// Whether agents of a protocol version know this kind of entry. They skip one that they do not know, so until the
+    /// version is active such an entry must have no effect, not even on the log's time.
+    /// </summary>
+    internal bool IsKnownIn(int protocol) =>
+        this is not ActivitiesCanceled || protocol >= ProtocolVersion.CampaignControls;
+
     /// <summary>The first entry: it founds the swarm, and its digest with its author is the swarm's id.</summary>
     /// <param name="Nonce">Thirty-two random bytes, so that no two swarms are alike.</param>
     /// <param name="Rules">What all its agents do alike.</param>
@@ -130,6 +137,16 @@ public abstract record PoolEvent
     {
         /// <inheritdoc/>
         public override string Wish => $"cancel {Campaign}";
+    }
+
+    /// <summary>Some activities are canceled, and the activities that depend on them are skipped.</summary>
+    /// <param name="Campaign">Their campaign.</param>
+    /// <param name="Activities">Their indexes. Those that are final stay as they are.</param>
+    /// <param name="Reason">One line for people.</param>
+    public sealed record ActivitiesCanceled(CampaignId Campaign, IReadOnlyList<int> Activities, string Reason) : Order
+    {
+        /// <inheritdoc/>
+        public override string Wish => $"cancel-activities {Campaign}";
     }
 
     /// <summary>

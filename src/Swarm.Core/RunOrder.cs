@@ -8,6 +8,18 @@ namespace Swarm.Core;
 public sealed record RunOrder(
     ActivityId Activity, Attempt Attempt, CampaignGraph Graph, IReadOnlyDictionary<int, ProducedOutput> Inputs)
 {
-    /// <summary>What its author said about it.</summary>
-    public ActivitySpec Spec => Graph.Activities[Activity.Index];
+    /// <summary>The activity as this attempt runs it.</summary>
+    public ActivitySpec Spec => Adjusted ?? Graph.Activities[Activity.Index];
+
+    /// <summary>The activity with raised limits, or without resources for a reuse check; null if as declared.</summary>
+    public ActivitySpec? Adjusted { get; init; }
+
+    /// <summary>The earlier result to check and adopt. An attempt that has one never starts a program.</summary>
+    public ReuseCandidate? Reuse { get; init; }
+
+    /// <summary>The checkpoint to continue from, or null.</summary>
+    public SavedCheckpoint? Checkpoint { get; init; }
+
+    /// <summary>The agents that may keep a copy of the attempt's checkpoints, in the order to try them.</summary>
+    public IReadOnlyList<Membership.Member> Replicas { get; init; } = [];
 }

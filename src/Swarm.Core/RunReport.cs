@@ -8,4 +8,8 @@ namespace Swarm.Core;
 /// <see cref="ActivityState.Running"/>.
 /// </param>
 /// <param name="Note">How far it is, in one line for people; may be empty.</param>
-public readonly record struct RunReport(ActivityId Activity, Attempt Attempt, ActivityState State, string Note = "");
+public readonly record struct RunReport(ActivityId Activity, Attempt Attempt, ActivityState State, string Note = "")
+{
+    /// <summary>The checkpoint that the run saved last, or null.</summary>
+    public SavedCheckpoint? Checkpoint { get; init; }
+}

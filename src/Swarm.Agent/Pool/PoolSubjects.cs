@@ -89,7 +89,7 @@ internal sealed class PoolSubjects
         PoolEvent.MemberCleared => "cleared",
         PoolEvent.ProtocolActivated => "protocol",
         PoolEvent.Trusted => "trusted",
-        PoolEvent.CampaignCanceled => "cancel",
+        PoolEvent.CampaignCanceled or PoolEvent.ActivitiesCanceled => "cancel",
         PoolEvent.CampaignRetried => "retry",
         PoolEvent.Assigned => "assigned",
         PoolEvent.Running => "running",

@@ -40,6 +40,7 @@ internal static class InputCodec
                 Activity = Write(run.Report.Activity, run.Report.Attempt),
                 State = ModelCodec.Encode(run.Report.State),
                 Note = run.Report.Note,
+                Checkpoint = ResumeCodec.Write(run.Report.Checkpoint),
             },
         },
         Says.RunEnded run => new V1.RecordedStep
@@ -48,6 +49,8 @@ internal static class InputCodec
             {
                 Activity = Write(run.Result.Activity, run.Result.Attempt),
                 Outcome = OutcomeCodec.Encode(run.Result.Outcome),
+                Provenance = ResumeCodec.Write(run.Result.Provenance),
+                Checkpoint = ResumeCodec.Write(run.Result.Checkpoint),
             },
         },
         _ => WriteData(input),
@@ -68,11 +71,18 @@ internal static class InputCodec
             ReadActivity(wire.Advanced.Activity),
             ReadAttempt(wire.Advanced.Activity),
             ModelCodec.Decode(wire.Advanced.State),
-            wire.Advanced.Note)),
+            wire.Advanced.Note)
+        {
+            Checkpoint = ResumeCodec.Read(wire.Advanced.Checkpoint),
+        }),
         Kind.Ended => new Says.RunEnded(new RunResult(
             ReadActivity(wire.Ended.Activity),
             ReadAttempt(wire.Ended.Activity),
-            OutcomeCodec.Decode(wire.Ended.Outcome))),
+            OutcomeCodec.Decode(wire.Ended.Outcome))
+        {
+            Provenance = ResumeCodec.Read(wire.Ended.Provenance),
+            Checkpoint = ResumeCodec.Read(wire.Ended.Checkpoint),
+        }),
         Kind.Wanted => new Says.DataWanted(DataCodec.Read(wire.Wanted) with
         {
             MadeBy = wire.MadeBy is null ? null : ReadActivity(wire.MadeBy),

@@ -158,6 +158,7 @@ internal static class PoolCodec
             ProtocolActivated = new Raw.ProtocolActivated { Protocol = activated.Protocol },
         },
         Says.Trusted trusted => new PoolEntry { Trusted = new Raw.Trusted { List = trusted.List } },
+        Says.ActivitiesCanceled canceled => new PoolEntry { ActivitiesCanceled = RunEntries.Write(canceled) },
         Says.CampaignRetried retried => new PoolEntry { CampaignRetried = RunEntries.Write(retried) },
         Says.Assigned assigned => new PoolEntry { Assigned = RunEntries.Write(assigned) },
         Says.Running running => new PoolEntry { Running = RunEntries.Write(running) },
@@ -191,6 +192,7 @@ internal static class PoolCodec
         {
             Asker = OwnerCodec.Read(entry.CampaignCanceled.Asker),
         },
+        Kind.ActivitiesCanceled => RunEntries.Read(entry.ActivitiesCanceled),
         Kind.CampaignRetried => RunEntries.Read(entry.CampaignRetried),
         Kind.Assigned => RunEntries.Read(entry.Assigned),
         Kind.Running => RunEntries.Read(entry.Running),

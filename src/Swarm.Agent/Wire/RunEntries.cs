@@ -26,6 +26,22 @@ internal static class RunEntries
         Asker = OwnerCodec.Read(wire.Asker),
     };
 
+    internal static Raw.ActivitiesCanceled Write(PoolEvent.ActivitiesCanceled canceled) => new()
+    {
+        CampaignId = canceled.Campaign.Text,
+        Activities = { canceled.Activities },
+        Reason = canceled.Reason,
+        Asker = OwnerCodec.Write(canceled.Asker),
+    };
+
+    internal static PoolEvent.ActivitiesCanceled Read(Raw.ActivitiesCanceled wire) => new(
+        CampaignId.Parse(wire.CampaignId),
+        [.. wire.Activities.Select(index => Checked.Count(index, "an activity's index"))],
+        wire.Reason)
+    {
+        Asker = OwnerCodec.Read(wire.Asker),
+    };
+
     internal static Raw.Assigned Write(PoolEvent.Assigned assigned)
     {
         Invariant.That(assigned.Slot == assigned.Certificate.Slot, "a certificate is for the slot it decides");
@@ -52,6 +68,14 @@ internal static class RunEntries
             wire.Note.AddRange(running.Runs.Select(run => run.Note));
         }
 
+        for (int i = 0; i < running.Runs.Count; i++)
+        {
+            if (ResumeCodec.Write(running.Runs[i].Checkpoint) is { } checkpoint)
+            {
+                wire.Checkpoints[i] = checkpoint;
+            }
+        }
+
         return wire;
     }
 
@@ -71,6 +95,9 @@ internal static class RunEntries
             runs[i] = state.IsOpen()
                 ? new RunReport(
                     lines[i].Activity, lines[i].Attempt, state, wire.Note.Count > 0 ? wire.Note[i] : "")
+                {
+                    Checkpoint = ResumeCodec.Read(wire.Checkpoints.GetValueOrDefault(i)),
+                }
                 : throw new FormatException($"a run does not report {state}");
         }
 
@@ -89,6 +116,8 @@ internal static class RunEntries
                 Index = run.Activity.Index,
                 Attempt = run.Attempt.Number,
                 Outcome = OutcomeCodec.Encode(run.Outcome),
+                Provenance = ResumeCodec.Write(run.Provenance),
+                Checkpoint = ResumeCodec.Write(run.Checkpoint),
             });
         }
 
@@ -106,7 +135,11 @@ internal static class RunEntries
     {
         ActivityId activity = new(
             ActivityColumns.At(campaigns, run.Campaign), Checked.Count(run.Index, "an activity's index"));
-        return new RunResult(activity, Checked.Attempt(run.Attempt), OutcomeCodec.Decode(run.Outcome));
+        return new RunResult(activity, Checked.Attempt(run.Attempt), OutcomeCodec.Decode(run.Outcome))
+        {
+            Provenance = ResumeCodec.Read(run.Provenance),
+            Checkpoint = ResumeCodec.Read(run.Checkpoint),
+        };
     }
 
     private static ActivityColumns ColumnsOf(Raw.Running wire) =>

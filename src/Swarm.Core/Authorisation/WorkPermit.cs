@@ -19,11 +19,12 @@ internal sealed class WorkPermit(CoreSettings settings, LogFold fold)
     /// <summary>Why an activity is not run here, for people; null when it is.</summary>
     internal string? WhyNot(CampaignRecord campaign, int index, AgentId self, long brokerMicros)
     {
-        ActivitySpec spec = campaign.Graph.Activities[index];
+        ActivitySpec spec = campaign.AttemptSpec(index);
         return WhyNotOwner(campaign.Owner, self)
             ?? settings.Capabilities.WhyNot(self, campaign.Owner, spec)
             ?? Data.WhyNot(self, settings.Capabilities, campaign.Owner, spec)
-            ?? WhyNotInTime(settings.Capabilities, campaign.Graph, index, brokerMicros);
+            ?? (campaign.IsReuseCheck(index)
+                ? null : WhyNotInTime(settings.Capabilities, campaign.Graph, index, brokerMicros));
     }
 
     /// <summary>Why nothing of an owner is run here now, whatever it is, for people; null when something may be.
@@ -36,7 +37,7 @@ internal sealed class WorkPermit(CoreSettings settings, LogFold fold)
     /// </summary>
     internal string? WhyNotInTime(Capabilities offered, CampaignGraph graph, int index, long brokerMicros) =>
         offered.EndsMicros == 0 ? null : offered.WhyNotInTime(
-            graph.Activities[index].TimeLimit is { } limit
+            (fold.Ledger.Find(graph.Id)?.Spec(index) ?? graph.Activities[index]).TimeLimit is { } limit
                 ? (long)limit.TotalMicroseconds : fold.History.Expect(graph, index, offered.SpeedPermille),
             brokerMicros);
 

@@ -56,6 +56,9 @@ internal struct ActivityRecord
     /// <summary>How many attempts were handed back or lost.</summary>
     internal ushort Releases;
 
+    /// <summary>How long its retry policy holds it back after it becomes ready, until it is assigned.</summary>
+    internal int DelayMillis;
+
     /// <summary>While it is created: how many of its parents are not completed.</summary>
     internal int OpenParents;
 
@@ -103,8 +106,9 @@ internal struct ActivityRecord
     /// From when on agents bid for it, by the broker's clock. The first time it is tried again at once, then ever
     /// later: what it was handed back for is seldom mended in a moment.
     /// </summary>
-    internal readonly long RestedMicros => ReadyMicros + (Releases < 2 ? 0
-        : Math.Min(LongestRestMicros, FirstRestMicros << Math.Min(Releases - 2, MostDoublings)));
+    internal readonly long RestedMicros => ReadyMicros + Math.Max(
+        DelayMillis * 1000L,
+        Releases < 2 ? 0 : Math.Min(LongestRestMicros, FirstRestMicros << Math.Min(Releases - 2, MostDoublings)));
 
     /// <summary>For how much longer nobody bids for it, in microseconds.</summary>
     internal readonly long RestMicros(long brokerMicros) => Math.Max(0, RestedMicros - brokerMicros);

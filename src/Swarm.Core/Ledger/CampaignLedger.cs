@@ -22,6 +22,7 @@ internal sealed class CampaignLedger
     private ulong _sequence;
     private long _micros;
     private long _workMicros;
+    private int _protocol;
 
     internal CampaignLedger(Func<ReplayLimits> limits, ISchedulingPolicy policy)
     {
@@ -46,8 +47,9 @@ internal sealed class CampaignLedger
     internal CampaignRecord? Find(CampaignId id) => _byId.GetValueOrDefault(id);
 
     /// <summary>Where and when the entry stands that is folded next.</summary>
-    internal void At(ulong sequence, long brokerMicros, long workMicros)
+    internal void At(ulong sequence, long brokerMicros, long workMicros, int protocol)
     {
+        _protocol = protocol;
         _sequence = sequence;
         _micros = brokerMicros;
         _workMicros = workMicros;
@@ -103,6 +105,7 @@ internal sealed class CampaignLedger
         CampaignRecord campaign = new(graph, submitted.Body, _sequence, _micros)
         {
             Owner = submitted.Owner with { Proof = null },
+            HasControls = _protocol >= ProtocolVersion.CampaignControls,
         };
         _campaigns.Add(graph.Id, campaign);
         _byId.Add(graph.Id, campaign);
@@ -146,6 +149,35 @@ internal sealed class CampaignLedger
         _moves.EndIfFinal(campaign, news);
     }
 
+    /// <summary>Applies the cancellation of some activities.</summary>
+    internal void Cancel(PoolEvent.ActivitiesCanceled canceled, FoldNews news)
+    {
+        CampaignRecord? campaign = Find(canceled.Campaign);
+        SortedSet<int> chosen = campaign is null ? []
+            : [.. canceled.Activities.Where(i => IsIndex(campaign, i) && !campaign.Activities[i].State.IsFinal())];
+        news.Ignored = chosen.Count == 0
+            ? "there is nothing to cancel" : campaign!.Take(canceled.Asker, "cancel its activities");
+        if (news.Ignored is not null)
+        {
+            return;
+        }
+
+        // All named activities first, so that one that depends on another is canceled and not skipped.
+        foreach (int index in chosen)
+        {
+            _moves.Close(campaign!, index, false, news);
+            _moves.Finish(
+                campaign!, index, ActivityState.Canceled, new Reason(ErrorCode.Canceled, canceled.Reason), news);
+        }
+
+        foreach (int index in chosen)
+        {
+            _moves.SkipBelow(campaign!, index, index, news);
+        }
+
+        _moves.EndIfFinal(campaign!, news);
+    }
+
     /// <summary>Folds a wish to try activities anew.</summary>
     internal void Retry(PoolEvent.CampaignRetried retried, FoldNews news)
     {
@@ -174,6 +206,7 @@ internal sealed class CampaignLedger
             record.Attempt = record.Attempt.Next;
             record.Tries = 0;
             record.Releases = 0;
+            record.DelayMillis = 0;
             campaign.Forgive(index);
             _losses.Forget(campaign, index);
             campaign.Set(index, ActivityState.Created);
@@ -246,6 +279,7 @@ internal sealed class CampaignLedger
         ref ActivityRecord record = ref campaign.Activities[index];
         _moves.Unexpect(campaign, index);
         campaign.Note(index, report.Note);
+        Save(campaign, index, report.Checkpoint);
         bool forward = report.State is ActivityState.StagingIn or ActivityState.Running && report.State > record.State;
         if (forward)
         {
@@ -268,6 +302,7 @@ internal sealed class CampaignLedger
         }
 
         int index = result.Activity.Index;
+        Save(campaign, index, result.Checkpoint);
         _moves.Close(campaign, index, result.Outcome is ActivityOutcome.Succeeded, news);
         switch (result.Outcome)
         {
@@ -286,6 +321,14 @@ internal sealed class CampaignLedger
         }
 
         _moves.EndIfFinal(campaign, news);
+    }
+
+    private static void Save(CampaignRecord campaign, int index, SavedCheckpoint? checkpoint)
+    {
+        if (checkpoint is not null && campaign.HasControls && campaign.Graph.Activities[index].Checkpoint is not null)
+        {
+            campaign.Checkpoints.Set(index, checkpoint);
+        }
     }
 
     /// <summary>Folds a new view: what members ran that it leaves out is opened anew, or given up.</summary>

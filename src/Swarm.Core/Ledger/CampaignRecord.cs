@@ -1,4 +1,5 @@
 using Swarm.Core.Authorisation;
+using Swarm.Core.Membership;
 using Swarm.Core.Scheduling.Policies;
 
 namespace Swarm.Core.Ledger;
@@ -6,11 +7,14 @@ namespace Swarm.Core.Ledger;
 /// <summary>One campaign as the log tells it.</summary>
 internal sealed class CampaignRecord
 {
+    private const int MaxReplicas = 4;
+
     private static readonly int s_states = Enum.GetValues<ActivityState>().Length;
 
     private readonly int[] _counts = new int[s_states];
     private readonly SortedDictionary<int, SortedSet<AgentId>> _shunned = [];
     private readonly SortedDictionary<int, string> _notes = [];
+    private Dictionary<int, ActivitySpec>? _raised;
 
     internal CampaignRecord(CampaignGraph graph, Digest body, ulong accepted, long brokerMicros)
     {
@@ -36,6 +40,15 @@ internal sealed class CampaignRecord
 
     /// <summary>The digest of the submitted bytes.</summary>
     internal Digest Body { get; }
+
+    /// <summary>Whether it was submitted under a protocol that has resume, checkpoints and retry policies.</summary>
+    internal bool HasControls { get; init; }
+
+    /// <summary>The checkpoints of its activities.</summary>
+    internal CheckpointTable Checkpoints { get; } = new();
+
+    /// <summary>What is known about reusing its results and those of earlier campaigns.</summary>
+    internal ReuseRecord Reuse { get; } = new();
 
     /// <summary>Whose campaign it is.</summary>
     internal CampaignOwner Owner { get; init; } = CampaignOwner.Nobody;
@@ -98,6 +111,54 @@ internal sealed class CampaignRecord
             Note(index, "");
         }
     }
+
+    /// <summary>An activity as its next attempt runs it: retries may have raised its limits.</summary>
+    internal ActivitySpec Spec(int index) =>
+        _raised is not null && _raised.TryGetValue(index, out ActivitySpec? raised) ? raised : Graph.Activities[index];
+
+    /// <summary>Sets the limits of an activity's further attempts.</summary>
+    internal void Raise(int index, ActivitySpec spec) => (_raised ??= [])[index] = spec;
+
+    /// <summary>An activity as its open attempt has it: a reuse check needs no resources and has no time limit.</summary>
+    internal ActivitySpec AttemptSpec(int index) => Reuse.CheckOf(index)?.Spec ?? Spec(index);
+
+    /// <summary>Whether the attempt of an activity only checks an earlier result.</summary>
+    internal bool IsReuseCheck(int index) => Reuse.CheckOf(index) is not null;
+
+    /// <summary>Whether an activity was completed with an earlier result.</summary>
+    internal bool IsReused(int index) => Reuse.IsReused(index);
+
+    /// <summary>Why an earlier result was not reused; empty if none was considered.</summary>
+    internal string RerunReason(int index) => Reuse.RerunReason(index);
+
+    /// <summary>The order for the open attempt of an activity.</summary>
+    internal RunOrder OrderOf(int index, Attempt attempt, MemberView view)
+    {
+        SortedDictionary<int, ProducedOutput> inputs = [];
+        foreach (int parent in Graph.Parents(index))
+        {
+            ActivityRecord made = Activities[parent];
+            inputs[parent] = new ProducedOutput(made.Holder.Agent, made.Outputs ?? OutputManifest.Empty);
+        }
+
+        ActivitySpec spec = AttemptSpec(index);
+        return new RunOrder(new ActivityId(Graph.Id, index), attempt, Graph, inputs)
+        {
+            Adjusted = ReferenceEquals(spec, Graph.Activities[index]) ? null : spec,
+            Reuse = Reuse.CheckOf(index)?.Candidate,
+            Checkpoint = Checkpoints.Of(index),
+            Replicas = spec.Checkpoint is null ? [] : ReplicasOf(index, view),
+        };
+    }
+
+    // Permanent agents come first: a pilot's disk goes with its job.
+    private Member[] ReplicasOf(int index, MemberView view) =>
+    [
+        .. view.Members.Where(member => member.Agent != Activities[index].Holder.Agent)
+            .OrderBy(member => member.Capabilities.EndsMicros != 0)
+            .ThenBy(member => Rng.Mix(Spread.Hash(Hash, index) ^ Spread.Hash(member.Agent.Text)))
+            .Take(MaxReplicas),
+    ];
 
     /// <summary>The place of an activity in the order of giving work away.</summary>
     internal ReadyActivity Ready(int index) =>

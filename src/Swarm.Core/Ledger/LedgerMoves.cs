@@ -47,9 +47,10 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
     {
         ref ActivityRecord record = ref campaign.Activities[index];
         record.DeadlineMicros = _workMicros + waitMicros;
-        if (record.State == ActivityState.Running && campaign.Graph.Activities[index].TimeLimit is { } limit)
+        if (record.State == ActivityState.Running && campaign.AttemptSpec(index) is { TimeLimit: { } limit } spec)
         {
-            long end = record.BeganWorkMicros + (long)limit.TotalMicroseconds + limits().LimitGraceMicros;
+            long end = record.BeganWorkMicros + (long)limit.TotalMicroseconds + limits().LimitGraceMicros
+                + (campaign.HasControls ? (long)(spec.Checkpoint?.Grace?.TotalMicroseconds ?? 0) : 0);
             record.DeadlineMicros = Math.Min(record.DeadlineMicros, end);
         }
 
@@ -77,6 +78,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         record.Outputs = succeeded.Outputs;
         record.BeganMicros = _micros - succeeded.Figures.RunMicros - succeeded.Figures.KeepMicros;
         campaign.Set(index, ActivityState.Completed);
+        campaign.Checkpoints.Set(index, null);
         _missing.Remove(new ActivityId(campaign.Graph.Id, index));
         long speed = View.Find(record.Holder.Agent)?.Capabilities.SpeedPermille ?? 1000;
         news.Ended.Add(new EndedRun(
@@ -109,7 +111,10 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         else if (failed.Code.IsRetryable() && record.Tries < campaign.Graph.Activities[index].Retries)
         {
             record.Tries++;
-            Tell(campaign, index, ActivityState.Failed, news, new Reason(failed.Code, failed.Message, failed.Figures));
+            string next = campaign.HasControls
+                ? RetryEscalation.Apply(campaign, index, failed.Code, View, _micros) : "";
+            Reason reason = new(failed.Code, failed.Message + next, failed.Figures);
+            Tell(campaign, index, ActivityState.Failed, news, reason);
             record.Attempt = record.Attempt.Next;
             campaign.Set(index, ActivityState.Created);
             Wait(campaign, index, news);
@@ -219,7 +224,10 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
     private bool Renew(CampaignRecord campaign, int index, Reason reason, FoldNews news)
     {
         ref ActivityRecord record = ref campaign.Activities[index];
-        record.Releases++;
+        // An interrupted attempt that advanced its checkpoint was not in vain: a long run may outlast many pilots.
+        bool hasAdvanced = campaign.Checkpoints.TakeProgress(index)
+            && reason.Code is ErrorCode.Draining or ErrorCode.JobLost or ErrorCode.AgentLost;
+        record.Releases = (ushort)(hasAdvanced ? 1 : record.Releases + 1);
         if (record.Releases > limits().MaxReleases)
         {
             string message = $"handed back {record.Releases} times; last: {reason.Message}";
@@ -246,8 +254,8 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         SkipBelow(campaign, index, index, news);
     }
 
-    // What depends on something that ended badly will never run.
-    private void SkipBelow(CampaignRecord campaign, int index, int culprit, FoldNews news)
+    /// <summary>Skips the activities that depend on one that will not complete.</summary>
+    internal void SkipBelow(CampaignRecord campaign, int index, int culprit, FoldNews news)
     {
         string because = $"'{campaign.Graph.Activities[culprit].Name}' {WordOf(campaign.Activities[culprit].State)}";
         Stack<int> below = new([index]);
@@ -319,6 +327,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         Ready.Remove(campaign.Ready(index));
         campaign.Set(index, ActivityState.Assigned);
         campaign.Activities[index].Holder = winner;
+        campaign.Activities[index].DelayMillis = 0;
         Hold(winner.Agent, campaign.Graph.Activities[index].Resources.MilliCores);
         Expect(campaign, index, limits().StartWaitMicros);
     }

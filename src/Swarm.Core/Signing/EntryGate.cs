@@ -38,7 +38,7 @@ public sealed class EntryGate
             PoolEvent.RingsInstalled rings => entry with { Event = Check(rings) },
             _ => entry,
         };
-        _brokerMicros = entry.Event is PoolEvent.ProtocolActivated
+        _brokerMicros = entry.Event is PoolEvent.ProtocolActivated || !entry.Event.IsKnownIn(_views.Protocol)
             ? _brokerMicros : Math.Max(_brokerMicros, entry.BrokerMicros);
         if (good.Event is PoolEvent.Assigned decided)
         {

@@ -18,9 +18,9 @@ internal sealed class FoldedLog
     private readonly Capabilities _offer;
 
     /// <summary>Begins a log of agents that all offer the same.</summary>
-    internal FoldedLog(int cores = 1)
+    internal FoldedLog(int cores = 1, long memoryBytes = 0)
     {
-        _offer = new Capabilities(["noop"], [], [], new Resources(1000 * cores), 1000);
+        _offer = new Capabilities(["noop"], [], [], new Resources(1000 * cores, memoryBytes), 1000);
         Settings = new CoreSettings { Capabilities = _offer, PublicKey = KeyOf("z"), Endpoint = "z:1" };
         Fold = new LogFold(Settings);
     }
@@ -33,8 +33,12 @@ internal sealed class FoldedLog
 
     internal List<AgentInput.PoolEntry> Log { get; } = [];
 
-    internal MemberKey Found(string name) => Come(
-        name, nonce => new PoolEvent.Founded(nonce, SwarmRules.Default, KeyOf(name), $"{name}:1", _offer));
+    internal MemberKey Found(string name, int protocol = ProtocolVersion.Latest) => Come(
+        name,
+        nonce => new PoolEvent.Founded(nonce, SwarmRules.Default, KeyOf(name), $"{name}:1", _offer)
+        {
+            Protocol = protocol,
+        });
 
     /// <summary>Has a process ask to join: a new one, or one that a view left out.</summary>
     internal MemberKey Join(string name, Incarnation before = default) => Join(name, _offer, before);

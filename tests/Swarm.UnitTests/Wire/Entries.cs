@@ -15,7 +15,7 @@ internal static class Entries
     internal static Gen<PoolEvent> All { get; } =
         Gen.OneOf(
             Founded, Joining, Leaving, Installed, Claimed, Present, Barred, Evicted, Cleared, Trusted,
-            Rings, Canceled, Retried, Assigned, Running, Finished, Activated);
+            Rings, Canceled, Retried, Assigned, Running, Finished, Activated, ActivitiesCanceled);
 
     private static Gen<int> Protocols => Gen.Elements(ProtocolVersion.Oldest, ProtocolVersion.Latest, int.MaxValue);
 
@@ -92,6 +92,23 @@ internal static class Entries
         from reason in Nouns.Texts
         select (PoolEvent)new PoolEvent.CampaignCanceled(campaign, reason);
 
+    private static Gen<PoolEvent> ActivitiesCanceled =>
+        from campaign in Nouns.Campaigns
+        from activities in Nouns.Ints.ArrayOf()
+        from reason in Nouns.Texts
+        select (PoolEvent)new PoolEvent.ActivitiesCanceled(campaign, activities, reason);
+
+    private static Gen<SavedCheckpoint?> Checkpoints =>
+        from digest in Nouns.Digests
+        from checkpoint in Gen.Elements(
+            null, new SavedCheckpoint(OutputManifest.Of([new OutputFile("state", 1, digest, false)]), digest))
+        select checkpoint;
+
+    private static Gen<Provenance?> Provenances =>
+        from digest in Nouns.Digests
+        from provenance in Gen.Elements(null, new Provenance([digest], null), new Provenance([], digest))
+        select provenance;
+
     private static Gen<PoolEvent> Retried =>
         from campaign in Nouns.Campaigns
         from activities in Nouns.Ints.ArrayOf()
@@ -117,11 +134,14 @@ internal static class Entries
         from attempt in Nouns.Attempts
         from state in Gen.Elements(ActivityState.Assigned, ActivityState.StagingIn, ActivityState.Running)
         from note in Nouns.Texts
-        select new RunReport(activity, attempt, state, note);
+        from checkpoint in Checkpoints
+        select new RunReport(activity, attempt, state, note) { Checkpoint = checkpoint };
 
     private static Gen<RunResult> Results =>
         from activity in Nouns.Activities
         from attempt in Nouns.Attempts
         from outcome in Outcomes.All
-        select new RunResult(activity, attempt, outcome);
+        from checkpoint in Checkpoints
+        from provenance in Provenances
+        select new RunResult(activity, attempt, outcome) { Checkpoint = checkpoint, Provenance = provenance };
 }
