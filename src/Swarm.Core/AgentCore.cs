@@ -243,6 +243,7 @@ public sealed class AgentCore
                 break;
             case PeerMessage.Offered offered:
                 _needs.OnOffered(peer.From.Agent, offered, _agent, _now, outbox);
+                _market.OnOffered(peer.From.Agent, offered, _now);
                 break;
             default:
                 OnMember(peer, outbox);

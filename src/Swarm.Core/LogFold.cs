@@ -100,6 +100,7 @@ internal sealed class LogFold
         WorkMicros += Math.Clamp(entry.BrokerMicros - BrokerMicros, 0, Limits.MaxSilenceMicros);
         BrokerMicros = Math.Max(BrokerMicros, entry.BrokerMicros);
         Ledger.At(entry.Sequence, BrokerMicros, WorkMicros, Views.Protocol);
+        Ledger.Ready.At(entry.Sequence, BrokerMicros, Views.Protocol);
         Ledger.Hear(entry.Author);
         if (ViewLog.Concerns(entry.Event))
         {

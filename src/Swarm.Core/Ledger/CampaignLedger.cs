@@ -263,6 +263,7 @@ internal sealed class CampaignLedger
         // Judged by the log as it stands here: a report that came in time voids the line.
         return item.IsRevocation ? record.State.IsOpen() && record.DeadlineMicros < _workMicros
             : record.State == ActivityState.Queued && _moves.View.Has(item.Winner)
+                && Ready.Limits.Admits(campaign, index)
                 && WhyNotGiven(item.Activity, item.Winner.Agent) is null
                 && !IsLeftToOthers(campaign, index, item.Winner.Agent, _micros);
     }

@@ -162,7 +162,10 @@ internal sealed class CampaignRecord
 
     /// <summary>The place of an activity in the order of giving work away.</summary>
     internal ReadyActivity Ready(int index) =>
-        new(Activities[index].Urgency, Accepted, Activities[index].IsSuspect, Graph.Id, index);
+        new(Activities[index].Urgency, Accepted, Activities[index].IsSuspect, Graph.Id, index)
+        {
+            Priority = (short)Graph.Activities[index].Priority,
+        };
 
     /// <summary>An activity as policies see it.</summary>
     internal ReadyWork Work(int index) =>

@@ -16,7 +16,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
     private long _workMicros;
 
     /// <summary>The activities that can run.</summary>
-    internal ReadySet Ready { get; } = new();
+    internal ReadySet Ready { get; } = new() { SharesFairly = policy.SharesFairly };
 
     /// <summary>By when the holders of open attempts have to be heard of again.</summary>
     internal DeadlineTable Deadlines { get; } = new();
@@ -317,7 +317,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         record.Holder = default;
         record.Urgency = policy.Urgency(campaign.Work(index));
         campaign.Set(index, ActivityState.Queued);
-        Ready.Add(campaign.Ready(index));
+        Ready.Add(campaign, index);
         Tell(campaign, index, ActivityState.Queued, news, Reason.None);
     }
 
@@ -329,6 +329,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         campaign.Activities[index].Holder = winner;
         campaign.Activities[index].DelayMillis = 0;
         Hold(winner.Agent, campaign.Graph.Activities[index].Resources.MilliCores);
+        Ready.OnAssigned(campaign, index);
         Expect(campaign, index, limits().StartWaitMicros);
     }
 
@@ -343,6 +344,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         else if (record.State.IsOpen())
         {
             Unexpect(campaign, index);
+            Ready.OnClosed(campaign, index);
             Hold(record.Holder.Agent, -campaign.Graph.Activities[index].Resources.MilliCores);
             news.Closed.Add((new ActivityId(campaign.Graph.Id, index), record.Attempt, record.Holder, accepted));
         }

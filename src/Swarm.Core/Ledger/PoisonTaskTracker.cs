@@ -66,7 +66,7 @@ internal sealed class PoisonTaskTracker(Func<ReplayLimits> limits, CampaignLedge
                 Suspect(campaign, activity.Index);
                 if (isReady)
                 {
-                    ledger.Ready.Add(campaign.Ready(activity.Index));
+                    ledger.Ready.Add(campaign, activity.Index);
                 }
             }
         }
