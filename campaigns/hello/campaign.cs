@@ -2,8 +2,8 @@
 using Swarm.Sdk;
 
 var campaign = new Campaign("hello");
-Activity greet = campaign.Shell("greet", "echo hello, swarm > hello.txt", shell: "/bin/bash").Writes("hello.txt");
-Activity shout = campaign.Shell("shout", "tr a-z A-Z < hello.txt > loud.txt", shell: "/bin/bash")
+Activity greet = campaign.Bash("greet", "echo hello, swarm > hello.txt").Writes("hello.txt");
+Activity shout = campaign.Bash("shout", "tr a-z A-Z < hello.txt > loud.txt")
     .Reads(greet.Output).Writes("loud.txt");
 
 CampaignRun run = await campaign.DispatchAsync();

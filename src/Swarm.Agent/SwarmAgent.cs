@@ -319,7 +319,9 @@ public sealed class SwarmAgent : IAsyncDisposable
             new DataCalls(parts, copies),
             new AgentCalls(parts, state),
             new MemberCalls(parts, door),
-            new OverlayCalls(parts));
+            new OverlayCalls(parts),
+            new ActivityListing(parts),
+            new ReadBarrier(parts, _parts.Pool.EndOfLogAsync));
         return new ControlService(
             calls, new Callers(new CallerCheck(_parts.Identity.Credentials, log), _parts.Owners, log));
     }

@@ -41,7 +41,8 @@ internal sealed class CommandHost : IDisposable
     internal async Task<int> RunAsync(string[] args, TimeProvider time, CancellationToken cancellationToken)
     {
         CommandBinder binder = new(Terminal, _variable, time);
-        ParseResult parsed = SwarmCommands.Create(binder).Parse(args.Length == 0 ? ["--help"] : args, s_plainWords);
+        ParseResult parsed = SwarmCommands.Create(binder).Parse(
+            args.Length == 0 ? ["--help"] : Campaign.ResumeOption.Disambiguate(args), s_plainWords);
         if (parsed.Errors.Count > 0)
         {
             return Refuse(parsed);

@@ -20,7 +20,11 @@ internal sealed record Feature(string Name, string Description)
             IsUsedByCampaign = campaign =>
                 campaign.Settings.Priority != 0 || campaign.Activities.Any(activity => activity.Priority != 0),
         },
-        new("resume", "resuming a campaign") { IsUsedByCampaign = campaign => campaign.Settings.ResumeFrom is not null },
+        new("resume", "resuming a campaign")
+        {
+            IsUsedByCampaign = campaign => campaign.Settings.ResumeFrom is not null,
+            IsUsedByRequest = request => request is V1.ListCampaignsRequest { OwnName.Length: > 0 },
+        },
         OfActivity("concurrency-limits", "concurrency limits", activity => activity.Limits.Count > 0),
         OfActivity("retry-policies", "retries with raised limits or a delay", activity => activity.RetryPolicy is not null),
         OfActivity("checkpoints", "checkpoints", activity => activity.Checkpoint is not null),
@@ -38,6 +42,11 @@ internal sealed record Feature(string Name, string Description)
     internal static IReadOnlyList<Feature> All { get; } =
     [
         new("strict-campaigns", "refusing campaigns with unknown fields"),
+        new("activity-lists", "listing activities") { IsUsedByRequest = request => request is V1.ListActivitiesRequest },
+        new("activity-cancel", "canceling single activities")
+        {
+            IsUsedByRequest = request => request is V1.CancelActivitiesRequest,
+        },
         .. CampaignControls,
     ];
 

@@ -262,8 +262,35 @@ public sealed class Activity
     {
         string[] texts = [.. values.Select(value => string.Create(CultureInfo.InvariantCulture, $"{value}"))];
         _draft.TornValue ??= texts.FirstOrDefault(ElementGrid.IsTorn);
+        _draft.HasGrid = true;
         _draft.Options[ElementGrid.Option] = ElementGrid.Multiply(
             _draft.Options.GetValueOrDefault(ElementGrid.Option), names, texts);
+        return this;
+    }
+
+    /// <summary>
+    /// Gives a map one element for each row of a sample sheet. The command names a column as <c>{column}</c>, with
+    /// <c>_</c> for each space or brace in the column's name.
+    /// </summary>
+    public Activity ForEach(SampleSheet sheet)
+    {
+        // A column of notes with line breaks cannot be sent, which matters only if the command uses it.
+        string command = _draft.Line ?? string.Join(' ', _draft.Arguments);
+        (string Column, string Name)[] columns =
+        [
+            .. sheet.Columns
+                .Select(column => (Column: column, Name: string.Concat(
+                    column.Select(c => char.IsWhiteSpace(c) || c is '{' or '}' ? '_' : c))))
+                .Where(one => command.Contains($"{{{one.Name}}}", StringComparison.Ordinal)
+                    || !sheet.Any(row => ElementGrid.IsTorn(row[one.Column]))),
+        ];
+        _draft.TornValue ??= sheet.SelectMany(row => columns.Select(one => row[one.Column]))
+            .FirstOrDefault(ElementGrid.IsTorn);
+        _draft.HasGrid = true;
+        _draft.Options[ElementGrid.Option] = ElementGrid.Multiply(
+            _draft.Options.GetValueOrDefault(ElementGrid.Option),
+            [.. columns.Select(one => one.Name)],
+            [.. sheet.Select(row => string.Join('\t', columns.Select(one => row[one.Column])))]);
         return this;
     }
 

@@ -18,6 +18,7 @@ public sealed class Campaign
     internal const string StrictMode = "set -euo pipefail; ";
 
     private readonly List<Activity> _activities = [];
+    private string? _resumes;
 
     /// <summary>Begins a campaign.</summary>
     /// <param name="name">What people call it.</param>
@@ -51,6 +52,22 @@ public sealed class Campaign
     internal string File { get; }
 
     /// <summary>
+    /// Reuses the results of an earlier campaign where nothing has changed, as <c>swarm campaign run --resume</c> does.
+    /// </summary>
+    /// <param name="earlier">An id, the beginning of one, or a name; null for your last campaign of this name.</param>
+    public Campaign Resume(string? earlier = null)
+    {
+        _resumes = earlier ?? CampaignResume.Last;
+        return this;
+    }
+
+    /// <summary>Reads a sample sheet: a CSV or TSV file whose first row names the columns.</summary>
+    /// <param name="path">Its path; a relative one starts at the folder of the campaign file.</param>
+    /// <exception cref="SwarmException">It cannot be read or is malformed; the message names the line.</exception>
+    public SampleSheet ReadSheet(string path) =>
+        Sheets.SheetReader.Read(CampaignFolder.Of(File).Resolve(path), path);
+
+    /// <summary>
     /// Adds an activity that runs a Bash script with <c>-euo pipefail</c>: a failing command, a failing part of a pipe
     /// or an unset variable fails the activity.
     /// </summary>
@@ -68,7 +85,10 @@ public sealed class Campaign
     /// one.
     /// </param>
     /// <param name="script">A program or script that is fetched into the working directory under its base name.</param>
-    /// <param name="shell">An interpreter that gets the line whole, such as <c>"/bin/bash"</c>; null for none.</param>
+    /// <param name="shell">
+    /// An interpreter that gets the line whole; null for none. A shell ignores a failure unless it is that of the last
+    /// command, so prefer <see cref="Bash"/>.
+    /// </param>
     public Activity Shell(string name, string line, Input? script = null, string? shell = null)
     {
         ActivityDraft draft = shell is null
@@ -120,7 +140,7 @@ public sealed class Campaign
     }
 
     /// <summary>
-    /// Adds an activity that runs one command for each element that <see cref="Activity.ForEach"/> gives it, as many at
+    /// Adds an activity that runs one command for each element that <c>ForEach</c> gives it, as many at
     /// a time as it needs cores.
     /// </summary>
     /// <param name="name">Its name, unique in the campaign.</param>
@@ -211,10 +231,16 @@ public sealed class Campaign
     internal Task<FrozenCampaign> FreezeAsync(CancellationToken cancellationToken) =>
         new CampaignFreezer(this).FreezeAsync(cancellationToken);
 
-    private static async Task<IReadOnlyList<string>> SendAsync(
+    private async Task<IReadOnlyList<string>> SendAsync(
         SwarmClient client, FrozenCampaign frozen, CancellationToken cancellationToken)
     {
-        IReadOnlyList<string> warnings = await client.SubmitAsync(frozen, cancellationToken).ConfigureAwait(false);
+        if ((CampaignResume.Requested ?? _resumes) is { } earlier && !CampaignFreezer.IsFresh)
+        {
+            frozen = await CampaignResume.ApplyAsync(frozen, earlier, client, cancellationToken).ConfigureAwait(false);
+        }
+
+        IReadOnlyList<string> warnings =
+            [.. frozen.Warnings, .. await client.SubmitAsync(frozen, cancellationToken).ConfigureAwait(false)];
         await CampaignNotice.AnnounceAsync(frozen, warnings, cancellationToken).ConfigureAwait(false);
         return warnings;
     }

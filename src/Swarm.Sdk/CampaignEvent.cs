@@ -29,7 +29,14 @@ public sealed record CampaignEvent(
             : Agent.Length > 0 ? $"{State} on {Agent}"
             : $"{State}";
         string which = Attempt > 1 ? $" (attempt {Attempt})" : "";
-        string why = Message.Length > 0 ? $": {Printable.Of(Message, 400)}" : "";
+        string why = Cost.IsReused ? " (reused)" : Message.Length > 0 ? $": {Printable.Of(Headline(Message), 400)}" : "";
         return $"{Time.ToLocalTime():HH:mm:ss} {who} {what}{which}{why}";
+    }
+
+    /// <summary>The first line of a failure's message, without the program's output that follows it.</summary>
+    internal static string Headline(string message)
+    {
+        string line = message.Split('\n', 2)[0];
+        return line.EndsWith(':') && line.LastIndexOf("; ", StringComparison.Ordinal) is > 0 and int cut ? line[..cut] : line;
     }
 }

@@ -59,6 +59,7 @@ public sealed class CampaignRun : IDisposable
     public async IAsyncEnumerable<CampaignEvent> Events(
         long after = 0, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
+        Authoring.CampaignNotice.ExitIfDetached();
         long told = Volatile.Read(ref _lastSeen);
         await foreach (CampaignEvent change in _client.WatchAsync(Id, after, told, cancellationToken)
             .ConfigureAwait(false))
@@ -80,6 +81,10 @@ public sealed class CampaignRun : IDisposable
     /// <exception cref="SwarmException">No agent answers.</exception>
     public Task<CampaignReport> ShowAsync(CancellationToken cancellationToken = default) =>
         _client.ShowCampaignAsync(Id, cancellationToken: cancellationToken);
+
+    /// <summary>Fetches its final outputs; see <see cref="SwarmClient.SaveResultsAsync"/>.</summary>
+    public Task<IReadOnlyList<string>> SaveResultsAsync(string folder, CancellationToken cancellationToken = default) =>
+        _client.SaveResultsAsync(Id, folder, OutputScope.Final, cancellationToken);
 
     /// <summary>Ends the watching, not the campaign.</summary>
     public void Dispose()

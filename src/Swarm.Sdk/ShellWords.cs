@@ -169,6 +169,6 @@ public static class ShellWords
     {
         string shown = c == '\n' ? "\\n" : c.ToString();
         return new FormatException(
-            $"'{shown}' is a matter for a shell: quote it, or pass the line whole with shell: \"/bin/bash\"");
+            $"'{shown}' is a matter for a shell: quote it, or use campaign.Bash(name, script)");
     }
 }

@@ -87,8 +87,78 @@ public sealed class SwarmClient : IDisposable
 
     /// <summary>The id of a campaign, whatever a user called it.</summary>
     internal async Task<string> IdOfAsync(string campaign, CancellationToken cancellationToken) =>
-        (await ShowCampaignAsync(campaign, new ActivityPage(Limit: 1), cancellationToken).ConfigureAwait(false))
-            .Summary.Id;
+        (await SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false)).Id;
+
+    /// <summary>A campaign without its activities and outputs.</summary>
+    internal async Task<CampaignSummary> SummaryOfAsync(string campaign, CancellationToken cancellationToken)
+    {
+        ShowCampaignRequest request = new() { Campaign = campaign, Limit = 1, SkipPublished = -1 };
+        return CampaignViews.Of(await _link.AskAsync((c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken)
+            .ConfigureAwait(false)).Summary;
+    }
+
+    /// <summary>The caller's own campaigns of one name, newest first; at most a hundred.</summary>
+    internal async Task<IReadOnlyList<CampaignSummary>> OwnCampaignsAsync(
+        string name, CancellationToken cancellationToken)
+    {
+        ListCampaignsReply reply = await _link.AskAsync(
+            (c, r, o) => c.ListCampaignsAsync(r, o), new ListCampaignsRequest { OwnName = name }, cancellationToken)
+                .ConfigureAwait(false);
+        return [.. reply.Campaigns.Select(CampaignViews.Of)];
+    }
+
+    /// <summary>The activities of a campaign that match a filter, in the order in which they were added.</summary>
+    /// <param name="campaign">An id, the beginning of one, a name, or <c>last</c>.</param>
+    /// <param name="filter">Which activities; null for all.</param>
+    /// <param name="cancellationToken">Ends the listing.</param>
+    public async IAsyncEnumerable<Views.ActivitySummary> ListActivitiesAsync(
+        string campaign, ActivityFilter? filter = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        filter ??= new ActivityFilter();
+        ListActivitiesRequest request = new()
+        {
+            Campaign = campaign,
+            States = { filter.States.Select(Protocol.ModelCodec.Encode) },
+            Agent = filter.Agent,
+            NamePattern = filter.Name,
+            Outputs = filter.Outputs switch
+            {
+                OutputScope.Final => ListActivitiesRequest.Types.Outputs.Final,
+                OutputScope.All => ListActivitiesRequest.Types.Outputs.Kept,
+                _ => ListActivitiesRequest.Types.Outputs.Ignored,
+            },
+        };
+        while (true)
+        {
+            ListActivitiesReply page = await _link.AskAsync(
+                (c, r, o) => c.ListActivitiesAsync(r, o), request, cancellationToken).ConfigureAwait(false);
+            foreach (Protocol.V1.ActivitySummary activity in page.Activities)
+            {
+                yield return CampaignViews.Of(activity);
+            }
+
+            if (page.NextIndex <= request.FromIndex)
+            {
+                yield break;
+            }
+
+            (request.Campaign, request.FromIndex) = (page.CampaignId, page.NextIndex);
+        }
+    }
+
+    /// <summary>
+    /// Fetches the results of a campaign, each as <c>FOLDER/ACTIVITY/path</c>. Activities that have not completed are
+    /// left out. Files of the same name are replaced, and others stay.
+    /// </summary>
+    /// <param name="campaign">An id, the beginning of one, a name, or <c>last</c>.</param>
+    /// <param name="folder">The folder to write to; it is created if necessary.</param>
+    /// <param name="scope">Which outputs are results.</param>
+    /// <param name="cancellationToken">Stops fetching; no partial file stays.</param>
+    /// <returns>The full paths of the files that were written.</returns>
+    /// <exception cref="IOException">The folder cannot be written.</exception>
+    public Task<IReadOnlyList<string>> SaveResultsAsync(
+        string campaign, string folder, OutputScope scope = OutputScope.Final, CancellationToken cancellationToken = default) =>
+        new ResultDownload(this, folder).SaveAsync(campaign, scope, cancellationToken);
 
     /// <summary>The changes of a campaign after a number, and then as they come, until it ends.</summary>
     /// <param name="campaign">Its id.</param>
@@ -115,6 +185,27 @@ public sealed class SwarmClient : IDisposable
             Order = _link.ProveOrder($"cancel {id}"),
         };
         return (await _link.AskAsync((c, r, o) => c.CancelCampaignAsync(r, o), request, cancellationToken)
+            .ConfigureAwait(false)).Canceled;
+    }
+
+    /// <summary>Cancels activities and skips those that depend on them; the rest of the campaign continues.</summary>
+    /// <param name="campaign">An id, the beginning of one, a name, or <c>last</c>.</param>
+    /// <param name="activities">Their names.</param>
+    /// <param name="reason">Why; it is kept with the activities.</param>
+    /// <param name="cancellationToken">Stops waiting for the answer.</param>
+    /// <returns>How many of them had not ended.</returns>
+    public async Task<int> CancelActivitiesAsync(
+        string campaign, IReadOnlyList<string> activities, string reason = "", CancellationToken cancellationToken = default)
+    {
+        string id = await IdToSignAsync(campaign, cancellationToken).ConfigureAwait(false);
+        CancelActivitiesRequest request = new()
+        {
+            Campaign = id,
+            Activities = { activities },
+            Reason = reason,
+            Order = _link.ProveOrder($"cancel-activities {id}"),
+        };
+        return (await _link.AskAsync((c, r, o) => c.CancelActivitiesAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false)).Canceled;
     }
 

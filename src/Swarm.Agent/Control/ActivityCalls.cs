@@ -40,6 +40,11 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
                     reply.Reasons.Add($"attempt {last.Attempt} ended so: {last.Message}");
                 }
 
+                if (Right.Has(caller, campaign))
+                {
+                    reply.Reasons.AddRange(Reuse(campaign.Graph, index));
+                }
+
                 reply.Reasons.AddRange(Damaged(campaign, index));
                 reply.Candidates.AddRange(
                     core.Reading.Candidacies(campaign.Graph, index, campaign.Owner, parts.Facts.Agent, now)
@@ -47,6 +52,20 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
                 return reply;
             },
             cancellationToken);
+
+    private IEnumerable<string> Reuse(CampaignGraph graph, int index)
+    {
+        IReadOnlyList<CampaignChange> history = parts.Watch.HistoryOf(new ActivityId(graph.Id, index));
+        if (history is [.., { Figures.IsReused: true }])
+        {
+            yield return "it did not run: an earlier result was reused, because nothing that it depends on has changed";
+        }
+        else if (history.LastOrDefault(change => change.Figures is { RerunReason.Length: > 0 }) is { } rerun)
+        {
+            string earlier = graph.Settings.ResumeFrom is { } id ? $"the result of campaign {id}" : "an earlier result";
+            yield return $"{earlier} was not reused: {Printable.Of(rerun.Figures!.RerunReason, 500)}";
+        }
+    }
 
     // What an activity reads or made, and this agent found damaged on its disk.
     private IEnumerable<string> Damaged(CampaignReading campaign, int index)
@@ -150,6 +169,7 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
         reply.Command.AddRange(spec.Arguments);
         reply.Inputs.AddRange(spec.Inputs.Select(input => input.Ref.ToString()));
         reply.DeclaredOutputs.AddRange(spec.Outputs.Select(output => output.ToString()));
+        reply.DeclaredOutputs.AddRange(spec.OutputPatterns.Select(pattern => pattern.Glob));
         reply.History.AddRange(parts.Watch.HistoryOf(new ActivityId(campaign.Graph.Id, index))
             .Select(change => ControlMapping.Write(change, campaign.Graph)));
         return (reply, OutputPages.Choose(campaign, [index], request.SkipOutputs));

@@ -166,6 +166,8 @@ internal sealed class AgentCalls(ControlParts parts, AgentState state)
             State = state.IsStopping ? "stopping" : core.IsDraining ? "draining" : isMember ? "ready" : "starting",
             Endpoint = parts.Facts.Endpoint,
             Folded = reading.Folded,
+            Protocol = reading.Protocol,
+            MaxProtocol = reading.ProtocolOf(parts.Facts.Agent),
             Running = reading.Running,
             Queued = reading.Queued,
             Offered = ModelCodec.Encode(parts.Facts.Capabilities.Resources),

@@ -28,14 +28,17 @@ internal sealed class CampaignCalls(ControlParts parts, CampaignDoor door)
     }
 
     internal Task<V1.ListCampaignsReply> ListAsync(
-        V1.ListCampaignsRequest request, CancellationToken cancellationToken) =>
+        V1.ListCampaignsRequest request, CampaignOwner caller, CancellationToken cancellationToken) =>
         parts.Loop.AskAsync(
             (core, _) =>
             {
                 V1.ListCampaignsReply reply = new();
                 reply.Campaigns.AddRange(core.Reading.Campaigns
+                    .Select(id => core.Reading.Find(id)!)
+                    .Where(campaign => request.OwnName.Length == 0
+                        || (campaign.Graph.Name == request.OwnName && campaign.Owner.Name == caller.Name))
                     .Take(request.Limit > 0 ? request.Limit : DefaultList)
-                    .Select(id => Summaries.Of(core.Reading.Find(id)!)));
+                    .Select(campaign => Summaries.Of(campaign, parts.Watch)));
                 return reply;
             },
             cancellationToken);
@@ -97,6 +100,31 @@ internal sealed class CampaignCalls(ControlParts parts, CampaignDoor door)
         return new V1.CancelCampaignReply { CampaignId = id.Text, Canceled = !isFinal };
     }
 
+    internal async Task<V1.CancelActivitiesReply> CancelActivitiesAsync(
+        V1.CancelActivitiesRequest request, CampaignOwner caller, CancellationToken cancellationToken)
+    {
+        (CampaignId id, int[] open, long lastChange) = await parts.Loop.AskAsync(
+            (core, _) =>
+            {
+                CampaignReading found = CampaignSelector.Campaign(core.Reading, request.Campaign);
+                Right.Require(caller, found, "cancel its activities");
+                CampaignPreconditions.RequireProtocol(core.Reading, "canceling single activities");
+                int[] named = request.Activities.Count > 0
+                    ? [.. request.Activities.Select(name => CampaignSelector.Activity(found, name)).Distinct()]
+                    : throw new SwarmException(ErrorCode.BadReference, "name at least one activity to cancel");
+                return (found.Graph.Id, Array.FindAll(named, index => !found.Activity(index).State.IsFinal()), found.LastChange);
+            },
+            cancellationToken);
+        if (open.Length > 0)
+        {
+            string reason = request.Reason.Length > 0 ? request.Reason : $"canceled by {caller}";
+            await door.ChangeAsync(
+                new PoolEvent.ActivitiesCanceled(id, open, Printable.Of(reason, 500)), id, lastChange, request.Order, cancellationToken);
+        }
+
+        return new V1.CancelActivitiesReply { CampaignId = id.Text, Canceled = open.Length };
+    }
+
     internal async Task<V1.RetryCampaignReply> RetryAsync(
         V1.RetryCampaignRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
@@ -111,8 +139,8 @@ internal sealed class CampaignCalls(ControlParts parts, CampaignDoor door)
             cancellationToken);
         if (bad > 0)
         {
-            await door.RetryAsync(
-                new PoolEvent.CampaignRetried(id, chosen), lastChange, request.Order, cancellationToken);
+            await door.ChangeAsync(
+                new PoolEvent.CampaignRetried(id, chosen), id, lastChange, request.Order, cancellationToken);
         }
 
         return new V1.RetryCampaignReply { CampaignId = id.Text, Reopened = bad };
@@ -122,7 +150,7 @@ internal sealed class CampaignCalls(ControlParts parts, CampaignDoor door)
         CoreReading reading, V1.ShowCampaignRequest request, CampaignOwner caller)
     {
         CampaignReading campaign = CampaignSelector.Campaign(reading, request.Campaign);
-        V1.ShowCampaignReply reply = new() { Summary = Summaries.Of(campaign) };
+        V1.ShowCampaignReply reply = new() { Summary = Summaries.Of(campaign, parts.Watch) };
         int limit = request.Limit > 0 ? request.Limit : DefaultPage;
         reply.Activities.AddRange(Enumerable.Range(0, campaign.Graph.Activities.Count)
             .Where(

@@ -82,24 +82,26 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
     }
 
     /// <summary>
-    /// Has activities tried anew; whoever watches after the answer does not see the campaign's old end as its end.
+    /// Appends an order and waits for the campaign's next change, so that a later watch does not end at the old state.
     /// </summary>
-    /// <param name="retried">What is tried anew.</param>
+    /// <param name="order">The retry or cancellation.</param>
+    /// <param name="campaign">The campaign that it changes.</param>
     /// <param name="lastChange">The number of the campaign's last change before.</param>
     /// <param name="signed">Who wants it.</param>
     /// <param name="cancellationToken">Gives up.</param>
-    internal async Task RetryAsync(
-        PoolEvent.CampaignRetried retried,
+    internal async Task ChangeAsync(
+        PoolEvent.Order order,
+        CampaignId campaign,
         long lastChange,
         V1.SignedOrder? signed,
         CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = new(s_limit, parts.Time);
-        await AppendAsync(retried, signed, cancellationToken);
+        await AppendAsync(order, signed, cancellationToken);
         await WhenReadAsync(
-            end => parts.Watch.WhenPastAsync(retried.Campaign, lastChange, end),
-            $"the retry of {retried.Campaign} is in the log, which this agent has not read as far: "
-            + $"'swarm campaign show {retried.Campaign}' shows when it has",
+            end => parts.Watch.WhenPastAsync(campaign, lastChange, end),
+            $"the order for {campaign} is in the log, which this agent has not read as far: "
+            + $"'swarm campaign show {campaign}' shows when it has",
             limit.Token,
             cancellationToken);
     }
@@ -196,6 +198,7 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
                         ErrorCode.NotReady, "the agent has not joined its swarm yet; try again soon");
                 }
 
+                CampaignPreconditions.Require(document.Graph, document.Owner, core.Reading);
                 IReadOnlyList<string> problems = allowUnplaceable
                     ? [] : Unplaceable(document.Graph, document.Owner, core.Reading);
                 return problems.Count == 0

@@ -53,6 +53,9 @@ internal sealed class CampaignWatch
     /// <summary>The graph of a campaign, or null.</summary>
     internal CampaignGraph? GraphOf(CampaignId campaign) => _stories.GetValueOrDefault(campaign)?.Graph;
 
+    /// <summary>How many activities of a campaign completed with an earlier result.</summary>
+    internal int ReusedIn(CampaignId campaign) => _stories.GetValueOrDefault(campaign)?.Reused ?? 0;
+
     /// <summary>The changes of one activity so far.</summary>
     internal IReadOnlyList<CampaignChange> HistoryOf(ActivityId activity) =>
         _stories.GetValueOrDefault(activity.Campaign)?.Of(activity.Index) ?? [];
@@ -106,6 +109,8 @@ internal sealed class CampaignWatch
 
         internal CampaignGraph Graph => graph;
 
+        internal int Reused { get; private set; }
+
         internal void Add(CampaignChange change)
         {
             TaskCompletionSource? told = null;
@@ -114,6 +119,8 @@ internal sealed class CampaignWatch
                 _changes.Add(change);
                 if (change.Activity >= 0)
                 {
+                    Reused += (change.Figures is { IsReused: true } ? 1 : 0)
+                        - (_last[change.Activity]?.Figures is { IsReused: true } ? 1 : 0);
                     _last[change.Activity] = change;
                 }
 

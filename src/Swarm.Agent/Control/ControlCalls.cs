@@ -7,6 +7,8 @@ namespace Swarm.Agent.Control;
 /// <param name="Agents">Answers for this agent and the list of all.</param>
 /// <param name="Members">Puts other agents out and lets them in again.</param>
 /// <param name="Overlay">Shows the rings.</param>
+/// <param name="Listing">Lists activities.</param>
+/// <param name="Barrier">Catches up with the log before a campaign is looked up.</param>
 internal sealed record ControlCalls(
     CampaignCalls Campaigns, ActivityCalls Activities, DataCalls Data, AgentCalls Agents, MemberCalls Members,
-    OverlayCalls Overlay);
+    OverlayCalls Overlay, ActivityListing Listing, ReadBarrier Barrier);

@@ -40,45 +40,58 @@ internal sealed class ControlService(ControlCalls calls, Callers callers) : V1.C
 
     public override Task<V1.ListCampaignsReply> ListCampaigns(
         V1.ListCampaignsRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (_, token) => calls.Campaigns.ListAsync(request, token));
+        AnswerAsync(context, "", (caller, token) => calls.Campaigns.ListAsync(request, caller, token));
 
     public override Task<V1.ShowCampaignReply> ShowCampaign(
         V1.ShowCampaignRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (caller, token) => calls.Campaigns.ShowAsync(request, caller, token));
+        AnswerAsync(context, request.Campaign, (caller, token) => calls.Campaigns.ShowAsync(request, caller, token));
 
     public override Task WatchCampaign(
         V1.WatchCampaignRequest request,
         IServerStreamWriter<V1.CampaignChange> responseStream,
         ServerCallContext context) =>
-        StreamAsync(context, responseStream, (caller, token) => calls.Campaigns.WatchAsync(request, caller, token));
+        StreamAsync(
+            context, request.Campaign, responseStream, (caller, token) => calls.Campaigns.WatchAsync(request, caller, token));
 
     public override Task<V1.CancelCampaignReply> CancelCampaign(
         V1.CancelCampaignRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (caller, token) => calls.Campaigns.CancelAsync(request, caller, token));
+        AnswerAsync(context, request.Campaign, (caller, token) => calls.Campaigns.CancelAsync(request, caller, token));
+
+    public override Task<V1.CancelActivitiesReply> CancelActivities(
+        V1.CancelActivitiesRequest request, ServerCallContext context) =>
+        AnswerAsync(
+            context, request.Campaign, (caller, token) => calls.Campaigns.CancelActivitiesAsync(request, caller, token));
 
     public override Task<V1.RetryCampaignReply> RetryCampaign(
         V1.RetryCampaignRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (caller, token) => calls.Campaigns.RetryAsync(request, caller, token));
+        AnswerAsync(context, request.Campaign, (caller, token) => calls.Campaigns.RetryAsync(request, caller, token));
+
+    public override Task<V1.ListActivitiesReply> ListActivities(
+        V1.ListActivitiesRequest request, ServerCallContext context) =>
+        AnswerAsync(context, request.Campaign, (caller, token) => calls.Listing.ListAsync(request, caller, token));
 
     public override Task<V1.ActivityReply> ShowActivity(V1.ActivityRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (caller, token) => calls.Activities.ShowAsync(request, caller, token));
+        AnswerAsync(context, request.Campaign, (caller, token) => calls.Activities.ShowAsync(request, caller, token));
 
     public override Task<V1.ExplainReply> ExplainActivity(V1.ActivityRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (caller, token) => calls.Activities.ExplainAsync(request, caller, token));
+        AnswerAsync(context, request.Campaign, (caller, token) => calls.Activities.ExplainAsync(request, caller, token));
 
     public override Task ActivityLogs(
         V1.LogsRequest request, IServerStreamWriter<V1.LogChunk> responseStream, ServerCallContext context) =>
-        StreamAsync(context, responseStream, (caller, token) => calls.Activities.LogsAsync(request, caller, token));
+        StreamAsync(
+            context, request.Campaign, responseStream, (caller, token) => calls.Activities.LogsAsync(request, caller, token));
 
     public override Task Fetch(
         V1.FetchRequest request, IServerStreamWriter<V1.FetchChunk> responseStream, ServerCallContext context) =>
-        StreamAsync(context, responseStream, (caller, token) => calls.Data.FetchAsync(request, caller, token));
+        StreamAsync(
+            context, CampaignOf(request.Reference), responseStream, (caller, token) => calls.Data.FetchAsync(request, caller, token));
 
     public override Task<V1.LocateReply> Locate(V1.LocateRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (caller, token) => calls.Data.LocateAsync(request, caller, token));
+        AnswerAsync(
+            context, CampaignOf(request.Reference), (caller, token) => calls.Data.LocateAsync(request, caller, token));
 
     public override Task<V1.TransfersReply> Transfers(V1.TransfersRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (_, token) => calls.Data.TransfersAsync(request, token));
+        AnswerAsync(context, request.Campaign, (_, token) => calls.Data.TransfersAsync(request, token));
 
     public override Task<V1.AgentStatusReply> AgentStatus(V1.AgentStatusRequest request, ServerCallContext context) =>
         AnswerAsync(context, (_, token) => calls.Agents.StatusAsync(token));
@@ -115,13 +128,31 @@ internal sealed class ControlService(ControlCalls calls, Callers callers) : V1.C
 
     private Task<bool> StreamAsync<T>(
         ServerCallContext context,
+        string? campaign,
         IServerStreamWriter<T> responses,
         Func<CampaignOwner, CancellationToken, IAsyncEnumerable<T>> answer) =>
-        AnswerAsync(context, async (caller, token) =>
+        AnswerAsync(context, campaign, async (caller, token) =>
         {
             await responses.WriteAllAsync(answer(caller, token), token);
             return true;
         });
+
+    // For requests that name a campaign, which another agent may have accepted a moment ago.
+    private Task<T> AnswerAsync<T>(
+        ServerCallContext context, string? campaign, Func<CampaignOwner, CancellationToken, Task<T>> answer) =>
+        AnswerAsync(context, async (caller, token) =>
+        {
+            if (campaign is not null)
+            {
+                await calls.Barrier.WaitAsync(campaign, token);
+            }
+
+            return await answer(caller, token);
+        });
+
+    // Null for a digest and for AGENT://path.
+    private static string? CampaignOf(string reference) =>
+        reference.Split('/', 2) is [var campaign, _] && !campaign.EndsWith(':') ? campaign : null;
 
     private async Task<T> AnswerAsync<T>(
         ServerCallContext context, Func<CampaignOwner, CancellationToken, Task<T>> answer)

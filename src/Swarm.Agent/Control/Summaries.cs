@@ -7,7 +7,7 @@ namespace Swarm.Agent.Control;
 /// <summary>Puts what the core believes into words for people and programs.</summary>
 internal static class Summaries
 {
-    internal static V1.CampaignSummary Of(CampaignReading campaign) => new()
+    internal static V1.CampaignSummary Of(CampaignReading campaign, CampaignWatch watch) => new()
     {
         Id = campaign.Graph.Id.Text,
         Name = campaign.Graph.Name,
@@ -23,6 +23,8 @@ internal static class Summaries
         EndedMicros = campaign.EndedMicros,
         LastChange = campaign.LastChange,
         Owner = campaign.Owner.Name,
+        Reused = watch.ReusedIn(campaign.Graph.Id),
+        ResumedFrom = campaign.Graph.Settings.ResumeFrom?.Text ?? "",
     };
 
     internal static V1.ActivitySummary Of(CampaignReading campaign, int index, CampaignWatch watch)
@@ -48,6 +50,7 @@ internal static class Summaries
             RanMicros = figures.RunMicros,
             StagedBytes = figures.StagedBytes,
             Usage = ModelCodec.Encode(figures.Usage),
+            Reused = figures.IsReused,
         };
         summary.Parents.AddRange(campaign.Graph.Parents(index).ToArray());
         return summary;

@@ -147,10 +147,12 @@ internal sealed class LabWay(TimeSpan latency, double jitter, Func<double> loss,
 
     private async ValueTask WaitAsync(TimeSpan due, CancellationToken stop)
     {
-        TimeSpan early = due - time.GetElapsedTime(_began);
-        if (early >= s_tick)
+        // Timers count whole milliseconds and can fire early, but a link must never be faster than its latency.
+        // A latency below the timer's resolution is not emulated.
+        TimeSpan least = latency >= s_tick ? TimeSpan.FromTicks(1) : s_tick;
+        while (due - time.GetElapsedTime(_began) is var early && early >= least)
         {
-            await Task.Delay(early, time, stop);
+            await Task.Delay(early > s_tick ? early : s_tick, time, stop);
         }
     }
 

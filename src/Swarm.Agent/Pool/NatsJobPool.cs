@@ -120,6 +120,22 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
     public async ValueTask<Stream?> OpenAsync(Digest digest, CancellationToken cancellationToken) =>
         await Blobs.OpenAsync(digest, cancellationToken);
 
+    /// <summary>The log's last sequence number; 0 while the broker does not answer.</summary>
+    internal async Task<ulong> EndOfLogAsync(CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = new(ClockLimit, _time);
+        using CancellationTokenSource either =
+            CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        try
+        {
+            return IsConnected ? (await _streams.StateAsync(either.Token)).LastSeq : 0;
+        }
+        catch (Exception e) when (e is NatsException or SwarmException || IsOver(e, limit))
+        {
+            return 0;
+        }
+    }
+
     /// <summary>How far the broker's clock is ahead of this host's; null while the broker does not answer.</summary>
     internal async Task<TimeSpan?> ClockAheadAsync(CancellationToken cancellationToken)
     {

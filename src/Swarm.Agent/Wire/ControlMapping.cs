@@ -27,6 +27,7 @@ internal static class ControlMapping
             StagingMicros = figures.StagingMicros,
             RanMicros = figures.RunMicros,
             Usage = ModelCodec.Encode(figures.Usage),
+            Reused = figures.IsReused,
         };
     }
 }

@@ -28,7 +28,8 @@ internal static class ExplainCommand
         Explanation explanation = await client.ExplainActivityAsync(
             options.Activity.Campaign, options.Activity.Activity, cancellationToken);
         context.Output.Write(new Report()
-            .Lines("reasons", "", explanation.Reasons)
+            .Lines("reasons", "", context.Form == OutputForm.Table
+                ? [.. explanation.Reasons.SelectMany(CampaignReports.LinesOf)] : explanation.Reasons)
             .Table("candidates", "agents, the cheapest first", PlanReports.Candidates(explanation.Candidates))
             .InShort(explanation.Reasons));
         return ExitCode.Done;

@@ -76,7 +76,12 @@ internal static class LogsCommand
     {
         ActivitySummary activity = (await client.ShowActivityAsync(
             query.Campaign, query.Activity, cancellationToken)).Summary;
-        if (activity.Agent.Length == 0)
+        if (activity.IsReused)
+        {
+            context.Terminal.Say(
+                $"'{Printable.Of(activity.Name, 60)}' reused an earlier result; its log is in the campaign that ran it.");
+        }
+        else if (activity.Agent.Length == 0)
         {
             context.Terminal.Say($"'{Printable.Of(activity.Name, 60)}' has not run: it is "
                 + $"{activity.State.ToString().ToLowerInvariant()}.");

@@ -39,6 +39,7 @@ internal static class ShowCommand
             .Field("activity", "activity", summary.Name)
             .Field("index", "index", new Cell((long)summary.Index, $"@{summary.Index}"))
             .Field("state", "state", Cell.Of(summary.State))
+            .Field("reused", "reused", new Cell(summary.IsReused, summary.IsReused ? "yes, it did not run" : ""))
             .Field("progress", "progress", new Cell(report.Progress, Printable.Of(report.Progress, 200)))
             .Field("plugin", "plugin", summary.Plugin)
             .Field("command", "command", new Cell(report.Command, Printable.Of(ShellWords.Join(report.Command), 400)))
@@ -70,5 +71,8 @@ internal static class ShowCommand
         new("agent", "agent", e => Cell.Of(e.Agent)),
         new("cpuMicros", "processor", e => Cell.Of(TimeSpan.FromMicroseconds(e.Cost.Usage.CpuMicros)), IsNumber: true),
         new("peakMemoryBytes", "memory", e => Cell.Bytes(e.Cost.Usage.PeakMemoryBytes), IsNumber: true),
-        new("message", "message", e => Cell.Of(Printable.Of(e.Message, 100))));
+        new("message", "message", e => Cell.Of(Printable.Of(e.Message, 100)) with
+        {
+            Text = Printable.Of(CampaignEvent.Headline(e.Message), 100),
+        }));
 }

@@ -15,7 +15,10 @@ internal static class DrainCommand
         Argument<string?> name = AgentArgument.Create();
         Option<bool> resume = new("--resume") { Description = "Take new work again" };
         return binder.Bind(
-            new Command("drain", "Let an agent finish what it runs and take nothing new") { name, resume },
+            new Command("drain", "Let an agent finish what it runs and take nothing new; checkpointed activities move")
+            {
+                name, resume,
+            },
             parsed => new Options(parsed.GetValue(name), parsed.GetValue(resume)),
             RunAsync);
     }

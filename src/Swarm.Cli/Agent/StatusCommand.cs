@@ -41,6 +41,10 @@ internal static class StatusCommand
         .Field("agent", "agent", agent.Agent)
         .Field("state", "state", Cell.Of(agent.State, agent.State == "ready" ? Tone.Good : Tone.Strong))
         .Field("version", "version", agent.Version)
+        .Field("protocol", "protocol", agent.Protocol == 0 ? new Cell(null, "") : Cell.Of(agent.Protocol))
+        .Field("maxProtocol", "offers protocol", new Cell(
+            agent.MaxProtocol == 0 ? null : (long)agent.MaxProtocol,
+            agent.MaxProtocol > agent.Protocol ? $"{agent.MaxProtocol}" : ""))
         .Field("swarmId", "swarm", agent.SwarmId)
         .Field("endpoint", "endpoint", agent.Endpoint)
         .Field("socket", "socket", agent.Socket)

@@ -157,6 +157,11 @@ internal sealed class CampaignProgram : IDisposable
             start.Environment[CampaignFreezer.IdVariable] = id;
         }
 
+        if (order.Resume is { } earlier)
+        {
+            start.Environment[CampaignResume.Variable] = earlier;
+        }
+
         if (order.NoReuse)
         {
             start.Environment[CampaignFreezer.FreshVariable] = "1";

@@ -19,6 +19,7 @@ internal static class CampaignReports
         new("state", "state", c => Cell.Of(c.State)),
         new("activities", "activities", c => Cell.Of(c.Activities), IsNumber: true),
         new("completed", "done", c => Cell.Count(c.Completed), IsNumber: true),
+        new("reused", "", c => Cell.Count(c.Reused)),
         new("running", "running", c => Cell.Count(c.Running), IsNumber: true),
         new("failed", "failed", c => Cell.Count(c.Failed), IsNumber: true),
         new("skipped", "skipped", c => Cell.Count(c.Skipped), IsNumber: true),
@@ -32,32 +33,42 @@ internal static class CampaignReports
         context.Form == OutputForm.Json
             ? client.ShowPublishedAsync(campaign, page, ct) : client.ShowCampaignAsync(campaign, page, ct);
 
-    /// <summary>One campaign with its activities.</summary>
-    internal static Report Of(CampaignReport report, TimeProvider time)
-    {
-        CampaignSummary summary = report.Summary;
-        return new Report()
-            .Field("id", "id", summary.Id)
-            .Field("name", "name", summary.Name)
-            .Field("owner", "owner", summary.Owner)
-            .Field("state", "state", Cell.Of(summary.State))
-            .Field("counts", "activities", Counts(summary))
-            .Field("submittedMicros", "submitted", Cell.Of((DateTimeOffset?)summary.Submitted))
-            .Field("tookMicros", "took", Cell.Of(Took(summary, time)))
-            .Field("lastChange", "last change", Cell.Of(summary.LastChange))
+    /// <summary>The fields with which every report of a campaign begins.</summary>
+    internal static Report Head(CampaignSummary summary, TimeProvider time) => new Report()
+        .Field("id", "id", summary.Id)
+        .Field("name", "name", summary.Name)
+        .Field("owner", "owner", summary.Owner)
+        .Field("resumedFrom", "resumes", summary.ResumedFrom)
+        .Field("state", "state", Cell.Of(summary.State))
+        .Field("counts", "activities", Counts(summary))
+        .Field("reused", "", new Cell((long)summary.Reused, ""))
+        .Field("submittedMicros", "submitted", Cell.Of((DateTimeOffset?)summary.Submitted))
+        .Field("tookMicros", "took", Cell.Of(Took(summary, time)))
+        .Field("lastChange", "last change", Cell.Of(summary.LastChange))
+        .InShort(summary.Id);
+
+    /// <summary>One campaign with its activities, for programs; people get a <see cref="CampaignOverview"/>.</summary>
+    internal static Report Of(CampaignReport report, TimeProvider time) =>
+        Head(report.Summary, time)
             .Table("activities", "", Activities(report.Activities))
             .Table("published", "published", Published(report.Published))
             .Lines("rootCause", "root cause", LinesOf(report.RootCause), Tone.Bad)
-            .Lines("otherFailures", "failed as well", OtherFailures(report), Tone.Bad)
-            .InShort(summary.Id);
-    }
+            .Lines("otherFailures", "failed as well", OtherFailures(report), Tone.Bad);
+
+    /// <summary>A state, marked for people if the activity completed with an earlier result.</summary>
+    internal static Cell StateOf(ActivityState state, bool isReused) =>
+        isReused ? Cell.Of(state) with { Text = $"{state} (reused)" } : Cell.Of(state);
 
     /// <summary>Activities in an order in which they could have run.</summary>
-    internal static Grid Activities(IReadOnlyList<ActivitySummary> activities) => Grid.Of(
-        Waves.InOrder(activities),
+    internal static Grid Activities(IReadOnlyList<ActivitySummary> activities) => Rows(Waves.InOrder(activities));
+
+    /// <summary>Activities in the order given.</summary>
+    internal static Grid Rows(IEnumerable<ActivitySummary> activities) => Grid.Of(
+        activities,
         new Column<ActivitySummary>("activity", "activity", a => Cell.Of(a.Name)),
         new("index", "#", a => Cell.Of(a.Index), IsNumber: true),
-        new("state", "state", a => Cell.Of(a.State)),
+        new("state", "state", a => StateOf(a.State, a.IsReused)),
+        new("reused", "", a => Cell.Of(a.IsReused)),
         new("agent", "agent", a => Cell.Of(a.Agent)),
         new("attempts", "attempts", a => Cell.Count(a.Attempt), IsNumber: true),
         new("waitedMicros", "waited", a => Cell.Of(a.Waited), IsNumber: true),
@@ -82,6 +93,7 @@ internal static class CampaignReports
         .Field("timeMicros", "", Cell.Of((DateTimeOffset?)change.Time))
         .Field("activity", "", change.Activity is null ? new Cell(null, "") : Cell.Of(change.Activity))
         .Field("state", "", Cell.Of(change.State))
+        .Field("reused", "", Cell.Of(change.Cost.IsReused))
         .Field("attempt", "", Cell.Of(change.Attempt))
         .Field("agent", "", change.Agent)
         .Field("code", "", Cell.Of((int)change.Code))
@@ -91,7 +103,7 @@ internal static class CampaignReports
     /// <summary>The lines of a text that came from elsewhere.</summary>
     internal static IReadOnlyList<string> LinesOf(string text) =>
         [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(
-            line => Printable.Of(line.TrimEnd('\r'), 400))];
+            line => Printable.Of(line.TrimEnd('\r'), 2000))];
 
     private static Cell Counts(CampaignSummary summary)
     {
@@ -103,7 +115,8 @@ internal static class CampaignReports
             ("skipped", summary.Skipped, "skipped"), ("canceled", summary.Canceled, "canceled"),
         ];
         IEnumerable<string> words = counts.Where((part, i) => i == 0 || part.Count > 0)
-            .Select(part => $"{part.Count} {part.Word}");
+            .Select(part => $"{part.Count} {part.Word}"
+                + (part.Key == "completed" && summary.Reused > 0 ? $" ({summary.Reused} reused)" : ""));
         return new Cell(counts.ToDictionary(part => part.Key, part => (long)part.Count), string.Join(", ", words));
     }
 

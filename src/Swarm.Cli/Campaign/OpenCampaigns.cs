@@ -61,7 +61,8 @@ internal sealed class OpenCampaigns(CommandContext context)
         }
     }
 
-    private string Detached(string id) =>
+    /// <summary>Says how to return to a campaign that is left running.</summary>
+    internal string Detached(string id) =>
         (id == Sent ? $"Campaign {id} may have been accepted." : "Detached; the campaign goes on.") + Ways(id);
 
     private string Ways(string id) =>

@@ -14,7 +14,11 @@ namespace Swarm.Cli.Campaign;
 internal static class PlanCommand
 {
     /// <summary>What can be said on the command line.</summary>
-    internal sealed record Options(FileInfo File, double TimeScale, IReadOnlyList<string> Arguments);
+    internal sealed record Options(FileInfo File, double TimeScale, IReadOnlyList<string> Arguments)
+    {
+        /// <summary>Warnings about the command line.</summary>
+        internal IReadOnlyList<string> Warnings { get; init; } = [];
+    }
 
     internal static Command Create(CommandBinder binder)
     {
@@ -26,16 +30,21 @@ internal static class PlanCommand
             {
                 file, scale, arguments,
             },
-            parsed => new Options(
-                ProgramOrder.Checked(parsed.GetRequiredValue(file), id: null),
-                parsed.GetValue(scale),
-                parsed.GetValue(arguments) ?? []),
+            parsed =>
+            {
+                FileInfo named = parsed.GetRequiredValue(file);
+                IReadOnlyList<string> warnings = ProgramArguments.NearMisses(parsed, arguments, named);
+                return new Options(
+                    ProgramOrder.Checked(named, id: null), parsed.GetValue(scale), parsed.GetValue(arguments) ?? [])
+                { Warnings = warnings };
+            },
             RunAsync);
     }
 
     internal static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
+        context.Terminal.Say(options.Warnings);
         IReadOnlyList<AgentAddress> agents = context.HasAgent ? context.LocateAll() : [];
         if (CampaignDocument.Is(options.File))
         {
@@ -51,6 +60,7 @@ internal static class PlanCommand
         (CampaignNotice Notice, byte[] Campaign)? handed = await program.NextAsync(cancellationToken);
         await program.WaitAsync(cancellationToken);
         await pump;
+        context.Terminal.Warn(handed?.Notice.Warnings ?? []);
         return handed is { } found
             ? await WriteAsync(found.Notice.Name, found.Campaign, agents, context, cancellationToken)
             : ProgramEnd.WithoutCampaign(program.ExitCode, options.File, context);

@@ -4,7 +4,7 @@ namespace Swarm.Cli.Campaign;
 
 /// <summary>How a campaign file is to be run.</summary>
 /// <param name="File">Its full path.</param>
-/// <param name="Mode"><c>run</c> or <c>plan</c>.</param>
+/// <param name="Mode"><c>run</c>, <c>detach</c> or <c>plan</c>.</param>
 /// <param name="Id">The campaign's id, if it is fixed.</param>
 /// <param name="Agents">The agents it talks to, as <c>SWARM_AGENT</c> names them.</param>
 /// <param name="Arguments">What the program gets.</param>
@@ -13,6 +13,9 @@ internal sealed record ProgramOrder(
 {
     /// <summary>Whether everything is run, also what is repeatable and was run before.</summary>
     internal bool NoReuse { get; init; }
+
+    /// <summary>The campaign to resume; null for none.</summary>
+    internal string? Resume { get; init; }
 
     /// <summary>
     /// Returns a campaign file after checking it, before any agent is started or anything is compiled.

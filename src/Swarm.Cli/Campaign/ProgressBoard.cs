@@ -10,6 +10,7 @@ namespace Swarm.Cli.Campaign;
 internal static class ProgressBoard
 {
     private const int LinesAroundRows = 9;
+    private const int MaxReason = 48;
 
     private static readonly ActivityState[] s_bar =
     [
@@ -59,8 +60,10 @@ internal static class ProgressBoard
     private static Text Head(CampaignPicture picture, DateTimeOffset now)
     {
         TimeSpan elapsed = now > picture.Submitted ? now - picture.Submitted : TimeSpan.Zero;
+        string end = RemainingTime.Of(picture, now) is { } left
+            ? $"  about {Units.Span(left)} left, until {(now + left).ToLocalTime():HH:mm}" : "";
         return new Text(
-            $"{Printable.Of(picture.Name)}  {picture.Id}  {Units.Span(elapsed)}", Terminal.StyleOf(Tone.Strong));
+            $"{Printable.Of(picture.Name)}  {picture.Id}  {Units.Span(elapsed)}{end}", Terminal.StyleOf(Tone.Strong));
     }
 
     private static BreakdownChart Bar(CampaignPicture picture)
@@ -78,12 +81,17 @@ internal static class ProgressBoard
     private static Table Rows(IReadOnlyList<ActivityPicture> shown, DateTimeOffset now) => SpectreTable.Of(Grid.Of(
         shown,
         new Column<ActivityPicture>("activity", "activity", a => Cell.Of(a.Name)),
-        new("state", "state", a => Cell.Of(a.State)),
+        new("state", "state", a => CampaignReports.StateOf(a.State, a.State == ActivityState.Completed && a.Cost.IsReused)),
         new("agent", "agent", a => Cell.Of(a.Agent)),
         new("attempts", "attempts", a => Cell.Count(a.Attempt), IsNumber: true),
         new("waited", "waited", a => Cell.Of(a.Waited), IsNumber: true),
         new("staged", "staged", a => Cell.Bytes(a.Cost.StagedBytes), IsNumber: true),
-        new("ran", "ran", a => Cell.Of(a.RanAt(now)), IsNumber: true)));
+        new("ran", "ran", a => Cell.Of(a.RanAt(now)), IsNumber: true),
+        new("why", shown.Any(a => a.State == ActivityState.Failed) ? "why" : "", ReasonOf)).ForPeople());
+
+    private static Cell ReasonOf(ActivityPicture activity) => Cell.Of(
+        activity.State == ActivityState.Failed ? Printable.Of(Sdk.CampaignEvent.Headline(activity.Message), MaxReason) : "",
+        Tone.Bad);
 
     private static Color ColorOf(ActivityState state) => state switch
     {

@@ -19,7 +19,7 @@ internal static class RetryCommand
             Arity = ArgumentArity.ZeroOrMore,
         };
         return binder.Bind(
-            new Command("retry", "Try what did not end well anew") { campaign, activities },
+            new Command("retry", "Run failed, canceled and skipped activities again, with the files as submitted") { campaign, activities },
             parsed => new Options(parsed.GetRequiredValue(campaign), parsed.GetValue(activities) ?? []),
             RunAsync);
     }
@@ -36,7 +36,9 @@ internal static class RetryCommand
             .InShort(id));
         context.Terminal.Say(reopened == 0
             ? "There was nothing to retry."
-            : $"Follow it with 'swarm campaign watch {id}{context.AgentFlag}'.");
+            : "The retry uses the commands and files as they were submitted. If you have changed one, run "
+                + $"'swarm campaign run FILE --resume {id}{context.AgentFlag}' instead.\n"
+                + $"Follow it with 'swarm campaign watch {id}{context.AgentFlag}'.");
         return ExitCode.Done;
     }
 }

@@ -19,6 +19,21 @@ internal static class RunCommand
     {
         /// <summary>Whether everything is run, also what is repeatable and was run before.</summary>
         internal bool NoReuse { get; init; }
+
+        /// <summary>The campaign to resume; null for none.</summary>
+        internal string? Resume { get; init; }
+
+        /// <summary>Whether the campaign is only planned.</summary>
+        internal bool IsDryRun { get; init; }
+
+        /// <summary>Whether the command ends once the campaign is accepted.</summary>
+        internal bool IsDetached { get; init; }
+
+        /// <summary>The folder that receives the final outputs; null for none.</summary>
+        internal string? Results { get; init; }
+
+        /// <summary>Warnings about the command line.</summary>
+        internal IReadOnlyList<string> Warnings { get; init; } = [];
     }
 
     internal static Command Create(CommandBinder binder)
@@ -36,26 +51,78 @@ internal static class RunCommand
         {
             Description = "Runs also what is repeatable and was run before",
         };
+        Option<string?> resume = ResumeOption.Create();
+        Option<bool> dryRun = new("--dry-run") { Description = "Run nothing: the same as 'swarm campaign plan'" };
+        Option<bool> detach = new("--detach")
+        {
+            Description = "Print the campaign's id and exit; the campaign program ends where it would wait",
+        };
+        Option<string?> results = new("--results")
+        {
+            Description = "Save the final outputs as DIR/ACTIVITY/... when the campaign ends",
+            HelpName = "DIR",
+        };
         Option<double> scale = ReplayOption.Create();
         Argument<string[]> arguments = ProgramArguments.Create();
         return binder.Bind(
             new Command("run", "Run a campaign and follow it; Ctrl-C detaches")
             {
-                file, id, cancel, fresh, scale, arguments,
+                file, id, resume, results, dryRun, detach, cancel, fresh, scale, arguments,
             },
-            parsed => new Options(
-                ProgramOrder.Checked(parsed.GetRequiredValue(file), parsed.GetValue(id)),
-                parsed.GetValue(id),
-                parsed.GetValue(cancel),
-                parsed.GetValue(scale),
-                parsed.GetValue(arguments) ?? [])
-            { NoReuse = parsed.GetValue(fresh) },
+            parsed =>
+            {
+                FileInfo named = parsed.GetRequiredValue(file);
+                IReadOnlyList<string> warnings = ProgramArguments.NearMisses(parsed, arguments, named);
+                return Checked(new Options(
+                    ProgramOrder.Checked(named, parsed.GetValue(id)),
+                    parsed.GetValue(id),
+                    parsed.GetValue(cancel),
+                    parsed.GetValue(scale),
+                    parsed.GetValue(arguments) ?? [])
+                {
+                    NoReuse = parsed.GetValue(fresh),
+                    Resume = ResumeOption.Read(parsed, resume),
+                    IsDryRun = parsed.GetValue(dryRun),
+                    IsDetached = parsed.GetValue(detach),
+                    Results = parsed.GetValue(results),
+                    Warnings = warnings,
+                });
+            },
             RunAsync);
     }
+
+    private static Options Checked(Options options) => options switch
+    {
+        { Resume: not null, NoReuse: true } =>
+            throw new FormatException("--resume reuses earlier results and --no-reuse forbids that. Leave one of them out."),
+        { IsDetached: true, Results: not null } => throw new FormatException(
+            "--detach does not wait for results. Leave out --results, and later run 'swarm data get CAMPAIGN DIR'."),
+        { IsDetached: true, CancelOnExit: true } =>
+            throw new FormatException("--detach leaves the campaign running. Leave out --cancel-on-exit."),
+        { Results: { } folder } when folder.Length == 0 || folder.StartsWith('-') || File.Exists(folder) =>
+            throw new FormatException($"--results needs a folder, and '{Printable.Of(folder)}' is not one."),
+        _ => options,
+    };
 
     internal static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
+        context.Terminal.Say(options.Warnings);
+        if (options.IsDryRun)
+        {
+            context.Terminal.Say(options.Resume is null
+                ? "Dry run: nothing is submitted."
+                : "Dry run: nothing is submitted. The plan lists every activity, also those that would be reused.");
+            return await PlanCommand.RunAsync(
+                new PlanCommand.Options(options.File, options.TimeScale, options.Arguments), context, cancellationToken);
+        }
+
+        if (options.Results is { } folder)
+        {
+            // Fail now, not after hours of work.
+            Directory.CreateDirectory(folder);
+        }
+
         OpenCampaigns open = new(context);
         try
         {
@@ -74,9 +141,11 @@ internal static class RunCommand
         Options options, OpenCampaigns open, CommandContext context, CancellationToken cancellationToken)
     {
         IReadOnlyList<AgentAddress> agents = context.LocateAll();
-        ProgramOrder order = ProgramOrder.Of(options.File, Mode, options.Id, options.Arguments, agents) with
+        string mode = options.IsDetached ? CampaignNotice.DetachMode : Mode;
+        ProgramOrder order = ProgramOrder.Of(options.File, mode, options.Id, options.Arguments, agents) with
         {
             NoReuse = options.NoReuse,
+            Resume = options.Resume,
         };
         open.WhenNone = $"Interrupted; if '{options.File.Name}' was just sending a campaign, "
             + $"'swarm campaign list{context.AgentFlag}' shows whether it was accepted.";
@@ -89,7 +158,13 @@ internal static class RunCommand
             while (await program.NextAsync(cancellationToken) is { } handed)
             {
                 open.Add(handed.Notice.Id);
-                int end = await FollowAsync(handed.Notice, open, client, context, cancellationToken);
+                if (options.Resume is not null && !handed.Notice.IsResuming)
+                {
+                    context.Terminal.Warn(
+                        [$"'{options.File.Name}' references an SDK that cannot resume, so everything runs; upgrade its Swarm.Sdk"]);
+                }
+
+                int end = await FollowAsync(handed.Notice, options, open, client, context, cancellationToken);
                 code = code == ExitCode.Done ? end : code;
             }
 
@@ -118,31 +193,58 @@ internal static class RunCommand
         Sdk.Campaign campaign = await CampaignDocument.ReadAsync(options.File, replay, context, cancellationToken);
         FrozenCampaign frozen = await campaign.FreezeAsync(cancellationToken);
         using SwarmClient client = context.Connect();
+        if (options.Resume is { } earlier)
+        {
+            frozen = await CampaignResume.ApplyAsync(frozen, earlier, client, cancellationToken);
+        }
+
         string id = frozen.Graph.Id.Text;
         open.Sent = id;
         IReadOnlyList<string> warnings = await client.SubmitAsync(frozen, cancellationToken);
         open.Add(id);
         open.WhenNone = "Interrupted; the campaign had ended.";
-        CampaignNotice notice = new(id, frozen.Graph.Name, "", 0) { Warnings = warnings };
-        return await FollowAsync(notice, open, client, context, cancellationToken);
+        CampaignNotice notice = new(id, frozen.Graph.Name, "", 0) { Warnings = [.. frozen.Warnings, .. warnings] };
+        return await FollowAsync(notice, options, open, client, context, cancellationToken);
     }
 
     private static async Task<int> FollowAsync(
         CampaignNotice notice,
+        Options options,
         OpenCampaigns open,
         SwarmClient client,
         CommandContext context,
         CancellationToken cancellationToken)
     {
         context.Terminal.Say($"Campaign '{Printable.Of(notice.Name)}' is {notice.Id}.");
-        foreach (string warning in notice.Warnings)
+        context.Terminal.Warn(notice.Warnings);
+        if (options.IsDetached)
         {
-            context.Terminal.Say($"Warning: {Printable.Of(warning, 1000)}.");
+            context.Output.WriteEvent(
+                new Report().Field("id", "", notice.Id).Field("name", "", notice.Name).InShort(notice.Id), notice.Id);
+            context.Terminal.Say(open.Detached(notice.Id));
+            return ExitCode.Done;
         }
 
         CampaignReport report = await new Follower(client, context).FollowAsync(notice.Id, 0, cancellationToken);
         open.End(notice.Id);
-        Write(report, context);
+        CampaignOverview overview = new(client, context) { IsSummary = true, SuggestsFetch = options.Results is null };
+        if (context.Form == OutputForm.Table)
+        {
+            context.Output.Write(await overview.OfAsync(report, cancellationToken));
+        }
+        else
+        {
+            context.Output.WriteEvent(CampaignReports.Of(report, context.Time), "");
+        }
+
+        if (options.Results is { } folder)
+        {
+            int saved = (await client.SaveResultsAsync(notice.Id, folder, OutputScope.Final, cancellationToken)).Count;
+            context.Terminal.Say(saved > 0
+                ? $"Saved {saved} file(s) in {Path.GetFullPath(folder)}"
+                : Data.GetCommand.NoResults(notice.Id, context));
+        }
+
         return await CampaignEnd.JudgeAsync(report, client, cancellationToken);
     }
 
@@ -156,18 +258,5 @@ internal static class RunCommand
 
         context.Terminal.Say($"The campaign ended well, but '{file.Name}' ended with {program}.");
         return ExitCode.Failed;
-    }
-
-    private static void Write(CampaignReport report, CommandContext context)
-    {
-        switch (context.Form)
-        {
-            case OutputForm.Json:
-                context.Output.WriteEvent(CampaignReports.Of(report, context.Time), "");
-                break;
-            default:
-                context.Output.Write(CampaignReports.Of(report, context.Time));
-                break;
-        }
     }
 }

@@ -33,7 +33,9 @@ internal static class ShowCommand
         ActivityPage page = new(options.Skip, options.Limit, options.OnlyFailed);
         CampaignReport report = await CampaignReports.AskAsync(
             client, context, options.Campaign, page, cancellationToken);
-        context.Output.Write(CampaignReports.Of(report, context.Time));
+        context.Output.Write(context.Form == Output.OutputForm.Table
+            ? await new CampaignOverview(client, context).OfAsync(report, cancellationToken)
+            : CampaignReports.Of(report, context.Time));
         return ExitCode.Done;
     }
 }

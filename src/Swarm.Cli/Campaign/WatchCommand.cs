@@ -29,7 +29,8 @@ internal static class WatchCommand
             options.Campaign, options.From, cancellationToken);
         if (context.Form == OutputForm.Table)
         {
-            context.Output.Write(CampaignReports.Of(report, context.Time));
+            context.Output.Write(
+                await new CampaignOverview(client, context) { IsSummary = true }.OfAsync(report, cancellationToken));
         }
         else if (context.Form == OutputForm.Quiet)
         {

@@ -9,4 +9,15 @@ internal static class DataArgument
     {
         Description = "64 hexadecimal digits, AGENT://path, CAMPAIGN/ACTIVITY or CAMPAIGN/ACTIVITY/path",
     };
+
+    /// <summary>The option that widens a campaign's results to all of its outputs.</summary>
+    internal static Option<bool> All() => new("--all")
+    {
+        Description = "Of a whole campaign, also the outputs that other activities read",
+    };
+
+    /// <summary>The campaign, if the reference names a whole one; otherwise null.</summary>
+    internal static string? CampaignOf(string reference) =>
+        reference.TrimEnd('/') is { Length: > 0 } name && !name.Contains('/') && !reference.Contains("://", StringComparison.Ordinal)
+        && !Model.Digest.TryParse(name, out _) ? name : null;
 }

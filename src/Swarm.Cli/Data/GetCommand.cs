@@ -1,6 +1,8 @@
 using System.CommandLine;
 using Swarm.Cli.Output;
+using Swarm.Model;
 using Swarm.Sdk;
+using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Data;
 
@@ -8,19 +10,28 @@ namespace Swarm.Cli.Data;
 internal static class GetCommand
 {
     /// <summary>What can be said on the command line.</summary>
-    internal sealed record Options(string Reference, string Destination);
+    internal sealed record Options(string Reference, string Destination)
+    {
+        /// <summary>Which outputs of a whole campaign are fetched.</summary>
+        internal OutputScope Scope { get; init; }
+    }
 
     internal static Command Create(CommandBinder binder)
     {
         Argument<string> reference = DataArgument.Create();
+        reference.Description = "CAMPAIGN for its final outputs; or " + reference.Description;
+        Option<bool> all = DataArgument.All();
         Argument<string> destination = new("DEST")
         {
             Description = "The file or folder to write; the current folder if nothing is said",
             DefaultValueFactory = _ => ".",
         };
         return binder.Bind(
-            new Command("get", "Fetch data, verified by its digest") { reference, destination },
-            parsed => new Options(parsed.GetRequiredValue(reference), parsed.GetRequiredValue(destination)),
+            new Command("get", "Fetch data, verified by its digest") { reference, destination, all },
+            parsed => new Options(parsed.GetRequiredValue(reference), parsed.GetRequiredValue(destination))
+            {
+                Scope = parsed.GetValue(all) ? OutputScope.All : OutputScope.Final,
+            },
             RunAsync);
     }
 
@@ -28,12 +39,33 @@ internal static class GetCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
-        IReadOnlyList<string> written = await client.Find(options.Reference).SaveAsAsync(
-            options.Destination, cancellationToken);
+        string? campaign = DataArgument.CampaignOf(options.Reference);
+        IReadOnlyList<string> written = campaign is null
+            ? await client.Find(options.Reference).SaveAsAsync(options.Destination, cancellationToken)
+            : await client.SaveResultsAsync(campaign, options.Destination, options.Scope, cancellationToken);
+        if (campaign is not null
+            && await client.SummaryOfAsync(campaign, cancellationToken) is var summary
+            && (written.Count == 0 || summary.State != ActivityState.Completed))
+        {
+            context.Terminal.Say(written.Count == 0
+                ? NoResults(summary.Id, context)
+                : $"Warning: only {summary.Completed} of the campaign's {summary.Activities} activities have completed, "
+                    + "so these results may be incomplete.");
+            if (written.Count == 0)
+            {
+                return ExitCode.NotFound;
+            }
+        }
+
         context.Output.Write(Report.OfList(Grid.Of(
             written,
             new Column<string>("path", "saved", path => Cell.Of(path)),
-            new("sizeBytes", "size", path => Cell.Bytes(new FileInfo(path).Length), IsNumber: true))));
+            new("sizeBytes", "size", path => Cell.Bytes(File.Exists(path) ? new FileInfo(path).Length : 0), IsNumber: true))));
         return ExitCode.Done;
     }
+
+    /// <summary>The message for a campaign without final outputs.</summary>
+    internal static string NoResults(string campaign, CommandContext context) =>
+        $"Campaign {campaign} has no final outputs. 'swarm data ls {campaign} --all{context.AgentFlag}' lists the "
+        + "outputs of all completed activities.";
 }

@@ -82,7 +82,7 @@ internal sealed class TableOutput(Terminal terminal) : IOutput
     private void WriteGrid(Grid whole)
     {
         Grid grid = whole.ForPeople();
-        if (terminal.IsInteractive)
+        if (terminal.IsInteractive && !WouldWrapPath(grid))
         {
             terminal.Console.Write(SpectreTable.Of(grid));
         }
@@ -92,10 +92,17 @@ internal sealed class TableOutput(Terminal terminal) : IOutput
         }
     }
 
+    // A path that is broken over the lines of a cell cannot be copied. Each column has three characters of border.
+    private bool WouldWrapPath(Grid grid) =>
+        grid.Heads.Any(head => head.Key is "path" or "reference")
+        && WidthsOf(grid).Sum(width => width + 3) + 1 > terminal.Console.Profile.Width;
+
+    private static int[] WidthsOf(Grid grid) =>
+        [.. grid.Heads.Select((head, i) => grid.Rows.Select(row => row[i].Text.Length).Append(head.Title.Length).Max())];
+
     private void WritePlain(Grid grid)
     {
-        int[] widths = [.. grid.Heads.Select((head, i) =>
-            grid.Rows.Select(row => row[i].Text.Length).Append(head.Title.Length).Max())];
+        int[] widths = WidthsOf(grid);
         WriteRow(grid, widths, [.. grid.Heads.Select(head => head.Title.ToUpperInvariant())]);
         foreach (Cell[] row in grid.Rows)
         {

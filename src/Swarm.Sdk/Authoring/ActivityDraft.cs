@@ -18,6 +18,9 @@ internal sealed class ActivityDraft(string name, string plugin)
     /// <summary>A value for an element of a map that cannot travel as one; null when there is none.</summary>
     internal string? TornValue { get; set; }
 
+    /// <summary>Whether <c>ForEach</c> made the option <see cref="ElementGrid.Option"/>.</summary>
+    internal bool HasGrid { get; set; }
+
     internal Dictionary<string, string> Environment { get; } = new(StringComparer.Ordinal);
 
     internal List<InputDraft> Inputs { get; } = [];

@@ -15,6 +15,14 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
                 $"the value '{Printable.Of(torn, 60)}' of an element has a line break or a tab in it",
                 "write such values into files, and give the names of the files");
         }
+        else if (_draft.HasGrid && ElementGrid.ProblemOf(_draft.Options[ElementGrid.Option]) is var (what, remedy))
+        {
+            Add(what, remedy);
+        }
+        else if (_draft.Plugin == "map" && _draft.Options.GetValueOrDefault("count") is "0" or ['-', ..])
+        {
+            Add("it has no elements", "give .ForEach(count) a count of at least 1");
+        }
 
         DataRef[] optional = [.. _draft.OptionalOutputs.Select(Reference).OfType<DataRef>()];
         return new ActivitySpec

@@ -23,6 +23,9 @@ internal sealed class CampaignFolder(string root)
         return new CampaignFolder(Directory.Exists(folder) ? Path.GetFullPath(folder) : Environment.CurrentDirectory);
     }
 
+    /// <summary>The full path of a file that is named relative to the campaign file.</summary>
+    internal string Resolve(string path) => Path.Combine(root, path);
+
     /// <summary>
     /// Takes a file, or all files below a folder. What is not there is the graph's problem to report.
     /// </summary>

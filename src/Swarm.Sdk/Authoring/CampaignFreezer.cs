@@ -27,11 +27,15 @@ internal sealed class CampaignFreezer(Campaign campaign)
         CampaignId id = ReadId();
         ActivitySpec[] activities = [.. campaign.Activities.Select(a => new ActivityFreezer(a, _problems).Freeze())];
         _problems.AddRange(OutputClashes.In(activities));
+        _problems.AddRange(OutputSpelling.In(activities));
         CampaignFolder folder = CampaignFolder.Of(campaign.File);
         TakeFiles(activities, folder);
         IReadOnlyList<LocalFile> files = await folder.ReadAsync(cancellationToken).ConfigureAwait(false);
         CampaignGraph graph = Check(id, activities, files);
-        return new FrozenCampaign(graph, CampaignBytes.Encode(graph), files);
+        return new FrozenCampaign(graph, CampaignBytes.Encode(graph), files)
+        {
+            Warnings = UncheckedScripts.WarningFor(activities) is { } warning ? [warning] : [],
+        };
     }
 
     private CampaignId ReadId()

@@ -16,7 +16,10 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
     /// <summary>What a person should read about the dispatch.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>Says what the program is run for: <c>run</c> or <c>plan</c>.</summary>
+    /// <summary>Whether the SDK has seen the request to resume. One that predates resuming ignores it.</summary>
+    public bool IsResuming { get; init; }
+
+    /// <summary>Says what the program is run for: <c>run</c>, <c>detach</c> or <c>plan</c>.</summary>
     internal const string ModeVariable = "SWARM_CAMPAIGN_MODE";
 
     /// <summary>The path of the socket.</summary>
@@ -26,6 +29,9 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
     /// The value of <see cref="ModeVariable"/> with which the program ends once the campaign is frozen.
     /// </summary>
     internal const string PlanMode = "plan";
+
+    /// <summary>The value of <see cref="ModeVariable"/> with which the program ends when it would wait.</summary>
+    internal const string DetachMode = "detach";
 
     private const int MaxLineBytes = 64 * 1024;
     private const int MaxWarnings = 20;
@@ -38,6 +44,15 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
         {
             await SendAsync(pipe, Of(frozen, frozen.Bytes.Length), frozen.Bytes, cancellationToken)
                 .ConfigureAwait(false);
+            Environment.Exit(ExitCode.Done);
+        }
+    }
+
+    /// <summary>In detach mode: ends the process instead of waiting for a campaign.</summary>
+    internal static void ExitIfDetached()
+    {
+        if (Environment.GetEnvironmentVariable(ModeVariable) == DetachMode)
+        {
             Environment.Exit(ExitCode.Done);
         }
     }
@@ -89,7 +104,11 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
         frozen.Graph.Id.Text,
         frozen.Graph.Name,
         Environment.GetEnvironmentVariable(AgentLocator.AgentVariable) ?? "",
-        sizeBytes);
+        sizeBytes)
+    {
+        Warnings = frozen.Warnings,
+        IsResuming = CampaignResume.Requested is not null,
+    };
 
     private static async Task SendAsync(
         string pipe, CampaignNotice notice, ReadOnlyMemory<byte> campaign, CancellationToken cancellationToken)

@@ -4,4 +4,8 @@ namespace Swarm.Sdk.Authoring;
 /// <param name="Graph">The checked graph.</param>
 /// <param name="Bytes">The same as the bytes that travel; the digest of a submission is taken over them.</param>
 /// <param name="Files">The files it brings along.</param>
-internal sealed record FrozenCampaign(CampaignGraph Graph, ReadOnlyMemory<byte> Bytes, IReadOnlyList<LocalFile> Files);
+internal sealed record FrozenCampaign(CampaignGraph Graph, ReadOnlyMemory<byte> Bytes, IReadOnlyList<LocalFile> Files)
+{
+    /// <summary>What its author should know although it is valid; one sentence each, without the full stop.</summary>
+    internal IReadOnlyList<string> Warnings { get; init; } = [];
+}

@@ -20,4 +20,7 @@ public sealed record ActivitySummary(
 {
     /// <summary>What its programs used in the latest attempt that ended.</summary>
     public ProgramUsage Usage { get; init; } = ProgramUsage.None;
+
+    /// <summary>Whether it completed with an earlier result, without running.</summary>
+    public bool IsReused { get; init; }
 }

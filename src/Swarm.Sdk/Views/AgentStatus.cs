@@ -29,4 +29,10 @@ public sealed record AgentStatus(
 
     /// <summary>Where it plays to be, for trying things out on one machine; empty in earnest.</summary>
     public string Lab { get; init; } = "";
+
+    /// <summary>The protocol version that the swarm uses; 0 if the agent is too old to report it.</summary>
+    public int Protocol { get; init; }
+
+    /// <summary>The highest protocol version that this agent offers; 0 if it is too old to report it.</summary>
+    public int MaxProtocol { get; init; }
 }

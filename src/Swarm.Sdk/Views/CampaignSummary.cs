@@ -19,4 +19,10 @@ public sealed record CampaignSummary(
 {
     /// <summary>The user whose campaign it is; empty when nobody signed it.</summary>
     public string Owner { get; init; } = "";
+
+    /// <summary>How many of the completed activities reused an earlier result.</summary>
+    public int Reused { get; init; }
+
+    /// <summary>The id of the campaign that it resumes; empty for none.</summary>
+    public string ResumedFrom { get; init; } = "";
 }

@@ -41,6 +41,8 @@ internal static class AgentViews
     {
         Pilots = [.. wire.Pilots.Select(one => new Views.Pilot(one.Agent, one.Job, one.State, one.Note))],
         Lab = wire.Lab,
+        Protocol = wire.Protocol,
+        MaxProtocol = wire.MaxProtocol,
     };
 
     internal static Views.LinkTraffic Of(Protocol.V1.LinkTraffic wire) => new(

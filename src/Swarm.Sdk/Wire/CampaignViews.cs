@@ -12,6 +12,8 @@ internal static class CampaignViews
         wire.Running, At(wire.SubmittedMicros), wire.EndedMicros == 0 ? null : At(wire.EndedMicros), wire.LastChange)
     {
         Owner = wire.Owner,
+        Reused = wire.Reused,
+        ResumedFrom = wire.ResumedFrom,
     };
 
     internal static CampaignReport Of(ShowCampaignReply wire) => new(
@@ -22,6 +24,7 @@ internal static class CampaignViews
         Span(wire.WaitedMicros), Span(wire.StagingMicros), Span(wire.RanMicros), wire.StagedBytes, [.. wire.Parents])
     {
         Usage = ModelCodec.Decode(wire.Usage),
+        IsReused = wire.Reused,
     };
 
     internal static ActivityReport Of(ActivityReply wire) => new(
@@ -46,6 +49,7 @@ internal static class CampaignViews
         new Model.RunFigures(wire.StagedBytes, wire.StagingMicros, wire.RanMicros)
         {
             Usage = ModelCodec.Decode(wire.Usage),
+            IsReused = wire.Reused,
         });
 
     internal static CampaignPlan Of(PlanReply wire) =>

@@ -129,14 +129,14 @@ public sealed class CommandTests : IAsyncLifetime
     [Fact]
     public async Task All_that_failed_says_why()
     {
-        _agent.Campaign.RootCause = "'a0' failed: boom 0";
+        _agent.Campaign.RootCause = "'a0' failed: boom m";
         _agent.Campaign.Activities.Clear();
         _agent.Campaign.Activities.Add(Enumerable.Range(0, 12).Select(i => new ActivitySummary
         {
             Index = i,
             Name = $"a{i}",
             State = ActivityState.Failed,
-            Message = $"boom {i}",
+            Message = $"boom {(char)('m' + i)}",
         }));
         SwarmLine people = new();
         SwarmLine programs = new();
@@ -145,10 +145,11 @@ public sealed class CommandTests : IAsyncLifetime
         await programs.RunAsync("campaign", "show", "--agent", _agent.Socket, "-o", "json");
 
         Assert.Equal(
-            Enumerable.Range(0, 10).Select(i => $"  'a{i}' failed: boom {i}"),
+            Enumerable.Range(0, 10).Select(i => $"  boom {(char)('m' + i)}"),
             people.Output.Split('\n').Where(line => line.Contains("boom")));
+        Assert.Contains("'a9' failed\n  boom v\n\n2 more failed in other ways", people.Output);
         using JsonDocument report = JsonDocument.Parse(programs.Output);
-        Assert.Equal("boom 11", report.RootElement.GetProperty("activities")[11].GetProperty("message").GetString());
+        Assert.Equal("boom x", report.RootElement.GetProperty("activities")[11].GetProperty("message").GetString());
     }
 
     [Fact]

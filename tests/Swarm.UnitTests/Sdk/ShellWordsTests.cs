@@ -46,7 +46,7 @@ public sealed class ShellWordsTests
     {
         FormatException refused = Assert.Throws<FormatException>(() => ShellWords.Split(line));
 
-        Assert.Contains("shell: \"/bin/bash\"", refused.Message);
+        Assert.Contains("campaign.Bash(", refused.Message);
     }
 
     [Theory]

@@ -1,0 +1,109 @@
+using System.Text.RegularExpressions;
+using Swarm.Cli.Output;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Cli.Campaign;
+
+/// <summary>A campaign for people: its activities, its failures, its outputs, and what to do next.</summary>
+internal sealed partial class CampaignOverview(SwarmClient client, CommandContext context)
+{
+    private const int MaxRows = 40;
+    private const int MaxGroups = 15;
+    private const int MaxOutputs = 20;
+    private const int MaxFetched = 20_000;
+
+    /// <summary>Whether a large campaign gets a row for each group of activities instead of each activity.</summary>
+    internal bool IsSummary { get; init; }
+
+    /// <summary>Whether it ends with the command that fetches the results.</summary>
+    internal bool SuggestsFetch { get; init; } = true;
+
+    /// <summary>Makes the overview; the agent is asked for what the report's page does not show.</summary>
+    internal async Task<Report> OfAsync(CampaignReport report, CancellationToken cancellationToken)
+    {
+        CampaignSummary summary = report.Summary;
+        string id = summary.Id;
+        Report overview = CampaignReports.Head(summary, context.Time);
+        if (!IsSummary || summary.Activities <= MaxRows)
+        {
+            overview.Table("", "", CampaignReports.Activities(report.Activities));
+        }
+        else
+        {
+            IReadOnlyList<ActivitySummary> all = report.Activities.Count == summary.Activities ? report.Activities
+                : summary.Activities <= MaxFetched ? await ListAsync(id, new ActivityFilter(), MaxFetched, cancellationToken)
+                : [];
+            overview.Table("", "", Groups(all)).Lines("", "", [$"each activity: swarm activity list {id}{context.AgentFlag}"], Tone.Faint);
+        }
+
+        IReadOnlyList<ActivitySummary> failed = [.. report.Activities.Where(one => one.State == ActivityState.Failed)];
+        if (failed.Count < summary.Failed
+            && await ListAsync(id, new ActivityFilter { States = [ActivityState.Failed] }, MaxFetched, cancellationToken)
+                is { Count: > 0 } more)
+        {
+            failed = more;
+        }
+
+        new FailureGroups(id, context.AgentFlag).AddTo(overview, failed, report.RootCause);
+        overview.Lines("", "outputs", Outputs(report));
+        if (summary.State == ActivityState.Failed)
+        {
+            overview.Lines(
+                "", "after a fix, run only what changed or failed", [$"swarm campaign run FILE --resume {id}{context.AgentFlag}"]);
+        }
+
+        bool hasResults = SuggestsFetch && summary.Completed > 0 && (report.Published.Count > 0
+            || (await ListAsync(id, new ActivityFilter { Outputs = OutputScope.Final }, 1, cancellationToken)).Count > 0);
+        return overview.Lines("", "fetch the results", hasResults ? [$"swarm data get {id} results{context.AgentFlag}"] : []);
+    }
+
+    /// <summary>One row for each series of names, such as <c>align-*</c>.</summary>
+    internal static Grid Groups(IReadOnlyList<ActivitySummary> activities)
+    {
+        IGrouping<string, ActivitySummary>[] groups = [.. activities.GroupBy(one => Suffix().Replace(one.Name, "*"))];
+        string[] shown = [.. groups.OrderByDescending(group => group.Count()).Take(MaxGroups).Select(group => group.Key)];
+        return Grid.Of(
+            groups.SelectMany(group => group.Select(one => (Key: shown.Contains(group.Key) ? group.Key : "(others)", One: one)))
+                .GroupBy(row => row.Key, row => row.One),
+            new Column<IGrouping<string, ActivitySummary>>("", "activities", g => Cell.Of(g.Count() == 1 ? g.First().Name : g.Key)),
+            new("", "count", g => Cell.Of(g.Count()), IsNumber: true),
+            new("", "done", g => Cell.Count(g.Count(one => one.State == ActivityState.Completed)), IsNumber: true),
+            new("", "reused", g => Cell.Count(g.Count(one => one.IsReused)), IsNumber: true),
+            new("", "failed", g => Cell.Count(g.Count(one => one.State == ActivityState.Failed)), IsNumber: true),
+            new("", "not run", g => Cell.Count(g.Count(one => one.State is ActivityState.Skipped or ActivityState.Canceled)), IsNumber: true),
+            new("", "staged", g => Cell.Bytes(g.Sum(one => one.StagedBytes)), IsNumber: true),
+            new("", "ran in all", g => Cell.Of(TimeSpan.FromTicks(g.Sum(one => one.Ran.Ticks))), IsNumber: true),
+            new("", "longest", g => Cell.Of(g.Max(one => one.Ran)), IsNumber: true));
+    }
+
+    // Lines and not a table, because a table would wrap a long path.
+    private string[] Outputs(CampaignReport report)
+    {
+        int shown = IsSummary ? MaxOutputs : report.Published.Count;
+        IEnumerable<string> lines = report.Published.Take(shown).Select(file =>
+            $"{Printable.Of(file.Path, 4096)}  ({Units.Bytes(file.File.SizeBytes)} on {Printable.Of(file.Agent)}"
+            + (IsSummary ? ")" : $", SHA-256 {file.File.Digest})"));
+        return report.Published.Count > shown
+            ? [.. lines, $"and more: swarm data ls {report.Summary.Id}{context.AgentFlag}"]
+            : [.. lines];
+    }
+
+    // Empty if the agent is too old for lists, or the caller does not own the campaign.
+    private async Task<IReadOnlyList<ActivitySummary>> ListAsync(
+        string campaign, ActivityFilter filter, int limit, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await client.ListActivitiesAsync(campaign, filter, cancellationToken).Take(limit).ToListAsync(cancellationToken);
+        }
+        catch (SwarmException refusal) when (refusal.Code is ErrorCode.PeerRefused or ErrorCode.NotAllowed)
+        {
+            return [];
+        }
+    }
+
+    [GeneratedRegex(@"(?<=.[-_. :]).+$|(?<=[^-_. :\d])\d.*$")]
+    private static partial Regex Suffix();
+}

@@ -1,0 +1,80 @@
+using System.Text.RegularExpressions;
+using Swarm.Cli.Output;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Cli.Campaign;
+
+/// <summary>Prints each kind of failure once, with the activities that failed in that way.</summary>
+/// <param name="campaign">The campaign's id.</param>
+/// <param name="agentFlag">What a suggested command needs to reach the same agent.</param>
+internal sealed partial class FailureGroups(string campaign, string agentFlag)
+{
+    private const int MaxGroups = 10;
+    private const int MaxNamed = 5;
+
+    /// <summary>Adds a section for each group; the group of the first failure comes first.</summary>
+    internal void AddTo(Report report, IReadOnlyList<ActivitySummary> failed, string rootCause)
+    {
+        bool IsFirst(ActivitySummary one) =>
+            rootCause.StartsWith($"'{Printable.Of(one.Name, 60)}' failed: ", StringComparison.Ordinal);
+
+        if (!failed.Any(one => IsFirst(one) && one.Message.Length > 0))
+        {
+            report.Lines("", "root cause", CampaignReports.LinesOf(rootCause), Tone.Bad);
+        }
+
+        ActivitySummary[][] groups =
+        [
+            .. failed.Where(one => one.Message.Length > 0).OrderByDescending(IsFirst)
+                .GroupBy(one => (one.Code, Signature(one))).Select(group => group.ToArray()),
+        ];
+        foreach (ActivitySummary[] group in groups.Take(MaxGroups))
+        {
+            report.Lines("", TitleOf(group), LinesOf(group[0]), Tone.Bad);
+        }
+
+        int others = groups.Skip(MaxGroups).Sum(group => group.Length);
+        report.Lines(
+            "",
+            $"{others} more failed in other ways",
+            others == 0 ? [] : [$"swarm activity list {campaign} --state failed{agentFlag}"]);
+    }
+
+    // Messages are alike if they differ only in numbers, in parts of the activity's name and in the workspace.
+    private static string Signature(ActivitySummary activity)
+    {
+        HashSet<string> ownWords = [.. Word().Matches(activity.Name).Select(word => word.Value)];
+        string text = Word().Replace(
+            Workspace().Replace(activity.Message, ""),
+            word => ownWords.Contains(word.Value) || char.IsAsciiDigit(word.Value[0]) ? "#" : word.Value);
+        return ExitStatus().Match(activity.Message).Value + text;
+    }
+
+    private static string TitleOf(ActivitySummary[] group)
+    {
+        string[] names = [.. group.Take(MaxNamed).Select(one => $"'{Printable.Of(one.Name, 60)}'")];
+        string more = group.Length > MaxNamed ? $" and {group.Length - MaxNamed} more" : "";
+        return group.Length == 1
+            ? $"{names[0]} failed{(group[0].Agent.Length > 0 ? $" on {Printable.Of(group[0].Agent)}" : "")}"
+            : $"{group.Length} activities failed alike: {string.Join(", ", names)}{more}. The first one:";
+    }
+
+    private string[] LinesOf(ActivitySummary activity)
+    {
+        IEnumerable<string> message = CampaignReports.LinesOf(activity.Message)
+            .Select((line, index) => index == 0 || Workspace().IsMatch("\n" + line) ? line : "  " + line);
+        string selector = ShellWords.Quote($"{campaign}/{Printable.Of(activity.Name, 200)}");
+        return activity.Agent.Length == 0 ? [.. message] : [.. message, $"all output: swarm activity logs {selector}{agentFlag}"];
+    }
+
+    [GeneratedRegex(@"\p{L}+|[0-9]+")]
+    private static partial Regex Word();
+
+    [GeneratedRegex(@"\nworkspace kept on .*")]
+    private static partial Regex Workspace();
+
+    [GeneratedRegex(@"\b(exit code|signal) [0-9]+")]
+    private static partial Regex ExitStatus();
+}

@@ -1,0 +1,128 @@
+using System.CommandLine;
+using System.IO.Enumeration;
+using System.Text;
+using Swarm.Cli.Activity;
+using Swarm.Cli.Output;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Cli.Campaign;
+
+/// <summary><c>swarm campaign logs</c>: the output of a campaign's programs, each line with its activity's name.</summary>
+internal sealed class LogsCommand(SwarmClient client, CommandContext context)
+{
+    private const int MaxFollowed = 32;
+    private const int MaxLineLength = 64 * 1024;
+
+    private readonly Lock _output = new();
+    private bool _isIncomplete;
+
+    /// <summary>The command's options.</summary>
+    internal sealed record Options(string Campaign, ActivityFilter Filter, bool Follow, int Lines);
+
+    internal static Command Create(CommandBinder binder)
+    {
+        Argument<string> campaign = CampaignArgument.OrLast();
+        FilterOptions filter = new();
+        Option<bool> follow = new("--follow", "-f")
+        {
+            Description = $"Continue until the campaign ends, following up to {MaxFollowed} attempts at a time",
+        };
+        Option<int> lines = new("--lines", "-n") { Description = "Only this many last lines of each log; 0 for all" };
+        Command command = new("logs", "Show the output of a campaign's programs") { campaign, follow, lines };
+        filter.AddTo(command);
+        return binder.Bind(
+            command,
+            parsed => new Options(
+                parsed.GetRequiredValue(campaign), filter.Read(parsed), parsed.GetValue(follow), parsed.GetValue(lines)),
+            Readership.Needed<Options>(RunAsync));
+    }
+
+    internal static async Task<int> RunAsync(
+        Options options, CommandContext context, CancellationToken cancellationToken)
+    {
+        using SwarmClient client = context.Connect();
+        string id = await client.IdOfAsync(options.Campaign, cancellationToken);
+        LogsCommand logs = new(client, context);
+        await Parallel.ForEachAsync(
+            options.Follow ? logs.AttemptsAsync(id, options, cancellationToken) : logs.LatestAsync(id, options, cancellationToken),
+            new ParallelOptions { MaxDegreeOfParallelism = options.Follow ? MaxFollowed : 1, CancellationToken = cancellationToken },
+            logs.PrintAsync);
+        return logs._isIncomplete ? ExitCode.NotFound : ExitCode.Done;
+    }
+
+    private IAsyncEnumerable<LogQuery> LatestAsync(string id, Options options, CancellationToken cancellationToken) =>
+        client.ListActivitiesAsync(id, options.Filter, cancellationToken)
+            .Where(activity => activity.Agent.Length > 0 && !activity.IsReused)
+            .Select(activity => new LogQuery(id, activity.Name, 0, false, options.Lines));
+
+    // A short attempt goes from assigned to its end without a change that says that it runs.
+    private IAsyncEnumerable<LogQuery> AttemptsAsync(string id, Options options, CancellationToken cancellationToken)
+    {
+        ActivityFilter filter = options.Filter;
+        IReadOnlyList<ActivityState> states = filter.States.Count > 0 ? filter.States
+            : [ActivityState.Running, ActivityState.Completed, ActivityState.Failed];
+        return client.WatchAsync(id, 0, cancellationToken)
+            .Where(change => change is { Activity: { } name, Agent.Length: > 0, Cost.IsReused: false }
+                && (states.Contains(change.State) || (filter.States.Count == 0 && change.Cost.RunMicros > 0))
+                && (filter.Agent.Length == 0 || change.Agent == filter.Agent)
+                && (filter.Name.Length == 0 || FileSystemName.MatchesSimpleExpression(filter.Name, name, ignoreCase: false)))
+            .Select(change => new LogQuery(id, change.Activity!, change.Attempt, true, options.Lines))
+            .Distinct();
+    }
+
+    private async ValueTask PrintAsync(LogQuery query, CancellationToken cancellationToken)
+    {
+        List<byte>[] pending = [[], []];
+        try
+        {
+            await foreach (LogPiece piece in client.LogsAsync(query, cancellationToken))
+            {
+                List<byte> line = pending[piece.IsError ? 1 : 0];
+                foreach (byte next in piece.Content.Span)
+                {
+                    line.Add(next);
+                    if (next == '\n' || (line.Count >= MaxLineLength && (next < 0x80 || line.Count >= 2 * MaxLineLength)))
+                    {
+                        Flush(query, line, piece.IsError);
+                    }
+                }
+            }
+        }
+        catch (SwarmException lost) when (lost.Code != ErrorCode.NotAllowed)
+        {
+            // One agent that is away does not hide the logs on the others.
+            lock (_output)
+            {
+                _isIncomplete = true;
+                context.Terminal.Say($"The log of '{Printable.Of(query.Activity, 60)}' is not available: {lost.Message}");
+            }
+        }
+
+        Flush(query, pending[0], isError: false);
+        Flush(query, pending[1], isError: true);
+    }
+
+    private void Flush(LogQuery query, List<byte> line, bool isError)
+    {
+        if (line.Count == 0)
+        {
+            return;
+        }
+
+        string text = Encoding.UTF8.GetString([.. line]).TrimEnd('\n');
+        line.Clear();
+        string prefixed = $"[{Printable.Of(query.Activity, 200)}] {text}";
+        lock (_output)
+        {
+            context.Output.WriteEvent(
+                new Report()
+                    .Field("activity", "", query.Activity)
+                    .Field("isError", "", Cell.Of(isError))
+                    .Field("text", "", new Cell(text, text))
+                    .InShort(text),
+                prefixed);
+        }
+    }
+}

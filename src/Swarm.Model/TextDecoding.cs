@@ -1,0 +1,32 @@
+using System.Text;
+using System.Text.Unicode;
+
+namespace Swarm.Model;
+
+/// <summary>Decodes text files as editors and spreadsheets save them.</summary>
+public static class TextDecoding
+{
+    private const int Windows1252 = 1252;
+
+    /// <summary>
+    /// Decodes UTF-8, UTF-16 or UTF-32 with a byte order mark, UTF-8 or UTF-16 without one, and otherwise Windows-1252.
+    /// The mark is removed.
+    /// </summary>
+    /// <exception cref="FormatException">The bytes are not text. The message continues "the file …".</exception>
+    public static string Decode(ReadOnlySpan<byte> bytes)
+    {
+        Encoding encoding = bytes switch
+        {
+            [0x50, 0x4B, 3, 4, ..] or [0xD0, 0xCF, 0x11, 0xE0, ..] =>
+                throw new FormatException("is a workbook or an archive, not text"),
+            [0x1F, 0x8B, ..] => throw new FormatException("is compressed with gzip"),
+            [0xFF, 0xFE, 0, 0, ..] => Encoding.UTF32,
+            [0xFF, 0xFE, ..] or [not 0, 0, not 0, 0, ..] => Encoding.Unicode,
+            [0xFE, 0xFF, ..] or [0, not 0, 0, not 0, ..] => Encoding.BigEndianUnicode,
+            _ when Utf8.IsValid(bytes) => Encoding.UTF8,
+            _ => CodePagesEncodingProvider.Instance.GetEncoding(Windows1252)!,
+        };
+        string text = encoding.GetString(bytes.StartsWith(Encoding.UTF8.Preamble) ? bytes[3..] : bytes).TrimStart('\uFEFF');
+        return text.Contains('\0') ? throw new FormatException("is binary, not text") : text;
+    }
+}

@@ -1,0 +1,59 @@
+using Swarm.Sdk.Views;
+using Swarm.Sdk.Wire;
+
+namespace Swarm.Sdk.Authoring;
+
+/// <summary>Finds the earlier campaign that a campaign is to resume, and names it in the campaign.</summary>
+internal static class CampaignResume
+{
+    /// <summary>The campaign to resume: <c>swarm campaign run --resume</c>.</summary>
+    internal const string Variable = "SWARM_CAMPAIGN_RESUME";
+
+    /// <summary>Selects the caller's last campaign that has the name of the new one.</summary>
+    internal const string Last = "last";
+
+    /// <summary>What the command line asks to resume; null for nothing.</summary>
+    internal static string? Requested =>
+        Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } earlier ? earlier : null;
+
+    /// <summary>The campaign with the earlier one's id in it, or with a warning if it is the first of its name.</summary>
+    /// <exception cref="SwarmException">The campaign that was named does not exist.</exception>
+    internal static async Task<FrozenCampaign> ApplyAsync(
+        FrozenCampaign frozen, string selector, SwarmClient client, CancellationToken cancellationToken)
+    {
+        CampaignGraph graph = frozen.Graph;
+        IReadOnlyList<CampaignSummary> own = await client.OwnCampaignsAsync(
+            selector == Last ? graph.Name : selector, cancellationToken).ConfigureAwait(false);
+
+        // A repeated dispatch with a fixed id must produce the bytes of the first one.
+        CampaignSummary? same = own.FirstOrDefault(campaign => campaign.Id == graph.Id.Text);
+        CampaignSummary? earlier = same ?? (own.Count > 0 ? own[0]
+            : selector == Last ? null
+            : await client.SummaryOfAsync(selector, cancellationToken).ConfigureAwait(false));
+        if (earlier is null)
+        {
+            string none = $"you have no earlier campaign named '{Printable.Of(graph.Name)}' to resume, so everything runs";
+            return frozen with { Warnings = [.. frozen.Warnings, none] };
+        }
+
+        string id = earlier.Id == graph.Id.Text ? earlier.ResumedFrom : earlier.Id;
+        if (id.Length == 0)
+        {
+            throw new SwarmException(
+                ErrorCode.CampaignConflict,
+                $"Campaign {graph.Id} cannot resume itself: a resumed run is a new campaign. Give it another id with "
+                + "--id, or none.");
+        }
+
+        graph = CampaignGraph.Create(
+            graph.Id, graph.Name, graph.Activities, graph.Files, graph.Settings with { ResumeFrom = CampaignId.Parse(id) });
+        string[] unfinished = earlier.Id != id || earlier.State.IsFinal() ? []
+            : [$"campaign {id} is still running, so its unfinished activities can run twice; 'swarm campaign cancel {id}' stops it"];
+        return frozen with
+        {
+            Graph = graph,
+            Bytes = CampaignBytes.Encode(graph),
+            Warnings = [.. frozen.Warnings, .. unfinished],
+        };
+    }
+}

@@ -1,0 +1,99 @@
+using System.Text.RegularExpressions;
+
+namespace Swarm.Sdk.Authoring;
+
+/// <summary>
+/// Finds shell scripts in which a failure would go unnoticed: a pipe without <c>pipefail</c>, or a sequence of commands
+/// without <c>-e</c>. It is a heuristic for a warning, not a shell parser.
+/// </summary>
+internal static partial class UncheckedScripts
+{
+    private const int MaxNamed = 3;
+
+    /// <summary>One warning for all such activities; null if there is none.</summary>
+    internal static string? WarningFor(IEnumerable<ActivitySpec> activities)
+    {
+        string[] names = [.. activities.Where(HidesFailures).Select(activity => activity.Name)];
+        if (names.Length == 0)
+        {
+            return null;
+        }
+
+        string named = string.Join(", ", names.Take(MaxNamed).Select(name => $"'{Printable.Of(name, 60)}'"));
+        string more = names.Length > MaxNamed ? $" and {names.Length - MaxNamed} more" : "";
+        return $"in {named}{more}, a failing command or part of a pipe would go unnoticed, because the shell reports "
+            + "only the last one; use campaign.Bash(name, script), which runs with -euo pipefail";
+    }
+
+    /// <summary>Whether a script would complete although one of its commands failed.</summary>
+    internal static bool HidesFailures(string script)
+    {
+        if (script.StartsWith(Campaign.StrictMode, StringComparison.Ordinal) || !script.AsSpan().ContainsAny("|;\n"))
+        {
+            return false;
+        }
+
+        string code = Inert().Replace(WithoutHereDocuments(script), match => match.Value[0] == '#' ? "" : "_");
+        return (Pipe().IsMatch(code) && !code.Contains("pipefail", StringComparison.Ordinal))
+            || (!ErrExit().IsMatch(code) && IsSequence(code));
+    }
+
+    private static bool HidesFailures(ActivitySpec activity) => activity.Arguments switch
+    {
+        [var line] when IsShell(activity.Options.GetValueOrDefault(Campaign.ShellOption)) => HidesFailures(line),
+        [var program, "-c", var line, ..] when IsShell(program) => HidesFailures(line),
+        _ => false,
+    };
+
+    private static bool IsShell(string? program) => Path.GetFileName(program) is "sh" or "bash" or "dash" or "ksh" or "zsh";
+
+    private static string WithoutHereDocuments(string script)
+    {
+        List<string> lines = [];
+        string? end = null;
+        foreach (string line in script.Split('\n'))
+        {
+            if (end is null)
+            {
+                lines.Add(line);
+                end = HereDocument().Match(line) is { Success: true } start ? start.Groups[1].Value : null;
+            }
+            else if (line.Trim() == end)
+            {
+                end = null;
+            }
+        }
+
+        return string.Join('\n', lines);
+    }
+
+    // A loop runs its body more than once. Otherwise any command but the last counts, unless it handles its failure.
+    private static bool IsSequence(string code)
+    {
+        string[] commands = Continuation().Replace(code, "$1 ")
+            .Split([';', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        return commands.SkipLast(1).Index().Any(command =>
+            !Harmless().IsMatch(command.Item) && !BranchEnd().IsMatch(commands[command.Index + 1]));
+    }
+
+    [GeneratedRegex("""\\[\s\S]|'[^']*'|"(\\[\s\S]|[^"\\])*"|\$\(\([^()]*\)\)|(?<=^|\s)#.*""")]
+    private static partial Regex Inert();
+
+    [GeneratedRegex("""(?<!<)<<-?\s*['"\\]?([A-Za-z_]\w*)""")]
+    private static partial Regex HereDocument();
+
+    [GeneratedRegex(@"(?<![|>])\|(?!\|)")]
+    private static partial Regex Pipe();
+
+    [GeneratedRegex(@"\bset\s+(-[a-z]*e|.*\berrexit\b)")]
+    private static partial Regex ErrExit();
+
+    [GeneratedRegex(@"(&&|\|\|?)[ \t]*\n")]
+    private static partial Regex Continuation();
+
+    [GeneratedRegex(@"^((do|then|else)\s+)?((if|elif|while|until|for|case|set|export|echo|printf|trap)\s|(do|then|else|fi|done|\{|\})$|\w+=[^\s(`]*$)|\|\|")]
+    private static partial Regex Harmless();
+
+    [GeneratedRegex(@"^(else|elif|fi|esac|\})(\s|$)")]
+    private static partial Regex BranchEnd();
+}

@@ -1,0 +1,26 @@
+namespace Swarm.Sdk;
+
+/// <summary>One row of a <see cref="SampleSheet"/>.</summary>
+public sealed class SampleRow
+{
+    private readonly SampleSheet _sheet;
+    private readonly string[] _cells;
+
+    internal SampleRow(SampleSheet sheet, int line, string[] cells)
+    {
+        _sheet = sheet;
+        _cells = cells;
+        Line = line;
+    }
+
+    /// <summary>The line of the file on which it begins, from 1.</summary>
+    public int Line { get; }
+
+    /// <summary>The text of a cell, without surrounding spaces. Case is ignored unless it tells columns apart.</summary>
+    /// <exception cref="SwarmException">There is no such column.</exception>
+    public string this[string column] => _cells[_sheet.IndexOf(column)];
+
+    /// <summary>The text of a cell, quoted as one word for <see cref="Campaign.Bash"/> or a command line.</summary>
+    /// <exception cref="SwarmException">There is no such column.</exception>
+    public string Quoted(string column) => ShellWords.Quote(this[column]);
+}

@@ -1,0 +1,48 @@
+using System.Collections;
+
+namespace Swarm.Sdk;
+
+/// <summary>The rows of a CSV or TSV file, read by <see cref="Campaign.ReadSheet"/>. It has at least one row.</summary>
+public sealed class SampleSheet : IReadOnlyList<SampleRow>
+{
+    private readonly string _file;
+    private readonly Dictionary<string, int> _exact = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _anyCase = new(StringComparer.OrdinalIgnoreCase);
+    private readonly SampleRow[] _rows;
+
+    internal SampleSheet(string file, string[] header, IEnumerable<(int Line, string[] Cells)> rows)
+    {
+        _file = file;
+        foreach ((int index, string name) in header.Index().Where(column => column.Item.Length > 0))
+        {
+            _exact[name] = index;
+            _anyCase.TryAdd(name, index);
+        }
+
+        Columns = [.. header.Where(name => name.Length > 0)];
+        _rows = [.. rows.Select(row => new SampleRow(this, row.Line, row.Cells))];
+    }
+
+    /// <summary>The names of the columns, in order. Columns without a name are left out.</summary>
+    public IReadOnlyList<string> Columns { get; }
+
+    /// <inheritdoc/>
+    public int Count => _rows.Length;
+
+    /// <inheritdoc/>
+    public SampleRow this[int index] => _rows[index];
+
+    /// <inheritdoc/>
+    public IEnumerator<SampleRow> GetEnumerator() => _rows.AsEnumerable().GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    internal int IndexOf(string column) =>
+        _exact.TryGetValue(column, out int index) || _anyCase.TryGetValue(column, out index) ? index
+        : throw new SwarmException(
+            ErrorCode.CampaignInvalid,
+            $"The sample sheet '{Printable.Of(_file)}' has no column '{Printable.Of(column, 60)}'. "
+            + (EditDistance.Nearest(column, Columns) is { } meant
+                ? $"Did you mean '{Printable.Of(meant, 60)}'?"
+                : $"Its columns are: {Printable.Of(string.Join(", ", Columns), 400)}."));
+}

@@ -1,0 +1,77 @@
+using System.Text.Json;
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Swarm.EndToEndTests;
+
+/// <summary>The commands of docs/running.md, on the sample sheet example.</summary>
+public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+{
+    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
+
+    [RequiresTool("nats-server")]
+    public async Task A_campaign_is_planned_fails_is_fixed_and_resumed_and_gives_its_results()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
+        string example = Path.Combine(SwarmBinary.Repository, "campaigns", "sample-sheet");
+        Directory.CreateDirectory(swarm.Home.File("reads"));
+        foreach (string file in new[] { "campaign.cs", "samples.csv", "reads/s1.fa", "reads/s2.fa", "reads/s3.fa" })
+        {
+            File.Copy(Path.Combine(example, file), swarm.Home.File(file));
+        }
+
+        async Task<CommandResult> RunAsync(params string[] options)
+        {
+            await using ChildProgram run = swarm.Home.Start(["campaign", "run", "campaign.cs", .. options], TestPrograms.NoServers);
+            return await run.WaitAsync(s_limit);
+        }
+
+        CommandResult plan = (await RunAsync("--dry-run", "--agnet", "b")).Well();
+        Assert.Contains("gc-s3", plan.Output, StringComparison.Ordinal);
+        Assert.Contains("Did you mean '--agent'?", plan.Error, StringComparison.Ordinal);
+        Assert.Empty((await swarm.JsonAsync("campaign", "list")).EnumerateArray());
+
+        // A folder where a file is expected fails with every awk.
+        File.Move(swarm.Home.File("reads/s2.fa"), swarm.Home.File("s2.fa"));
+        Directory.CreateDirectory(swarm.Home.File("reads/s2.fa"));
+        swarm.Home.File("reads/s2.fa/x", "");
+        string first = (await RunAsync("--detach")).Well().Output.Trim();
+        CommandResult failed = await swarm.RunAsync("campaign", "watch", first);
+        Assert.Equal(1, failed.ExitCode);
+        Assert.Contains("'gc-s2' failed on a", failed.Output, StringComparison.Ordinal);
+        Assert.Contains($"swarm activity logs {first}/gc-s2", failed.Output, StringComparison.Ordinal);
+        Assert.Equal("gc-s2\n", (await swarm.RunAsync("activity", "list", "--failed", "-o", "quiet")).Well().Output);
+        Assert.StartsWith("[gc-s2] ", (await swarm.RunAsync("campaign", "logs", "--failed")).Well().Output, StringComparison.Ordinal);
+
+        Directory.Delete(swarm.Home.File("reads/s2.fa"), recursive: true);
+        File.Move(swarm.Home.File("s2.fa"), swarm.Home.File("reads/s2.fa"));
+        Assert.Contains("4 done (2 reused)", (await RunAsync("--resume", "--results", "out")).Well().Output, StringComparison.Ordinal);
+
+        Assert.Equal(
+            "s1\tliver\t62.5\ns2\theart, left ventricle\t25\ns3\tliver\t87.5\n",
+            File.ReadAllText(swarm.Home.File("out/table/gc-content.tsv")));
+        Assert.Equal(
+            ["gc-s1", "gc-s3"],
+            (await swarm.JsonAsync("activity", "list")).EnumerateArray()
+                .Where(row => row.GetProperty("reused").GetBoolean()).Select(row => row.GetProperty("activity").GetString()));
+        Assert.Contains(
+            $"the result of campaign {first} was not reused",
+            (await swarm.RunAsync("activity", "explain", "gc-s2")).Well().Output,
+            StringComparison.Ordinal);
+        JsonElement listed = Assert.Single((await swarm.JsonAsync("data", "ls")).EnumerateArray());
+        Assert.EndsWith("/table/gc-content.tsv", listed.GetProperty("reference").GetString(), StringComparison.Ordinal);
+        (await swarm.RunAsync("data", "get", "last", "all", "--all")).Well();
+        Assert.Equal(4, Directory.GetFiles(swarm.Home.File("all"), "*", SearchOption.AllDirectories).Length);
+
+        string second = await swarm.DispatchAsync(
+            "a", "cancel", "--bash", "slow", $"echo started; {swarm.Testify}; {swarm.WaitFor("never")}", "--writes", "x",
+            "--bash", "child", "true", "--reads", "slow", "--bash", "other", "echo fine");
+        await using ChildProgram logs = swarm.Home.Start(["campaign", "logs", second, "--follow"]);
+        await swarm.RunsOfAsync("slow", 1);
+        (await swarm.RunAsync("activity", "cancel", $"{second}/slow")).Well();
+        Assert.Contains("[other] fine", (await logs.WaitAsync(s_limit)).Output, StringComparison.Ordinal);
+        Assert.Equal(
+            ["Canceled", "Skipped", "Completed"],
+            (await swarm.JsonAsync("activity", "list")).EnumerateArray().Select(row => row.GetProperty("state").GetString()));
+    }
+}

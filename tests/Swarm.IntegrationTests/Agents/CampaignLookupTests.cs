@@ -1,0 +1,85 @@
+using Grpc.Core;
+using Swarm.Agent;
+using Swarm.Agent.Control;
+using Swarm.IntegrationTests.Fabric;
+using Swarm.Model;
+using Xunit;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.IntegrationTests.Agents;
+
+/// <summary>Finding campaigns and activities through the control API.</summary>
+public sealed class CampaignLookupTests
+{
+    [RequiresTool("nats-server")]
+    public async Task An_agent_that_lags_catches_up_before_it_looks_for_a_campaign()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        LiveAgent alpha = swarm["alpha"];
+        AgentParts agent = alpha.Agent.Parts;
+        ControlParts parts = new(
+            agent.Facts, agent.Loop, agent.Pool, agent.Watch, agent.Fabric, agent.Store, agent.Plugins,
+            new ActivityLogs(agent.Fabric.Folders, TimeProvider.System), new TimeWithoutLimits())
+        {
+            Owners = agent.Owners,
+            LogTrust = agent.LogTrust,
+        };
+        CampaignGraph graph = Orders.Graph([], Orders.Sh("a", "true"));
+        ulong end = await agent.Pool.EndOfLogAsync(CancellationToken.None);
+        Assert.NotEqual(0UL, end);
+
+        // The broker reports entries that this agent has not read: those of the campaign that follows.
+        Task caughtUp = new ReadBarrier(parts, _ => Task.FromResult(end + 3)).WaitAsync(graph.Id.Text, CancellationToken.None);
+        await alpha.AskAsync(core => core.Reading.Folded);
+        Assert.False(caughtUp.IsCompleted);
+        await alpha.RunAsync(graph);
+        await alpha.RunAsync(Orders.Graph([], Orders.Sh("b", "true")));
+
+        await caughtUp.WaitAsync(TimeSpan.FromMinutes(1));
+        await new ReadBarrier(parts, _ => throw new InvalidOperationException("a known id needs no broker"))
+            .WaitAsync(graph.Id.Text, CancellationToken.None);
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Activities_are_listed_by_state_name_agent_and_outputs()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        LiveAgent alpha = swarm["alpha"];
+        ActivitySpec Writing(string name) => Orders.Sh(name, $"echo > {name}") with { Outputs = [DataRef.Parse(name)] };
+        await alpha.RunAsync(Orders.Graph(
+            [],
+            Writing("make"),
+            Writing("use") with { Inputs = [ActivityInput.Of(new DataRef.Output("make", ""))] },
+            Orders.Sh("notify", "true") with { After = ["use"] },
+            Orders.Sh("bad", "exit 1")));
+
+        async Task<string> ListAsync(V1.ListActivitiesRequest request) =>
+            string.Join(' ', (await alpha.Client.ListActivitiesAsync(request)).Activities.Select(one => one.Name));
+
+        Assert.Equal("notify bad", await ListAsync(new() { FromIndex = 2, Agent = "alpha" }));
+        Assert.Equal("", await ListAsync(new() { Agent = "beta" }));
+        Assert.Equal("bad", await ListAsync(new() { States = { V1.ActivityState.Failed } }));
+        Assert.Equal("make use", await ListAsync(new() { NamePattern = "*e" }));
+        Assert.Equal("make use", await ListAsync(new() { Outputs = V1.ListActivitiesRequest.Types.Outputs.Kept }));
+        Assert.Equal("use", await ListAsync(new() { Outputs = V1.ListActivitiesRequest.Types.Outputs.Final }));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_campaign_that_resumes_an_unknown_one_is_refused()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        CampaignGraph graph = CampaignGraph.Create(
+            CampaignId.New(), "c", [Orders.Sh("a", "true")], [], new CampaignSettings { ResumeFrom = CampaignId.Parse("gone") });
+
+        RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => swarm["alpha"].SubmitAsync(graph));
+
+        Assert.Contains("there is no campaign gone to resume", refusal.Status.Detail, StringComparison.Ordinal);
+    }
+
+    /// <summary>The real clock, on which timers of a second or more never fire.</summary>
+    private sealed class TimeWithoutLimits : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, dueTime < TimeSpan.FromSeconds(1) ? dueTime : Timeout.InfiniteTimeSpan, period);
+    }
+}

@@ -1,0 +1,112 @@
+using System.Text.RegularExpressions;
+using Swarm.Cli.Campaign;
+using Swarm.Cli.Output;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+using Swarm.UnitTests.Sdk;
+using Xunit;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.UnitTests.Cli;
+
+/// <summary>What a person reads while a campaign runs and when it has ended.</summary>
+public sealed class CampaignOverviewTests
+{
+    private static readonly DateTimeOffset s_start = DateTimeOffset.UnixEpoch.AddDays(1);
+
+    [Fact]
+    public async Task A_long_campaign_ends_with_groups_each_failure_once_and_the_fetch_command()
+    {
+        await using FakeControl agent = await FakeControl.StartAsync();
+        string path = "/data/" + new string('p', 300);
+        agent.Campaign = new V1.ShowCampaignReply
+        {
+            Summary = new() { Id = "c1", State = V1.ActivityState.Failed, Activities = 61, Completed = 53, Failed = 8 },
+            RootCause = $"'align-s53' failed: {Missing(53)}",
+            Published = { new V1.PublishedOutput { Agent = "hpc", Path = path, File = Swarm.Protocol.ModelCodec.Encode(new OutputFile("p", 1, Digest.Of([]), false)) } },
+            Activities =
+            {
+                Enumerable.Range(0, 60).Select(i => Activity(i, $"align-s{i}", i < 53 ? "" : Missing(i))),
+                Activity(60, "plot", "exit code 2; stderr ends:\nno display"),
+            },
+        };
+        agent.Changes.Add(new V1.CampaignChange { Number = 1, Activity = 60, ActivityName = "plot", State = V1.ActivityState.Failed, Message = agent.Campaign.Activities[60].Message });
+        agent.Changes.Add(new V1.CampaignChange { Number = 2, Activity = -1, State = V1.ActivityState.Failed });
+        SwarmLine line = new((AgentLocator.AgentVariable, agent.Socket));
+
+        Assert.Equal(ExitCode.Failed, await line.RunAsync("campaign", "watch", "c1"));
+
+        Assert.Matches(@"align-\* +60 +53 +- +7 ", line.Output);
+        Assert.DoesNotContain("align-s12", line.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            """
+            7 activities failed alike: 'align-s53', 'align-s54', 'align-s55', 'align-s56', 'align-s57' and 2 more. The first one:
+              exit code 1; stderr ends:
+                reading input
+                s53.fq: not found
+              workspace kept on hpc: /runs/53
+              all output: swarm activity logs c1/align-s53
+
+            'plot' failed on hpc
+            """,
+            line.Output,
+            StringComparison.Ordinal);
+        Assert.Single(Regex.Matches(line.Output + line.Error, "no display"));
+        Assert.Contains("plot Failed: exit code 2\n", line.Error, StringComparison.Ordinal);
+        Assert.Contains($"  {path}  (1 B on hpc)\n", line.Output, StringComparison.Ordinal);
+        Assert.EndsWith("  swarm data get c1 results\n", line.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_table_that_is_too_wide_for_the_terminal_keeps_its_paths_whole()
+    {
+        using StringWriter output = new();
+        Terminal terminal = new(output, TextWriter.Null, isInteractive: true, hasColors: false);
+        terminal.Console.Profile.Width = 80;
+        string path = "/data/" + new string('p', 100);
+
+        new TableOutput(terminal).Write(Report.OfList(Grid.Of([path], new Column<string>("path", "path", text => Cell.Of(text)))));
+
+        Assert.Contains(path, output.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_live_display_shows_why_a_row_failed_and_estimates_the_end()
+    {
+        CampaignPicture picture = new(new CampaignReport(
+            new CampaignSummary("c1", "c", ActivityState.Running, 9, 0, 0, 0, 0, 0, s_start, null, 0), [], "", []));
+        picture.Apply(Change("b", ActivityState.Running, RunFigures.None));
+        picture.Apply(Change("c", ActivityState.Running, RunFigures.None));
+        picture.Apply(Change("reused", ActivityState.Completed, new RunFigures { IsReused = true }));
+        Assert.Null(RemainingTime.Of(picture, s_start));
+        picture.Apply(Change("a", ActivityState.Completed, new RunFigures(RunMicros: 10_000_000)));
+        picture.Apply(Change("bad", ActivityState.Failed, RunFigures.None) with { Message = "exit code 3; stderr ends:\nx" });
+        using StringWriter output = new();
+        Terminal terminal = new(output, TextWriter.Null, isInteractive: true, hasColors: false);
+        terminal.Console.Profile.Width = 120;
+
+        terminal.Console.Write(ProgressBoard.Draw(picture, s_start.AddSeconds(4), 40));
+
+        // Two have 6 s left and four wait with 10 s each, on two slots.
+        Assert.Equal(TimeSpan.FromSeconds(26), RemainingTime.Of(picture, s_start.AddSeconds(4)));
+        Assert.Contains($"about {Units.Span(TimeSpan.FromSeconds(26))} left", output.ToString(), StringComparison.Ordinal);
+        Assert.Matches("bad .*Failed.* exit code 3", output.ToString());
+        Assert.Contains("Completed (reused)", output.ToString(), StringComparison.Ordinal);
+    }
+
+    private static string Missing(int sample) =>
+        $"exit code 1; stderr ends:\nreading input\ns{sample}.fq: not found\nworkspace kept on hpc: /runs/{sample}";
+
+    private static V1.ActivitySummary Activity(int index, string name, string message) => new()
+    {
+        Index = index,
+        Name = name,
+        Agent = "hpc",
+        State = message.Length == 0 ? V1.ActivityState.Completed : V1.ActivityState.Failed,
+        Message = message,
+    };
+
+    private static CampaignEvent Change(string activity, ActivityState state, RunFigures cost) =>
+        new(1, s_start, activity, state, 1, "hpc", ErrorCode.None, "", cost);
+}

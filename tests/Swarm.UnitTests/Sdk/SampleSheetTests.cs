@@ -1,0 +1,119 @@
+using System.Text;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Sheets;
+using Xunit;
+
+namespace Swarm.UnitTests.Sdk;
+
+/// <summary>A sample sheet reads the same however it was saved, and a malformed one is refused with its line.</summary>
+public sealed class SampleSheetTests : IDisposable
+{
+    private const string Clean = "sample,site\ns1,Zürich\ns2,\"Lima, Peru\"\n";
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("swarm-ut-");
+
+    private Campaign Campaign => new("c", file: Path.Combine(_folder.FullName, "campaign.cs"));
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [InlineData(Clean)]
+    [InlineData("sample,site\r\ns1,Zürich\r\ns2,\"Lima, Peru\"")]
+    [InlineData("sample,site\rs1,Zürich\rs2,\"Lima, Peru\"\r")]
+    [InlineData("sample;site\ns1;Zürich\ns2;Lima, Peru\n")]
+    [InlineData("sample\tsite\ns1\tZürich\ns2\tLima, Peru\n")]
+    [InlineData("sep=;\r\nsample;site\r\ns1;Zürich\r\ns2;Lima, Peru\r\n")]
+    [InlineData("\"sample\",\"site\"\n\"s1\",\"Zürich\"\n\"s2\",\"Lima, Peru\"\n")]
+    [InlineData("\n\nsample,site,,\n\ns1,Zürich,,\n,,,\n  \ns2,\"Lima, Peru\",,\n,,,\n\n")]
+    [InlineData("Sample , SITE\u00A0\n s1 , Zürich\u00A0\ns2, \"Lima, Peru\" \n")]
+    [InlineData("# run 7, lane 2\nsample,site\ns1,Zürich\n#s0\n# s3,Oslo\ns2,\"Lima, Peru\"\n")]
+    [InlineData("Samples of March,\n,\nsample,site\ns1,Zürich\ns2,\"Lima, Peru\"\n")]
+    [InlineData("\"\",\"sample\",\"site\"\n\"1\",\"s1\",\"Zürich\"\n\"2\",\"s2\",\"Lima, Peru\"\n")]
+    public void Layouts_read_like_the_clean_file(string text) => AssertClean(Read(text));
+
+    [Theory]
+    [InlineData(65001, true)]
+    [InlineData(1200, true)]
+    [InlineData(1200, false)]
+    [InlineData(1201, true)]
+    [InlineData(1252, false)]
+    public void Encodings_read_like_the_clean_file(int codePage, bool hasMark)
+    {
+        Encoding encoding = CodePagesEncodingProvider.Instance.GetEncoding(codePage) ?? Encoding.GetEncoding(codePage);
+
+        AssertClean(Read([.. hasMark ? encoding.GetPreamble() : [], .. encoding.GetBytes(Clean)]));
+    }
+
+    [Fact]
+    public void Cells_stay_text()
+    {
+        SampleSheet sheet = Read("#id,note\n007,\"two\nlines, \"\"quoted\"\"\"\n#1,5\" disk; $(rm x)\nNA,\n");
+
+        Assert.Equal(["007", "#1", "NA"], sheet.Select(row => row["#id"]));
+        Assert.Equal(["two\nlines, \"quoted\"", "5\" disk; $(rm x)", ""], sheet.Select(row => row["note"]));
+        Assert.Equal([2, 4, 5], sheet.Select(row => row.Line));
+        Assert.Equal([sheet[1]["note"]], ShellWords.Split(sheet[1].Quoted("note")));
+    }
+
+    [Theory]
+    [InlineData("", "is empty")]
+    [InlineData("a,b\n\n", "no row below its header")]
+    [InlineData("a,b\n1,2\n\n3\n", "1 value(s) in line 4, but 2 column(s) in line 1. Add the value for 'b'")]
+    [InlineData("a,b\n1,2,3\n", "3 value(s) in line 2")]
+    [InlineData("a\n1,5\n", "2 value(s) in line 2")]
+    [InlineData("a,a\n1,2\n", "the column 'a' twice")]
+    [InlineData("a,b\n1,\"x\n2,y\n", "double quote in line 2")]
+    [InlineData("PK\u0003\u0004rest", "is a workbook or an archive, not text. Save it as CSV")]
+    public void A_malformed_sheet_is_refused(string text, string expected) =>
+        Assert.Contains(expected, Assert.Throws<SwarmException>(() => Read(text)).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void A_missing_file_or_column_is_named()
+    {
+        Assert.Contains(
+            "'none.csv' does not exist",
+            Assert.Throws<SwarmException>(() => Campaign.ReadSheet("none.csv")).Message,
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "no column 'smaple'. Did you mean 'sample'?",
+            Assert.Throws<SwarmException>(() => Read(Clean)[0]["smaple"]).Message,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Input_past_a_limit_is_refused()
+    {
+        Assert.Contains(
+            "larger than 64 MiB",
+            Assert.Throws<SwarmException>(() => Campaign.ReadSheet("/dev/zero")).Message,
+            StringComparison.Ordinal);
+        Assert.Contains(
+            "16384 columns",
+            Assert.Throws<SwarmException>(() => Read(new string(',', SheetReader.MaxColumns))).Message,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_map_gets_one_element_for_each_row()
+    {
+        Campaign campaign = Campaign;
+        campaign.Map("m", "echo {Sample_ID} {site} {k}")
+            .ForEach(Read("Sample ID,site,note\ns 1,,\"a\nb\"\ns2,Lima,\n")).ForEach("k", [7]);
+
+        CampaignGraph graph = (await campaign.FreezeAsync(CancellationToken.None)).Graph;
+
+        Assert.Equal("Sample_ID\tsite\tk\ns 1\t\t7\ns2\tLima\t7", graph.Activities[0].Options["each"]);
+    }
+
+    private static void AssertClean(SampleSheet sheet) =>
+        Assert.Equal(["s1=Zürich", "s2=Lima, Peru"], sheet.Select(row => $"{row["sample"]}={row["site"]}"));
+
+    private SampleSheet Read(string text) => Read(Encoding.UTF8.GetBytes(text));
+
+    private SampleSheet Read(byte[] bytes)
+    {
+        File.WriteAllBytes(Path.Combine(_folder.FullName, "samples.csv"), bytes);
+        return Campaign.ReadSheet("samples.csv");
+    }
+}
