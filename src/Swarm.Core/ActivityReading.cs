@@ -12,4 +12,13 @@ public sealed record ActivityReading(
 {
     /// <summary>How far its open attempt is, in one line for people; may be empty.</summary>
     public string Note { get; init; } = "";
+
+    /// <summary>Whether its result was taken from the campaign that this one resumes.</summary>
+    public bool IsReused { get; init; }
+
+    /// <summary>Why it could not be reused, if its campaign resumes another; otherwise empty.</summary>
+    public string RerunReason { get; init; } = "";
+
+    /// <summary>The checkpoint from which its next attempt would start, if any.</summary>
+    public SavedCheckpoint? Checkpoint { get; init; }
 }

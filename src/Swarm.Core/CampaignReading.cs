@@ -43,6 +43,12 @@ public sealed class CampaignReading
     /// <summary>How many activities stand so.</summary>
     public int Count(ActivityState state) => _campaign.Count(state);
 
+    /// <summary>The checkpoints that later attempts would start from.</summary>
+    public IEnumerable<OutputManifest> Checkpoints => _campaign.Checkpoints.Current;
+
+    /// <summary>The checkpoints that are no longer needed.</summary>
+    public IEnumerable<OutputManifest> SupersededCheckpoints => _campaign.Checkpoints.Superseded;
+
     /// <summary>Where an activity stands.</summary>
     public ActivityReading Activity(int index)
     {
@@ -56,6 +62,9 @@ public sealed class CampaignReading
             record.BeganMicros)
         {
             Note = _campaign.NoteOf(index),
+            IsReused = _campaign.IsReused(index),
+            RerunReason = _campaign.RerunReason(index),
+            Checkpoint = _campaign.Checkpoints.Of(index),
         };
     }
 }

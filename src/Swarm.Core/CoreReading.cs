@@ -126,8 +126,8 @@ public sealed class CoreReading
     public IReadOnlyList<CandidateReading> Candidacies(
         CampaignGraph graph, int index, CampaignOwner owner, AgentId self, Instant now)
     {
-        ActivitySpec spec = graph.Activities[index];
         CampaignRecord? campaign = _fold.Ledger.Find(graph.Id);
+        ActivitySpec spec = campaign?.Spec(index) ?? graph.Activities[index];
         ActivityId id = new(graph.Id, index);
         int bucket = Spread.Bucket(id, _fold.View);
         long brokerMicros = EstimateBrokerMicros(now);
@@ -175,21 +175,22 @@ public sealed class CoreReading
     public long WantedOf(Capabilities offered, long most)
     {
         long wanted = 0;
-        int looks = 0;
-        for (int bucket = 0; bucket < _fold.View.Buckets; bucket++)
+        ReadyScan scan = _fold.Ledger.Ready.ScanAll();
+        foreach (ReadyActivity ready in scan.Activities.Take(BidMaker.MaxLooks))
         {
-            foreach (ReadyActivity ready in _fold.Ledger.Ready.In(bucket))
+            CampaignRecord campaign = _fold.Ledger.Find(ready.Campaign)!;
+            ActivitySpec spec = campaign.Spec(ready.Index);
+            if (MayRun(offered, campaign.Owner, spec)
+                && _permit.WhyNotInTime(offered, campaign.Graph, ready.Index, 0) is null)
             {
-                if (wanted >= most || ++looks > BidMaker.MaxLooks)
-                {
-                    return Math.Min(wanted, most);
-                }
+                // Pilots are not requested for more than a concurrency limit lets run.
+                scan.TakePlaces(campaign, ready.Index);
+                wanted += Math.Max(1, spec.Resources.MilliCores);
+            }
 
-                CampaignRecord campaign = _fold.Ledger.Find(ready.Activity.Campaign)!;
-                ActivitySpec spec = campaign.Graph.Activities[ready.Activity.Index];
-                bool isRun = MayRun(offered, campaign.Owner, spec)
-                    && _permit.WhyNotInTime(offered, campaign.Graph, ready.Activity.Index, 0) is null;
-                wanted += isRun ? Math.Max(1, spec.Resources.MilliCores) : 0;
+            if (wanted >= most)
+            {
+                return most;
             }
         }
 
@@ -245,7 +246,7 @@ public sealed class CoreReading
 
     private IEnumerable<string> Unplaced(CampaignRecord campaign, int index, Instant now, AgentId? draining)
     {
-        ActivitySpec spec = campaign.Graph.Activities[index];
+        ActivitySpec spec = campaign.Spec(index);
         long brokerMicros = EstimateBrokerMicros(now);
         string? WhyNot(Member member) => _permit.WhyNot(member, campaign.Owner, spec)
             ?? _permit.WhyNotInTime(member.Capabilities, campaign.Graph, index, brokerMicros);
@@ -281,13 +282,31 @@ public sealed class CoreReading
 
         if (campaign.Activities[index].RestMicros(_fold.Clock.EstimateMicros(now)) is > 0 and var rest)
         {
-            yield return $"it was handed back {campaign.Activities[index].Releases} times and is tried again in "
-                + $"{(rest / 1_000_000) + 1} s";
+            yield return campaign.Activities[index].DelayMillis > 0
+                ? $"it failed and is retried in {(rest / 1_000_000) + 1} s"
+                : $"it was handed back {campaign.Activities[index].Releases} times and is tried again in "
+                    + $"{(rest / 1_000_000) + 1} s";
         }
 
-        foreach (string reason in Undecided(id, [.. able.Select(member => member.Agent)], now, draining))
+        string[] limits = [.. QueueExplainer.FullLimits(_fold.Ledger, campaign, index)];
+        IEnumerable<string> reasons = limits.Length > 0 ? limits
+            : Undecided(id, [.. able.Select(member => member.Agent)], now, draining)
+                .Concat(QueueExplainer.Ahead(_fold.Ledger, campaign, index)).Concat(Reserved(campaign, index));
+
+        foreach (string reason in reasons)
         {
             yield return reason;
+        }
+    }
+
+    private IEnumerable<string> Reserved(CampaignRecord campaign, int index)
+    {
+        if (_market.Reserved is { } kept && _fold.Ledger.Find(kept.Campaign) is { } other
+            && other.Activities[kept.Index].State == ActivityState.Queued)
+        {
+            yield return "this agent has reserved memory or GPUs for " + (other == campaign && kept.Index == index
+                ? "it, and waits for running activities to release them"
+                : $"{QueueExplainer.NameOf(other, kept.Index, campaign)}, and starts only work that does not delay it");
         }
     }
 

@@ -160,7 +160,7 @@ public sealed record CoreSettings
     /// <summary>The bandwidth that is assumed before one was measured. Default 100 MB/s.</summary>
     public long UnknownBytesPerSecond { get; init; } = 100_000_000;
 
-    /// <summary>The length that is assumed for data whose length nobody said. Default 64 MiB.</summary>
+    /// <summary>The size assumed for an input at another agent until that agent reports it. Default 64 MiB.</summary>
     public long UnknownSizeBytes { get; init; } = 64L << 20;
 
     /// <summary>

@@ -5,6 +5,7 @@ using Swarm.Simulation.Mutants;
 using Swarm.Simulation.Overlays;
 using Swarm.Simulation.Rivals;
 using Swarm.Simulation.Runs;
+using Swarm.Simulation.Scenarios;
 
 // Whole swarms in one thread, from a seed. A failure prints one line that replays it.
 //
@@ -14,6 +15,7 @@ using Swarm.Simulation.Runs;
 //   --policy NAME                                                              another rule than ours gives work away
 //   long --file FILE [--schedules 100000] [--jobs 2] [--minutes T]             until so many were run; it goes on later
 //   disasters [--only NAME] [--seeds N]                                        kills, liars, losses: measured
+//   scheduling [--only NAME] [--seeds N] [--trace]                             idle cores, reservations, fair share
 //   overlay [--agents N] [--seed S]                                            how a swarm comes by its rings
 //   membership [--agents N] [--seed S] [--only HARM] [--trace]                 who joins, and who is left out
 //   rival [--from N] [--schedules M] [--calm]                                  a majority of live views, same networks
@@ -26,6 +28,7 @@ try
     {
         ["--replay", string file, .. string[] rest] => ReplayCommand.Run(file, rest, Console.WriteLine),
         ["disasters", .. string[] rest] => DisasterCommand.Run(rest, Console.WriteLine),
+        ["scheduling", .. string[] rest] => ScenarioCommand.Run(rest, Console.WriteLine),
         ["overlay", .. string[] rest] => OverlayCommand.Run(rest, Console.WriteLine),
         ["membership", .. string[] rest] => MembershipCommand.Run(rest, Console.WriteLine),
         ["rival", .. string[] rest] => RivalCommand.Run(rest, Console.WriteLine),

@@ -52,6 +52,9 @@ public sealed record SimOptions
     /// <summary>Whether the transcript has what agents say to each other.</summary>
     public bool WithWords { get; init; }
 
+    /// <summary>Fixed agents and campaigns instead of drawn ones; null to draw them.</summary>
+    internal Scenarios.Scenario? Scenario { get; init; }
+
     /// <summary>Whether a rolling upgrade to the next protocol version runs beside the faults.</summary>
     public bool IsUpgrading { get; init; }
 }

@@ -20,6 +20,16 @@ internal static class BidCodec
             BudgetMilliCores = bid.BudgetMilliCores,
             IsPassedOver = made.IsPassedOver,
         };
+        if (bid.FreeMemoryBytes is { } memory)
+        {
+            wire.FreeMemoryBytes = memory;
+        }
+
+        if (bid.FreeGpus is { } gpus)
+        {
+            wire.FreeGpus = gpus;
+        }
+
         wire.BusyMicros.AddRange(bid.BusyMicros);
         ColumnsOf(wire).Write(bid.Items, item => (item.Activity, item.Attempt));
         Write(wire.MoveMicros, bid.Items, item => item.MoveMicros);
@@ -37,7 +47,11 @@ internal static class BidCodec
             wire.Basis,
             wire.BudgetMilliCores,
             ReadLanes(wire),
-            ReadItems(wire));
+            ReadItems(wire))
+        {
+            FreeMemoryBytes = wire.HasFreeMemoryBytes ? Checked.Count(wire.FreeMemoryBytes, "free memory") : null,
+            FreeGpus = wire.HasFreeGpus ? Checked.Count(wire.FreeGpus, "a number of free GPUs") : null,
+        };
         return new PeerMessage.BidMade(bid, wire.IsPassedOver);
     }
 

@@ -235,8 +235,13 @@ internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBoo
         if (proposal.Ballot == 0 && fold.IsWorkHeldBack(round.Slot.Bucket)
             && !proposal.Batch.Items.Any(fold.Ledger.IsOfUse))
         {
-            outbox.Observe(new AgentEvent.PeerMisbehaved(
-                proposal.Vote.Voter, "proposals that change nothing, again and again, while there is work"));
+            // An honest proposer can lose the places under a limit to other buckets several times in a row.
+            if (!fold.Ledger.Ready.Limits.IsContended)
+            {
+                outbox.Observe(new AgentEvent.PeerMisbehaved(
+                    proposal.Vote.Voter, "proposals that change nothing, again and again, while there is work"));
+            }
+
             round.GiveUp(1, now, outbox);
         }
         else if (round.Seat.IsForced(proposal) || proposal.Batch.Items.All(IsSound))
@@ -261,9 +266,13 @@ internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBoo
     {
         CampaignRecord campaign = fold.Ledger.Find(item.Activity.Campaign)!;
         return fold.View.Find(item.Winner.Agent) is { } winner && winner.Key == item.Winner
-            && winner.Capabilities.CanRun(
-                winner.Agent, campaign.Owner, campaign.Graph.Activities[item.Activity.Index]);
+            && winner.Capabilities.CanRun(winner.Agent, campaign.Owner, SpecOf(campaign, item));
     }
+
+    // A later attempt may need more than the proposed one did. The fold ignores the stale assignment anyway.
+    private static ActivitySpec SpecOf(CampaignRecord campaign, BatchItem item) =>
+        campaign.Activities[item.Activity.Index].Attempt == item.Attempt
+            ? campaign.Spec(item.Activity.Index) : campaign.Graph.Activities[item.Activity.Index];
 
     private void Note(Round round, Instant now, Outbox outbox)
     {

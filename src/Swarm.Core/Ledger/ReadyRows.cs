@@ -16,6 +16,9 @@ internal sealed class ReadyRows
     /// <summary>All of them, first those that are given away first.</summary>
     internal IEnumerable<ReadyActivity> All => _rows.SelectMany(row => row);
 
+    /// <summary>The first one. There must be one.</summary>
+    internal ReadyActivity First => _rows[0][0];
+
     /// <summary>Whether one is there, and in this place of the order.</summary>
     internal bool Contains(ReadyActivity ready) =>
         RowOf(ready) is var place && place < _rows.Count && _rows[place].BinarySearch(ready) >= 0;

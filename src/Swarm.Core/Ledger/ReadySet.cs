@@ -2,21 +2,22 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Core.Ledger;
 
-/// <summary>The activities that can run, by bucket, each bucket in the common order.</summary>
+/// <summary>The activities that can run, by bucket, with what decides their order: shares and limits.</summary>
 internal sealed class ReadySet
 {
     private const int MaxFresh = 4096;
 
-    private ReadyRows[] _buckets = [new()];
+    private ReadyQueue[] _buckets = [new()];
     private MemberView _view = MemberView.None;
     private List<ReadyActivity> _fresh = [];
     private bool _isFreshWhole = true;
+    private long _added;
 
     /// <summary>How many there are.</summary>
     internal int Count { get; private set; }
 
-    /// <summary>How many ever became ready.</summary>
-    internal long Added { get; private set; }
+    /// <summary>Changes when an activity becomes ready or a place under a limit becomes free.</summary>
+    internal long Revision => _added + Limits.Releases;
 
     /// <summary>The named concurrency limits.</summary>
     internal ConcurrencyTable Limits { get; } = new();
@@ -38,24 +39,24 @@ internal sealed class ReadySet
     internal void OnAssigned(CampaignRecord campaign, int index)
     {
         Limits.OnAssigned(campaign, index);
-        Shares.CountOpen(campaign, campaign.Graph.Activities[index].Resources, 1);
+        Shares.CountOpen(campaign, campaign.Spec(index).Resources, 1);
     }
 
     /// <summary>Counts an attempt that was closed.</summary>
     internal void OnClosed(CampaignRecord campaign, int index)
     {
         Limits.OnClosed(campaign, index);
-        Shares.CountOpen(campaign, campaign.Graph.Activities[index].Resources, -1);
+        Shares.CountOpen(campaign, campaign.Spec(index).Resources, -1);
     }
 
     /// <summary>Adds an activity that became ready.</summary>
-    internal void Add(CampaignRecord campaign, int index) => Add(campaign.Ready(index));
-
-    internal void Add(ReadyActivity ready)
+    internal void Add(CampaignRecord campaign, int index)
     {
-        Invariant.That(_buckets[Spread.Bucket(ready.Activity, _view)].Add(ready), "an activity becomes ready once");
+        ReadyActivity ready = campaign.Ready(index);
+        Invariant.That(QueueOf(ready).Add(campaign, ready), "an activity becomes ready once");
+        Shares.CountReady(campaign, 1);
         Count++;
-        Added++;
+        _added++;
         _isFreshWhole &= _fresh.Count < MaxFresh;
         if (_isFreshWhole)
         {
@@ -77,16 +78,44 @@ internal sealed class ReadySet
     }
 
     /// <summary>Whether an activity is ready, and in this place of the order.</summary>
-    internal bool Has(ReadyActivity ready) => _buckets[Spread.Bucket(ready.Activity, _view)].Contains(ready);
+    internal bool Has(ReadyActivity ready) =>
+        Shares.Find(ready.Campaign) is { } found && QueueOf(ready).Contains(found.Record, ready);
 
     internal void Remove(ReadyActivity ready)
     {
-        Invariant.That(_buckets[Spread.Bucket(ready.Activity, _view)].Remove(ready), "only the ready stop being ready");
+        CampaignRecord? campaign = Shares.Find(ready.Campaign)?.Record;
+        Invariant.That(
+            campaign is not null && QueueOf(ready).Remove(campaign, ready), "only the ready stop being ready");
+        Shares.CountReady(campaign!, -1);
         Count--;
     }
 
-    /// <summary>The activities of a bucket, first those that are given away first.</summary>
-    internal IEnumerable<ReadyActivity> In(int bucket) => _buckets[bucket].All;
+    /// <summary>Starts a pass over a bucket in scheduling order.</summary>
+    internal ReadyScan Scan(int bucket) => new(this, _buckets[bucket]);
+
+    /// <summary>Starts a pass over all buckets in scheduling order.</summary>
+    internal ReadyScan ScanAll() => new(this, _buckets);
+
+    /// <summary>All activities of a bucket, in order within each group of its queue.</summary>
+    internal IEnumerable<ReadyActivity> In(int bucket) => _buckets[bucket].Groups.SelectMany(group => group.Rows.All);
+
+    /// <summary>The same without those behind a full limit.</summary>
+    internal IEnumerable<ReadyActivity> AdmittedIn(int bucket) => _buckets[bucket].Groups
+        .Where(group => Limits.HasRoom(group.Campaign, group.Sample)).SelectMany(group => group.Rows.All);
+
+    /// <summary>Whether a bucket has an activity that is not behind a full limit.</summary>
+    internal bool HasAdmittedIn(int bucket)
+    {
+        foreach (ReadyQueue.Group group in _buckets[bucket].Groups)
+        {
+            if (Limits.HasRoom(group.Campaign, group.Sample))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>How many there are in a bucket.</summary>
     internal int CountIn(int bucket) => _buckets[bucket].Count;
@@ -96,16 +125,23 @@ internal sealed class ReadySet
     {
         bool same = view.BucketBits == _view.BucketBits;
         _view = view;
+        Shares.Use(view);
+        Limits.OnViewChanged();
         if (same)
         {
             return;
         }
 
-        ReadyRows[] before = _buckets;
-        _buckets = [.. Enumerable.Range(0, view.Buckets).Select(_ => new ReadyRows())];
-        foreach (ReadyActivity ready in before.SelectMany(bucket => bucket.All))
+        ReadyQueue[] before = _buckets;
+        _buckets = [.. Enumerable.Range(0, view.Buckets).Select(_ => new ReadyQueue())];
+        foreach (ReadyQueue.Group group in before.SelectMany(queue => queue.Groups))
         {
-            _buckets[Spread.Bucket(ready.Activity, view)].Add(ready);
+            foreach (ReadyActivity ready in group.Rows.All)
+            {
+                QueueOf(ready).Add(group.Campaign, ready);
+            }
         }
     }
+
+    private ReadyQueue QueueOf(ReadyActivity ready) => _buckets[Spread.Bucket(ready.Activity, _view)];
 }

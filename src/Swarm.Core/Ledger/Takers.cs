@@ -34,7 +34,7 @@ internal static class Takers
     /// <param name="mostReleases">How often it may be handed back.</param>
     internal static int Witnesses(CampaignRecord campaign, int index, MemberView view, int mostReleases)
     {
-        ActivitySpec spec = campaign.Graph.Activities[index];
+        ActivitySpec spec = campaign.Spec(index);
         int able = view.Members.Count(member => member.Capabilities.CanRun(member.Agent, campaign.Owner, spec));
         return Math.Min(able, Math.Min(new Quorum(view.Members.Count).Faults + 1, mostReleases));
     }
@@ -51,5 +51,5 @@ internal static class Takers
         CampaignRecord campaign, int index, MemberView view, SortedSet<AgentId> silent) => view.Members.Where(member =>
             !campaign.IsShunned(index, member.Agent)
             && !silent.Contains(member.Agent)
-            && member.Capabilities.CanRun(member.Agent, campaign.Owner, campaign.Graph.Activities[index]));
+            && member.Capabilities.CanRun(member.Agent, campaign.Owner, campaign.Spec(index)));
 }

@@ -18,6 +18,7 @@ public sealed class LatencyRows(IReadOnlyList<int[]?> rows)
     private const int NearMicros = 2_000;
 
     private const int UsualMicros = 1_000;
+    private const int FewestWitnesses = 3;
 
     /// <summary>How many members there are.</summary>
     public int Count => rows.Count;
@@ -28,6 +29,19 @@ public sealed class LatencyRows(IReadOnlyList<int[]?> rows)
     /// <summary>The places of those who say something else than most who measured the same ways.</summary>
     public IReadOnlyList<int> Doubted() =>
         [.. Enumerable.Range(0, Count).Where(member => IsContradicted(member) || IsShortcut(member))];
+
+    /// <summary>
+    /// Whether a member claims to be nearer than it is. Noise only adds to a measurement, so a high row proves nothing,
+    /// and neither do fewer than three witnesses.
+    /// </summary>
+    internal bool Understates(int member)
+    {
+        int[] witnesses =
+            [.. Enumerable.Range(0, Count).Where(other => Said(member, other) > 0 && Said(other, member) > 0)];
+        int farther = witnesses.Count(other => Said(other, member) > Said(member, other)
+            && !IsNear(Said(member, other), Said(other, member)));
+        return (farther >= FewestWitnesses && farther * 2 > witnesses.Length) || IsShortcut(member);
+    }
 
     private bool IsContradicted(int member)
     {

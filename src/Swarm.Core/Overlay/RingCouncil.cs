@@ -25,6 +25,10 @@ internal sealed class RingCouncil(CoreSettings settings, LogFold fold, AppendTab
     // How long a choice may take before it is begun anew; each time twice as long.
     private const long FirstPatienceMicros = 10_000_000;
 
+    // A member that has just started answers slowly, so first measurements differ. By now each was reported twice more.
+    internal const long ConfirmMicros = 125_000_000;
+
+    private readonly SortedDictionary<int, Instant> _suspectedAt = [];
     private readonly SortedSet<AgentId> _named = [];
     private Committee _committee = Committee.None;
     private MemberKey _self;
@@ -52,6 +56,7 @@ internal sealed class RingCouncil(CoreSettings settings, LogFold fold, AppendTab
         _rows = new int[]?[fold.View.Members.Count];
         _measured = [.. LatencySurvey.PlacesIn(fold.View)];
         _named.Clear();
+        _suspectedAt.Clear();
         _patienceMicros = FirstPatienceMicros;
         BeginAnew(now, settings.RowsWaitMicros + settings.RepeatMicros);
     }
@@ -108,10 +113,12 @@ internal sealed class RingCouncil(CoreSettings settings, LogFold fold, AppendTab
 
         foreach (int place in finding.Doubted)
         {
-            Name(fold.View.Members[place].Key, "what it says of its latencies others contradict", outbox);
+            _suspectedAt.TryAdd(place, now);
         }
 
-        if (finding.Problem.Length > 0)
+        // Rings are also refused when two honest members have different measurements. That is no evidence.
+        if (finding.Problem.Length > 0 && !_named.Contains(finding.By.Agent)
+            && finding.Proposal.ContradictsItself(fold.View.Epoch, _rows.Length))
         {
             Name(finding.By, $"its rings are refused: {finding.Problem}", outbox);
         }
@@ -175,6 +182,22 @@ internal sealed class RingCouncil(CoreSettings settings, LogFold fold, AppendTab
 
         Vote(now, outbox);
         Install(now, outbox);
+        Confirm(now, outbox);
+    }
+
+    private void Confirm(Instant now, Outbox outbox)
+    {
+        foreach ((int place, _) in _suspectedAt.Where(one => now.Since(one.Value) >= ConfirmMicros).ToArray())
+        {
+            _suspectedAt.Remove(place);
+            if (new LatencyRows(_rows).Understates(place))
+            {
+                Name(
+                    fold.View.Members[place].Key,
+                    "for two minutes it has reported much lower latencies than most members measure",
+                    outbox);
+            }
+        }
     }
 
     private int Rank => _committee.RankOf(_self);

@@ -97,6 +97,31 @@ public sealed record RingProposal(long Epoch, IReadOnlyList<IReadOnlyList<int>> 
             ?? ProblemBy(latencies, bound, new RingSet(Rings).ToGraph(latencies).Diameter().Latency);
     }
 
+    /// <summary>
+    /// Whether the proposal is wrong whatever any member measured: it is malformed, or its diameter does not follow
+    /// from its own rings and link latencies.
+    /// </summary>
+    internal bool ContradictsItself(long epoch, int nodes)
+    {
+        if (ShapeProblemFor(epoch, nodes, OverlayBuilders.DefaultRings(nodes)) is not null)
+        {
+            return true;
+        }
+
+        Dictionary<(int, int), int> links = [];
+        for (int ring = 0; ring < Rings.Count; ring++)
+        {
+            for (int at = 0; at < nodes; at++)
+            {
+                (int from, int to) = (Rings[ring][at], Rings[ring][(at + 1) % nodes]);
+                links[(from, to)] = links[(to, from)] = Latencies[ring][at];
+            }
+        }
+
+        LatencyMatrix own = new(nodes, (from, to) => links.GetValueOrDefault((from, to), 1));
+        return new RingSet(Rings).ToGraph(own).Diameter().Latency != Diameter;
+    }
+
     /// <summary>The same of rings whose shape is right and whose diameter was measured by these latencies.</summary>
     internal string? ProblemBy(LatencyMatrix latencies, int bound, int measured) =>
         ProblemOfDiameter(bound, measured) ?? ProblemOfLinks(latencies);

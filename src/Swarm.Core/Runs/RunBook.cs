@@ -1,6 +1,7 @@
 using Swarm.Core.Authorisation;
 using Swarm.Core.Ledger;
 using Swarm.Core.Membership;
+using Swarm.Core.Scheduling;
 using Swarm.Core.Scheduling.Policies;
 
 namespace Swarm.Core.Runs;
@@ -21,7 +22,7 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
     private readonly List<RunResult> _results = [];
     private readonly SortedDictionary<long, List<RunResult>> _sent = [];
     private Resources _used = new(0);
-    private long _queuedMilliCores;
+    private ResourceSum _queued;
     private long _meanMicros = settings.UnknownRunMicros;
     private Resources _kept = new(0);
 
@@ -38,6 +39,10 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
 
     /// <summary>What the running use together.</summary>
     internal Resources Used => _used;
+
+    /// <summary>What neither running nor queued activities need; negative where the queue exceeds it.</summary>
+    internal ResourceSum Free => new ResourceSum(-_queued.MilliCores, -_queued.MemoryBytes, -_queued.Gpus)
+        .Plus(settings.Capabilities.Resources).Minus(_used);
 
     /// <summary>What is held, and since when: for people.</summary>
     internal IEnumerable<(ActivityId Activity, Attempt Attempt, ActivityState State, Instant Since)> Held =>
@@ -61,7 +66,7 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
     }
 
     // What waits for memory or an accelerator keeps no core busy meanwhile.
-    private long QueuedMilliCores() => _used.MemoryBytes == 0 && _used.Gpus == 0 ? _queuedMilliCores
+    private long QueuedMilliCores() => _used.MemoryBytes == 0 && _used.Gpus == 0 ? _queued.MilliCores
         : _queue.Select(run => run.Order.Spec.Resources).Where(HasRoomFor).Sum(needs => (long)needs.MilliCores);
 
     /// <summary>When the cores become free: what runs first, then what waits in its order.</summary>
@@ -81,8 +86,26 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
         return lanes;
     }
 
-    /// <summary>Whether memory and accelerators are free for something.</summary>
-    internal bool HasRoomFor(Resources needs)
+    /// <summary>When the running and queued activities release their resources.</summary>
+    internal ResourceTimeline TimelineAt(Instant now)
+    {
+        ResourceTimeline timeline = new(settings.Capabilities.Resources);
+        foreach (Run run in _runs.Values.Where(run => run.State != ActivityState.Assigned))
+        {
+            timeline.Add(run.Order.Spec.Resources, run.ExpectedMicros, Math.Max(0, now.Since(run.Since)));
+        }
+
+        foreach (Run run in _queue)
+        {
+            Resources needs = run.Order.Spec.Resources;
+            timeline.Add(needs, timeline.WindowFor(needs).StartMicros + run.ExpectedMicros, 0);
+        }
+
+        return timeline;
+    }
+
+    // Whether the running activities leave the memory and accelerators for another.
+    private bool HasRoomFor(Resources needs)
     {
         Resources free = settings.Capabilities.Resources.Minus(_used);
         return (needs.MemoryBytes == 0 || (needs.MemoryBytes <= free.MemoryBytes && _kept.MemoryBytes == 0))
@@ -101,11 +124,13 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
     {
         CampaignRecord campaign = fold.Ledger.Find(activity.Campaign)!;
         long expected = fold.History.Expect(campaign.Graph, activity.Index, settings.Capabilities.SpeedPermille);
-        RunOrder order = new(activity, attempt, campaign.Graph, InputsOf(campaign, activity.Index));
+        RunOrder order = campaign.OrderOf(activity.Index, attempt, fold.View);
         Run run = new(order, expected) { Since = now, ReportedAt = now };
         _runs[activity] = run;
-        _queue.Add(run);
-        _queuedMilliCores += order.Spec.Resources.MilliCores;
+
+        // A reuse check needs no resources, so it waits for no other run.
+        _queue.Insert(order.Reuse is null ? _queue.Count : 0, run);
+        _queued = _queued.Plus(order.Spec.Resources);
     }
 
     /// <summary>
@@ -146,7 +171,7 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
             }
 
             _queue.RemoveAt(i);
-            _queuedMilliCores -= needs.MilliCores;
+            _queued = _queued.Minus(needs);
             _used = _used.Plus(needs);
             run.State = ActivityState.StagingIn;
             run.Since = now;
@@ -161,6 +186,7 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
         {
             run.State = report.State;
             run.Note = report.Note;
+            run.Checkpoint = report.Checkpoint ?? run.Checkpoint;
         }
     }
 
@@ -176,7 +202,7 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
 
         Remove(run);
         _results.Add(result);
-        if (result.Outcome is ActivityOutcome.Succeeded succeeded)
+        if (result.Outcome is ActivityOutcome.Succeeded { Figures.IsReused: false } succeeded)
         {
             _meanMicros += (succeeded.Figures.RunMicros - _meanMicros) / 8;
         }
@@ -254,7 +280,7 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
         _results.Clear();
         _sent.Clear();
         _used = new Resources(0);
-        _queuedMilliCores = 0;
+        _queued = default;
         _kept = new Resources(0);
     }
 
@@ -278,12 +304,17 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
             bool news = run.Reported < run.State && now.Since(run.Since) >= settings.ReportAfterMicros;
             long silent = now.Since(run.ReportedAt);
             news |= run.ReportedNote != run.Note && silent >= settings.NoteMicros;
+            news |= !ReferenceEquals(run.Checkpoint, run.ReportedCheckpoint);
             if (reports.Count < MaxResults && (news || silent >= settings.ProgressMicros))
             {
                 run.Reported = run.State;
                 run.ReportedNote = run.Note;
                 run.ReportedAt = now;
-                reports.Add(new RunReport(run.Order.Activity, run.Order.Attempt, run.State, run.Note));
+                run.ReportedCheckpoint = run.Checkpoint;
+                reports.Add(new RunReport(run.Order.Activity, run.Order.Attempt, run.State, run.Note)
+                {
+                    Checkpoint = run.Checkpoint,
+                });
             }
         }
 
@@ -314,24 +345,12 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
         _runs.Remove(run.Order.Activity);
         if (_queue.Remove(run))
         {
-            _queuedMilliCores -= run.Order.Spec.Resources.MilliCores;
+            _queued = _queued.Minus(run.Order.Spec.Resources);
         }
         else
         {
             _used = _used.Minus(run.Order.Spec.Resources);
         }
-    }
-
-    private static SortedDictionary<int, ProducedOutput> InputsOf(CampaignRecord campaign, int index)
-    {
-        SortedDictionary<int, ProducedOutput> inputs = [];
-        foreach (int parent in campaign.Graph.Parents(index))
-        {
-            ActivityRecord made = campaign.Activities[parent];
-            inputs[parent] = new ProducedOutput(made.Holder.Agent, made.Outputs ?? OutputManifest.Empty);
-        }
-
-        return inputs;
     }
 
     /// <summary>One run.</summary>
@@ -352,6 +371,10 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
         internal ActivityState Reported { get; set; } = ActivityState.Assigned;
 
         internal Instant ReportedAt { get; set; }
+
+        internal SavedCheckpoint? Checkpoint { get; set; }
+
+        internal SavedCheckpoint? ReportedCheckpoint { get; set; }
 
         /// <summary>
         /// How much longer it runs: what is left of what was expected. What has run longer than expected is expected to

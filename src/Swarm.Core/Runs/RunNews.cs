@@ -19,6 +19,15 @@ internal sealed class RunNews(RunBook runs, EarlierRuns earlier, HeldOutputs hel
             }
         }
 
+        foreach (CampaignChange change in news.Changes)
+        {
+            if (change.Agent == agent && change.State is ActivityState.Running or ActivityState.Completed
+                && change.Figures is not { IsReused: true })
+            {
+                market.OnStaged(new ActivityId(change.Campaign, change.Activity));
+            }
+        }
+
         foreach ((ActivityId activity, Attempt attempt, MemberKey holder, bool accepted) in news.Closed)
         {
             if (!accepted)

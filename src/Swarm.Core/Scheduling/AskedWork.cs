@@ -10,7 +10,7 @@ namespace Swarm.Core.Scheduling;
 internal sealed class AskedWork(CoreSettings settings, LogFold fold, CostModel costs)
 {
     private readonly BidCircle _circle = new(settings, fold);
-    private SortedSet<ReadyActivity>[] _buckets = [];
+    private ReadyQueue[] _buckets = [];
     private long _epoch;
     private Instant _searchedAt = new(long.MinValue / 2);
 
@@ -35,7 +35,7 @@ internal sealed class AskedWork(CoreSettings settings, LogFold fold, CostModel c
         {
             _epoch = fold.View.Epoch;
             _searchedAt = now;
-            _buckets = [.. Enumerable.Range(0, fold.View.Buckets).Select(_ => new SortedSet<ReadyActivity>())];
+            _buckets = [.. Enumerable.Range(0, fold.View.Buckets).Select(_ => new ReadyQueue())];
             fresh = Enumerable.Range(0, fold.View.Buckets).SelectMany(fold.Ledger.Ready.In);
         }
 
@@ -43,7 +43,8 @@ internal sealed class AskedWork(CoreSettings settings, LogFold fold, CostModel c
         int place = fold.View.PlaceOf(self.Agent);
         foreach (ReadyActivity ready in fresh.Where(ready => IsAsked(ready, self, place, brokerMicros)))
         {
-            Found += _buckets[Spread.Bucket(ready.Activity, fold.View)].Add(ready) ? 1 : 0;
+            ReadyQueue queue = _buckets[Spread.Bucket(ready.Activity, fold.View)];
+            Found += queue.Add(fold.Ledger.Find(ready.Campaign)!, ready) ? 1 : 0;
         }
 
         return _buckets.Any(HasAny);
@@ -52,9 +53,13 @@ internal sealed class AskedWork(CoreSettings settings, LogFold fold, CostModel c
     /// <summary>Whether there is anything to bid for in a bucket.</summary>
     internal bool HasIn(int bucket) => IsAll ? fold.Ledger.Ready.CountIn(bucket) > 0 : HasAny(_buckets[bucket]);
 
-    /// <summary>What is to be looked at in a bucket, the most urgent first.</summary>
-    internal IEnumerable<ReadyActivity> In(int bucket) =>
-        IsAll ? fold.Ledger.Ready.In(bucket) : _buckets[bucket].Where(fold.Ledger.Ready.Has);
+    /// <summary>Starts a pass over the candidates in a bucket.</summary>
+    internal ReadyScan Scan(int bucket) =>
+        IsAll ? fold.Ledger.Ready.Scan(bucket) : new ReadyScan(fold.Ledger.Ready, _buckets[bucket]);
+
+    /// <summary>The activities of such a pass that are still ready.</summary>
+    internal IEnumerable<ReadyActivity> In(ReadyScan scan) =>
+        IsAll ? scan.Activities : scan.Activities.Where(fold.Ledger.Ready.Has);
 
     // Most of it is for others, so whether it is still ready is looked up last.
     private bool IsAsked(ReadyActivity ready, MemberKey self, int place, long brokerMicros)
@@ -66,11 +71,14 @@ internal sealed class AskedWork(CoreSettings settings, LogFold fold, CostModel c
             && fold.Ledger.Ready.Has(ready);
     }
 
-    private bool HasAny(SortedSet<ReadyActivity> bucket)
+    private bool HasAny(ReadyQueue bucket)
     {
-        while (bucket.Count > 0 && !fold.Ledger.Ready.Has(bucket.Min))
+        foreach (ReadyQueue.Group group in bucket.Count == 0 ? [] : bucket.Groups.ToArray())
         {
-            bucket.Remove(bucket.Min);
+            while (group.Rows.Count > 0 && !fold.Ledger.Ready.Has(group.Rows.First))
+            {
+                bucket.Remove(group.Campaign, group.Rows.First);
+            }
         }
 
         return bucket.Count > 0;

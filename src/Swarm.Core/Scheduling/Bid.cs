@@ -28,4 +28,10 @@ public sealed record Bid(
 {
     /// <summary>The most lanes a bid tells of; of agents with more cores each stands for several.</summary>
     public const int MaxLanes = 32;
+
+    /// <summary>The bidder's free memory in bytes; null from an agent that does not report it.</summary>
+    public long? FreeMemoryBytes { get; init; }
+
+    /// <summary>The bidder's free accelerators; null from an agent that does not report them.</summary>
+    public int? FreeGpus { get; init; }
 }

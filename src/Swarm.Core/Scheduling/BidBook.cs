@@ -13,7 +13,7 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
 {
     private readonly SortedDictionary<AgentId, Offer> _offers = [];
     private readonly Dictionary<ActivityId, Instant> _waiting = [];
-    private readonly Dictionary<ActivityId, Attempt> _heardOut = [];
+    private readonly Dictionary<ActivityId, ulong> _heardOut = [];
     private readonly BidCircle _circle = new(settings, fold);
     private readonly Dealer _dealer = new(fold.Policy);
     private readonly List<Candidate> _candidates = [];
@@ -51,10 +51,7 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
             if (fold.Ledger.IsOpen(item.Activity, item.Attempt, offer.Member, out CampaignRecord campaign))
             {
                 int index = item.Activity.Index;
-                offer.Take(
-                    item.Activity,
-                    campaign.Graph.Activities[index].Resources.MilliCores,
-                    RunMicros(campaign, index));
+                offer.Take(item.Activity, campaign.Spec(index).Resources, RunMicros(campaign, index));
             }
         }
     }
@@ -85,14 +82,14 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
         _offers.Values.Select(offer => (offer.Member, offer.Bid));
 
     /// <summary>Takes note of what was given away after the bids were made.</summary>
-    internal void OnOpened(ActivityId activity, MemberKey winner, int milliCores)
+    internal void OnOpened(ActivityId activity, MemberKey winner, Resources needs)
     {
         _openedAt = fold.Folded;
         if (_offers.TryGetValue(winner.Agent, out Offer? offer)
             && offer.Member == winner
             && offer.Bid.Basis < fold.Folded)
         {
-            offer.Take(activity, milliCores, RunMicros(fold.Ledger.Find(activity.Campaign)!, activity.Index));
+            offer.Take(activity, needs, RunMicros(fold.Ledger.Find(activity.Campaign)!, activity.Index));
         }
 
         _waiting.Remove(activity);
@@ -121,8 +118,9 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
             offer.Begin(_brokerMicros);
         }
 
-        Reserve(open.Values);
-        foreach (ReadyActivity ready in fold.Ledger.Ready.In(bucket)
+        ReadyScan scan = fold.Ledger.Ready.Scan(bucket);
+        Reserve(open.Values, scan);
+        foreach (ReadyActivity ready in scan.Activities
             .Where(ready => !open.ContainsKey(ready.Activity)).Take(BidMaker.MaxScanned))
         {
             if (items.Count >= settings.MaxBatch || !IsAnyOpen())
@@ -138,8 +136,8 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
             }
 
             CampaignRecord campaign = fold.Ledger.Find(ready.Activity.Campaign)!;
-            ReadyWork work = campaign.Work(ready.Activity.Index);
-            Seat? seat = IsHeardOut(campaign, ready.Activity, isLost, now) ? Deal(campaign, work) : null;
+            ReadyWork work = campaign.Work(ready.Index) with { Spec = campaign.Spec(ready.Index) };
+            Seat? seat = IsHeardOut(campaign, ready.Activity, isLost, now) ? Deal(campaign, work, scan) : null;
             if (seat is null)
             {
                 passed++;
@@ -156,13 +154,16 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
 
     // Nobody would vote for a batch that gives work to who cannot run it, and nothing is kept for him. Whoever bids for
     // that is heard again with his next bid.
-    private Seat? Deal(CampaignRecord campaign, ReadyWork work)
+    private Seat? Deal(CampaignRecord campaign, ReadyWork work, ReadyScan scan)
     {
         while (_dealer.Choose(work, CandidatesFor(campaign, work)) is { } chosen)
         {
             AgentId agent = chosen.Seat.Agent;
             if (fold.View.Find(agent)!.Capabilities.CanRun(agent, campaign.Owner, work.Spec))
             {
+                // Also when it only gets a reservation: later activities must not take its place under a limit.
+                scan.Charge(campaign, work.Index);
+                scan.TakePlaces(campaign, work.Index);
                 return _dealer.Give(work, chosen);
             }
 
@@ -176,19 +177,22 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
         _offers.Values.Any(offer => offer.Left > 0 && (offer.Seat.IsOpen || _dealer.BindsEarly));
 
     // Until they are decided, or something else is: nothing of it is remembered.
-    private void Reserve(IEnumerable<BatchItem> open)
+    private void Reserve(IEnumerable<BatchItem> open, ReadyScan scan)
     {
         foreach (BatchItem item in open.Where(item => !item.IsRevocation))
         {
-            if (_offers.TryGetValue(item.Winner.Agent, out Offer? offer) && offer.Member == item.Winner
-                && fold.Ledger.Find(item.Activity.Campaign) is { } campaign
-                && (uint)item.Activity.Index < (uint)campaign.Activities.Length)
+            int index = item.Activity.Index;
+            if (fold.Ledger.Find(item.Activity.Campaign) is not { } campaign
+                || (uint)index >= (uint)campaign.Activities.Length)
             {
-                offer.Reserve(
-                    item,
-                    campaign.Graph.Activities[item.Activity.Index].Resources.MilliCores,
-                    RunMicros(campaign, item.Activity.Index),
-                    fold.Folded);
+                continue;
+            }
+
+            scan.Charge(campaign, index);
+            scan.TakePlaces(campaign, index);
+            if (_offers.TryGetValue(item.Winner.Agent, out Offer? offer) && offer.Member == item.Winner)
+            {
+                offer.Reserve(item, campaign.Spec(index).Resources, RunMicros(campaign, index), fold.Folded);
             }
         }
     }
@@ -196,8 +200,8 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
     // All who could run it and are asked have answered since it became ready, or had the time to.
     private bool IsHeardOut(CampaignRecord campaign, ActivityId activity, Func<AgentId, bool> isLost, Instant now)
     {
-        ActivityRecord record = campaign.Activities[activity.Index];
-        if (_heardOut.GetValueOrDefault(activity) == record.Attempt)
+        ulong biddable = BiddableSince(campaign, activity.Index);
+        if (_heardOut.GetValueOrDefault(activity) == biddable)
         {
             return true;
         }
@@ -215,19 +219,23 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
         }
 
         _waiting.Remove(activity);
-        _heardOut[activity] = record.Attempt;
+        _heardOut[activity] = biddable;
         return true;
     }
+
+    // The entry that a bidder must have read to bid for an activity.
+    private ulong BiddableSince(CampaignRecord campaign, int index) => Math.Max(
+        campaign.Activities[index].ReadySequence,
+        campaign.Graph.Activities[index].Limits.Count > 0 ? fold.Ledger.Ready.Limits.ReleasedSequence : 0);
 
     private bool IsAwaited(Member member, CampaignRecord campaign, ActivityId activity, Func<AgentId, bool> isLost)
     {
         bool hasAnswered = _offers.TryGetValue(member.Agent, out Offer? offer)
             && offer.Member == member.Key
-            && offer.Bid.Basis >= campaign.Activities[activity.Index].ReadySequence;
+            && offer.Bid.Basis >= BiddableSince(campaign, activity.Index);
         return !hasAnswered
             && !isLost(member.Agent) && !fold.Ledger.IsSilent(member.Agent)
-            && member.Capabilities.CanRun(
-                member.Agent, campaign.Owner, campaign.Graph.Activities[activity.Index]);
+            && member.Capabilities.CanRun(member.Agent, campaign.Owner, campaign.Spec(activity.Index));
     }
 
     private List<Candidate> CandidatesFor(CampaignRecord campaign, ReadyWork work)
@@ -235,12 +243,14 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
         _candidates.Clear();
         Attempt attempt = campaign.Activities[work.Index].Attempt;
         long runMicros = RunMicros(campaign, work.Index);
+        bool isRunKnown = fold.History.IsKnown(campaign.Graph, work.Index);
         foreach (Offer offer in _offers.Values)
         {
             AgentId agent = offer.Seat.Agent;
             if (offer.Names(work.Id, attempt) && fold.View.Has(offer.Member) && !fold.Ledger.IsSilent(agent)
                 && fold.Ledger.WhyNotGiven(work.Id, agent) is null
                 && !fold.Ledger.IsLeftToOthers(campaign, work.Index, agent, _brokerMicros)
+                && (_dealer.BindsEarly || offer.Seat.HasMemoryAndGpusFor(work.Spec.Resources))
                 && offer.Find(work.Id, attempt, work.Spec.Resources.MilliCores, runMicros) is { } item)
             {
                 _candidates.Add(new Candidate(
@@ -250,6 +260,7 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
                     fold.Conduct.DistrustMicros(agent, campaign.Graph.Id, _brokerMicros))
                 {
                     ShipMicros = item.ShipMicros,
+                    IsRunKnown = isRunKnown,
                 });
             }
         }

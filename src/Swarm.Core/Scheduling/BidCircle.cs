@@ -77,7 +77,7 @@ internal sealed class BidCircle(CoreSettings settings, LogFold fold)
             _last = default;
         }
 
-        ActivitySpec spec = campaign.Graph.Activities[index];
+        ActivitySpec spec = campaign.Spec(index);
         Kind kind = new(campaign.Graph.Id, campaign.Graph.Kind(index), spec.Resources, spec.Placement);
         if (_last.Able == 0 || _last.Kind != kind)
         {

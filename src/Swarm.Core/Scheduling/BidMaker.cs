@@ -29,6 +29,13 @@ internal sealed class BidMaker(
     /// <summary>No proposer keeps work so long for an agent without room that nobody has to wonder.</summary>
     private const long MaxPatienceMicros = 10_000_000;
 
+    // For this long a guess counts against an idle agent.
+    private const long GuessMicros = 300_000;
+
+    // The move time while a holder's first answer is on its way: the input may be huge, so the holder is preferred.
+    private const long PendingSizeMicros = 3_600_000_000;
+
+    private readonly ReservationPlanner _reservations = new(settings, permit, fold, runs);
     private readonly AskedWork _asked = new(settings, fold, costs);
     private readonly List<BidItem> _items = [];
     private long _number;
@@ -44,6 +51,9 @@ internal sealed class BidMaker(
 
     /// <summary>What activities cost here.</summary>
     internal CostModel Costs => costs;
+
+    /// <summary>The activity for which this agent keeps memory or accelerators, if any.</summary>
+    internal Reservation? Reservation => _reservations.Current;
 
     /// <summary>This agent was given something.</summary>
     internal void OnGiven() => _idleSince = null;
@@ -71,6 +81,7 @@ internal sealed class BidMaker(
         _idleSince = _roomSince is null ? null : _idleSince ?? now;
         long idleMicros = _roomSince is { } since ? now.Since(since) : 0;
         long turns = _idleSince is { } given ? now.Since(given) / (TurnRepeats * settings.RepeatMicros) : 0;
+        _reservations.Plan(self.Agent, takesWork, now);
         Func<CampaignRecord, int, bool> canBegin = (campaign, index) => CanBegin(campaign, index, self);
         BudgetSplit split = BudgetSplit.Of(
             fold, self.Agent, new BudgetSplit.Budget(runs.BudgetMilliCores(), canBegin, promised, turns));
@@ -80,7 +91,8 @@ internal sealed class BidMaker(
             {
                 LaneBoard seen = split.LanesFor(bucket, lanes, settings.Capabilities.SpeedPermille);
                 int? share = takesWork ? split.ShareOf(bucket) : null;
-                yield return Make(bucket, self, share, new Standing(seen, idleMicros, fold.Clock.EstimateMicros(now)));
+                Standing standing = new(seen, idleMicros, fold.Clock.EstimateMicros(now), now);
+                yield return Make(bucket, self, share, standing);
             }
         }
     }
@@ -89,68 +101,94 @@ internal sealed class BidMaker(
     {
         int room = budget ?? 0;
         _items.Clear();
-        bool isHopeful = false;
-        bool isOwed = false;
-        bool isWhole = true;
-        bool isAsked = false;
-        if (budget is not null && (room > 0 || fold.Policy.BindsEarly || !AreRunsBrief))
+        Listing listing = budget is not null && (room > 0 || fold.Policy.BindsEarly || !AreRunsBrief)
+            ? ListItems(_asked.Scan(bucket), self, room, standing) : default;
+        ResourceSum free = runs.Free;
+        Bid bid = new(fold.View.Epoch, bucket, ++_number, fold.Folded, room, standing.Lanes.BusyMicros, _items)
         {
-            int ahead = fold.View.Members.Count * (Math.Max(0, room) / 1000 + 1);
-            int window = Math.Min(MaxItems, Math.Max(ahead, InView().Cores) + Spare);
-            Appraisal? last = null;
-            foreach ((CampaignRecord campaign, int index) in RunnableIn(bucket, self).Take(MaxLooks))
-            {
-                isAsked = true;
-                if (last is null || !last.Covers(campaign, index))
-                {
-                    last = Appraise(campaign, index, room, standing, self);
-                }
+            FreeMemoryBytes = long.CreateSaturating(Int128.Max(0, free.MemoryBytes)),
+            FreeGpus = int.CreateSaturating(Math.Max(0, free.Gpus)),
+        };
+        return new OwnBid(bid, listing.IsHopeful, !listing.IsPartial, listing.IsAsked)
+        {
+            IsOwed = listing.IsOwed,
+            News = _asked.IsAll ? (long)fold.Folded : _asked.Found + fold.Ledger.Ready.Limits.Releases,
+            Prices = _items.Count > 0 ? _items[0].MoveMicros : 0,
+        };
+    }
 
-                // What is refused here does not stand in the way of what comes after it.
-                if (!last.IsPermitted)
+    private Listing ListItems(ReadyScan scan, MemberKey self, int room, Standing standing)
+    {
+        int ahead = fold.View.Members.Count * (Math.Max(0, room) / 1000 + 1);
+        int window = Math.Min(MaxItems, Math.Max(ahead, InView().Cores) + Spare);
+        ResourceSum free = runs.Free;
+        BackfillWindow backfill = Reservation?.WindowFor(free with { MilliCores = room }) ?? default;
+        Listing listing = default;
+        Appraisal? last = null;
+        foreach ((CampaignRecord campaign, int index) in RunnableIn(scan, self).Take(MaxLooks))
+        {
+            listing.IsAsked = true;
+            bool isBehind = IsBehindReservation(campaign, index);
+            if (last is null || last.IsBehindReservation != isBehind || !last.Covers(campaign, index))
+            {
+                last = Appraise(campaign, index, room, standing, self) with { IsBehindReservation = isBehind };
+            }
+
+            // What is refused here or cannot start now does not use up the window.
+            listing.IsPartial |= last.IsPermitted && !last.HasRoom;
+            if (!last.HasRoom || campaign.Activities[index].RestMicros(standing.BrokerMicros) > 0
+                || IsLeftToOthers(campaign, index, self.Agent, standing))
+            {
+                continue;
+            }
+
+            Resources needs = campaign.Spec(index).Resources;
+            if (isBehind)
+            {
+                listing.IsPartial = true;
+                long? micros = KnownMicros(campaign, index) + (last.Item?.MoveMicros ?? 0);
+                if (!backfill.Admits(needs, micros))
                 {
                     continue;
                 }
 
-                // What waits for memory or an accelerator neither.
-                if (last.HasRoom && --window < 0)
-                {
-                    break;
-                }
+                backfill = backfill.After(needs, micros);
+            }
 
-                isWhole &= last.HasRoom;
-                if (last.Item is { } item && !IsLeftToOthers(campaign, index, self.Agent, standing)
-                    && campaign.Activities[index].RestMicros(standing.BrokerMicros) == 0)
+            if (--window < 0)
+            {
+                break;
+            }
+
+            scan.Charge(campaign, index);
+            if (last.Item is { } item)
+            {
+                _items.Add(item with
                 {
-                    _items.Add(item with
-                    {
-                        Activity = new ActivityId(campaign.Graph.Id, index),
-                        Attempt = campaign.Activities[index].Attempt,
-                    });
-                    if (room > 0 && !isOwed)
-                    {
-                        (bool hopes, isOwed) = HopeFor(last, campaign, index, standing, self.Agent);
-                        isHopeful |= hopes;
-                    }
+                    Activity = new ActivityId(campaign.Graph.Id, index),
+                    Attempt = campaign.Activities[index].Attempt,
+                });
+
+                // If memory may run out before the items do, the proposer needs a new bid after every run.
+                listing.IsPartial |= !free.CoversMemoryAndGpus(needs);
+                free = free.Minus(needs);
+                if (room > 0 && !listing.IsOwed)
+                {
+                    (bool hopes, listing.IsOwed) = HopeFor(last, campaign, index, standing, self.Agent);
+                    listing.IsHopeful |= hopes;
                 }
             }
         }
 
-        IReadOnlyList<long> busy = standing.Lanes.BusyMicros;
-        return new OwnBid(
-            new Bid(fold.View.Epoch, bucket, ++_number, fold.Folded, room, busy, _items), isHopeful, isWhole, isAsked)
-        {
-            IsOwed = isOwed,
-            News = _asked.IsAll ? (long)fold.Folded : _asked.Found,
-        };
+        return listing;
     }
 
     // The most urgent first.
-    private IEnumerable<(CampaignRecord Campaign, int Index)> RunnableIn(int bucket, MemberKey self)
+    private IEnumerable<(CampaignRecord Campaign, int Index)> RunnableIn(ReadyScan scan, MemberKey self)
     {
         CampaignRecord? last = null;
         bool isServed = false;
-        foreach (ReadyActivity ready in _asked.In(bucket).Take(MaxScanned))
+        foreach (ReadyActivity ready in _asked.In(scan).Take(MaxScanned))
         {
             CampaignRecord campaign = fold.Ledger.Find(ready.Activity.Campaign)!;
             int index = ready.Activity.Index;
@@ -159,7 +197,7 @@ internal sealed class BidMaker(
                 (last, isServed) = (campaign, permit.WhyNotOwner(campaign.Owner, self.Agent) is null);
             }
 
-            if (isServed && settings.Capabilities.CanRun(self.Agent, campaign.Owner, campaign.Graph.Activities[index]))
+            if (isServed && settings.Capabilities.CanRun(self.Agent, campaign.Owner, campaign.Spec(index)))
             {
                 yield return (campaign, index);
             }
@@ -170,14 +208,31 @@ internal sealed class BidMaker(
     private Appraisal Appraise(CampaignRecord campaign, int index, int room, Standing standing, MemberKey self)
     {
         bool isPermitted = permit.WhyNot(campaign, index, self.Agent, standing.BrokerMicros) is null;
-        bool hasRoom = isPermitted && runs.HasRoomFor(campaign.Graph.Activities[index].Resources);
-        BidItem? item = hasRoom ? costs.Terms(campaign, index, self) : null;
+        bool hasRoom = isPermitted && CanBegin(campaign, index, self);
+        BidItem? item = hasRoom ? Price(campaign, index, standing, self) : null;
         bool isOffered = item is { } terms && (room > 0 || IsWorthWaitingFor(campaign, terms, standing.Lanes, self));
         return new Appraisal(campaign, index, isPermitted, isOffered ? item : null)
         {
             HasRoom = hasRoom,
             IsBest = isOffered && IsBestPlaced(campaign, item!.Value, self.Agent),
         };
+    }
+
+    // A guess must not keep cores idle: after a short wait it is replaced by the most favourable plausible value.
+    private BidItem Price(CampaignRecord campaign, int index, Standing standing, MemberKey self)
+    {
+        if (campaign.Graph.Activities[index].Inputs.Count == 0)
+        {
+            return costs.Terms(campaign, index, self);
+        }
+
+        if (costs.WantSizes(campaign, index, self, standing.Now))
+        {
+            return costs.Terms(campaign, index, self) with { MoveMicros = PendingSizeMicros };
+        }
+
+        long waited = Math.Min(standing.IdleMicros, standing.BrokerMicros - campaign.Activities[index].ReadyMicros);
+        return costs.Terms(campaign, index, self, isOptimistic: waited >= GuessMicros);
     }
 
     // It went wrong here before, and others are asked first; or the log would not let this agent have it now.
@@ -189,17 +244,17 @@ internal sealed class BidMaker(
     private bool IsWorthWaitingFor(CampaignRecord campaign, BidItem item, LaneBoard lanes, MemberKey self)
     {
         int index = item.Activity.Index;
-        long here = lanes.WaitMicros(campaign.Graph.Activities[index].Resources.MilliCores)
+        long here = lanes.WaitMicros(campaign.Spec(index).Resources.MilliCores)
             + item.MoveMicros + item.RunMicros;
         long elsewhere = fold.History.Expect(campaign.Graph, index, InView().SlowestPermille)
             + costs.SparedMicros(campaign, index, self);
-        return fold.Policy.BindsEarly || here < elsewhere;
+        return fold.Policy.BindsEarly || here < elsewhere || costs.ReadsOwnPath(campaign, index, self);
     }
 
     // Nobody else could run it sooner, or at all.
     private bool IsBestPlaced(CampaignRecord campaign, BidItem item, AgentId self)
     {
-        ActivitySpec spec = campaign.Graph.Activities[item.Activity.Index];
+        ActivitySpec spec = campaign.Spec(item.Activity.Index);
         bool isAtHome = item.MoveMicros == 0 && item.ShipMicros == 0;
         return fold.View.Members.All(member =>
             member.Agent == self
@@ -209,9 +264,19 @@ internal sealed class BidMaker(
 
     private bool CanBegin(CampaignRecord campaign, int index, MemberKey self)
     {
-        ActivitySpec spec = campaign.Graph.Activities[index];
-        return runs.HasRoomFor(spec.Resources) && settings.Capabilities.CanRun(self.Agent, campaign.Owner, spec);
+        ActivitySpec spec = campaign.Spec(index);
+        return runs.Free.CoversMemoryAndGpus(spec.Resources)
+            && settings.Capabilities.CanRun(self.Agent, campaign.Owner, spec)
+            && (!IsBehindReservation(campaign, index)
+                || Reservation!.Window.Admits(spec.Resources, KnownMicros(campaign, index)));
     }
+
+    private bool IsBehindReservation(CampaignRecord campaign, int index) =>
+        Reservation is { } kept && !kept.Ahead.Contains(new ActivityId(campaign.Graph.Id, index));
+
+    // The expected run time here; null when it is only the default.
+    private long? KnownMicros(CampaignRecord campaign, int index) => fold.History.IsKnown(campaign.Graph, index)
+        ? fold.History.Expect(campaign.Graph, index, settings.Capabilities.SpeedPermille) : null;
 
     // Whoever is slower or has to fetch something may see others preferred although it has room. It waits for the
     // proposer's word as long as the work would take here before it takes silence for a fault; and for longer work it
@@ -236,7 +301,7 @@ internal sealed class BidMaker(
     private bool IsNobodyElseBusy(CampaignRecord campaign, int index, AgentId self) =>
         fold.View.Members.All(member =>
             member.Agent == self || fold.Ledger.HeldMilliCores(member.Agent) == 0
-            || !member.Capabilities.CanRun(member.Agent, campaign.Owner, campaign.Graph.Activities[index]));
+            || !member.Capabilities.CanRun(member.Agent, campaign.Owner, campaign.Spec(index)));
 
     // The cores to a bucket, and the slowest speed: asked for each bucket of each bid, and the same for a whole view.
     private (long Epoch, int Cores, int SlowestPermille) InView()
@@ -257,7 +322,11 @@ internal sealed class BidMaker(
     /// <param name="Lanes">When its cores become free.</param>
     /// <param name="IdleMicros">For how long some were free, in microseconds.</param>
     /// <param name="BrokerMicros">The broker's time, as far as it can tell.</param>
-    private readonly record struct Standing(LaneBoard Lanes, long IdleMicros, long BrokerMicros);
+    /// <param name="Now">The local time.</param>
+    private readonly record struct Standing(LaneBoard Lanes, long IdleMicros, long BrokerMicros, Instant Now);
+
+    /// <summary>What listing the items of a bid found; see <see cref="OwnBid"/>.</summary>
+    private record struct Listing(bool IsAsked, bool IsHopeful, bool IsOwed, bool IsPartial);
 
     /// <summary>What this agent thinks of an activity, and of those that are like it.</summary>
     /// <param name="Campaign">Its campaign.</param>
@@ -266,8 +335,11 @@ internal sealed class BidMaker(
     /// <param name="Item">What it would cost here; null when it is not offered.</param>
     private sealed record Appraisal(CampaignRecord Campaign, int Index, bool IsPermitted, BidItem? Item)
     {
-        /// <summary>Whether memory and accelerators for it are free.</summary>
+        /// <summary>Whether memory and accelerators for it are free and not reserved.</summary>
         internal bool HasRoom { get; init; }
+
+        /// <summary>Whether it may only use what a reservation leaves.</summary>
+        internal bool IsBehindReservation { get; init; }
 
         /// <summary>Whether nobody else could run it sooner.</summary>
         internal bool IsBest { get; init; }
@@ -281,8 +353,8 @@ internal sealed class BidMaker(
             }
 
             CampaignGraph graph = campaign.Graph;
-            ActivitySpec one = graph.Activities[Index];
-            ActivitySpec other = graph.Activities[index];
+            ActivitySpec one = campaign.Spec(Index);
+            ActivitySpec other = campaign.Spec(index);
             return graph.Kind(index) == graph.Kind(Index)
                 && one.Inputs.Count == 0 && other.Inputs.Count == 0
                 && !one.Outputs.Any(IsAtAgent) && !other.Outputs.Any(IsAtAgent)

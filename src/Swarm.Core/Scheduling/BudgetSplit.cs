@@ -127,38 +127,25 @@ internal sealed class BudgetSplit
     private static List<(ActivityId Activity, int MilliCores)> MostUrgent(
         LogFold fold, Func<CampaignRecord, int, bool> canBegin, long wantedMilliCores)
     {
-        PriorityQueue<IEnumerator<ReadyActivity>, ReadyActivity> heads = new();
-        for (int bucket = 0; bucket < fold.View.Buckets; bucket++)
-        {
-            Push(heads, fold.Ledger.Ready.In(bucket).GetEnumerator());
-        }
-
+        ReadyScan scan = fold.Ledger.Ready.ScanAll();
         List<(ActivityId Activity, int MilliCores)> urgent = [];
-        for (int looked = 0; wantedMilliCores > 0 && urgent.Count < MaxUrgent && looked < BidMaker.MaxScanned
-            && heads.TryDequeue(out IEnumerator<ReadyActivity>? head, out _); looked++)
+        foreach (ReadyActivity ready in scan.Activities.Take(BidMaker.MaxScanned))
         {
-            ActivityId activity = head.Current.Activity;
-            CampaignRecord campaign = fold.Ledger.Find(activity.Campaign)!;
-            if (canBegin(campaign, activity.Index))
+            CampaignRecord campaign = fold.Ledger.Find(ready.Campaign)!;
+            if (canBegin(campaign, ready.Index))
             {
-                int milliCores = campaign.Graph.Activities[activity.Index].Resources.MilliCores;
-                urgent.Add((activity, milliCores));
+                int milliCores = campaign.Spec(ready.Index).Resources.MilliCores;
+                urgent.Add((ready.Activity, milliCores));
+                scan.Charge(campaign, ready.Index);
                 wantedMilliCores -= milliCores;
+                if (wantedMilliCores <= 0 || urgent.Count >= MaxUrgent)
+                {
+                    break;
+                }
             }
-
-            Push(heads, head);
         }
 
         return urgent;
-    }
-
-    private static void Push(
-        PriorityQueue<IEnumerator<ReadyActivity>, ReadyActivity> heads, IEnumerator<ReadyActivity> head)
-    {
-        if (head.MoveNext())
-        {
-            heads.Enqueue(head, head.Current);
-        }
     }
 
     /// <summary>What there is to divide.</summary>

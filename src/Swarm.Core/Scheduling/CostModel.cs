@@ -5,7 +5,7 @@ namespace Swarm.Core.Scheduling;
 
 /// <summary>
 /// What an activity would cost at this agent: the time until it is done, in microseconds, as the sum of
-/// <c>wait</c> (until a lane is free), <c>move</c> (bytes that are not here / measured bandwidth of their link),
+/// <c>wait</c> (until a lane is free), <c>move</c> (latency, and bytes that are not here / rate of their link),
 /// <c>run</c> (expected work / relative speed) and <c>ship</c> (how long what it leaves here would hold up its
 /// readers). Not a ratio: terms add up and can be shown.
 /// </summary>
@@ -13,18 +13,60 @@ internal sealed class CostModel(CoreSettings settings, LogFold fold, LinkTable l
 {
     private const int MaxChildren = 64;
 
+    private readonly StagedInputs _staged = new();
+
     /// <summary>The sizes of inputs at other agents.</summary>
     internal InputSizeTable Sizes { get; } = new(fold);
 
+    /// <summary>Forgets old measurements.</summary>
+    internal void Expire(Instant now) => links.Expire(now);
+
+    /// <summary>Asks the holders for the sizes of an activity's inputs at other agents.</summary>
+    /// <returns>Whether an answer is still expected for an input that would have to be fetched.</returns>
+    internal bool WantSizes(CampaignRecord campaign, int index, MemberKey self, Instant now)
+    {
+        bool isPending = false;
+        foreach (ActivityInput input in campaign.Graph.Activities[index].Inputs)
+        {
+            if (input.Ref is DataRef.At at && !settings.Capabilities.IsAt(self.Agent, at.Place))
+            {
+                isPending |= Sizes.Want(at, now) && !IsCached(at);
+            }
+        }
+
+        return isPending;
+    }
+
+    /// <summary>Records that the inputs of an activity are in this agent's store.</summary>
+    internal void OnStaged(CampaignRecord campaign, int index)
+    {
+        foreach (ActivityInput input in campaign.Graph.Activities[index].Inputs)
+        {
+            if (input.Ref is DataRef.At at)
+            {
+                _staged.Add(new StagedInputs.Key(at), Sizes.SizeOf(at), fold.BrokerMicros);
+            }
+            else if (input.Ref is DataRef.Output output && campaign.Graph.TryFind(output.Activity, out int producer)
+                && campaign.Activities[producer].Outputs is { } manifest)
+            {
+                _staged.Add(new StagedInputs.Key(null, manifest.Digest, output.Path), null, fold.BrokerMicros);
+            }
+        }
+    }
+
     /// <summary>The terms that depend on the activity.</summary>
-    internal BidItem Terms(CampaignRecord campaign, int index, MemberKey self)
+    /// <param name="campaign">Its campaign.</param>
+    /// <param name="index">The activity.</param>
+    /// <param name="self">This agent.</param>
+    /// <param name="isOptimistic">Whether to leave out unknown sizes, latencies and inconclusive slow rates.</param>
+    internal BidItem Terms(CampaignRecord campaign, int index, MemberKey self, bool isOptimistic = false)
     {
         Attempt attempt = campaign.Activities[index].Attempt;
         int speed = settings.Capabilities.SpeedPermille;
         return new BidItem(
             new ActivityId(campaign.Graph.Id, index),
             attempt,
-            MoveMicros(campaign, index, self),
+            MoveMicros(campaign, index, self, isOptimistic),
             fold.History.Expect(campaign.Graph, index, speed),
             links.MicrosFromHere(ShipBytes(campaign.Graph, index)));
     }
@@ -53,15 +95,22 @@ internal sealed class CostModel(CoreSettings settings, LogFold fold, LinkTable l
     /// ship what they would leave.
     /// </summary>
     internal long SparedMicros(CampaignRecord campaign, int index, MemberKey self) =>
-        links.MicrosAtWorst(HeldBytes(campaign, index, self) + ShipBytes(campaign.Graph, index));
+        links.MicrosAtWorst(long.CreateSaturating(
+            (Int128)HeldBytes(campaign, index, self) + ShipBytes(campaign.Graph, index)));
 
     /// <summary>The bytes an activity would have to fetch, and how long that takes.</summary>
     internal long MoveBytes(CampaignRecord campaign, int index, MemberKey self) =>
-        long.CreateSaturating(Moves(campaign, index, self).Sum(move => (double)move.Bytes));
+        long.CreateSaturating(Moves(campaign, index, self).Sum(move => (double)(move.Bytes ?? UnknownBytes)));
 
     /// <summary>Whether something that an activity reads was made or is held here.</summary>
     internal bool HoldsSome(CampaignRecord campaign, int index, MemberKey self) =>
-        campaign.Graph.Activities[index].Inputs.Count > 0 && HeldBytes(campaign, index, self) > 0;
+        campaign.Graph.Activities[index].Inputs.Count > 0
+        && (HeldBytes(campaign, index, self) > 0 || ReadsOwnPath(campaign, index, self));
+
+    /// <summary>Whether an activity reads a path at this agent, which may be of any size.</summary>
+    internal bool ReadsOwnPath(CampaignRecord campaign, int index, MemberKey self) =>
+        campaign.Graph.Activities[index].Inputs.Any(
+            input => input.Ref is DataRef.At at && settings.Capabilities.IsAt(self.Agent, at.Place));
 
     private long HeldBytes(CampaignRecord campaign, int index, MemberKey self)
     {
@@ -69,37 +118,59 @@ internal sealed class CostModel(CoreSettings settings, LogFold fold, LinkTable l
         foreach (ActivityInput input in campaign.Graph.Activities[index].Inputs)
         {
             if (input.Ref is DataRef.Output output && campaign.Graph.TryFind(output.Activity, out int producer)
-                && campaign.Activities[producer] is { Outputs: { } manifest } made
-                && (made.Holder.Agent == self.Agent || held.Has(new ActivityId(campaign.Graph.Id, producer))))
+                && campaign.Activities[producer].Outputs is { } manifest && IsHere(campaign, producer, output, self))
             {
-                bytes += BytesOf(manifest, output.Path);
+                bytes = long.CreateSaturating((Int128)bytes + BytesOf(manifest, output.Path));
+            }
+            else if (input.Ref is DataRef.At at && IsCached(at))
+            {
+                bytes = long.CreateSaturating((Int128)bytes + (Sizes.SizeOf(at) ?? 0));
             }
         }
 
         return bytes;
     }
 
-    private long MoveMicros(CampaignRecord campaign, int index, MemberKey self) =>
-        Moves(campaign, index, self).Sum(move => links.MicrosFor(move.From, move.Bytes));
+    private long UnknownBytes => settings.UnknownSizeBytes;
 
-    private IEnumerable<(AgentId From, long Bytes)> Moves(CampaignRecord campaign, int index, MemberKey self)
+    private bool IsCached(DataRef.At at) => _staged.Has(new StagedInputs.Key(at), Sizes.SizeOf(at), fold.BrokerMicros);
+
+    private bool IsHere(CampaignRecord campaign, int producer, DataRef.Output output, MemberKey self)
+    {
+        ref readonly ActivityRecord made = ref campaign.Activities[producer];
+        return made.Holder.Agent == self.Agent || held.Has(new ActivityId(campaign.Graph.Id, producer))
+            || _staged.Has(new StagedInputs.Key(null, made.Outputs!.Digest, output.Path), null, fold.BrokerMicros);
+    }
+
+    // Inputs are fetched in parallel: their latencies overlap, and their bytes share the link.
+    private long MoveMicros(CampaignRecord campaign, int index, MemberKey self, bool isOptimistic)
+    {
+        (long latency, long flow) = (0, 0);
+        foreach ((AgentId from, long? bytes) in Moves(campaign, index, self))
+        {
+            latency = Math.Max(latency, isOptimistic ? 0 : links.LatencyMicros(from));
+            flow += links.FlowMicros(from, bytes ?? (isOptimistic ? 0 : UnknownBytes), isOptimistic);
+        }
+
+        return latency + flow;
+    }
+
+    // The size is null while the holder has not reported it.
+    private IEnumerable<(AgentId From, long? Bytes)> Moves(CampaignRecord campaign, int index, MemberKey self)
     {
         foreach (ActivityInput input in campaign.Graph.Activities[index].Inputs)
         {
             if (input.Ref is DataRef.Output output && campaign.Graph.TryFind(output.Activity, out int producer))
             {
                 ActivityRecord made = campaign.Activities[producer];
-                ActivityId id = new(campaign.Graph.Id, producer);
-                if (made.Outputs is { } manifest && made.Holder.Agent != self.Agent && !held.Has(id))
+                if (made.Outputs is { } manifest && !IsHere(campaign, producer, output, self))
                 {
                     yield return (made.Holder.Agent, BytesOf(manifest, output.Path));
                 }
             }
-            else if (input.Ref is DataRef.At at && !settings.Capabilities.IsAt(self.Agent, at.Place))
+            else if (input.Ref is DataRef.At at && !settings.Capabilities.IsAt(self.Agent, at.Place) && !IsCached(at))
             {
-                Member? holder = fold.View.Members.FirstOrDefault(
-                    member => member.Capabilities.IsAt(member.Agent, at.Place));
-                yield return (holder?.Agent ?? default, settings.UnknownSizeBytes);
+                yield return (fold.View.At(at.Place) is [Member holder, ..] ? holder.Agent : default, Sizes.SizeOf(at));
             }
         }
     }

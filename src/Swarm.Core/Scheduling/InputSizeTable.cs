@@ -14,6 +14,7 @@ internal sealed class InputSizeTable(LogFold fold)
 
     private const int MaxEntries = 16_384;
     private const int MaxQueriesAtOnce = 64;
+    private const long AnswerMicros = 500_000;
     private const long FirstRetryMicros = 1_000_000;
     private const long RefreshMicros = 60_000_000;
 
@@ -22,52 +23,42 @@ internal sealed class InputSizeTable(LogFold fold)
     private readonly List<Entry> _due = [];
     private long _number = FirstNumber;
 
-    /// <summary>Counts the answers that changed a size.</summary>
-    internal long Revision { get; private set; }
-
     /// <summary>The size that the holder reported; null while it has not.</summary>
     internal long? SizeOf(DataRef.At input) => _entries.GetValueOrDefault(input)?.SizeBytes;
 
-    /// <summary>Schedules a query unless a recent one exists.</summary>
-    internal void Want(DataRef.At input, Instant now)
+    /// <summary>
+    /// Schedules a query unless a recent one exists. An older agent is not asked: it would hash the whole input.
+    /// </summary>
+    /// <returns>Whether the first answer is still expected.</returns>
+    internal bool Want(DataRef.At input, Instant now)
     {
-        if (_due.Count >= MaxQueriesAtOnce)
+        Entry? entry = _entries.GetValueOrDefault(input);
+        if (entry is null || now >= entry.DueAt)
         {
-            return;
-        }
-
-        if (!_entries.TryGetValue(input, out Entry? entry))
-        {
-            if (_entries.Count >= MaxEntries)
+            Member? holder = fold.View.At(input.Place).FirstOrDefault(
+                member => fold.Views.Roster.ProtocolOf(member.Agent) >= ProtocolVersion.CampaignControls);
+            if (holder is null || _due.Count >= MaxQueriesAtOnce)
             {
-                _entries.Clear();
-                _byNumber.Clear();
+                return holder is not null && entry is null;
             }
 
-            _entries[input] = _byNumber[_number] = entry = new Entry(input, _number++) { DueAt = now };
-        }
-
-        if (now >= entry.DueAt)
-        {
+            entry ??= Add(input, now);
+            entry.Asked = holder.Agent;
             entry.DueAt = now.Plus(entry.WaitMicros);
             entry.WaitMicros = Math.Min(RefreshMicros, 2 * entry.WaitMicros);
             _due.Add(entry);
         }
+
+        return entry.SizeBytes is null && now.Since(entry.FirstAskedAt) < AnswerMicros;
     }
 
-    /// <summary>Sends the scheduled queries. An older agent is not asked: it would hash the whole input.</summary>
+    /// <summary>Sends the scheduled queries.</summary>
     internal void Send(Outbox outbox)
     {
         foreach (Entry entry in _due)
         {
-            Member? holder = fold.View.At(entry.Input.Place).FirstOrDefault(
-                member => fold.Views.Roster.ProtocolOf(member.Agent) >= ProtocolVersion.CampaignControls);
-            if (holder is not null)
-            {
-                entry.Asked = holder.Agent;
-                DataNeed need = new(entry.Number, null, entry.Input with { Digest = null }, 0) { IsSizeOnly = true };
-                outbox.Send(holder.Agent, new PeerMessage.Needed(need));
-            }
+            DataNeed need = new(entry.Number, null, entry.Input with { Digest = null }, 0) { IsSizeOnly = true };
+            outbox.Send(entry.Asked, new PeerMessage.Needed(need));
         }
 
         _due.Clear();
@@ -84,11 +75,22 @@ internal sealed class InputSizeTable(LogFold fold)
         }
 
         bool isNew = entry.SizeBytes != offer.SizeBytes;
-        Revision += isNew ? 1 : 0;
         entry.SizeBytes = offer.SizeBytes;
         entry.DueAt = now.Plus(RefreshMicros);
         entry.WaitMicros = FirstRetryMicros;
         return isNew;
+    }
+
+    private Entry Add(DataRef.At input, Instant now)
+    {
+        if (_entries.Count >= MaxEntries)
+        {
+            _entries.Clear();
+            _byNumber.Clear();
+        }
+
+        Entry entry = new(input, _number++) { FirstAskedAt = now };
+        return _entries[input] = _byNumber[entry.Number] = entry;
     }
 
     /// <summary>One path, and the state of its query.</summary>
@@ -101,6 +103,8 @@ internal sealed class InputSizeTable(LogFold fold)
         internal AgentId Asked { get; set; }
 
         internal long? SizeBytes { get; set; }
+
+        internal Instant FirstAskedAt { get; init; }
 
         internal Instant DueAt { get; set; }
 

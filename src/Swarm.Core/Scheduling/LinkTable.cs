@@ -1,51 +1,94 @@
 namespace Swarm.Core.Scheduling;
 
-/// <summary>
-/// How fast data comes from each agent, and how fast it leaves this one, as transfers measured it.
-/// </summary>
+/// <summary>How fast data comes from each agent, and how fast it leaves this one, by recent transfers.</summary>
 internal sealed class LinkTable(long unknownBytesPerSecond)
 {
-    private const long MinMeasuredBytes = 256 * 1024;
+    /// <summary>A sample is forgotten after this time. Otherwise a link that once was slow is never tried again.</summary>
+    internal const long MaxAgeMicros = 600_000_000;
 
-    // Twelve days: more is as good as never, and sums of such times stay numbers whatever somebody says that he left.
+    private const long ExpiryStepMicros = 1_000_000;
+
+    // Twelve days: as good as never, and sums of such times cannot overflow.
     private const long MostMicros = 1L << 40;
 
-    private readonly Dictionary<AgentId, long> _bytesPerSecond = [];
-    private long _slowest = long.MaxValue;
-    private long _own;
+    private readonly Dictionary<AgentId, LinkEstimate> _from = [];
+    private readonly LinkEstimate _own = new();
+    private long? _slowest;
+    private Instant _now;
 
-    /// <summary>
-    /// Takes note of a transfer. Small ones measure the round trip, not the link, and are left out. Of those from here
-    /// to another agent a slow one may be the other's fault, so the best counts and is forgotten slowly.
-    /// </summary>
+    /// <summary>Adds a transfer to or from this agent.</summary>
     internal void Add(AgentInput.TransferMeasured transfer, AgentId self)
     {
-        if (transfer.Bytes < MinMeasuredBytes || transfer.Micros <= 0)
+        if (transfer.Micros <= 0)
         {
             return;
         }
 
-        AgentId holder = transfer.Holder;
-        long rate = (long)(transfer.Bytes * 1e6 / transfer.Micros);
-        if (holder == self)
+        if (transfer.Holder == self)
         {
-            _own = Math.Max(rate, (_own * 7 + rate) / 8);
+            _own.Add(transfer.Bytes, transfer.Micros, _now);
             return;
         }
 
-        _slowest = Math.Min(_slowest, Math.Max(1, rate));
-        _bytesPerSecond[holder] = _bytesPerSecond.TryGetValue(holder, out long mean) ? (mean * 3 + rate) / 4 : rate;
+        if (!_from.TryGetValue(transfer.Holder, out LinkEstimate? link))
+        {
+            _from[transfer.Holder] = link = new LinkEstimate();
+        }
+
+        link.Add(transfer.Bytes, transfer.Micros, _now);
+        _slowest = null;
     }
 
-    /// <summary>How long some bytes take from an agent, in microseconds.</summary>
-    internal long MicrosFor(AgentId holder, long bytes) =>
-        MicrosAt(_bytesPerSecond.GetValueOrDefault(holder, unknownBytesPerSecond), bytes);
+    /// <summary>Advances the time and forgets old samples.</summary>
+    internal void Expire(Instant now)
+    {
+        if (now.Since(_now) < ExpiryStepMicros)
+        {
+            return;
+        }
+
+        _now = now;
+        _slowest = null;
+        Instant oldest = now.Plus(-MaxAgeMicros);
+        _own.ForgetBefore(oldest);
+        foreach ((AgentId holder, LinkEstimate link) in _from)
+        {
+            link.ForgetBefore(oldest);
+            if (link.IsEmpty)
+            {
+                _from.Remove(holder);
+            }
+        }
+    }
+
+    /// <summary>How long one transfer from an agent takes, in microseconds.</summary>
+    internal long MicrosFor(AgentId holder, long bytes) => LatencyMicros(holder) + FlowMicros(holder, bytes);
+
+    /// <summary>The fixed time of a transfer from an agent, in microseconds.</summary>
+    internal long LatencyMicros(AgentId holder) =>
+        Math.Min(MostMicros, _from.GetValueOrDefault(holder)?.LatencyMicros ?? 0);
+
+    /// <summary>The time that grows with the size, in microseconds.</summary>
+    /// <param name="holder">The sender.</param>
+    /// <param name="bytes">The size.</param>
+    /// <param name="isOptimistic">Whether to ignore an inconclusive rate that is below the default.</param>
+    internal long FlowMicros(AgentId holder, long bytes, bool isOptimistic = false)
+    {
+        LinkEstimate? link = _from.GetValueOrDefault(holder);
+        long rate = link?.BytesPerSecond ?? unknownBytesPerSecond;
+        return MicrosAt(
+            isOptimistic && link is not { IsConclusive: true } ? Math.Max(rate, unknownBytesPerSecond) : rate, bytes);
+    }
 
     /// <summary>How long some bytes take from here to others, in microseconds; 0 when that is not known.</summary>
-    internal long MicrosFromHere(long bytes) => _own > 0 ? MicrosAt(_own, bytes) : 0;
+    internal long MicrosFromHere(long bytes) => _own.BytesPerSecond is { } rate ? MicrosAt(rate, bytes) : 0;
 
     /// <summary>How long some bytes take over the slowest link that was measured, in microseconds.</summary>
-    internal long MicrosAtWorst(long bytes) => MicrosAt(Math.Min(_slowest, unknownBytesPerSecond), bytes);
+    internal long MicrosAtWorst(long bytes)
+    {
+        _slowest ??= _from.Values.Min(link => link.BytesPerSecond) ?? long.MaxValue;
+        return MicrosAt(Math.Min(_slowest.Value, unknownBytesPerSecond), bytes);
+    }
 
     private static long MicrosAt(long bytesPerSecond, long bytes) =>
         (long)Math.Clamp(bytes * 1e6 / Math.Max(1, bytesPerSecond), 0, MostMicros);

@@ -25,9 +25,12 @@ internal sealed class Marketplace(
     /// <summary>An entry was read: bids are made anew if it concerns this member, or made something ready.</summary>
     internal void OnFolded(FoldNews news, MemberKey self)
     {
-        _isTouched |= news.Concerns(self, bids.IsAskedAll) || fold.Ledger.Ready.Added != _readySeen;
-        _readySeen = fold.Ledger.Ready.Added;
+        _isTouched |= news.Concerns(self, bids.IsAskedAll) || fold.Ledger.Ready.Revision != _readySeen;
+        _readySeen = fold.Ledger.Ready.Revision;
     }
+
+    /// <summary>The activity for which this agent keeps memory or accelerators, if any.</summary>
+    internal ActivityId? Reserved => bids.Reservation?.Activity;
 
     /// <summary>The bids known here for a bucket.</summary>
     internal IEnumerable<(MemberKey Bidder, Bid Bid)> BidsIn(int bucket) =>
@@ -66,13 +69,23 @@ internal sealed class Marketplace(
     internal void OnOffered(AgentId from, PeerMessage.Offered offered, Instant now) =>
         _isTouched |= bids.Costs.Sizes.OnAnswer(from, offered, now);
 
+    /// <summary>Records that the inputs of an activity were staged at this agent.</summary>
+    internal void OnStaged(ActivityId activity) =>
+        bids.Costs.OnStaged(fold.Ledger.Find(activity.Campaign)!, activity.Index);
+
     /// <summary>Takes note of what was given away.</summary>
     internal void OnOpened(ActivityId activity, MemberKey winner, MemberKey self)
     {
         int bucket = Spread.Bucket(activity, fold.View);
-        int milliCores = fold.Ledger.Find(activity.Campaign)!.Graph.Activities[activity.Index].Resources.MilliCores;
-        _books.GetValueOrDefault(bucket)?.OnOpened(activity, winner, milliCores);
-        _said.GetValueOrDefault(bucket)?.OnOpened(winner == self, milliCores);
+        CampaignRecord campaign = fold.Ledger.Find(activity.Campaign)!;
+        if (campaign.IsReuseCheck(activity.Index))
+        {
+            return;
+        }
+
+        Resources needs = campaign.Spec(activity.Index).Resources;
+        _books.GetValueOrDefault(bucket)?.OnOpened(activity, winner, needs);
+        _said.GetValueOrDefault(bucket)?.OnOpened(winner == self, needs.MilliCores);
         if (winner == self)
         {
             bids.OnGiven();
@@ -82,9 +95,10 @@ internal sealed class Marketplace(
     /// <summary>Bids, proposes and appends whatever is due.</summary>
     internal void Trade(MemberKey self, bool takesWork, Func<AgentId, bool> isLost, Instant now, Outbox outbox)
     {
+        bids.Costs.Expire(now);
         if (_isTouched && bids.IsAsked(self, now) && !IsSaid(takesWork, now))
         {
-            _readyAnswered = fold.Ledger.Ready.Added;
+            _readyAnswered = fold.Ledger.Ready.Revision;
             Func<int, int> promised = bucket => PromisedTo(bucket, now);
             foreach (OwnBid own in bids.Make(self, takesWork, promised, now))
             {
@@ -94,6 +108,8 @@ internal sealed class Marketplace(
                     Say(own, self, now, outbox);
                 }
             }
+
+            bids.Costs.Sizes.Send(outbox);
         }
 
         Pipeline.Maker make = (bucket, open) => BookOf(bucket).Make(bucket, open, isLost, now);
@@ -110,14 +126,14 @@ internal sealed class Marketplace(
     // nothing as long as most of what was offered is still to be had.
     private bool IsSaid(bool takesWork, Instant now)
     {
-        if (!bids.AreRunsBrief || !takesWork || _readyAnswered != fold.Ledger.Ready.Added)
+        if (!bids.AreRunsBrief || !takesWork || _readyAnswered != fold.Ledger.Ready.Revision)
         {
             return false;
         }
 
         for (int bucket = 0; bucket < fold.View.Buckets; bucket++)
         {
-            if (fold.Ledger.Ready.CountIn(bucket) > 0
+            if (fold.Ledger.Ready.HasAdmittedIn(bucket)
                 && (!_said.TryGetValue(bucket, out SaidBid? said)
                     || !said.IsAmple
                     || said.Proposer != ProposerOf(bucket)
@@ -129,7 +145,7 @@ internal sealed class Marketplace(
 
         foreach ((int bucket, SaidBid said) in _said)
         {
-            if (said.IsHopeful && fold.Ledger.Ready.CountIn(bucket) > 0)
+            if (said.IsHopeful && fold.Ledger.Ready.HasAdmittedIn(bucket))
             {
                 consensus.Next(bucket)?.Expect(now);
             }
@@ -147,8 +163,8 @@ internal sealed class Marketplace(
         MemberKey proposer = ProposerOf(bucket);
 
         // In a large swarm most decisions are about others, and the proposer knows what it gave away.
-        (Slot, int, long) news =
-            bids.IsAskedAll ? (fold.NextSlot(bucket), own.Bid.Items.Count, own.News) : (default, 0, own.News);
+        (Slot, int, long, long) news = bids.IsAskedAll
+            ? (fold.NextSlot(bucket), own.Bid.Items.Count, own.News, own.Prices) : (default, 0, own.News, own.Prices);
         SaidBid? before = _said.GetValueOrDefault(bucket);
         Instant? owedSince = own.IsOwed ? before?.OwedSince ?? now : null;
         bool isPassedOver = owedSince is { } since && now.Since(since) >= settings.RepeatMicros;
@@ -216,10 +232,11 @@ internal sealed class Marketplace(
         }
 
         CampaignRecord campaign = fold.Ledger.Find(item.Activity.Campaign)!;
-        ActivitySpec spec = campaign.Graph.Activities[item.Activity.Index];
+        ActivitySpec spec = campaign.Spec(item.Activity.Index);
         long waited = fold.Clock.EstimateMicros(now) - campaign.Activities[item.Activity.Index].ReadyMicros;
         long free = member.Capabilities.Resources.MilliCores - fold.Ledger.HeldMilliCores(bidder.Agent);
         return waited >= settings.RepeatMicros / 2
+            && fold.Ledger.Ready.Limits.HasRoom(campaign, item.Activity.Index)
             && free >= spec.Resources.MilliCores
             && member.Capabilities.CanRun(bidder.Agent, campaign.Owner, spec);
     }

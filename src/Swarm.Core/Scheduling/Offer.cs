@@ -16,7 +16,7 @@ internal sealed class Offer
     private readonly Member _member;
     private readonly TrackRecord _record;
     private readonly Dictionary<ActivityId, BidItem> _items = [];
-    private readonly List<(int MilliCores, long Micros)> _given = [];
+    private readonly List<(Resources Needs, long Micros)> _given = [];
     private int _speed = 1000;
     private long _brokerMicros;
     private bool _isHeldToRecord;
@@ -61,10 +61,14 @@ internal sealed class Offer
             offered,
             _speed,
             Bid.BudgetMilliCores,
-            new LaneBoard(offered.MilliCores, [.. Bid.BusyMicros.Select(micros => Math.Min(micros, MaxMicros))]));
-        foreach ((int milliCores, long micros) in _given)
+            new LaneBoard(offered.MilliCores, [.. Bid.BusyMicros.Select(micros => Math.Min(micros, MaxMicros))]))
         {
-            Seat.Take(milliCores, micros);
+            Timeline = () => _record.TimelineOf(_member, _brokerMicros),
+        };
+        Seat.Limit(Bid.FreeMemoryBytes ?? long.MaxValue, Bid.FreeGpus ?? int.MaxValue);
+        foreach ((Resources needs, long micros) in _given)
+        {
+            Seat.Take(needs, micros);
         }
 
         _brokerMicros = brokerMicros;
@@ -96,25 +100,25 @@ internal sealed class Offer
     /// <summary>
     /// Keeps room for what another slot may give it, unless the bid was made by who knows more of that slot.
     /// </summary>
-    internal void Reserve(BatchItem item, int milliCores, long runMicros, ulong folded)
+    internal void Reserve(BatchItem item, Resources needs, long runMicros, ulong folded)
     {
-        if (Find(item.Activity, item.Attempt, milliCores, runMicros) is { } terms)
+        if (Find(item.Activity, item.Attempt, needs.MilliCores, runMicros) is { } terms)
         {
             Left--;
-            Seat.Take(milliCores, terms.MoveMicros + terms.RunMicros);
+            Seat.Take(needs, terms.MoveMicros + terms.RunMicros);
         }
         else if (Bid.Basis <= folded)
         {
-            Seat.Take(milliCores, 0);
+            Seat.Take(needs, 0);
         }
     }
 
     /// <summary>Takes note of what was decided.</summary>
-    internal void Take(ActivityId activity, int milliCores, long runMicros)
+    internal void Take(ActivityId activity, Resources needs, long runMicros)
     {
         if (_items.Remove(activity, out BidItem item))
         {
-            _given.Add((milliCores, item.MoveMicros + RunMicros(runMicros)));
+            _given.Add((needs, item.MoveMicros + RunMicros(runMicros)));
         }
     }
 

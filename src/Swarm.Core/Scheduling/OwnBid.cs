@@ -14,4 +14,7 @@ internal readonly record struct OwnBid(Bid Bid, bool IsHopeful, bool IsWhole, bo
 
     /// <summary>Changes when the proposer should hear anew what is offered, though the offer looks the same.</summary>
     internal long News { get; init; }
+
+    /// <summary>Changes when the same activities may have other terms than before.</summary>
+    internal long Prices { get; init; }
 }

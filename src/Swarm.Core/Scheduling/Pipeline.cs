@@ -62,7 +62,7 @@ internal sealed class Pipeline(CoreSettings settings, LogFold fold, ConsensusRep
         {
             round.Expect(now);
         }
-        else if (fold.Ledger.Ready.CountIn(bucket) == 0)
+        else if (!fold.Ledger.Ready.HasAdmittedIn(bucket))
         {
             round.Relax();
         }
@@ -83,7 +83,7 @@ internal sealed class Pipeline(CoreSettings settings, LogFold fold, ConsensusRep
             return new Batch(overdue);
         }
 
-        bool isAnythingLeft = fold.Ledger.Ready.In(bucket).Any(ready => !open.ContainsKey(ready.Activity));
+        bool isAnythingLeft = fold.Ledger.Ready.AdmittedIn(bucket).Any(ready => !open.ContainsKey(ready.Activity));
         Batch? made = isAnythingLeft ? make(bucket, open) : null;
         return made ?? (isAwaited || (round.Ballot > 0 && !isAnythingLeft) ? new Batch([]) : null);
     }

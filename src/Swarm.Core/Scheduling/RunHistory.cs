@@ -61,6 +61,10 @@ internal sealed class RunHistory(long unknownMicros, long unknownBytes)
         return atSpeedOne * 1000 / Math.Max(1, speedPermille);
     }
 
+    /// <summary>Whether the expected time comes from its author or from finished runs, not from the default.</summary>
+    internal bool IsKnown(CampaignGraph graph, int index) =>
+        graph.Activities[index].ExpectedTime is not null || _lessons.ContainsKey(KindOf(graph, index));
+
     /// <summary>
     /// How much an activity is expected to leave, in bytes: as much as others of its kind, else of its campaign, else
     /// as is assumed of any.

@@ -23,7 +23,7 @@ internal sealed class SaidBid(MemberKey proposer, Bid bid)
     internal required Instant At { get; init; }
 
     /// <summary>What the proposer should have heard of before it decides anew.</summary>
-    internal required (Slot, int, long) News { get; init; }
+    internal required (Slot, int, long, long) News { get; init; }
 
     /// <summary>Whether it leaves nothing out because memory or accelerators are in use.</summary>
     internal required bool IsWhole { get; init; }
@@ -46,8 +46,9 @@ internal sealed class SaidBid(MemberKey proposer, Bid bid)
         && _roomLeft > 0 && _roomLeft >= bid.BudgetMilliCores / 2;
 
     /// <summary>Whether another bid says the same to the same agent.</summary>
-    internal bool Says(MemberKey hearer, Bid other, (Slot, int, long) news) =>
-        hearer == proposer && other.BudgetMilliCores == bid.BudgetMilliCores && news == News;
+    internal bool Says(MemberKey hearer, Bid other, (Slot, int, long, long) news) =>
+        hearer == proposer && other.BudgetMilliCores == bid.BudgetMilliCores && news == News
+        && (other.FreeMemoryBytes, other.FreeGpus) == (bid.FreeMemoryBytes, bid.FreeGpus);
 
     /// <summary>Takes note that this agent or another got something.</summary>
     internal void OnOpened(bool isOwn, int milliCores)
@@ -83,7 +84,7 @@ internal sealed class SaidBid(MemberKey proposer, Bid bid)
         {
             BidItem item = bid.Items[i];
             left += ledger.IsReady(item.Activity, item.Attempt)
-                ? ledger.Find(item.Activity.Campaign)!.Graph.Activities[item.Activity.Index].Resources.MilliCores : 0;
+                ? ledger.Find(item.Activity.Campaign)!.Spec(item.Activity.Index).Resources.MilliCores : 0;
         }
 
         return Math.Max(0, Math.Min(left, _roomLeft));

@@ -28,7 +28,7 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
 
     private readonly Dictionary<AgentId, Record> _records = [];
     private readonly RecentValues _all = new(AllRuns);
-    private RunStart _lastStart = new(null, 0, 0);
+    private RunStart _lastStart = new(null, 0, 0, Resources.OneCore);
 
     /// <summary>An attempt is open at an agent.</summary>
     internal void OnOpened(CampaignRecord campaign, int index, Member holder, long brokerMicros)
@@ -39,10 +39,10 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
         }
 
         // What has to wait there for memory or an accelerator keeps no core busy meanwhile.
-        Resources needs = campaign.Graph.Activities[index].Resources;
+        Resources needs = campaign.Spec(index).Resources;
         record.HeldMemoryBytes += needs.MemoryBytes;
         record.HeldGpus += needs.Gpus;
-        HeldRun run = new(StartOf(campaign.Graph, index, brokerMicros), index)
+        HeldRun run = new(StartOf(campaign.Graph, index, needs, brokerMicros), index)
         {
             IsStuck = record.IsStuck(needs, holder.Capabilities.Resources),
         };
@@ -166,10 +166,27 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
         return lanes;
     }
 
-    // What one entry opens mostly begins alike.
-    private RunStart StartOf(CampaignGraph graph, int index, long brokerMicros)
+    /// <summary>When a member's open attempts release their resources.</summary>
+    internal ResourceTimeline TimelineOf(Member member, long brokerMicros)
     {
-        RunStart start = new(graph, brokerMicros, history.Expect(graph, index, 1000));
+        ResourceTimeline timeline = new(member.Capabilities.Resources);
+        int speed = SpeedOf(member);
+        foreach (HeldRun run in _records.GetValueOrDefault(member.Agent)?.Held ?? [])
+        {
+            if (run.Graph is not null)
+            {
+                timeline.Add(
+                    run.Needs, Scale(run.ExpectedMicros, 1000, speed), Math.Max(0, brokerMicros - run.SinceMicros));
+            }
+        }
+
+        return timeline;
+    }
+
+    // What one entry opens mostly begins alike.
+    private RunStart StartOf(CampaignGraph graph, int index, Resources needs, long brokerMicros)
+    {
+        RunStart start = new(graph, brokerMicros, history.Expect(graph, index, 1000), needs);
         return _lastStart = start == _lastStart ? _lastStart : start;
     }
 
@@ -260,7 +277,8 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
     /// <param name="Graph">Its campaign; null before there was any.</param>
     /// <param name="SinceMicros">Since when it is open, by the broker's clock.</param>
     /// <param name="ExpectedMicros">How long it was expected to run at speed 1.</param>
-    private sealed record RunStart(CampaignGraph? Graph, long SinceMicros, long ExpectedMicros);
+    /// <param name="Needs">What it needs.</param>
+    private sealed record RunStart(CampaignGraph? Graph, long SinceMicros, long ExpectedMicros, Resources Needs);
 
     /// <summary>An open attempt.</summary>
     /// <param name="Start">How it was opened; null in a place that is free.</param>
@@ -283,7 +301,7 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
         internal bool IsTelling { get; init; }
 
         /// <summary>What it needs.</summary>
-        internal Resources Needs => Graph!.Activities[Index].Resources;
+        internal Resources Needs => Start!.Needs;
 
         /// <summary>How much of its agent it takes.</summary>
         internal int MilliCores => IsStuck || Graph is null ? 0 : Needs.MilliCores;

@@ -11,11 +11,11 @@ namespace Swarm.Simulation.Checkers;
 /// Judges each entry of the log once, by rules of its own: what stands, what it opens, what it closes. The core must
 /// come to the same.
 /// </summary>
-internal sealed class LogJudge(ISeals seals, SwarmRules rules)
+internal sealed class LogJudge(ISeals seals, SwarmRules rules, LimitChecker limits)
 {
     private readonly Dictionary<int, long> _nextSlots = [];
     private readonly ViewJudge _views = new(seals);
-    private readonly StoryJudge _stories = new();
+    private readonly StoryJudge _stories = new(limits.IsHeldBack);
     private readonly RingJudge _rings = new(seals);
     private readonly ProtocolJudge _protocol = new();
 

@@ -69,11 +69,15 @@ internal sealed class OverlayChecker
         }
     }
 
-    internal string? OnObserved(SimProcess process, AgentEvent seen)
+    internal string? OnObserved(SimProcess process, AgentEvent seen, SimWorld world)
     {
         if (seen is AgentEvent.OverlayDoubted doubted)
         {
             Doubts.Add((doubted.Member.Agent.Text, doubted.Why));
+            if (!world.Agents.Any(agent => agent.Id == doubted.Member.Agent && agent.IsLiar))
+            {
+                return $"{process.Agent.Id} accuses {doubted.Member}, who is honest, about the overlay: {doubted.Why}";
+            }
         }
 
         if (seen is not AgentEvent.RingsInstalled installed)

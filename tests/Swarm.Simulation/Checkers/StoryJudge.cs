@@ -9,7 +9,8 @@ namespace Swarm.Simulation.Checkers;
 /// Follows the story of each activity and asks of each change whether its entry allows it, and of each entry whether
 /// it changed what it must: an attempt is opened once, for one winner, and closed once.
 /// </summary>
-internal sealed class StoryJudge
+/// <param name="isLimited">Whether a concurrency limit of an activity is full after the entry.</param>
+internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
 {
     // Who was silent when bids were made is passed over, even if it is not any more when the decision stands.
     private const long BidTimeMicros = 2_000_000;
@@ -78,6 +79,7 @@ internal sealed class StoryJudge
         }
 
         Hear(entry);
+        due.RemoveWhere(activity => entry.Event is PoolEvent.Assigned && isLimited(activity));
         return due.Count == 0 ? null
             : $"entry {entry.Sequence} ({entry.Event.GetType().Name}) should have changed {due.First()}";
     }

@@ -47,6 +47,9 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
     /// <summary>How many silent proposers were replaced, as each process counts them.</summary>
     internal int RoundTimeouts { get; private set; }
 
+    /// <summary>The attempts that are open under concurrency limits.</summary>
+    internal LimitChecker Limits { get; } = new();
+
     /// <summary>What became of the rings.</summary>
     internal OverlayChecker Overlay => _overlay;
 
@@ -57,7 +60,7 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
     internal void Use(SimWorld world)
     {
         _world = world;
-        _judge = new LogJudge(world.Seals, world.Rules);
+        _judge = new LogJudge(world.Seals, world.Rules, Limits);
         _votes = new VoteRules(world.Rules.Mode);
         _agreement = new AgreementChecker(world.Rules.Mode);
         _pipeline = new PipelineChecker(world.Rules.Depth);
@@ -80,6 +83,7 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
             // What the first says is kept, to be compared with what the others say.
             news = [.. _seen];
             AgentInput.PoolEntry stored = _world.Pool.Entries[(int)entry.Sequence - 1];
+            Demand(Limits.Check(news, process.Core.Reading));
             Demand(_judge.Judge(stored, news, process.Core.Reading));
             Demand(NoFalseKill.Check(_judge.LastCut, _world));
             Demand(NoLostResult.Check(news, _world));
@@ -140,7 +144,7 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
     /// <summary>An agent has something to tell those who watch.</summary>
     internal void OnObserved(SimProcess process, AgentEvent seen)
     {
-        Demand(_overlay.OnObserved(process, seen));
+        Demand(_overlay.OnObserved(process, seen, _world));
         if (seen is AgentEvent.PeerMisbehaved misbehaved)
         {
             bool isLiar = _world.Agents.Any(agent => agent.Id == misbehaved.Peer.Agent && agent.IsLiar);

@@ -86,7 +86,15 @@ public sealed class OverlayRun(ulong seed, int agents)
             BytesPerSecond = Checker.Bytes / agents * 1_000_000 / (World.Clock.Now - completeAt),
             ToldBytesPerSecond = Checker.ToldBytes / agents * 1_000_000 / (World.Clock.Now - completeAt),
             News = isQuiet ? [.. Enumerable.Range(0, 5).Select(i => Tell(i * agents / 5, rings))] : [],
+            Doubts = ConfirmedDoubts(),
         };
+    }
+
+    // False latencies are reported only once they have persisted.
+    private (string Member, string Why)[] ConfirmedDoubts()
+    {
+        _swarm.Rest(Liar >= 0 ? RingCouncil.ConfirmMicros : 0);
+        return [.. Checker.Doubts];
     }
 
     private IEnumerable<SimAgent> Some(int count) =>

@@ -7,11 +7,13 @@ namespace Swarm.Simulation.Rooms;
 internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<SimAgent> agents, Rng rng)
 {
     private const long OutputBytes = 1_000_000;
-    private const long BytesPerMilli = 100_000;
 
     private readonly Dictionary<Digest, ActivityId> _outputs = [];
     private readonly Dictionary<AgentId, SimAgent> _byName = agents.ToDictionary(agent => agent.Id);
     private long _needs;
+
+    /// <summary>The files at agents.</summary>
+    internal SimFiles Files { get; } = new();
 
     /// <summary>How many of a thousand runs fail.</summary>
     internal int FailPermille { get; set; }
@@ -70,6 +72,12 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     /// <summary>Looks whether an agent holds what a peer needs.</summary>
     internal void Look(SimProcess process, Effect.Look look)
     {
+        if (look.Need is { IsSizeOnly: true, At: { } file })
+        {
+            process.Post(new AgentInput.DataLooked(look.Peer, look.Need.Number, Files.Offer(process.Agent, file)));
+            return;
+        }
+
         bool holds = look.Need.Digest is { } digest && _outputs.TryGetValue(digest, out ActivityId activity)
             && process.Agent.Holds.Contains(activity);
         DataOffer? offer = holds
@@ -92,7 +100,8 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         {
             if (holder.IsUp && holder.Holds.Contains(produced) && network.IsOpen(process.Agent.Index, holder.Index))
             {
-                long micros = 500 + OutputBytes * 1000 / BytesPerMilli + process.Agent.DiskMicros;
+                long micros = 500 + OutputBytes * 1000 / SimFiles.BytesPerMilli + process.Agent.DiskMicros
+                    + Files.TakeColdMicros(process.Agent);
                 clock.After(micros, () => Arrive(process, need.Staging, need.Producer, holder.Id, micros));
                 return;
             }
@@ -148,6 +157,24 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     }
 
     private void Begin(SimProcess process, RunOrder order)
+    {
+        if (Files.MoveMicros(process.Agent, order.Spec) is > 0 and long move)
+        {
+            clock.After(move, () =>
+            {
+                if (IsRunning(process, order))
+                {
+                    Files.Arrive(process, order.Spec);
+                    Execute(process, order);
+                }
+            });
+            return;
+        }
+
+        Execute(process, order);
+    }
+
+    private void Execute(SimProcess process, RunOrder order)
     {
         process.Post(new AgentInput.RunAdvanced(
             new RunReport(order.Activity, order.Attempt, ActivityState.Running)));

@@ -47,7 +47,7 @@ internal sealed class SimWorld
         Rng draws = Stream(seed, 1);
         int agents = scale.MinAgents + (int)draws.Below(scale.MaxAgents - scale.MinAgents + 1);
         Map = options.IsAtAllSites ? SimMap.AtAllSites(agents)
-            : SimMap.Draw(draws, agents, draws.Below(3) == 0 && options.Bag is null);
+            : SimMap.Draw(draws, agents, draws.Below(3) == 0 && options.Bag is null && options.Scenario is null);
         Agents =
         [
             .. Enumerable.Range(0, agents).Select(index => new SimAgent(index, new Capabilities(
@@ -57,6 +57,8 @@ internal sealed class SimWorld
                 new Resources(1000 * (options.Bag?.Cores ?? 1 + (int)draws.Below(2)), 1L << 30, 0),
                 options.Bag is null ? 500 + (int)draws.Below(1500) : 1000))),
         ];
+        Agents = options.Scenario is { } scenario
+            ? [.. scenario.Agents.Select((offer, index) => new SimAgent(index, offer))] : Agents;
         long drawn = 10_000 + draws.Below(40_000);
         _busyTickMicros = options.BusyTickMicros ?? drawn;
         _maxBatch = options.Bag?.MaxBatch ?? Batch.MaxItems;
@@ -86,7 +88,7 @@ internal sealed class SimWorld
         Pool = new SimPool(Clock, Map, Stream(seed, 4)) { OnStored = OnStored };
         Runs = new SimRuns(Clock, Network, Agents, Stream(seed, 5));
         User = new SimUser(this, Stream(seed, 6), options.IsUserSteady);
-        PlanWork(Stream(seed, 7), options);
+        PlanWork(Stream(seed, 7), Stream(seed, 21), options);
     }
 
     internal SimClock Clock { get; } = new();
@@ -196,9 +198,17 @@ internal sealed class SimWorld
         }
     }
 
-    private void PlanWork(Rng rng, SimOptions options)
+    private void PlanWork(Rng rng, Rng controls, SimOptions options)
     {
         SimScale scale = options.Scale;
+        if (options.Scenario is { } scenario)
+        {
+            Campaigns = scenario.Campaigns.Count;
+            Activities = scenario.Campaigns.Sum(one => one.Entry.Graph.Activities.Count);
+            scenario.SetUp(this);
+            return;
+        }
+
         if (options.Bag is { } bag)
         {
             Activities = scale.MaxActivities;
@@ -214,12 +224,15 @@ internal sealed class SimWorld
 
         Campaigns = 1 + (int)rng.Below(3);
         int activities = scale.MinActivities + (int)rng.Below(scale.MaxActivities - scale.MinActivities + 1);
+        bool hasControls = controls.Below(2) == 0;
         for (int i = 0; i < Campaigns; i++)
         {
             int share = i == Campaigns - 1 ? activities - Activities : activities / Campaigns;
             share = Math.Max(1, share);
             Activities += share;
-            User.Plan(Workload.Draw(rng, i, share), 100_000 + rng.Below(10_000_000));
+            PoolEvent.CampaignSubmitted campaign = Workload.Draw(rng, i, share);
+            campaign = hasControls ? QueueControls.AddTo(campaign, controls) : campaign;
+            User.Plan(campaign, 100_000 + rng.Below(10_000_000));
         }
     }
 

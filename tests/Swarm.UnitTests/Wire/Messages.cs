@@ -38,6 +38,10 @@ internal static class Messages
         from items in Items.ArrayOf()
         let bid = new Bid(
             slot.Epoch, slot.Bucket, slot.Number, basis, numbers.Item1, busy, items)
+        {
+            FreeMemoryBytes = basis % 3 == 0 ? null : busy[0],
+            FreeGpus = basis % 2 == 0 ? null : numbers.Item2,
+        }
         from waited in Nouns.Ints
         select (PeerMessage)new PeerMessage.BidMade(bid, waited % 2 == 0);
 
@@ -98,6 +102,9 @@ internal static class Messages
         from size in Nouns.Longs
         let need = new DataNeed(
             number, (named & 1) != 0 ? digest : null, (named & 2) != 0 ? (DataRef.At)DataRef.Parse(at) : null, size)
+        {
+            IsSizeOnly = size % 2 == 0,
+        }
         select (PeerMessage)new PeerMessage.Needed(need);
 
     private static Gen<PeerMessage> Offered =>

@@ -12,9 +12,18 @@ internal readonly record struct Candidate(Seat Seat, long MoveMicros, long RunMi
     /// </summary>
     internal long ShipMicros { get; init; }
 
+    /// <summary>Whether <see cref="RunMicros"/> is more than the default for unknown activities.</summary>
+    internal bool IsRunKnown { get; init; }
+
+    /// <summary>How long it would hold its resources, in microseconds; null if that is unknown.</summary>
+    internal long? KnownMicros => IsRunKnown ? MoveMicros + RunMicros : null;
+
+    /// <summary>Whether it could start at once in the gap before a reservation.</summary>
+    internal bool CanBackfill(ReadyWork work) => Seat.CanBackfill(work.Spec.Resources, KnownMicros);
+
     /// <summary>The time until it would be done, in microseconds.</summary>
     internal long DoneMicros(ReadyWork work) =>
-        Seat.WaitMicros(work.Spec.Resources.MilliCores) + MoveMicros + RunMicros;
+        (CanBackfill(work) ? 0 : Seat.WaitMicros(work.Spec.Resources.MilliCores)) + MoveMicros + RunMicros;
 
     /// <summary>Whether it could begin there at once, or as good as.</summary>
     internal bool HasRoom(ReadyWork work) => Seat.HasRoom(work.Spec.Resources.MilliCores);

@@ -23,8 +23,20 @@ internal sealed class Dealer(ISchedulingPolicy policy)
     /// <summary>Gives work to who was chosen for it; null when it is kept for it.</summary>
     internal Seat? Give(ReadyWork work, Candidate chosen)
     {
-        bool isGiven = policy.BindsEarly || chosen.HasRoom(work);
-        chosen.Seat.Take(work.Spec.Resources.MilliCores, chosen.MoveMicros + chosen.RunMicros);
-        return isGiven ? chosen.Seat : null;
+        Resources needs = work.Spec.Resources;
+        if (policy.BindsEarly || chosen.HasRoom(work))
+        {
+            chosen.Seat.Take(needs, chosen.MoveMicros + chosen.RunMicros);
+            return chosen.Seat;
+        }
+
+        if (chosen.CanBackfill(work))
+        {
+            chosen.Seat.Backfill(needs, chosen.KnownMicros);
+            return chosen.Seat;
+        }
+
+        chosen.Seat.Reserve(needs, chosen.MoveMicros + chosen.RunMicros);
+        return null;
     }
 }

@@ -46,6 +46,9 @@ internal sealed class LaneBoard
     /// <summary>After what time so many cores are free, in microseconds.</summary>
     internal long WaitMicros(int milliCores) => _free[LanesFor(milliCores) - 1];
 
+    /// <summary>How many cores are free after a time, in thousandths.</summary>
+    internal long FreeMilliCoresAfter(long micros) => _free.Count(free => free <= micros) * _milliCoresPerLane;
+
     /// <summary>No lane is free sooner than on another board of the same agent.</summary>
     internal void RaiseTo(LaneBoard other)
     {

@@ -10,7 +10,7 @@ internal sealed record ReadyWork(CampaignGraph Graph, int Index, ulong ReadySequ
     internal ActivityId Id => new(Graph.Id, Index);
 
     /// <summary>What its author said.</summary>
-    internal ActivitySpec Spec => Graph.Activities[Index];
+    internal ActivitySpec Spec { get; init; } = Graph.Activities[Index];
 
     /// <summary>Who holds its inputs, each input by itself; asked by the policies that want to know.</summary>
     internal Func<IReadOnlyList<AgentId>> Holders { get; init; } = () => [];

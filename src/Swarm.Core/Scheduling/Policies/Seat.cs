@@ -1,3 +1,4 @@
+using Swarm.Core.Ledger;
 using Swarm.Core.Membership;
 
 namespace Swarm.Core.Scheduling.Policies;
@@ -11,7 +12,16 @@ namespace Swarm.Core.Scheduling.Policies;
 internal sealed class Seat(
     MemberKey member, Resources offered, int speedPermille, long roomMilliCores, LaneBoard lanes)
 {
-    private long _room = roomMilliCores;
+    private ResourceSum _room = new(roomMilliCores, long.MaxValue, int.MaxValue);
+
+    // Set by the first reservation: what was free before it, and on what terms that may still be used.
+    private (ResourceSum Free, BackfillWindow Window)? _gap;
+
+    /// <summary>
+    /// When its runs end by the log. Lanes have a safety margin near the end of a run, in which backfill would delay a
+    /// reservation.
+    /// </summary>
+    internal Func<ResourceTimeline>? Timeline { get; init; }
 
     /// <summary>The agent and its incarnation.</summary>
     internal MemberKey Member => member;
@@ -27,30 +37,64 @@ internal sealed class Seat(
 
     /// <summary>How many of its cores are spoken for, in thousandths; above 1000 when work waits there.</summary>
     internal long LoadPermille =>
-        Math.Max(0, (offered.MilliCores - _room) * 1000 / Math.Max(1, offered.MilliCores));
+        Math.Max(0, (offered.MilliCores - _room.MilliCores) * 1000 / Math.Max(1, offered.MilliCores));
 
     /// <summary>Whether it takes anything at all.</summary>
-    internal bool IsOpen => _room > 0;
+    internal bool IsOpen => (_gap?.Free ?? _room).MilliCores > 0;
 
     /// <summary>Whether so many cores are free, or it is to be kept busy with as much.</summary>
-    internal bool HasRoom(int milliCores) => _room > 0 && _room >= Math.Min(milliCores, offered.MilliCores);
+    internal bool HasRoom(int milliCores) =>
+        _room.MilliCores > 0 && _room.MilliCores >= Math.Min(milliCores, offered.MilliCores);
+
+    /// <summary>Whether the memory and accelerators for an activity are free or only reserved.</summary>
+    internal bool HasMemoryAndGpusFor(Resources needs) => (_gap?.Free ?? _room).CoversMemoryAndGpus(needs);
+
+    /// <summary>Whether an activity can start in the gap before a reservation without delaying it.</summary>
+    /// <param name="needs">What it needs.</param>
+    /// <param name="micros">How long it takes; null if that is unknown.</param>
+    internal bool CanBackfill(Resources needs, long? micros) =>
+        _gap is { } gap && gap.Free.Covers(needs) && gap.Window.Admits(needs, micros);
 
     /// <summary>How long work would wait there for so many cores, in microseconds.</summary>
     internal long WaitMicros(int milliCores) => lanes.WaitMicros(milliCores);
 
     /// <summary>Whether it says that it takes no more than so much.</summary>
-    internal bool IsWithin(long milliCores) => _room <= milliCores;
+    internal bool IsWithin(long milliCores) => _room.MilliCores <= milliCores;
 
     /// <summary>It takes no more than so much.</summary>
-    internal void Limit(long milliCores) => _room = Math.Min(_room, milliCores);
+    internal void Limit(long milliCores) => _room = _room with { MilliCores = Math.Min(_room.MilliCores, milliCores) };
+
+    /// <summary>Sets its free memory and accelerators, which are unlimited by default.</summary>
+    internal void Limit(long memoryBytes, int gpus) => _room = _room with { MemoryBytes = memoryBytes, Gpus = gpus };
 
     /// <summary>Its cores are free no sooner than its runs let expect.</summary>
     internal void RaiseTo(LaneBoard expected) => lanes.RaiseTo(expected);
 
-    /// <summary>Gives it work, or keeps a place for work that is to go there.</summary>
-    internal void Take(int milliCores, long micros)
+    /// <summary>Gives it work.</summary>
+    internal void Take(Resources needs, long micros)
     {
-        _room -= milliCores;
-        lanes.Take(milliCores, micros);
+        _room = _room.Minus(needs);
+        lanes.Take(needs.MilliCores, micros);
+    }
+
+    /// <summary>Keeps a place for work that has to wait for cores.</summary>
+    internal void Reserve(Resources needs, long micros)
+    {
+        if (_gap is null && _room.MilliCores > 0)
+        {
+            long start = lanes.WaitMicros(needs.MilliCores);
+            ResourceSum then = _room with { MilliCores = lanes.FreeMilliCoresAfter(start) };
+            start = Math.Min(start, Timeline?.Invoke().WindowFor(needs).StartMicros ?? start);
+            _gap = (_room, new BackfillWindow(start, then.Minus(needs)));
+        }
+
+        Take(needs, micros);
+    }
+
+    /// <summary>Gives it work for which <see cref="CanBackfill"/> holds.</summary>
+    internal void Backfill(Resources needs, long? micros)
+    {
+        (ResourceSum free, BackfillWindow window) = _gap!.Value;
+        _gap = (free.Minus(needs), window.After(needs, micros));
     }
 }

@@ -154,7 +154,7 @@ public sealed class BidBookTests
     {
         ulong basis = _log.Fold.Folded;
         _log.Give(_graph, 0, _self);
-        _book.OnOpened(new ActivityId(_graph.Id, 0), _self, 1000);
+        _book.OnOpened(new ActivityId(_graph.Id, 0), _self, Resources.OneCore);
 
         Bid(budgetMilliCores: 1000, basis: basis);
 

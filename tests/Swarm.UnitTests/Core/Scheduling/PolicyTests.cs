@@ -71,7 +71,7 @@ public sealed class PolicyTests
             [Bench.Candidate(Bench.Seat(0, slow), slow, work), Bench.Candidate(fast, s_idle, work)];
 
         Assert.Equal(1, policy.Choose(work, candidates));
-        fast.Take(1000, 3_000_000);
+        fast.Take(new Resources(1000), 3_000_000);
         Assert.Equal(0, policy.Choose(work, candidates));
     }
 

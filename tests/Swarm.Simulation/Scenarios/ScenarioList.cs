@@ -1,0 +1,217 @@
+using Swarm.Core;
+using Swarm.Core.Authorisation;
+using Swarm.Core.Membership;
+using RunTimes = System.Collections.Generic.IReadOnlyDictionary<string, Swarm.Simulation.Scenarios.ScenarioRun.Times>;
+
+namespace Swarm.Simulation.Scenarios;
+
+/// <summary>The scheduling scenarios. The idle and limit checkers apply to all of them.</summary>
+internal static class ScenarioList
+{
+    private const long Mib = 1L << 20;
+
+    private static readonly Placement s_first = Placement.Parse("agent-0");
+    private static readonly ActivityInput s_file = new(DataRef.Parse("agent-0://file"), "file");
+
+    /// <summary>All of them.</summary>
+    internal static IReadOnlyList<Scenario> All { get; } =
+    [
+        Demo("demo", hidesSizes: false),
+        Demo("unknown-size", hidesSizes: true),
+        LargeInput(),
+        CachedInput(),
+        LargeTask("cores", new Resources(2000), new Resources()),
+        LargeTask("memory", new Resources(1000, 900 * Mib), new Resources(1000, 300 * Mib)),
+        LargeTask("gpus", new Resources(1000, 0, 2), new Resources(1000, 0, 1)),
+        Backfill("cores", new Resources(2000), new Resources()),
+        Backfill("memory", new Resources(1000, 900 * Mib), new Resources(1000, 300 * Mib)),
+        Backfill("gpus", new Resources(1000, 0, 2), new Resources(1000, 0, 1)),
+        OneReservation(),
+        SpreadGpus(),
+        ShortCampaign(),
+        Owners(),
+        Priorities(),
+        Limits("limit", agents: 3),
+        Limits("limit-across-buckets", agents: 32),
+    ];
+
+    // A small program at a one-core agent, one slower agent, and a first transfer that is slow.
+    private static Scenario Demo(string name, bool hidesSizes)
+    {
+        ActivitySpec images = Task("images", 0.5) with { Placement = s_first, Outputs = [new DataRef.Relative("x")] };
+        ActivitySpec train = Task("train", 1.3) with { Inputs = [s_file, new(new DataRef.Output("images", "x"), "x")] };
+        return new(name, [Agent(1), Agent(2), Agent(1, speed: 500)], [(0, Campaign("c", [images, .. Many(24, train)]))])
+        {
+            Files = files => (files.ColdMicros, files.HidesSizes) = (700_000, hidesSizes),
+        };
+    }
+
+    private static Scenario LargeInput() =>
+        new("large-input", [Agent(1), Agent(2)], [(0, Campaign("c", Many(8, Task("t", 1) with { Inputs = [s_file] })))])
+        {
+            Files = files => files.Sizes = new Dictionary<string, long> { ["file"] = 20_000 * Mib },
+            Expects = [("20 GB are not moved for seconds of work", runs => runs.Values.All(run => run.Agent == "agent-0"))],
+        };
+
+    private static Scenario CachedInput()
+    {
+        ActivitySpec reader = Task("t", 1) with { Inputs = [s_file] };
+        ActivitySpec warm = reader with { Name = "warm", Placement = Placement.Parse("agent-1") };
+        return new("cached-input", [Agent(1), Agent(2)], [(0, Campaign("a", [warm])), (15, Campaign("b", Many(9, reader)))])
+        {
+            Files = files => files.Sizes = new Dictionary<string, long> { ["file"] = 1000 * Mib },
+        };
+    }
+
+    // The small tasks end at different times, so the agent never empties by itself.
+    private static Scenario LargeTask(string resource, Resources large, Resources small)
+    {
+        ActivitySpec big = Task("big", 3) with { Resources = large, After = ["prepare"] };
+        ActivitySpec[] tasks = [Task("prepare", 0.5), big, .. Many(20, Task("small", 1) with { Resources = small })];
+        return new($"large-task-{resource}", [Agent(2, gpus: 2)], [(0, Campaign("c", tasks))])
+        {
+            Expects = [("the large task waits for one small task at most", runs => runs["big"].Wait < 1.3)],
+        };
+    }
+
+    private static Scenario Backfill(string resource, Resources large, Resources small)
+    {
+        ActivitySpec big = Task("big", 1) with { Resources = large, Priority = 2 };
+        ActivitySpec slow = Task("slow", 12) with { Resources = small, Priority = 1 };
+        return new(
+            $"backfill-{resource}",
+            [Agent(2, gpus: 2)],
+            [
+                (0, Campaign("a", [Task("running", 10) with { Resources = small }])),
+                (1, Campaign("b", [big, slow, .. Many(20, Task("short", 1) with { Resources = small })])),
+            ])
+        {
+            Expects =
+            [
+                ("short tasks fill the gap", runs => Count(runs, "short", 0, runs["big"].Start) >= 7),
+                ("the large task is not delayed", runs => runs["big"].Start < runs["running"].Start + 10.4),
+            ],
+        };
+    }
+
+    // Every agent could run the large task after its long one; the first of those ends after 10 s.
+    private static Scenario OneReservation()
+    {
+        Resources small = new(1000, 300 * Mib);
+        ActivitySpec[] running =
+        [
+            .. Enumerable.Range(0, 3).Select(i => Task($"running{i}", 10 + (5 * i)) with
+            {
+                Resources = small,
+                Placement = Placement.Parse($"agent-{i}"),
+            }),
+        ];
+        ActivitySpec big = Task("big", 1) with { Resources = new Resources(1000, 900 * Mib), Priority = 1 };
+        return new(
+            "one-reservation",
+            [Agent(2), Agent(2), Agent(2)],
+            [(0, Campaign("a", running)), (1, Campaign("b", [big, .. Many(4, Task("t", 20) with { Resources = small })]))])
+        {
+            Expects =
+            [
+                ("the other agents go on", runs => Count(runs, "t", 0, 2) == 2),
+                ("the large task starts at the first chance", runs => runs["big"].Start < 10.5),
+            ],
+        };
+    }
+
+    private static Scenario SpreadGpus() => new(
+        "spread-gpus",
+        [Agent(8, gpus: 1, speed: 1500), Agent(8, gpus: 1)],
+        [(0, Campaign("c", Many(6, Task("t", 3) with { Resources = new Resources(1000, 0, 1) })))])
+    {
+        Expects = [("both GPUs are used at once", runs => Count(runs, "t", 0, 1) == 2)],
+    };
+
+    private static Scenario ShortCampaign() => new(
+        "short-campaign",
+        [Agent(1), Agent(2)],
+        [(0, Campaign("a", Many(30, Task("t", 1)))), (2.5, Campaign("b", [Task("quick", 0.006)]))])
+    {
+        Expects = [("a later campaign gets the next free core", runs => runs["quick"].Wait < 1.3)],
+    };
+
+    // Neither more campaigns nor a high priority get one owner more than another.
+    private static Scenario Owners() => new(
+        "owners",
+        [Agent(4)],
+        [
+            .. Enumerable.Range(0, 3).Select(i => (0.0, Campaign($"a{i}", Many(16, Task($"a{i}-", 1)), "ann", 100))),
+            (0.5, Campaign("b", Many(20, Task("b", 1)), "bob")),
+        ])
+    {
+        Expects =
+        [
+            ("the second owner gets half", runs => Count(runs, "b", 0.5, 8.6) is >= 14 and <= 18),
+            ("the first owner's campaigns share its half",
+                runs => Enumerable.Range(0, 3).All(i => Count(runs, $"a{i}-", 0.5, 8.6) >= 4)),
+        ],
+    };
+
+    private static Scenario Priorities() => new(
+        "priorities",
+        [Agent(1)],
+        [
+            (0, Campaign("a", [.. Many(5, Task("low", 1)), Task("urgent", 0.5) with { Priority = 1 }])),
+            (1.2, Campaign("b", Many(3, Task("high", 1)), priority: 1)),
+        ])
+    {
+        Expects =
+        [
+            ("an activity's priority counts before its rank", runs => runs["urgent"].Start < 0.4),
+            ("the campaign with the higher priority runs alone", runs => Count(runs, "high", 0, 4.2) == 3),
+        ],
+    };
+
+    private static Scenario Limits(string name, int agents)
+    {
+        ActivitySpec download = Task("", 0.5) with { Limits = [new ConcurrencyLimit("downloads", 3)] };
+        return new(
+            name,
+            [.. Enumerable.Repeat(Agent(3), agents)],
+            [
+                (0, Campaign("a", [.. Many(12, download with { Name = "ann-a" }), Task("free", 0.1)], "ann")),
+                (0, Campaign("b", Many(12, download with { Name = "ann-b" }), "ann")),
+                (0, Campaign("c", Many(3, download with { Name = "bob" }), "bob")),
+            ])
+        {
+            Expects =
+            [
+                ("one owner's campaigns share a limit", runs => Count(runs, "ann", 0, 3.4) < 24),
+                ("a free place is taken promptly", runs => Count(runs, "ann", 0, 5.5) == 24),
+                ("another owner's limit is separate", runs => Count(runs, "bob", 0, 0.5) == 3),
+                ("work without the limit passes", runs => runs["free"].Wait < 0.5),
+            ],
+        };
+    }
+
+    private static int Count(RunTimes runs, string prefix, double from, double until) => runs.Count(run =>
+        run.Key.StartsWith(prefix, StringComparison.Ordinal) && run.Value.Start >= from && run.Value.Start < until);
+
+    private static Capabilities Agent(int cores, int gpus = 0, int speed = 1000) =>
+        new(["noop"], [], [], new Resources(cores * 1000, 1000 * Mib, gpus), speed);
+
+    private static ActivitySpec Task(string name, double seconds) => new()
+    {
+        Name = name,
+        Plugin = "noop",
+        ExpectedTime = TimeSpan.FromSeconds(seconds),
+        TimeLimit = TimeSpan.FromMinutes(5),
+    };
+
+    private static ActivitySpec[] Many(int count, ActivitySpec spec) =>
+        [.. Enumerable.Range(0, count).Select(i => spec with { Name = $"{spec.Name}{i}" })];
+
+    private static PoolEvent.CampaignSubmitted Campaign(
+        string id, ActivitySpec[] activities, string owner = "", int priority = 0) => new(
+            CampaignGraph.Create(CampaignId.Parse(id), id, activities, [], new CampaignSettings { Priority = priority }),
+            Digest.Of([1]))
+        {
+            Owner = new CampaignOwner(owner, []),
+        };
+}

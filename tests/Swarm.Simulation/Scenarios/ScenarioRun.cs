@@ -1,0 +1,74 @@
+using Swarm.Core;
+using Swarm.Simulation.Checkers;
+using Swarm.Simulation.Faults;
+using Swarm.Simulation.Rooms;
+
+namespace Swarm.Simulation.Scenarios;
+
+/// <summary>Runs a scheduling scenario under all checkers, including the one for idle capacity.</summary>
+public static class ScenarioRun
+{
+    private const long SampleMicros = 100_000;
+    private const long LongestMicros = 600_000_000;
+
+    /// <summary>The names of all scenarios.</summary>
+    public static IEnumerable<string> Names => ScenarioList.All.Select(scenario => scenario.Name);
+
+    /// <summary>Runs one.</summary>
+    /// <exception cref="SimulationException">A checker or an expectation failed.</exception>
+    /// <exception cref="ArgumentException">There is no such scenario.</exception>
+    public static void Run(string name, ulong seed, Action<string>? trace = null)
+    {
+        Scenario scenario = ScenarioList.All.FirstOrDefault(one => one.Name == name)
+            ?? throw new ArgumentException($"there is no scenario '{name}'; choose from {string.Join(", ", Names)}");
+        Simulator simulator = new(seed, new SimOptions
+        {
+            Scale = new SimScale(scenario.Agents.Count, scenario.Agents.Count, 1, 1, 0),
+            Scenario = scenario,
+            IsUserSteady = true,
+            Plan = FaultPlan.None,
+            Trace = trace,
+        });
+        SimWorld world = simulator.World;
+        IdleChecker idle = new(world);
+        world.Begin();
+        simulator.Rest(Scenario.StartMicros);
+        CoreReading reading = world.Agents[0].Process!.Core.Reading;
+        while (world.User.Completed < world.Campaigns)
+        {
+            simulator.Rest(SampleMicros);
+            if ((world.Clock.Now > LongestMicros ? "the campaigns do not complete" : idle.Check(reading)) is { } wrong)
+            {
+                throw world.Watch.Wrong($"{name}: {wrong}");
+            }
+        }
+
+        simulator.Rest(SampleMicros);
+        Dictionary<string, Times> runs = RunsOf(reading, world);
+        if (scenario.Expects.FirstOrDefault(expected => !expected.Holds(runs)).What is { } unmet)
+        {
+            throw world.Watch.Wrong($"{name}: expected that {unmet}");
+        }
+    }
+
+    private static Dictionary<string, Times> RunsOf(CoreReading reading, SimWorld world)
+    {
+        long epoch = world.Pool.Entries[0].BrokerMicros - SimPool.TimeOf(world.Pool.Entries[0]);
+        static double Seconds(long micros) => (micros - Scenario.StartMicros) / 1e6;
+        return reading.Campaigns.Select(id => reading.Find(id)!).SelectMany(campaign =>
+            campaign.Graph.Activities.Select((spec, i) => (spec.Name, Run: campaign.Activity(i))))
+            .ToDictionary(
+                one => one.Name,
+                one => new Times(
+                    one.Run.Agent!.Value.Text,
+                    Seconds(one.Run.ReadyMicros - epoch),
+                    Seconds(one.Run.BeganMicros - epoch)));
+    }
+
+    /// <summary>Where an activity ran, and when it became ready and started, in seconds.</summary>
+    internal sealed record Times(string Agent, double Ready, double Start)
+    {
+        /// <summary>How long it waited.</summary>
+        internal double Wait => Start - Ready;
+    }
+}
