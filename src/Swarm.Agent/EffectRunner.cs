@@ -36,6 +36,9 @@ internal sealed class EffectRunner(EffectHands hands) : IAsyncDisposable
             case Effect.Cancel cancel:
                 hands.Runner.Cancel(cancel.Activity, cancel.Attempt, cancel.Reason, cancel.LeavesJobs);
                 break;
+            case Effect.Preempt preempt:
+                hands.Runner.Preempt(preempt.Activity, preempt.Attempt);
+                break;
             case Effect.Publish publish:
                 hands.Runner.Publish(publish.Activity, publish.Attempt);
                 break;

@@ -280,7 +280,11 @@ public sealed class SwarmAgent : IAsyncDisposable
                 ],
             },
             _parts.Fabric,
-            _parts.Mailbox);
+            _parts.Mailbox)
+        {
+            CheckpointPeers = (order, token) =>
+                _parts.Loop.AskAsync((core, now) => CheckpointReplicator.PeersFor(core, now, order), token),
+        };
     }
 
     private AgentState MakeState(AgentIntroduction place, long started) => new()

@@ -36,6 +36,7 @@ public sealed class AgentCore
     private readonly EarlyWords _early = new();
     private readonly LifeSigns _signs;
     private readonly ProtocolUpgrader _upgrader;
+    private readonly Preemption _preemption = new();
 
     private Instant _now;
     private bool _isCaughtUp;
@@ -213,6 +214,11 @@ public sealed class AgentCore
         _upgrader.Work(_own.Key, _now, outbox);
         _overlay.Work(_now, outbox);
         _runs.StartWhatFits(_own.Key, _now, outbox);
+        if (IsDraining)
+        {
+            _preemption.Work(_runs, _fold.Ledger, outbox);
+        }
+
         _runs.Tell(_own.Key, _now, outbox);
         _market.Trade(_own.Key, TakesWork, agent => _detector.IsLost(agent, _now), _now, outbox);
     }

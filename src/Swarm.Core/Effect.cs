@@ -46,6 +46,14 @@ public abstract record Effect
         public bool LeavesJobs { get; init; }
     }
 
+    /// <summary>
+    /// Interrupt a run that has a checkpoint policy. It saves its checkpoint and ends with
+    /// <see cref="AgentInput.RunEnded"/> as released, unless its program has finished already.
+    /// </summary>
+    /// <param name="Activity">The activity.</param>
+    /// <param name="Attempt">The attempt.</param>
+    public sealed record Preempt(ActivityId Activity, Attempt Attempt) : Effect;
+
     /// <summary>The result of a run stands: its outputs become visible at their place.</summary>
     /// <param name="Activity">The activity.</param>
     /// <param name="Attempt">The attempt.</param>

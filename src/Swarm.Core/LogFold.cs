@@ -19,7 +19,7 @@ internal sealed class LogFold
     {
         PlanFacts facts = new(() => View.Members, (_, _, _) => 0, (_, _) => settings.UnknownBytesPerSecond);
         Policy = SchedulingPolicies.Of(settings.Policy, new Rng(Spread.Hash(settings.Endpoint)), facts);
-        Ledger = new CampaignLedger(() => Limits, Policy);
+        Ledger = new CampaignLedger(() => Limits, Policy, agent => Views.Roster.Find(agent)?.Capabilities);
         History = new RunHistory(settings.UnknownRunMicros, settings.UnknownOutputBytes);
         Record = new TrackRecord(settings, History);
     }
@@ -112,6 +112,9 @@ internal sealed class LogFold
         }
 
         Learn(news);
+
+        // After learning: a reuse check says nothing about an agent's load or speed.
+        Ledger.AssignChecks(news);
     }
 
     private void Learn(FoldNews news)

@@ -19,7 +19,4 @@ public sealed record RunOrder(
 
     /// <summary>The checkpoint to continue from, or null.</summary>
     public SavedCheckpoint? Checkpoint { get; init; }
-
-    /// <summary>The agents that may keep a copy of the attempt's checkpoints, in the order to try them.</summary>
-    public IReadOnlyList<Membership.Member> Replicas { get; init; } = [];
 }

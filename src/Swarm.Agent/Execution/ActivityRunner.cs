@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Swarm.Agent.Fabric;
 using Swarm.Core;
+using Swarm.Core.Membership;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution;
@@ -22,6 +23,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
     private readonly RunEnvironment _environment;
     private readonly KeptWorkspaces _kept;
     private readonly EarlierJobs _earlier;
+    private readonly ResumeServices _resume;
     private readonly ConcurrentDictionary<(ActivityId, Attempt), RunState> _runs = new();
     private readonly TaskSet _tasks = new();
     private readonly CancellationTokenSource _stopping = new();
@@ -37,9 +39,16 @@ internal sealed class ActivityRunner : IAsyncDisposable
         _mailbox = mailbox;
         _environment = new RunEnvironment(options, tools.Agent);
         _kept = new KeptWorkspaces(options, fabric.Folders, tools.Time);
+        InputDigests digests = new(fabric.Outside);
+        _resume = new ResumeServices(
+            digests, new ReuseChecker(fabric, digests, tools), (order, token) => CheckpointPeers(order, token));
         _earlier = new EarlierJobs(fabric.Folders);
         _earlier.Stale.ForEach(Abandon);
     }
+
+    /// <summary>Lists the agents that may keep a copy of an attempt's checkpoint, best first.</summary>
+    internal Func<RunOrder, CancellationToken, Task<Member[]>> CheckpointPeers { get; init; } =
+        (_, _) => Task.FromResult<Member[]>([]);
 
     /// <summary>How many tasks have not ended: attempts, and the publishing and removing of what they left.</summary>
     internal int Open => _tasks.Count;
@@ -52,7 +61,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
     /// <summary>Starts an attempt; its end comes as <see cref="AgentInput.RunEnded"/>.</summary>
     internal void Start(RunOrder order)
     {
-        Run run = new(order, _fabric, _tools, _environment);
+        Run run = new(order, _fabric, _tools, _environment, _resume);
         RunState state = new(run, _stopToken);
         if (_runs.TryAdd((order.Activity, order.Attempt), state))
         {
@@ -90,6 +99,15 @@ internal sealed class ActivityRunner : IAsyncDisposable
         }
 
         _tasks.Start(state.CancelAsync);
+    }
+
+    /// <summary>Interrupts an attempt, which saves its checkpoint and is released.</summary>
+    internal void Preempt(ActivityId activity, Attempt attempt)
+    {
+        if (_runs.TryGetValue((activity, attempt), out RunState? state))
+        {
+            _tasks.Start(state.PreemptAsync);
+        }
     }
 
     /// <summary>
@@ -165,6 +183,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
 
         await _stopping.CancelAsync();
         await _tasks.WhenAllAsync();
+        _resume.Checker.Dispose();
         _stopping.Dispose();
     }
 
@@ -178,7 +197,14 @@ internal sealed class ActivityRunner : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            outcome = new ActivityOutcome.Released(ErrorCode.Draining, $"agent '{_tools.Agent}' was stopped");
+            bool isPreempted = state.Interruption.IsCancellationRequested && !state.Token.IsCancellationRequested;
+            outcome = new ActivityOutcome.Released(
+                ErrorCode.Draining, $"agent '{_tools.Agent}' {(isPreempted ? "is draining" : "was stopped")}");
+        }
+
+        if (!state.IsCanceled)
+        {
+            outcome = await state.Run.SaveCheckpointAsync(outcome, _stopToken.IsCancellationRequested);
         }
 
         if (outcome is not ActivityOutcome.Succeeded)
@@ -206,7 +232,11 @@ internal sealed class ActivityRunner : IAsyncDisposable
 
         if (isWanted)
         {
-            await TellAsync(new RunResult(order.Activity, order.Attempt, outcome));
+            await TellAsync(new RunResult(order.Activity, order.Attempt, outcome)
+            {
+                Provenance = outcome is ActivityOutcome.Succeeded ? state.Run.Provenance : null,
+                Checkpoint = outcome is ActivityOutcome.Succeeded ? null : state.Run.Checkpoint,
+            });
         }
 
         // After the answer: a plugin that reaches nobody takes its time to say so.
@@ -237,10 +267,15 @@ internal sealed class ActivityRunner : IAsyncDisposable
 
         await _earlier.WhenKnown(order.Activity);
         state.Token.ThrowIfCancellationRequested();
-        state.Run.Earlier = _earlier.Take(order.Activity);
+        state.Run.Earlier = order.Reuse is null ? _earlier.Take(order.Activity) : null;
         return await state.Run.RunAsync(
             (stage, note) => _mailbox.PostAsync(
-                new AgentInput.RunAdvanced(new RunReport(order.Activity, order.Attempt, stage, note)), state.Token),
+                new AgentInput.RunAdvanced(new RunReport(order.Activity, order.Attempt, stage, note)
+                {
+                    Checkpoint = state.Run.Checkpoint,
+                }),
+                state.Token),
+            state.Interruption,
             state.Token);
     }
 

@@ -11,6 +11,18 @@ internal static partial class Log
     [LoggerMessage(1501, LogLevel.Error, "The outputs of {Activity}.{Attempt} are not published: {Reason}")]
     internal static partial void NotPublished(ILogger logger, ActivityId activity, Attempt attempt, string reason);
 
+    [LoggerMessage(1520, LogLevel.Warning, "{Activity}.{Attempt} starts without its checkpoint: {Problem}")]
+    internal static partial void CheckpointNotRestored(
+        ILogger logger, ActivityId activity, Attempt attempt, string problem);
+
+    [LoggerMessage(1521, LogLevel.Warning, "The checkpoint of {Activity}.{Attempt} was not saved: {Problem}")]
+    internal static partial void CheckpointNotSaved(
+        ILogger logger, ActivityId activity, Attempt attempt, string problem);
+
+    [LoggerMessage(1522, LogLevel.Warning, "The checkpoint of {Activity}.{Attempt} has no second copy: {Problem}")]
+    internal static partial void CheckpointNotReplicated(
+        ILogger logger, ActivityId activity, Attempt attempt, string problem);
+
     [LoggerMessage(1502, LogLevel.Warning, "{Count} programs that an earlier process of this agent left were ended")]
     internal static partial void LeftoversEnded(ILogger logger, int count);
 

@@ -85,10 +85,11 @@ internal static class PluginCall
 
     // A plugin that does not mind that it was canceled is left to itself, so that its attempt holds nothing up.
     private static async Task<PluginOutcome?> HeedAsync(
-        Task<PluginOutcome?> running, TimeProvider time, CancellationToken cancellationToken)
+        Task<PluginOutcome?> running, ActivityContext context, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource deaf = new(Timeout.InfiniteTimeSpan, time);
-        using CancellationTokenRegistration canceled = cancellationToken.Register(() => deaf.CancelAfter(s_deaf));
+        TimeSpan wait = s_deaf + (context.Spec.Checkpoint?.Grace ?? TimeSpan.Zero);
+        using CancellationTokenSource deaf = new(Timeout.InfiniteTimeSpan, context.Time);
+        using CancellationTokenRegistration canceled = cancellationToken.Register(() => deaf.CancelAfter(wait));
         try
         {
             return await running.WaitAsync(deaf.Token);
@@ -109,7 +110,7 @@ internal static class PluginCall
         {
             ValueTask<PluginOutcome?> running = call(cancellationToken);
             return running.IsCompleted
-                ? await running : await HeedAsync(running.AsTask(), context.Time, cancellationToken);
+                ? await running : await HeedAsync(running.AsTask(), context, cancellationToken);
         }
         catch (IOException full) when (DiskFailure.IsFull(full))
         {

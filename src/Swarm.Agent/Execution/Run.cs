@@ -9,13 +9,18 @@ namespace Swarm.Agent.Execution;
 /// One attempt from its order to its end: a workspace, its inputs, its plugin, its outputs, in this order. Every way
 /// it can go ends in an outcome.
 /// </summary>
-internal sealed class Run(RunOrder order, DataFabric fabric, ExecutionTools tools, RunEnvironment environment)
+internal sealed class Run(
+    RunOrder order, DataFabric fabric, ExecutionTools tools, RunEnvironment environment, ResumeServices resume)
 {
     private const int MaxReasonLength = 300;
 
     private RunFigures _figures = RunFigures.None;
     private Staging _staging = Staging.Nothing;
     private RunProgress _progress = null!;
+    private StagedDigests _digests = StagedDigests.None;
+    private Checkpointer? _checkpointer;
+    private string _startNote = "";
+    private bool _hasProgramStarted;
 
     /// <summary>The attempt's private folder; on disk only if it needs one.</summary>
     internal Workspace Workspace { get; } = new(fabric.Folders, order, fabric.BeginUse());
@@ -42,13 +47,28 @@ internal sealed class Run(RunOrder order, DataFabric fabric, ExecutionTools tool
     /// <summary>Whether its plugin said that it ended well: then nothing of it is left outside.</summary>
     internal bool IsDone { get; private set; }
 
+    /// <summary>What its result depends on outside the campaign, or null.</summary>
+    internal Provenance? Provenance => _digests.Provenance;
+
+    /// <summary>The checkpoint that it saved last, or null.</summary>
+    internal SavedCheckpoint? Checkpoint => _checkpointer?.Latest;
+
     /// <summary>Runs the attempt.</summary>
     /// <param name="advance">Told when it begins to stage and to run, and how far it is.</param>
+    /// <param name="interruption">Ends staging and the program, but not the keeping of a finished one's outputs.</param>
     /// <param name="cancellationToken">Ends everything that was started.</param>
     /// <exception cref="OperationCanceledException">It was canceled; nothing of it runs any more.</exception>
     internal async ValueTask<ActivityOutcome> RunAsync(
-        Func<ActivityState, string, ValueTask> advance, CancellationToken cancellationToken)
+        Func<ActivityState, string, ValueTask> advance,
+        CancellationToken interruption,
+        CancellationToken cancellationToken)
     {
+        if (order.Reuse is { } candidate)
+        {
+            return await resume.Checker.CheckAsync(
+                Workspace, candidate, () => advance(ActivityState.StagingIn, ""), cancellationToken);
+        }
+
         if (tools.Plugins.Find(order.Spec.Plugin) is not { } plugin)
         {
             return Failed(ErrorCode.PluginRefused, $"agent '{tools.Agent}' has no plugin '{order.Spec.Plugin}'");
@@ -58,12 +78,12 @@ internal sealed class Run(RunOrder order, DataFabric fabric, ExecutionTools tool
         try
         {
             (bool isAttached, ActivityOutcome? ended) = Earlier is null
-                ? (false, null) : await AttachAsync(plugin, Earlier, cancellationToken);
+                ? (false, null) : await AttachAsync(plugin, Earlier, interruption);
             if (!isAttached)
             {
-                ended = await TraceAsync("materialise", () => StageAsync(plugin, advance, cancellationToken))
+                ended = await TraceAsync("materialise", () => StageAsync(plugin, advance, interruption))
                     ?? await ReuseAsync(cancellationToken)
-                    ?? await TraceAsync("execute", () => ExecuteAsync(plugin, advance, cancellationToken));
+                    ?? await TraceAsync("execute", () => ExecuteAsync(plugin, advance, interruption));
             }
 
             return ended ?? (await TraceAsync("keep", async () => await KeepAsync(cancellationToken)))!;
@@ -87,6 +107,72 @@ internal sealed class Run(RunOrder order, DataFabric fabric, ExecutionTools tool
         finally
         {
             await _progress.EndAsync();
+        }
+    }
+
+    /// <summary>Saves the checkpoint of an attempt that was interrupted.</summary>
+    /// <param name="outcome">How the attempt ended.</param>
+    /// <param name="isStopping">Whether the agent's process is ending.</param>
+    /// <returns>The outcome, with whether a checkpoint was saved in its message.</returns>
+    internal async ValueTask<ActivityOutcome> SaveCheckpointAsync(ActivityOutcome outcome, bool isStopping)
+    {
+        if (_checkpointer is null || !_hasProgramStarted || outcome is not
+            (ActivityOutcome.Released { Code: ErrorCode.Draining }
+                or ActivityOutcome.Failed { Code: ErrorCode.TimedOut or ErrorCode.JobLost }))
+        {
+            return outcome;
+        }
+
+        string note = await _checkpointer.SaveLastAsync(CheckpointFilesOf(Workspace), isStopping) is { } problem
+            ? $"; no checkpoint was saved at its end: {problem}" : "; its checkpoint was saved";
+        return outcome switch
+        {
+            ActivityOutcome.Failed failed => failed with { Message = FailureMessage.AfterCause(failed.Message, note) },
+            ActivityOutcome.Released released => released with { Message = released.Message + note },
+            _ => outcome,
+        };
+    }
+
+    private CheckpointFiles CheckpointFilesOf(Workspace workspace, Travel? travel = null) => new(
+        workspace,
+        order.Spec.Checkpoint!.Paths,
+        fabric.ToolsFor(workspace, travel ?? new Travel(() => ValueTask.CompletedTask)));
+
+    private void UseDigests(StagedDigests digests)
+    {
+        _digests = digests;
+        if (order.Spec.Checkpoint is not null && digests.AllInputs is { } inputs)
+        {
+            FabricTools transfers = fabric.ToolsFor(Workspace, new Travel(() => ValueTask.CompletedTask));
+            _checkpointer = new Checkpointer(order, inputs, new CheckpointReplicator(transfers, resume.Peers), tools);
+            fabric.CollectGarbage();
+        }
+    }
+
+    private async ValueTask<PluginOutcome?> RunPluginAsync(
+        IActivityPlugin plugin,
+        ActivityContext context,
+        Workspace workspace,
+        string? handle,
+        CancellationToken cancellationToken)
+    {
+        _hasProgramStarted = true;
+        if (_checkpointer is null)
+        {
+            return await PluginCall.RunInTimeAsync(plugin, context, _progress, handle, cancellationToken);
+        }
+
+        using CancellationTokenSource running = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task saving = _checkpointer.SavePeriodicallyAsync(CheckpointFilesOf(workspace), _progress.Repeat, running.Token);
+        try
+        {
+            return await PluginCall.RunInTimeAsync(plugin, context, _progress, handle, cancellationToken);
+        }
+        finally
+        {
+            await running.CancelAsync();
+            await saving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await (saving.IsFaulted ? saving : Task.CompletedTask);
         }
     }
 
@@ -114,7 +200,8 @@ internal sealed class Run(RunOrder order, DataFabric fabric, ExecutionTools tool
         IActivityPlugin plugin, Func<ActivityState, string, ValueTask> advance, CancellationToken cancellationToken)
     {
         ActivitySpec spec = order.Spec;
-        if (spec.Inputs.Count > 0 || spec.Outputs.Count > 0 || plugin.NeedsFolder(spec))
+        if (spec.Inputs.Count > 0 || spec.Outputs.Count > 0 || plugin.NeedsFolder(spec)
+            || spec.Checkpoint is not null)
         {
             Workspace.Create();
             long start = tools.Time.GetTimestamp();
@@ -125,6 +212,19 @@ internal sealed class Run(RunOrder order, DataFabric fabric, ExecutionTools tool
             {
                 return ended is ActivityOutcome.Failed failed ? failed with { Figures = _figures } : ended;
             }
+        }
+
+        UseDigests(await StagedDigests.OfAsync(spec, _staging.Plans, resume.Digests, cancellationToken));
+        if (_checkpointer is not null)
+        {
+            long start = tools.Time.GetTimestamp();
+            Travel travel = new(() => advance(ActivityState.StagingIn, ""));
+            _startNote = await _checkpointer.RestoreAsync(CheckpointFilesOf(Workspace, travel), cancellationToken);
+            _figures = _figures with
+            {
+                StagedBytes = _figures.StagedBytes + travel.Bytes,
+                StagingMicros = _figures.StagingMicros + MicrosSince(start),
+            };
         }
 
         return null;
@@ -147,8 +247,8 @@ internal sealed class Run(RunOrder order, DataFabric fabric, ExecutionTools tool
             return Failed(outcome.Code, outcome.Message);
         }
 
-        await advance(plugin.WaitsElsewhere ? ActivityState.StagingIn : ActivityState.Running, "");
-        outcome = (await PluginCall.RunInTimeAsync(plugin, context, _progress, null, cancellationToken))!;
+        await advance(plugin.WaitsElsewhere ? ActivityState.StagingIn : ActivityState.Running, _startNote);
+        outcome = (await RunPluginAsync(plugin, context, Workspace, null, cancellationToken))!;
         return Judge(outcome, programs);
     }
 
@@ -169,11 +269,11 @@ internal sealed class Run(RunOrder order, DataFabric fabric, ExecutionTools tool
             FileCalls.TryLink(old.OutputLog, Workspace.OutputLog);
             FileCalls.TryLink(old.ErrorLog, Workspace.ErrorLog);
             ActivityContext context = ContextOf(old, [], programs);
+            UseDigests(StagedDigests.Read(old.Root));
             bool isLost = false;
             try
             {
-                outcome = await PluginCall.RunInTimeAsync(
-                    plugin, context, _progress, earlier.Run.Handle, cancellationToken);
+                outcome = await RunPluginAsync(plugin, context, old, earlier.Run.Handle, cancellationToken);
                 isLost = outcome is null;
             }
             finally
@@ -205,6 +305,7 @@ internal sealed class Run(RunOrder order, DataFabric fabric, ExecutionTools tool
                 FolderRemoval.Remove(earlier.Folder);
             }
 
+            _hasProgramStarted = false;
             return (false, null);
         }
 
@@ -232,7 +333,7 @@ internal sealed class Run(RunOrder order, DataFabric fabric, ExecutionTools tool
         {
             Id = order.Activity,
             Attempt = workspace.Order.Attempt,
-            Spec = CommonOptions.Without(order.Spec),
+            Spec = CommonOptions.Without(programs.IsElsewhere ? AttemptLimits.ForJob(order) : order.Spec),
             Arguments = [.. order.Spec.Arguments.Select(expansion.Expand)],
             Folder = workspace.Root,
             WorkingDirectory = workspace.WorkingDir,
@@ -261,6 +362,10 @@ internal sealed class Run(RunOrder order, DataFabric fabric, ExecutionTools tool
         if (handle.Length > 0)
         {
             RememberedRun.Write(folder, order, handle);
+            if (_digests != StagedDigests.None)
+            {
+                _digests.Write(folder);
+            }
         }
         else
         {
@@ -277,7 +382,9 @@ internal sealed class Run(RunOrder order, DataFabric fabric, ExecutionTools tool
             Usage = programs.Usage.Plus(outcome.Usage),
         };
         IsDone = outcome.IsDone;
-        return IsDone ? null : Failed(Cause(outcome), outcome.Message);
+        return IsDone ? null : Failed(
+            Cause(outcome),
+            AttemptLimits.Explain(AttemptLimits.ForJob(order), outcome.Code, outcome.Message, _figures.Usage));
     }
 
     // A program can only say that it failed; that the disk is full is no fault of its own, and another agent may have
@@ -291,7 +398,7 @@ internal sealed class Run(RunOrder order, DataFabric fabric, ExecutionTools tool
 
     private async ValueTask<ActivityOutcome?> ReuseAsync(CancellationToken cancellationToken) =>
         await fabric.KeepAgainAsync(Workspace, cancellationToken) is { } before
-            ? new ActivityOutcome.Succeeded(before, _figures) : null;
+            ? new ActivityOutcome.Succeeded(before, _figures with { IsReused = true }) : null;
 
     private async ValueTask<ActivityOutcome> KeepAsync(CancellationToken cancellationToken)
     {

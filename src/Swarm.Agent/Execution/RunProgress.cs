@@ -21,6 +21,7 @@ internal sealed class RunProgress(
     private (bool IsWaiting, string Line) _told = (isWaiting, "");
     private Action? _onBegun;
     private bool _isOver;
+    private bool _mustRepeat;
 
     /// <summary>When the attempt began to run, or began to wait if it still does.</summary>
     internal long Since { get; private set; } = time.GetTimestamp();
@@ -46,10 +47,19 @@ internal sealed class RunProgress(
 
             // What has begun does not wait again.
             _said = (_said.IsWaiting && value.IsWaiting, line);
-            if (_telling.IsCompleted)
+            StartTelling();
+        }
+    }
+
+    /// <summary>Reports the progress again although it is unchanged: each report carries the latest checkpoint.</summary>
+    internal void Repeat()
+    {
+        lock (_gate)
+        {
+            if (!_isOver)
             {
-                _ending ??= CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-                _telling = TellAsync(_ending.Token);
+                _mustRepeat = true;
+                StartTelling();
             }
         }
     }
@@ -84,6 +94,15 @@ internal sealed class RunProgress(
         }
     }
 
+    private void StartTelling()
+    {
+        if (_telling.IsCompleted)
+        {
+            _ending ??= CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            _telling = TellAsync(_ending.Token);
+        }
+    }
+
     private async Task TellAsync(CancellationToken token)
     {
         await Task.Yield();
@@ -92,12 +111,13 @@ internal sealed class RunProgress(
             (bool IsWaiting, string Line) next;
             lock (_gate)
             {
-                if (_said == _told)
+                if (_said == _told && !_mustRepeat)
                 {
                     _telling = Task.CompletedTask;
                     return;
                 }
 
+                _mustRepeat = false;
                 next = _told = _said;
             }
 

@@ -4,6 +4,7 @@ namespace Swarm.Agent.Execution;
 internal sealed class RunState : IDisposable
 {
     private readonly CancellationTokenSource _source;
+    private readonly CancellationTokenSource? _preemption;
     private readonly Lock _gate = new();
     private bool _canceled;
     private bool _ended;
@@ -13,6 +14,9 @@ internal sealed class RunState : IDisposable
         Run = run;
         _source = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         Token = _source.Token;
+        _preemption = run.Workspace.Order.Spec.Checkpoint is null
+            ? null : CancellationTokenSource.CreateLinkedTokenSource(Token);
+        Interruption = _preemption?.Token ?? Token;
     }
 
     /// <summary>The attempt.</summary>
@@ -21,11 +25,30 @@ internal sealed class RunState : IDisposable
     /// <summary>Ends it.</summary>
     internal CancellationToken Token { get; }
 
+    /// <summary>Ends its staging and its program: when it is canceled, and when it is preempted.</summary>
+    internal CancellationToken Interruption { get; }
+
+    /// <summary>Whether it was asked to end without an answer.</summary>
+    internal bool IsCanceled => Volatile.Read(ref _canceled);
+
     /// <summary>Completes when it has ended and what it left is known.</summary>
     internal TaskCompletionSource Settled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <inheritdoc/>
-    public void Dispose() => _source.Dispose();
+    public void Dispose()
+    {
+        _preemption?.Dispose();
+        _source.Dispose();
+    }
+
+    /// <summary>Interrupts its program, unless it has ended meanwhile.</summary>
+    internal Task PreemptAsync()
+    {
+        lock (_gate)
+        {
+            return _ended || _preemption is null ? Task.CompletedTask : _preemption.CancelAsync();
+        }
+    }
 
     /// <summary>Asks it to end without an answer; false when it has ended already.</summary>
     internal bool TryCancel()

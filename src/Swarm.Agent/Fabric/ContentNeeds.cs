@@ -9,11 +9,14 @@ namespace Swarm.Agent.Fabric;
 /// </param>
 internal sealed record ContentNeeds(IReadOnlyList<OutputManifest> Manifests, IReadOnlySet<Digest> Uploads)
 {
-    /// <summary>Outputs that only other activities read, and those have all ended well.</summary>
+    /// <summary>Superseded checkpoints, and intermediate outputs whose readers have all completed.</summary>
     internal IReadOnlyList<OutputManifest> Spent { get; init; } = [];
 
     /// <summary>All other outputs, those of ended campaigns too: people may still ask for them.</summary>
     internal IReadOnlyList<OutputManifest> Shown { get; init; } = [];
+
+    /// <summary>All checkpoints that the log names, current and superseded. The log decides how long they stay.</summary>
+    internal IReadOnlyList<OutputManifest> Checkpoints { get; init; } = [];
 
     /// <summary>Whether there are others of that kind that are still needed.</summary>
     internal bool HasIntermediates { get; init; }

@@ -50,7 +50,8 @@ internal sealed class ContentProtection(AgentFolders folders, IContentNeeds need
 
     private HashSet<Digest> Stays(ContentNeeds needed, Func<Digest, Stream?> open) =>
     [
-        .. needed.Uploads, .. Uploads.Settle(needed.Uploads), .. Unpublished(),
+        .. needed.Uploads, .. Unpublished(),
+        .. Uploads.Settle(needed.Uploads.Concat(needed.Checkpoints.SelectMany(one => NamedBy(one, open))).ToHashSet()),
         .. needed.Manifests.SelectMany(manifest => NamedBy(manifest, open)),
     ];
 

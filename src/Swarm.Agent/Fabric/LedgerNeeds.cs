@@ -42,6 +42,7 @@ internal sealed class LedgerNeeds(AgentId self, Func<AgentLoop?> loop, TimeProvi
         List<OutputManifest> manifests = [];
         List<OutputManifest> spent = [];
         List<OutputManifest> shown = [];
+        List<OutputManifest> checkpoints = [];
         bool hasIntermediates = false;
         HashSet<Digest> uploads = [];
         foreach (CampaignReading campaign in core.Reading.Campaigns.Select(id => core.Reading.Find(id)!))
@@ -55,17 +56,23 @@ internal sealed class LedgerNeeds(AgentId self, Func<AgentLoop?> loop, TimeProvi
             }
 
             hasIntermediates |= Sort(campaign, spent, shown) && !isOver;
+
+            // Every agent that has a copy keeps it. After the campaign it may be evicted, but a retry can still use it.
+            (isOver ? shown : manifests).AddRange(campaign.Checkpoints);
+            spent.AddRange(campaign.SupersededCheckpoints);
+            checkpoints.AddRange(campaign.Checkpoints.Concat(campaign.SupersededCheckpoints));
         }
 
         return new ContentNeeds(manifests, uploads)
         {
             Spent = spent,
             Shown = shown,
+            Checkpoints = checkpoints,
             HasIntermediates = hasIntermediates,
         };
     }
 
-    // Tells whether there are intermediate outputs that somebody may still read.
+    // Returns whether more intermediate outputs or checkpoints may be spent later.
     private static bool Sort(CampaignReading campaign, List<OutputManifest> spent, List<OutputManifest> shown)
     {
         bool isLeft = false;
@@ -73,7 +80,7 @@ internal sealed class LedgerNeeds(AgentId self, Func<AgentLoop?> loop, TimeProvi
         {
             bool isIntermediate = campaign.Graph.Activities[i].IsIntermediate;
             bool isSpent = isIntermediate && IsSpent(campaign, i);
-            isLeft |= isIntermediate && !isSpent;
+            isLeft |= (isIntermediate && !isSpent) || campaign.Graph.Activities[i].Checkpoint is not null;
             if (isSpent == isIntermediate && campaign.Activity(i).Outputs is { Count: > 0 } outputs)
             {
                 (isSpent ? spent : shown).Add(outputs);

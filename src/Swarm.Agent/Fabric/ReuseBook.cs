@@ -30,7 +30,8 @@ internal sealed class ReuseBook
     internal async ValueTask<Digest?> KeyOfAsync(
         ActivitySpec spec, IReadOnlyList<IReadOnlyList<PlannedFile>> inputs, CancellationToken cancellationToken)
     {
-        if (!spec.IsRepeatable || spec.Outputs.Count == 0 || spec.Outputs.Any(output => output is DataRef.Uri))
+        if (!spec.IsRepeatable || spec.Outputs.Count + spec.OutputPatterns.Count == 0
+            || spec.Outputs.Any(output => output is DataRef.Uri))
         {
             return null;
         }
@@ -45,6 +46,15 @@ internal sealed class ReuseBook
         Add("folders", [spec.WorkingDirectory?.ToString() ?? "", spec.OutputDirectory?.ToString() ?? ""]);
         Add("cores", [spec.Resources.ToString()]);
         Add("site", SiteFacts.Of(spec));
+
+        // Only when they are used, so that the keys of earlier releases stay valid.
+        void AddIfAny(string kind, string[] values) => Array.ForEach(values, value => Add(kind, [value]));
+        AddIfAny("optional", [.. spec.OptionalOutputs.Select(output => output.ToString())]);
+        AddIfAny("pattern", [.. spec.OutputPatterns.Select(pattern => $"{pattern.IsOptional} {pattern.Glob}")]);
+        AddIfAny("stdin", spec.StandardInput is { } input ? [input] : []);
+        AddIfAny("stdout", spec.StandardOutput is { } result ? [result] : []);
+        AddIfAny("stderr", spec.StandardError is { } error ? [error] : []);
+        AddIfAny("fails on", [.. spec.FailurePatterns]);
         foreach (PlannedFile file in inputs.SelectMany(files => files))
         {
             Digest digest = file.Digest ?? (await _outside.DescribeAsync(file.LocalPath!, cancellationToken)).Digest;

@@ -24,10 +24,11 @@ internal sealed class CampaignLedger
     private long _workMicros;
     private int _protocol;
 
-    internal CampaignLedger(Func<ReplayLimits> limits, ISchedulingPolicy policy)
+    internal CampaignLedger(
+        Func<ReplayLimits> limits, ISchedulingPolicy policy, Func<AgentId, Capabilities?> capabilitiesOf)
     {
         _limits = limits;
-        _moves = new LedgerMoves(limits, policy);
+        _moves = new LedgerMoves(limits, policy, new ReuseFinder(capabilitiesOf));
         _losses = new PoisonTaskTracker(limits, this);
     }
 
@@ -107,6 +108,12 @@ internal sealed class CampaignLedger
             Owner = submitted.Owner with { Proof = null },
             HasControls = _protocol >= ProtocolVersion.CampaignControls,
         };
+        if (campaign.HasControls && graph.Settings.ResumeFrom is { } from
+            && Find(from) is { } earlier && earlier.Owner.Name == campaign.Owner.Name)
+        {
+            campaign.Reuse.Resumes = earlier;
+        }
+
         _campaigns.Add(graph.Id, campaign);
         _byId.Add(graph.Id, campaign);
         news.Accepted = campaign;
@@ -303,12 +310,20 @@ internal sealed class CampaignLedger
         }
 
         int index = result.Activity.Index;
+        if (campaign.IsReuseCheck(index))
+        {
+            _moves.EndCheck(campaign, index, result.Outcome, news);
+            _moves.EndIfFinal(campaign, news);
+            return;
+        }
+
         Save(campaign, index, result.Checkpoint);
         _moves.Close(campaign, index, result.Outcome is ActivityOutcome.Succeeded, news);
         switch (result.Outcome)
         {
             case ActivityOutcome.Succeeded succeeded:
                 _losses.Forget(campaign, index);
+                campaign.Reuse.Produce(index, result.Provenance, campaign.HasControls && succeeded.Figures.IsReused);
                 _moves.Complete(campaign, index, succeeded, news);
                 break;
             case ActivityOutcome.Failed failed:
@@ -360,7 +375,7 @@ internal sealed class CampaignLedger
     private void Lose(CampaignRecord campaign, int index, string why, bool isOrderly, FoldNews news)
     {
         MemberKey holder = campaign.Activities[index].Holder;
-        if (!isOrderly && _losses.Add(campaign, index, holder) is { } guilt)
+        if (!isOrderly && !campaign.IsReuseCheck(index) && _losses.Add(campaign, index, holder) is { } guilt)
         {
             _moves.FailForGood(campaign, index, new Reason(ErrorCode.Quarantined, guilt), news);
         }
@@ -369,6 +384,9 @@ internal sealed class CampaignLedger
             _moves.GiveBack(campaign, index, new Reason(ErrorCode.AgentLost, why), news);
         }
     }
+
+    /// <summary>Assigns waiting reuse checks. Called at the end of each entry.</summary>
+    internal void AssignChecks(FoldNews news) => _moves.AssignChecks(news);
 
     /// <summary>Whether an attempt is ready.</summary>
     internal bool IsReady(ActivityId activity, Attempt attempt) =>

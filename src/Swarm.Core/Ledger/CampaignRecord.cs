@@ -7,8 +7,6 @@ namespace Swarm.Core.Ledger;
 /// <summary>One campaign as the log tells it.</summary>
 internal sealed class CampaignRecord
 {
-    private const int MaxReplicas = 4;
-
     private static readonly int s_states = Enum.GetValues<ActivityState>().Length;
 
     private readonly int[] _counts = new int[s_states];
@@ -119,7 +117,7 @@ internal sealed class CampaignRecord
     /// <summary>Sets the limits of an activity's further attempts.</summary>
     internal void Raise(int index, ActivitySpec spec) => (_raised ??= [])[index] = spec;
 
-    /// <summary>An activity as its open attempt has it: a reuse check needs no resources and has no time limit.</summary>
+    /// <summary>An activity as its open attempt has it: a reuse check needs no resources.</summary>
     internal ActivitySpec AttemptSpec(int index) => Reuse.CheckOf(index)?.Spec ?? Spec(index);
 
     /// <summary>Whether the attempt of an activity only checks an earlier result.</summary>
@@ -147,18 +145,8 @@ internal sealed class CampaignRecord
             Adjusted = ReferenceEquals(spec, Graph.Activities[index]) ? null : spec,
             Reuse = Reuse.CheckOf(index)?.Candidate,
             Checkpoint = Checkpoints.Of(index),
-            Replicas = spec.Checkpoint is null ? [] : ReplicasOf(index, view),
         };
     }
-
-    // Permanent agents come first: a pilot's disk goes with its job.
-    private Member[] ReplicasOf(int index, MemberView view) =>
-    [
-        .. view.Members.Where(member => member.Agent != Activities[index].Holder.Agent)
-            .OrderBy(member => member.Capabilities.EndsMicros != 0)
-            .ThenBy(member => Rng.Mix(Spread.Hash(Hash, index) ^ Spread.Hash(member.Agent.Text)))
-            .Take(MaxReplicas),
-    ];
 
     /// <summary>The place of an activity in the order of giving work away.</summary>
     internal ReadyActivity Ready(int index) =>
@@ -169,7 +157,7 @@ internal sealed class CampaignRecord
 
     /// <summary>An activity as policies see it.</summary>
     internal ReadyWork Work(int index) =>
-        new(Graph, index, Activities[index].ReadySequence) { Holders = () => HoldersOf(index) };
+        new(Graph, index, Activities[index].ReadySequence) { Holders = () => HoldersOf(index), Spec = Spec(index) };
 
     private List<AgentId> HoldersOf(int index)
     {

@@ -7,8 +7,9 @@ namespace Swarm.Core.Ledger;
 /// The moves an activity can make: opened, closed, completed, failed, handed back, waiting again. Each is numbered and
 /// told, so that watchers at every agent see the same story.
 /// </summary>
-internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy policy)
+internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy policy, ReuseFinder finder)
 {
+    private readonly ReuseQueue _checks = new();
     private readonly SortedDictionary<ActivityId, SortedSet<AgentId>> _missing = [];
     private readonly Dictionary<AgentId, (long MilliCores, long MovedMicros)> _held = [];
     private ulong _sequence;
@@ -80,13 +81,22 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         campaign.Set(index, ActivityState.Completed);
         campaign.Checkpoints.Set(index, null);
         _missing.Remove(new ActivityId(campaign.Graph.Id, index));
-        long speed = View.Find(record.Holder.Agent)?.Capabilities.SpeedPermille ?? 1000;
-        news.Ended.Add(new EndedRun(
-            campaign.Graph,
-            index,
-            record.Holder.Agent,
-            long.CreateSaturating((Int128)succeeded.Figures.RunMicros * speed) / 1000,
-            succeeded.Outputs.TotalBytes));
+        if (!campaign.IsReused(index))
+        {
+            long speed = View.Find(record.Holder.Agent)?.Capabilities.SpeedPermille ?? 1000;
+            news.Ended.Add(new EndedRun(
+                campaign.Graph,
+                index,
+                record.Holder.Agent,
+                long.CreateSaturating((Int128)succeeded.Figures.RunMicros * speed) / 1000,
+                succeeded.Outputs.TotalBytes));
+        }
+
+        if (campaign.Reuse.OriginOf(index) is null)
+        {
+            finder.Add(campaign, index);
+        }
+
         Tell(campaign, index, ActivityState.Completed, news, Reason.None with { Figures = succeeded.Figures });
         foreach (int child in campaign.Graph.Children(index))
         {
@@ -95,6 +105,63 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
             {
                 Open(campaign, child, news);
             }
+        }
+    }
+
+    /// <summary>An agent answered a reuse check: the activity is completed, checked elsewhere, or has to run.</summary>
+    internal void EndCheck(CampaignRecord campaign, int index, ActivityOutcome outcome, FoldNews news)
+    {
+        ReuseCheck check = campaign.Reuse.CheckOf(index)!;
+        if (outcome is ActivityOutcome.Succeeded reused && reused.Outputs.Digest == check.Candidate.Outputs.Digest)
+        {
+            Close(campaign, index, true, news);
+            campaign.Reuse.Adopt(index, check);
+            Complete(campaign, index, new(check.Candidate.Outputs, reused.Figures with { IsReused = true }), news);
+            return;
+        }
+
+        Close(campaign, index, false, news);
+        string reason = outcome switch
+        {
+            ActivityOutcome.Released released => released.Message,
+            ActivityOutcome.Failed failed => failed.Message,
+            _ => "",
+        };
+        reason = reason.Length > 0 ? Printable.Of(reason, 500) : "its earlier result was not confirmed";
+        if (outcome is not ActivityOutcome.Released { Code: ErrorCode.Draining or ErrorCode.NotAllowed })
+        {
+            campaign.Reuse.MustRun(index, reason);
+        }
+
+        NextAttempt(campaign, index, new Reason(ErrorCode.None, $"not reused: {reason}"), news);
+        Wait(campaign, index, news);
+    }
+
+    /// <summary>Assigns the reuse checks that wait, as far as their campaigns have room for them.</summary>
+    internal void AssignChecks(FoldNews news)
+    {
+        while (!_checks.IsEmpty && _checks.Take() is (CampaignRecord campaign, int index))
+        {
+            if (ReuseQueue.CheckerOf(campaign, index, View, Silent) is not { } checker)
+            {
+                campaign.Reuse.MustRun(index, "no agent could check its earlier result");
+                Open(campaign, index, news);
+                continue;
+            }
+
+            ref ActivityRecord record = ref campaign.Activities[index];
+            record.ReadyMicros = _micros;
+            record.WasReady = true;
+            record.Holder = default;
+            Tell(campaign, index, ActivityState.Queued, news, Reason.None);
+            campaign.Reuse.CheckOf(index)!.Tried.Add(checker.Agent);
+            campaign.Reuse.OpenChecks++;
+            campaign.Set(index, ActivityState.Assigned);
+            record.Holder = checker.Key;
+            Expect(campaign, index, limits().StartWaitMicros);
+            news.Opened.Add((new ActivityId(campaign.Graph.Id, index), record.Attempt, checker.Key));
+            Tell(campaign, index, ActivityState.Assigned, news, Reason.None);
+            Begin(campaign, news);
         }
     }
 
@@ -113,7 +180,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
             record.Tries++;
             string next = campaign.HasControls
                 ? RetryEscalation.Apply(campaign, index, failed.Code, View, _micros) : "";
-            Reason reason = new(failed.Code, failed.Message + next, failed.Figures);
+            Reason reason = new(failed.Code, FailureMessage.AfterCause(failed.Message, next), failed.Figures);
             Tell(campaign, index, ActivityState.Failed, news, reason);
             record.Attempt = record.Attempt.Next;
             campaign.Set(index, ActivityState.Created);
@@ -148,7 +215,13 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
 
         if (gone)
         {
-            Reopen(campaign, producer.Index, released.Message, news);
+            if (campaign.IsReused(producer.Index) || campaign.Graph.Activities[producer.Index].IsRepeatable)
+            {
+                campaign.Reuse.MustRun(producer.Index, "no agent holds its outputs any more");
+            }
+
+            Reopen(campaign, producer.Index, news);
+            GiveBack(campaign, producer.Index, new Reason(ErrorCode.InputMissing, released.Message), news);
         }
 
         // The producer may have failed for good just now, and this with it.
@@ -174,7 +247,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         return witnesses.Count >= Takers.Witnesses(campaign, index, View, limits().MaxReleases);
     }
 
-    private void Reopen(CampaignRecord campaign, int producer, string why, FoldNews news)
+    private void Reopen(CampaignRecord campaign, int producer, FoldNews news)
     {
         _missing.Remove(new ActivityId(campaign.Graph.Id, producer));
         foreach (int child in campaign.Graph.Children(producer))
@@ -188,11 +261,34 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
             }
 
             record.OpenParents += record.State == ActivityState.Created ? 1 : 0;
+            if (record.State != ActivityState.Created)
+            {
+                campaign.Reuse.ReplaceInput(child, producer, campaign.Activities[producer].Outputs!);
+            }
         }
 
-        ref ActivityRecord made = ref campaign.Activities[producer];
-        made.Outputs = null;
-        GiveBack(campaign, producer, new Reason(ErrorCode.InputMissing, why), news);
+        campaign.Activities[producer].Outputs = null;
+        campaign.Reuse.Forget(producer);
+    }
+
+    // Intermediate outputs are deleted once they are read, so they are only looked for when a reader has to run.
+    private bool DemandInputs(CampaignRecord campaign, int index, FoldNews news)
+    {
+        bool isWaiting = false;
+        foreach (ActivityInput input in campaign.Graph.Activities[index].Inputs)
+        {
+            if (input.Ref is DataRef.Output output && campaign.Graph.TryFind(output.Activity, out int producer)
+                && campaign.Reuse.Demand(producer))
+            {
+                string why = $"'{campaign.Graph.Activities[index].Name}' has to run and needs its outputs";
+                Reopen(campaign, producer, news);
+                NextAttempt(campaign, producer, new Reason(ErrorCode.None, why), news);
+                Wait(campaign, producer, news);
+                isWaiting = true;
+            }
+        }
+
+        return isWaiting;
     }
 
     /// <summary>It is taken back from a holder that shows no progress.</summary>
@@ -223,10 +319,16 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
 
     private bool Renew(CampaignRecord campaign, int index, Reason reason, FoldNews news)
     {
-        ref ActivityRecord record = ref campaign.Activities[index];
+        if (campaign.IsReuseCheck(index))
+        {
+            NextAttempt(campaign, index, reason, news);
+            return true;
+        }
+
         // An interrupted attempt that advanced its checkpoint was not in vain: a long run may outlast many pilots.
         bool hasAdvanced = campaign.Checkpoints.TakeProgress(index)
             && reason.Code is ErrorCode.Draining or ErrorCode.JobLost or ErrorCode.AgentLost;
+        ref ActivityRecord record = ref campaign.Activities[index];
         record.Releases = (ushort)(hasAdvanced ? 1 : record.Releases + 1);
         if (record.Releases > limits().MaxReleases)
         {
@@ -235,10 +337,15 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
             return false;
         }
 
-        Tell(campaign, index, ActivityState.Created, news, reason);
-        record.Attempt = record.Attempt.Next;
-        campaign.Set(index, ActivityState.Created);
+        NextAttempt(campaign, index, reason, news);
         return true;
+    }
+
+    private void NextAttempt(CampaignRecord campaign, int index, Reason reason, FoldNews news)
+    {
+        Tell(campaign, index, ActivityState.Created, news, reason);
+        campaign.Activities[index].Attempt = campaign.Activities[index].Attempt.Next;
+        campaign.Set(index, ActivityState.Created);
     }
 
     /// <summary>It failed for good, and what depends on it is skipped.</summary>
@@ -310,6 +417,19 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
     /// <summary>It can run.</summary>
     internal void Open(CampaignRecord campaign, int index, FoldNews news)
     {
+        campaign.Reuse.ResetInputs(index);
+        if (finder.Find(campaign, index, View) is { } check)
+        {
+            _checks.Add(campaign, index, check);
+            return;
+        }
+
+        campaign.Reuse.SetCheck(index, null);
+        if (campaign.Reuse.HasUnverified && DemandInputs(campaign, index, news))
+        {
+            return;
+        }
+
         ref ActivityRecord record = ref campaign.Activities[index];
         record.ReadyMicros = _micros;
         record.ReadySequence = _sequence;
@@ -344,8 +464,16 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         else if (record.State.IsOpen())
         {
             Unexpect(campaign, index);
-            Ready.OnClosed(campaign, index);
-            Hold(record.Holder.Agent, -campaign.Graph.Activities[index].Resources.MilliCores);
+            if (campaign.IsReuseCheck(index))
+            {
+                campaign.Reuse.OpenChecks--;
+            }
+            else
+            {
+                Ready.OnClosed(campaign, index);
+                Hold(record.Holder.Agent, -campaign.Graph.Activities[index].Resources.MilliCores);
+            }
+
             news.Closed.Add((new ActivityId(campaign.Graph.Id, index), record.Attempt, record.Holder, accepted));
         }
     }
@@ -356,6 +484,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
     /// <summary>It is final.</summary>
     internal void Finish(CampaignRecord campaign, int index, ActivityState state, Reason reason, FoldNews news)
     {
+        campaign.Reuse.SetCheck(index, null);
         campaign.Set(index, state);
         Tell(campaign, index, state, news, reason);
     }
@@ -392,6 +521,8 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         Attempt attempt = index < 0 ? default : campaign.Activities[index].Attempt;
         AgentId? agent = index < 0 || campaign.Activities[index].Holder == default
             ? null : campaign.Activities[index].Holder.Agent;
+        RunFigures? figures = reason.Figures is { IsReused: false } ran
+            && campaign.RerunReason(index) is { Length: > 0 } why ? ran with { RerunReason = why } : reason.Figures;
         news.Changes.Add(new CampaignChange(
             campaign.Graph.Id,
             campaign.LastChange,
@@ -402,6 +533,6 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
             agent,
             reason.Code,
             reason.Message,
-            reason.Figures));
+            figures));
     }
 }

@@ -10,7 +10,7 @@ internal static class RetryEscalation
     private static readonly long s_maxTicks = TimeSpan.FromDays(3650).Ticks;
 
     /// <summary>Prepares the next attempt of an activity that failed and has a retry left.</summary>
-    /// <returns>What changes for it, as the end of the failure's message; empty if nothing does.</returns>
+    /// <returns>What changes for it, as a clause for the failure's message; empty if nothing does.</returns>
     internal static string Apply(
         CampaignRecord campaign, int index, ErrorCode code, MemberView view, long brokerMicros)
     {

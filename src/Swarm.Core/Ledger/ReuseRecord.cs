@@ -12,6 +12,8 @@ internal sealed class ReuseRecord
     private readonly Dictionary<int, string> _reasons = [];
     private readonly Dictionary<int, Dictionary<int, OutputManifest>> _replacedInputs = [];
     private readonly HashSet<int> _reusedLocally = [];
+    private readonly HashSet<int> _unverified = [];
+    private readonly HashSet<int> _demanded = [];
 
     /// <summary>The campaign that this one resumes, or null.</summary>
     internal CampaignRecord? Resumes { get; set; }
@@ -62,15 +64,35 @@ internal sealed class ReuseRecord
     {
         _reasons[index] = reason;
         _checks.Remove(index);
+    }
+
+    /// <summary>Whether some reused intermediate outputs may no longer exist.</summary>
+    internal bool HasUnverified => _unverified.Count > 0;
+
+    /// <summary>Whether an activity has to read the outputs of this one, so that a check must find them.</summary>
+    internal bool IsDemanded(int index) => _demanded.Contains(index);
+
+    /// <summary>Records that the outputs of an activity are needed.</summary>
+    /// <returns>Whether it was reused without a check that they exist.</returns>
+    internal bool Demand(int index) => _unverified.Remove(index) && _demanded.Add(index);
+
+    /// <summary>Forgets the result of an activity that is reopened.</summary>
+    internal void Forget(int index)
+    {
         _origins.Remove(index);
         _reusedLocally.Remove(index);
+        _unverified.Remove(index);
     }
 
     /// <summary>Records that an activity adopted the result of an earlier run.</summary>
-    internal void Adopt(int index, ResultOrigin origin)
+    internal void Adopt(int index, ReuseCheck check)
     {
         _checks.Remove(index);
-        _origins[index] = origin;
+        _origins[index] = check.Origin;
+        if (!check.Candidate.NeedsOutputs)
+        {
+            _unverified.Add(index);
+        }
     }
 
     /// <summary>Records the result of an activity's own attempt.</summary>

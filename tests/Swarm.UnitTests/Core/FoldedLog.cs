@@ -72,6 +72,16 @@ internal sealed class FoldedLog
     internal CampaignGraph Submit(CampaignOwner owner, params (string Name, string[] Reads)[] activities) =>
         Submit(owner, Placement.Anywhere, activities);
 
+    /// <summary>Submits a campaign with the next free id: c0, c1 and so on.</summary>
+    internal CampaignRecord Submit(CampaignOwner owner, CampaignId? resumes, ActivitySpec[] activities)
+    {
+        CampaignId id = CampaignId.Parse($"c{Fold.Ledger.Campaigns.Count}");
+        CampaignGraph graph = CampaignGraph.Create(
+            id, "campaign", activities, [], new CampaignSettings { ResumeFrom = resumes });
+        Read("a", new PoolEvent.CampaignSubmitted(graph, Digest.Of([1])) { Owner = owner });
+        return Fold.Ledger.Find(id)!;
+    }
+
     private CampaignGraph Submit(CampaignOwner owner, Placement on, (string Name, string[] Reads)[] activities)
     {
         CampaignGraph graph = CampaignGraph.Create(
@@ -115,8 +125,8 @@ internal sealed class FoldedLog
         Digest digest = batch.DigestIn(Fold.Views.Swarm, slot);
         SignedVote[] votes =
         [
-            .. Fold.View.Members.Take(new Quorum(Fold.View.Members.Count).Size).Select(voter =>
-                Sign(new(slot, 0, VotePhase.Commit, digest, voter.Key, default), Fold.Views.Swarm)),
+            .. Fold.CommitteeOf(0).Members.Take(Fold.CommitteeOf(0).Quorum.Size).Select(voter =>
+                Sign(new(slot, 0, VotePhase.Commit, digest, voter, default), Fold.Views.Swarm)),
         ];
         Read("a", new PoolEvent.Assigned(slot, batch, new Certificate(slot, 0, digest, votes)));
         Assert.Null(News.Ignored);

@@ -129,6 +129,10 @@ internal sealed class SoloSwarm
         Pass(1_000_000);
     }
 
+    /// <summary>Ends a run with an exit code.</summary>
+    internal void Fail(RunOrder run) => _inputs.Enqueue(new AgentInput.RunEnded(new RunResult(
+        run.Activity, run.Attempt, new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", RunFigures.None))));
+
     /// <summary>Hands a run back.</summary>
     internal void HandBack(RunOrder run) => _inputs.Enqueue(new AgentInput.RunEnded(new RunResult(
         run.Activity, run.Attempt, new ActivityOutcome.Released(ErrorCode.PeerUnreachable, "nobody answers"))));

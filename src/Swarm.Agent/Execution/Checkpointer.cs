@@ -1,0 +1,141 @@
+using Swarm.Agent.Fabric;
+using Swarm.Core;
+
+namespace Swarm.Agent.Execution;
+
+/// <summary>Restores the checkpoint of one attempt, and saves new ones periodically and when it is interrupted.</summary>
+/// <param name="order">The attempt.</param>
+/// <param name="inputs">The digest of its inputs.</param>
+/// <param name="replicator">Copies checkpoints to a second agent.</param>
+/// <param name="tools">The time and the logger.</param>
+internal sealed class Checkpointer(
+    RunOrder order, Digest inputs, CheckpointReplicator replicator, ExecutionTools tools)
+{
+    private const int MaxTries = 3;
+
+    private static readonly TimeSpan s_defaultInterval = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
+
+    // Below the ten minutes that the log allows an attempt beyond its time limit.
+    private static readonly TimeSpan s_replicationLimit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_replicationLimitAtStop = TimeSpan.FromSeconds(10);
+
+    private Digest? _replicated;
+
+    /// <summary>The checkpoint that this attempt saved last, or null.</summary>
+    internal SavedCheckpoint? Latest { get; private set; }
+
+    /// <summary>Restores the order's checkpoint.</summary>
+    /// <returns>A note on how the attempt starts; empty if there was no checkpoint.</returns>
+    /// <exception cref="SwarmException">A transfer failed or the disk is full; another attempt may succeed.</exception>
+    internal async Task<string> RestoreAsync(CheckpointFiles files, CancellationToken cancellationToken)
+    {
+        if (order.Checkpoint is not { } checkpoint)
+        {
+            return "";
+        }
+
+        string problem = "its inputs changed";
+        try
+        {
+            if (checkpoint.Inputs == inputs)
+            {
+                await files.RestoreAsync(checkpoint.Files, cancellationToken);
+                return "continues from a checkpoint";
+            }
+        }
+        catch (SwarmException missing) when (missing.Code == ErrorCode.InputMissing)
+        {
+            problem = "no agent holds the checkpoint";
+        }
+
+        Log.CheckpointNotRestored(tools.Logger, order.Activity, order.Attempt, problem);
+        return $"starts from the beginning: {problem}";
+    }
+
+    /// <summary>Saves at the policy's interval until it is canceled, and reports each new checkpoint.</summary>
+    internal async Task SavePeriodicallyAsync(CheckpointFiles files, Action report, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await Task.Delay(order.Spec.Checkpoint!.Interval ?? s_defaultInterval, tools.Time, cancellationToken);
+            SavedCheckpoint? before = Latest;
+            await SaveAsync(files, isLast: false, s_replicationLimit, cancellationToken);
+            if (!ReferenceEquals(before, Latest))
+            {
+                report();
+            }
+        }
+    }
+
+    /// <summary>Saves the files that the ended program left.</summary>
+    /// <returns>Why they were not saved; null if they were.</returns>
+    internal Task<string?> SaveLastAsync(CheckpointFiles files, bool isStopping) => SaveAsync(
+        files, isLast: true, isStopping ? s_replicationLimitAtStop : s_replicationLimit, CancellationToken.None);
+
+    private async Task<string?> SaveAsync(
+        CheckpointFiles files, bool isLast, TimeSpan replicationLimit, CancellationToken cancellationToken)
+    {
+        string problem = "";
+        for (int i = 0; i < (isLast ? 1 : MaxTries); i++)
+        {
+            await (i > 0 ? Task.Delay(s_pause, tools.Time, cancellationToken) : Task.CompletedTask);
+            try
+            {
+                if (await files.SnapshotAsync(isLast, cancellationToken) is not { } saved)
+                {
+                    problem = "the program was writing the files";
+                    continue;
+                }
+
+                if (saved.Count == 0)
+                {
+                    return "the program has not created the files";
+                }
+
+                OutputManifest manifest = OutputManifest.Of(saved);
+                await ReplicateAsync(manifest, replicationLimit, cancellationToken);
+                Latest = Latest?.Files.Digest == manifest.Digest ? Latest : new SavedCheckpoint(manifest, inputs);
+                return null;
+            }
+            catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
+            {
+                problem = Printable.Of(failure.Message, 300);
+            }
+        }
+
+        Log.CheckpointNotSaved(tools.Logger, order.Activity, order.Attempt, problem);
+        return problem;
+    }
+
+    private async Task ReplicateAsync(OutputManifest manifest, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        if (_replicated == manifest.Digest)
+        {
+            return;
+        }
+
+        using CancellationTokenSource late = new(limit, tools.Time);
+        using CancellationTokenSource either =
+            CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        string? problem;
+        try
+        {
+            problem = await replicator.ReplicateAsync(order, manifest, either.Token);
+        }
+        catch (Exception ended) when (!cancellationToken.IsCancellationRequested
+            && ended is OperationCanceledException or System.Threading.Channels.ChannelClosedException)
+        {
+            problem = "the copy did not finish in time";
+        }
+
+        if (problem is null)
+        {
+            _replicated = manifest.Digest;
+        }
+        else
+        {
+            Log.CheckpointNotReplicated(tools.Logger, order.Activity, order.Attempt, problem);
+        }
+    }
+}

@@ -1,0 +1,118 @@
+using Microsoft.Win32.SafeHandles;
+using Swarm.Agent.Execution;
+
+namespace Swarm.Agent.Fabric;
+
+/// <summary>Copies the checkpoint paths of one attempt into the content store, and out of it.</summary>
+internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string> paths, FabricTools tools)
+{
+    private const string CopyName = "checkpoint-copy";
+
+    private Dictionary<string, (FileFacts Facts, OutputFile File)> _stored = [];
+
+    /// <summary>Writes the files of a checkpoint into the working directory, in place of inputs of the same name.</summary>
+    /// <exception cref="SwarmException">No agent holds them, a transfer failed, or the disk is full.</exception>
+    internal async Task RestoreAsync(OutputManifest manifest, CancellationToken cancellationToken)
+    {
+        ManifestFetcher fetcher = new(tools, workspace.Order.Activity.Campaign, null);
+        IReadOnlyList<OutputFile> files = await fetcher.FetchAsync(manifest, cancellationToken);
+        foreach (OutputFile file in files.Where(file => paths.Any(path => RefPath.IsWithin(file.Path, path))))
+        {
+            string target = Beneath.Prepare(workspace.WorkingDir, file.Path);
+            File.Delete(target);
+            await fetcher.CopyAsync(file, target, cancellationToken);
+        }
+    }
+
+    /// <summary>Stores the files as they are now. The stored contents are marked to stay until the log names them.</summary>
+    /// <param name="rereadsAll">Whether to read also the files whose size and times are unchanged.</param>
+    /// <param name="cancellationToken">Ends it.</param>
+    /// <returns>The files; null if the program changed them meanwhile.</returns>
+    internal async Task<IReadOnlyList<OutputFile>?> SnapshotAsync(bool rereadsAll, CancellationToken cancellationToken)
+    {
+        using ContentPins.Use use = tools.Store.Begin();
+        SortedDictionary<string, FoundFile> found = Find();
+        Dictionary<string, (FileFacts Facts, OutputFile File)> stored = [];
+        foreach ((string path, FoundFile file) in found)
+        {
+            OutputFile? known = !rereadsAll && _stored.TryGetValue(path, out (FileFacts Facts, OutputFile File) old)
+                && old.Facts == file.Facts ? old.File : null;
+            if (known is not null)
+            {
+                use.Pin(known.Digest);
+            }
+
+            stored[path] = (file.Facts, known is not null && tools.Store.SizeOf(known.Digest) is not null
+                ? known : await StoreAsync(file, use, cancellationToken) with { Path = path });
+        }
+
+        _stored = stored;
+        if (!Find().SequenceEqual(found))
+        {
+            return null;
+        }
+
+        OutputFile[] files = [.. found.Keys.Select(path => stored[path].File)];
+        Array.ForEach(files, file => tools.Store.MarkUpload(file.Digest));
+        if (files.Length > OutputManifest.MaxInline)
+        {
+            byte[] list = OutputManifest.Encode(files);
+            tools.Store.MarkUpload(Digest.Of(list));
+            await tools.Store.ImportAsync(list, cancellationToken);
+        }
+
+        return files;
+    }
+
+    private SortedDictionary<string, FoundFile> Find()
+    {
+        SortedDictionary<string, FoundFile> found = new(StringComparer.Ordinal);
+        TreeWalk walk = new(workspace.Root, ErrorCode.OutputRejected);
+        foreach (string path in paths)
+        {
+            string start = Path.Combine(workspace.WorkingDir, path);
+            foreach (FoundFile file in FileCalls.FactsOf(start, follow: true) is null ? [] : walk.Files(start))
+            {
+                string name = RefPath.Join(path, file.Below);
+                found[name] = RefPath.IsPlain(name) ? file : throw new SwarmException(
+                    ErrorCode.OutputRejected, $"the path '{Printable.Of(name, 60)}' is too long");
+            }
+        }
+
+        return found;
+    }
+
+    // The program still runs. The file is opened without the advisory lock that .NET takes, which could fail the
+    // program's own lock, and is checked after opening: a folder on its path may have become a link meanwhile.
+    private async Task<OutputFile> StoreAsync(FoundFile file, ContentPins.Use use, CancellationToken cancellationToken)
+    {
+        int descriptor = Libc.Open(file.Path, Libc.ReadOnly | Libc.CloseOnExec | Libc.NonBlocking);
+        using SafeFileHandle source = descriptor >= 0 ? new SafeFileHandle(descriptor, ownsHandle: true)
+            : throw new IOException($"'{Printable.Of(file.Path)}' cannot be read: {Libc.LastError()}");
+        string opened = $"/proc/self/fd/{descriptor}";
+        if (FileCalls.RealPath(opened) != file.Path || FileCalls.FactsOf(opened, follow: true) is not { IsFile: true })
+        {
+            throw new IOException($"'{Printable.Of(file.Path)}' was replaced while it was read");
+        }
+
+        string copy = Path.Combine(workspace.Root, CopyName);
+        try
+        {
+            File.Delete(copy);
+            await using (FileStream target = new(copy, FileMode.CreateNew, FileAccess.Write))
+            {
+                if (!FileCalls.TryClone(source, target.SafeFileHandle))
+                {
+                    await using FileStream content = new(source, FileAccess.Read);
+                    await content.CopyToAsync(target, cancellationToken);
+                }
+            }
+
+            return await tools.Store.TakeAsync(copy, use, cancellationToken) with { Executable = file.Facts.IsExecutable };
+        }
+        finally
+        {
+            File.Delete(copy);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using Swarm.Core;
+using Swarm.Core.Membership;
+
+namespace Swarm.Agent.Fabric;
+
+/// <summary>Has a second agent keep a copy of a checkpoint, so that it survives the loss of this one.</summary>
+/// <param name="tools">The services of the attempt.</param>
+/// <param name="peers">Lists the agents to try for an order, best first.</param>
+internal sealed class CheckpointReplicator(
+    FabricTools tools, Func<RunOrder, CancellationToken, Task<Member[]>> peers)
+{
+    private const int MaxPeers = 3;
+    private const int MaxConcurrent = 8;
+
+    /// <summary>The other live members: permanent ones before pilots, then those that could run the next attempt.</summary>
+    internal static Member[] PeersFor(AgentCore core, Instant now, RunOrder order) =>
+    [
+        .. core.Reading.View.Members
+            .Where(member => member.Agent != core.Self.Agent && !core.Reading.IsSuspected(member.Agent, now))
+            .OrderBy(member => member.Capabilities.EndsMicros != 0)
+            .ThenBy(member => !member.Capabilities.CanRun(member.Agent, order.Spec))
+            .ThenBy(
+                member => Digest.Of(System.Text.Encoding.UTF8.GetBytes($"{order.Activity} {member.Agent}")).ToString(),
+                StringComparer.Ordinal)
+            .Take(MaxPeers),
+    ];
+
+    /// <summary>Copies a checkpoint to the first peer that accepts all of it.</summary>
+    /// <returns>Why no peer did; null if one did, or if there is none.</returns>
+    internal async Task<string?> ReplicateAsync(
+        RunOrder order, OutputManifest manifest, CancellationToken cancellationToken)
+    {
+        Digest[] contents = [.. ContentProtection.NamedBy(manifest, tools.Store.TryOpen).Distinct()];
+        string? problem = null;
+        foreach (Member peer in await peers(order, cancellationToken))
+        {
+            try
+            {
+                await Parallel.ForEachAsync(
+                    contents,
+                    new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrent, CancellationToken = cancellationToken },
+                    (digest, token) => tools.Store.SizeOf(digest) is { } sizeBytes
+                        ? tools.Ports.Peers.KeepAsync(peer.Agent, peer.Endpoint, digest, sizeBytes, token)
+                        : ValueTask.CompletedTask);
+                return null;
+            }
+            catch (SwarmException refusal)
+            {
+                problem = $"{peer.Agent}: {refusal.Message}";
+            }
+        }
+
+        return problem;
+    }
+}

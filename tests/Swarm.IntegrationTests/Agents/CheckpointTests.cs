@@ -1,0 +1,109 @@
+using Swarm.Agent.Fabric;
+using Swarm.Core;
+using Swarm.IntegrationTests.Broker;
+using Swarm.IntegrationTests.Fabric;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Agents;
+
+/// <summary>Attempts that continue from a checkpoint or with raised limits, at whole agents.</summary>
+public sealed class CheckpointTests
+{
+    // The first attempt saves its state and waits; a later one finds the state, must be able to write it, and ends.
+    private const string Resumable = """
+        if [ -e state/step ]; then echo more >> state/step && cp state/step result; exit; fi
+        [ -n "$SAVES" ] && trap 'echo signalled >> state/step; exit 0' TERM
+        mkdir state; echo first > step; mv step state/step
+        sleep 600 & wait
+        """;
+
+    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
+    private static readonly Digest s_first = Digest.Of("first\n"u8);
+
+    [RequiresTool("nats-server")]
+    public async Task The_attempt_after_a_time_limit_continues_from_the_checkpoint()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        ActivitySpec spec = Spec(interval: null, savesOnSignal: true) with
+        {
+            TimeLimit = TimeSpan.FromSeconds(2),
+            Retries = 3,
+            RetryPolicy = new RetryPolicy(TimePercent: 1000),
+        };
+
+        CampaignReading campaign = await swarm["alpha"].RunAsync(Orders.Graph([], spec));
+
+        Assert.Equal("first\nsignalled\nmore\n", swarm["alpha"].Read($"campaigns/{campaign.Graph.Id}/long/result"));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_drained_agent_interrupts_the_activity_and_another_continues_it()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
+        (CampaignGraph graph, LiveAgent first, LiveAgent other) = await StartAsync(swarm, savesOnSignal: true);
+
+        await first.Client.DrainAsync(new Protocol.V1.DrainRequest());
+        await other.EndOfAsync(graph.Id);
+
+        Assert.Equal("first\nsignalled\nmore\n", other.Read($"campaigns/{graph.Id}/long/result"));
+        await other.Store.RemoveSpentAsync(CancellationToken.None);
+        Assert.False(other.Holds(s_first));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_periodic_checkpoint_has_a_protected_copy_that_outlives_its_agent()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
+        (CampaignGraph graph, LiveAgent first, LiveAgent other) = await StartAsync(swarm, savesOnSignal: false);
+        LedgerNeeds needs = new(other.Name, () => other.Agent.Parts.Loop, TimeProvider.System);
+
+        Assert.True(other.Holds(s_first));
+        Assert.Contains(
+            (await needs.AskAsync(CancellationToken.None))!.Manifests, manifest => manifest.Files![0].Digest == s_first);
+
+        await swarm.LoseAsync(first.Name.Text);
+        await other.EndOfAsync(graph.Id);
+        Assert.Equal("first\nmore\n", other.Read($"campaigns/{graph.Id}/long/result"));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_retry_gets_more_memory_and_the_failure_names_the_limit_and_the_peak()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        ActivitySpec grow = Orders.Sh(
+            "grow",
+            "python3 -c 'import os, time; b = b\"x\" * (150 << 20); time.sleep(600 * (os.environ[\"SWARM_ATTEMPT\"] == \"1\"))'")
+            with
+        { Resources = new Resources(1000, 100 << 20) };
+
+        CampaignReading campaign = await swarm["alpha"].RunAsync(Orders.Graph(
+            [], grow with { Retries = 1, RetryPolicy = new RetryPolicy(MemoryPercent: 300) }, grow with { Name = "fixed" }));
+
+        Assert.Equal((ActivityState.Completed, 2), (campaign.Activity(0).State, campaign.Activity(0).Attempt.Number));
+        Assert.Matches(@"\(limit 100 MiB, peak [0-9.]+ MiB\)", campaign.RootCauseMessage);
+    }
+
+    private static ActivitySpec Spec(TimeSpan? interval, bool savesOnSignal) => Orders.Sh("long", Resumable, "result") with
+    {
+        Environment = new Dictionary<string, string> { ["SAVES"] = savesOnSignal ? "yes" : "" },
+        Checkpoint = new CheckpointPolicy(["state"], interval, TimeSpan.FromSeconds(30)),
+    };
+
+    // Returns when both agents have read the first periodic checkpoint from the log.
+    private static async Task<(CampaignGraph Graph, LiveAgent Holder, LiveAgent Other)> StartAsync(
+        LiveSwarm swarm, bool savesOnSignal)
+    {
+        CampaignGraph graph = Orders.Graph([], Spec(TimeSpan.FromSeconds(1), savesOnSignal));
+        (LiveAgent alpha, LiveAgent beta) = (swarm["alpha"], swarm["beta"]);
+        await alpha.SubmitAsync(graph);
+        foreach (LiveAgent agent in (LiveAgent[])[alpha, beta])
+        {
+            await Until.HoldsAsync(
+                () => agent.AskAsync(core => core.Reading.Find(graph.Id)?.Checkpoints.Any() == true), s_limit, "a checkpoint");
+        }
+
+        bool isAtAlpha = await alpha.AskAsync(core => core.Reading.Find(graph.Id)!.Activity(0).Agent) == alpha.Name;
+        return isAtAlpha ? (graph, alpha, beta) : (graph, beta, alpha);
+    }
+}

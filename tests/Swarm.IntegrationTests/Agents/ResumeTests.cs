@@ -1,0 +1,134 @@
+using System.Text;
+using Swarm.Agent.Fabric;
+using Swarm.Core;
+using Swarm.IntegrationTests.Broker;
+using Swarm.IntegrationTests.Execution;
+using Swarm.IntegrationTests.Fabric;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Agents;
+
+/// <summary>Resumed campaigns and repeatable activities at whole agents. Each run adds its name to a journal.</summary>
+public sealed class ResumeTests : IDisposable
+{
+    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
+
+    private readonly TempFolder _folder = new();
+
+    private string Journal => _folder.Below("journal");
+
+    public void Dispose() => _folder.Dispose();
+
+    [RequiresTool("nats-server")]
+    public async Task After_a_script_is_fixed_only_its_activity_runs()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
+        LiveAgent alpha = swarm["alpha"];
+        ActivitySpec[] steps =
+        [
+            Step("sim1", "echo 1 > v", "v") with { Placement = new("alpha") },
+            Step("sim2", "mkdir v; seq 30 | xargs -I N sh -c 'echo 2 > v/N'", "v") with { Placement = new("beta") },
+            Step("plot", "sh plot.sh", "all").Reads("plot.sh") with { Placement = new("alpha") },
+        ];
+        steps[2] = steps[2] with
+        {
+            Inputs = [.. steps[2].Inputs, new(DataRef.Parse("activity://sim1/v"), "a"), new(DataRef.Parse("activity://sim2/v"), "b")],
+        };
+        CampaignReading broken = await alpha.RunAsync(Graph(null, [await PutAsync(alpha, "cta a b/7 > all")], steps));
+        Assert.Equal(ActivityState.Failed, broken.State);
+        Assert.Equal(["plot", "sim1", "sim2"], TakeRuns());
+
+        CarriedFile script = await PutAsync(alpha, "cat a b/7 > all");
+        CampaignReading second = await alpha.RunAsync(Graph(broken, [script], steps));
+
+        Assert.Equal(["plot"], TakeRuns());
+        Assert.Equal("1\n2\n", alpha.Read($"campaigns/{second.Graph.Id}/plot/all"));
+        Assert.Equal($"it failed in {broken.Graph.Id}, and the file 'plot.sh' changed", second.Activity(2).RerunReason);
+        await swarm["beta"].EndOfAsync(second.Graph.Id);
+        Assert.Equal("2\n", swarm["beta"].Read($"campaigns/{second.Graph.Id}/sim2/v/30"));
+
+        // Alpha has read the outputs of beta, so they outlive it.
+        await swarm.LoseAsync("beta");
+        await swarm.GoesOnAsync();
+        CampaignGraph third = Graph(second, [script], steps);
+        await alpha.SubmitAsync(third, allowUnplaceable: true);
+        Assert.Equal(ActivityState.Completed, (await alpha.EndOfAsync(third.Id)).State);
+        Assert.Empty(TakeRuns());
+        Assert.Equal("2\n", alpha.Read($"campaigns/{third.Id}/sim2/v/30"));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task Outside_inputs_and_stored_outputs_are_checked_again()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
+        LiveAgent alpha = swarm["alpha"];
+        string root = alpha.Options.Fabric.Root;
+        File.WriteAllText($"{root}/same", "same");
+        File.WriteAllText($"{root}/edited", "old");
+        ActivitySpec[] steps =
+        [
+            Step("local", "cat edited > x", "x").Reads("alpha://same", "alpha://edited") with { Placement = new("alpha") },
+            Step("remote", "cat edited > x", "x").Reads("alpha://edited") with { Placement = new("beta") },
+            Step("kept", "cat same same > x", "x").Reads("alpha://same") with { Placement = new("beta") },
+            Step("lost", "echo lost > x", "x") with { Placement = new("alpha") },
+        ];
+        CampaignReading first = await alpha.RunAsync(Graph(null, [], steps));
+        TakeRuns();
+        DateTime written = File.GetLastWriteTimeUtc($"{root}/edited");
+        File.WriteAllText($"{root}/edited", "new");
+        File.SetLastWriteTimeUtc($"{root}/edited", written);
+        File.WriteAllText($"{root}/same", "same");
+        FolderRemoval.Remove(alpha.Store.Folders.Content);
+        Directory.CreateDirectory(alpha.Store.Folders.Content);
+
+        CampaignReading second = await alpha.RunAsync(Graph(first, [], steps));
+
+        Assert.Equal(["local", "lost", "remote"], TakeRuns());
+        Assert.Equal(
+            ["the input 'edited' changed", "the input 'edited' changed", "", "no agent holds its outputs any more"],
+            Enumerable.Range(0, 4).Select(i => second.Activity(i).RerunReason));
+        Assert.Equal("new", alpha.Read($"campaigns/{second.Graph.Id}/local/x"));
+    }
+
+    [RequiresTool("nats-server")]
+    public async Task A_repeatable_result_is_reused_while_all_cores_of_its_producer_are_busy()
+    {
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
+        LiveAgent alpha = swarm["alpha"];
+        ActivitySpec sample = Step("sample", "echo 1 > v", "v") with { IsRepeatable = true };
+        await alpha.RunAsync(Graph(null, [], sample with { Placement = new("beta") }));
+        TakeRuns();
+        ActivitySpec busy = Step("busy", "sleep 600") with { Placement = new("beta"), Resources = new Resources(2000) };
+        await alpha.SubmitAsync(Graph(null, [], busy));
+        await Until.HoldsAsync(() => File.Exists(Journal) && File.ReadAllText(Journal) == "busy\n", s_limit, "beta is busy");
+
+        CampaignReading second = await alpha.RunAsync(Graph(null, [], sample, Step("more", "echo 2 > v", "v")));
+
+        Assert.Equal(["busy", "more"], TakeRuns());
+        Assert.True(second.Activity(0).IsReused);
+        await alpha.RunAsync(Graph(null, [], sample with { Placement = new("alpha") }));
+        Assert.Equal(["sample"], TakeRuns());
+    }
+
+    private static CampaignGraph Graph(CampaignReading? resumes, CarriedFile[] files, params ActivitySpec[] steps) =>
+        CampaignGraph.Create(
+            CampaignId.New(), "test", steps, files, new CampaignSettings { ResumeFrom = resumes?.Graph.Id });
+
+    private static async Task<CarriedFile> PutAsync(LiveAgent agent, string script)
+    {
+        byte[] content = Encoding.UTF8.GetBytes(script);
+        await agent.PutAsync(content);
+        return new CarriedFile("plot.sh", content.Length, Digest.Of(content), false);
+    }
+
+    private ActivitySpec Step(string name, string line, params string[] outputs) =>
+        Orders.Sh(name, $"echo {name} >> '{Journal}'; {line}", outputs);
+
+    private string[] TakeRuns()
+    {
+        string[] runs = File.Exists(Journal) ? [.. File.ReadAllLines(Journal).Order(StringComparer.Ordinal)] : [];
+        File.Delete(Journal);
+        return runs;
+    }
+}

@@ -1,0 +1,341 @@
+using Swarm.Core;
+using Swarm.Core.Authorisation;
+using Swarm.Core.Ledger;
+using Swarm.Core.Membership;
+using Swarm.Model;
+using Xunit;
+using static Swarm.Model.ActivityState;
+
+namespace Swarm.UnitTests.Core;
+
+/// <summary>Which earlier results the log offers for reuse, and what follows from the agent's check.</summary>
+public sealed class ResumeTests
+{
+    private readonly FoldedLog _log = new();
+    private readonly MemberKey _a;
+    private readonly MemberKey _b;
+    private readonly MemberKey _c;
+
+    public ResumeTests()
+    {
+        _a = _log.Found("a");
+        (_b, _c) = (_log.Join("b"), _log.Join("c"));
+        _log.Install([_a], _a, _b, _c);
+    }
+
+    public static TheoryData<string> SpecProperties =>
+        [.. typeof(ActivitySpec).GetProperties().Select(property => property.Name)];
+
+    [Fact]
+    public void An_unchanged_activity_is_checked_at_its_holder_without_bids_or_cores()
+    {
+        CampaignRecord first = Submit(null, Step("one"), Step("two", "one"));
+        Run(first, 0, _b);
+
+        CampaignRecord second = Submit(first, Step("one"), Step("two", "one"));
+
+        Assert.Equal((Assigned, _b), (second.Activities[0].State, second.Activities[0].Holder));
+        Assert.Equal(0, _log.Fold.Ledger.HeldMilliCores(_b.Agent));
+        Assert.Equal(new Resources(0), OrderOf(second, 0).Spec.Resources);
+        Confirm(second, 0);
+        Assert.True(_log.News.Changes.First(change => change.State == Completed).Figures!.IsReused);
+        Assert.Empty(_log.News.Ended);
+        Assert.Equal(Queued, second.Activities[1].State);
+        Assert.Equal("it did not complete in c0", second.RerunReason(1));
+    }
+
+    [Theory]
+    [MemberData(nameof(SpecProperties))]
+    public void Every_property_of_an_activity_is_known_to_change_its_result_or_not(string property)
+    {
+        Dictionary<string, string> pair = new() { ["A"] = "b" };
+        ActivitySpec spec = Step("one") with { TimeLimit = TimeSpan.FromHours(1) };
+        (ActivitySpec changed, string reason) = property switch
+        {
+            "Name" => (spec with { Name = "other" }, "c0 has no activity of this name"),
+            "Plugin" => (spec with { Plugin = "shell" }, "the command changed"),
+            "Arguments" => (spec with { Arguments = ["x"] }, "the command changed"),
+            "Options" => (spec with { Options = pair }, "the option 'A' changed"),
+            "Environment" => (spec with { Environment = pair }, "the variable 'A' changed"),
+            "Inputs" => (spec with { Inputs = [Outside] }, "the list of inputs changed"),
+            "Outputs" => (spec with { Outputs = [DataRef.Parse("y")] }, "the declared outputs changed"),
+            "OptionalOutputs" => (spec with { OptionalOutputs = spec.Outputs }, "the declared outputs changed"),
+            "OutputPatterns" => (spec with { OutputPatterns = [new("*.txt")] }, "the declared outputs changed"),
+            "WorkingDirectory" => (
+                spec with { WorkingDirectory = DataRef.Parse("@agentdir/w") }, "the working or output directory changed"),
+            "OutputDirectory" => (
+                spec with { OutputDirectory = DataRef.Parse("o") }, "the working or output directory changed"),
+            "StandardInput" => (spec with { StandardInput = "i" }, "the standard streams changed"),
+            "StandardOutput" => (spec with { StandardOutput = "o" }, "the standard streams changed"),
+            "StandardError" => (spec with { StandardError = "e" }, "the standard streams changed"),
+            "FailurePatterns" => (spec with { FailurePatterns = ["x"] }, "the failure patterns changed"),
+            "Placement" => (spec with { Placement = new("c") }, "it ran on b, and is now placed on 'c'"),
+            "Resources" => (spec with { Resources = new Resources(500) }, ""),
+            "Retries" => (spec with { Retries = 2 }, ""),
+            "RetryPolicy" => (spec with { RetryPolicy = new RetryPolicy(TimePercent: 200) }, ""),
+            "TimeLimit" => (spec with { TimeLimit = null }, ""),
+            "ExpectedTime" => (spec with { ExpectedTime = TimeSpan.FromHours(1) }, ""),
+            "Priority" => (spec with { Priority = 3 }, ""),
+            "Limits" => (spec with { Limits = [new("downloads", 1)] }, ""),
+            "Checkpoint" => (spec with { Checkpoint = new(["state"]) }, ""),
+            "IsRepeatable" => (spec with { IsRepeatable = true }, ""),
+            "IsIntermediate" => (spec with { IsIntermediate = true }, ""),
+            "After" => (spec, ""),
+            _ => throw new InvalidOperationException($"decide whether {property} belongs in the fingerprint"),
+        };
+        CampaignRecord first = Submit(null, spec);
+        Run(first, 0, _b);
+
+        CampaignRecord second = Submit(first, changed);
+
+        Assert.Equal(reason, second.RerunReason(0));
+        Assert.Equal(reason.Length == 0, second.IsReuseCheck(0));
+    }
+
+    [Theory]
+    [InlineData("one", "")]
+    [InlineData("different", "the output of 'one' changed")]
+    public void A_reader_runs_again_only_if_what_it_reads_changed(string content, string reason)
+    {
+        CampaignRecord first = Submit(null, Step("one"), Step("two", "one"));
+        Run(first, 0, _a);
+        Run(first, 1, _a);
+        CampaignRecord second = Submit(first, Step("one") with { Arguments = ["fixed"] }, Step("two", "one"));
+
+        Run(second, 0, _b, content);
+
+        Assert.Equal("the command changed", _log.News.Changes[0].Figures!.RerunReason);
+        Assert.Equal(reason, second.RerunReason(1));
+        Assert.Equal(reason.Length == 0, second.IsReuseCheck(1));
+    }
+
+    [Fact]
+    public void An_activity_runs_again_after_a_dependency_without_data_that_ran_again()
+    {
+        ActivitySpec query = Step("query") with { After = ["load"] };
+        CampaignRecord first = Submit(null, Step("load"), query);
+        Run(first, 0, _a);
+        Run(first, 1, _a);
+
+        CampaignRecord same = Submit(first, Step("load"), query);
+        Confirm(same, 0);
+        CampaignRecord changed = Submit(first, Step("load") with { Arguments = ["fixed"] }, query);
+        Run(changed, 0, _a);
+
+        Assert.True(same.IsReuseCheck(1));
+        Assert.Equal("it runs after 'load', which ran again", changed.RerunReason(1));
+    }
+
+    [Fact]
+    public void A_reader_of_outputs_that_were_made_again_afterwards_is_not_reused_for_the_new_ones()
+    {
+        ActivitySpec[] steps = [Step("one"), Step("early", "one"), Step("late", "one") with { Placement = new("c") }];
+        CampaignRecord first = Submit(null, steps);
+        Run(first, 0, _a, "old");
+        Run(first, 1, _a);
+        _log.Run(first.Graph, 2, _c, new ActivityOutcome.Released(ErrorCode.InputMissing, "gone", 0));
+        Run(first, 0, _b, "new");
+
+        CampaignRecord second = Submit(first, steps);
+        Confirm(second, 0);
+
+        Assert.Equal("the output of 'one' changed", second.RerunReason(1));
+    }
+
+    [Fact]
+    public void A_chain_of_resumed_campaigns_keeps_the_origin_and_passes_over_a_canceled_one()
+    {
+        ActivitySpec step = Step("one") with { Inputs = [Outside] };
+        Provenance provenance = new([Digest.Of([7])], null);
+        CampaignRecord first = Submit(null, step);
+        Run(first, 0, _b, provenance: provenance);
+        CampaignRecord second = Submit(first, step);
+        Confirm(second, 0);
+        CampaignRecord third = Submit(second, step);
+        _log.Read("a", new PoolEvent.CampaignCanceled(third.Graph.Id, ""));
+
+        ReuseCandidate candidate = OrderOf(Submit(third, step), 0).Reuse!;
+
+        Assert.Equal((first.Graph.Id, provenance), (candidate.Activity.Campaign, candidate.Provenance));
+        Assert.Equal(0, third.Reuse.OpenChecks);
+    }
+
+    [Fact]
+    public void Nothing_is_reused_before_protocol_6_but_results_from_then_are_afterwards()
+    {
+        FoldedLog log = new();
+        MemberKey founder = log.Found("a", ProtocolVersion.FoundingLimits);
+        CampaignRecord first = log.Submit(CampaignOwner.Local, null, [Step("one")]);
+        log.Run(first.Graph, 0, new ActivityOutcome.Succeeded(Outputs("one"), RunFigures.None));
+        Assert.False(log.Submit(CampaignOwner.Local, first.Graph.Id, [Step("one")]).IsReuseCheck(0));
+
+        log.Install([founder], log.Join("b"));
+        log.Read("b", new PoolEvent.ProtocolActivated(ProtocolVersion.CampaignControls));
+
+        Assert.Null(log.News.Ignored);
+        Assert.True(log.Submit(CampaignOwner.Local, first.Graph.Id, [Step("one")]).IsReuseCheck(0));
+    }
+
+    [Fact]
+    public void A_result_without_the_digests_of_its_outside_inputs_is_reused_only_if_the_campaign_pins_them()
+    {
+        ActivityInput pinned = ActivityInput.Of(Outside.Ref with { Digest = Digest.Of([1]) });
+        ActivitySpec[] steps = [Step("open") with { Inputs = [Outside] }, Step("pinned") with { Inputs = [pinned] }];
+        CampaignRecord first = Submit(null, steps);
+        Run(first, 0, _b);
+        Run(first, 1, _b);
+
+        CampaignRecord second = Submit(first, steps);
+
+        Assert.Equal("b did not record the digests of its outside inputs", second.RerunReason(0));
+        Assert.True(second.IsReuseCheck(1));
+    }
+
+    [Fact]
+    public void A_declined_check_queues_the_activity_and_costs_it_nothing()
+    {
+        CampaignRecord first = Submit(null, Step("one"));
+        Run(first, 0, _b);
+        CampaignRecord second = Submit(first, Step("one"));
+
+        Answer(second, 0, new ActivityOutcome.Released(ErrorCode.InputMissing, "the input 'x' changed"));
+
+        Assert.Equal((Queued, 0), (second.Activities[0].State, second.Activities[0].Releases));
+        Assert.False(second.IsShunned(0, _b.Agent));
+        Assert.Equal(("the input 'x' changed", null), (second.RerunReason(0), OrderOf(second, 0).Reuse));
+    }
+
+    [Fact]
+    public void A_check_that_answers_with_other_outputs_is_not_believed()
+    {
+        CampaignRecord first = Submit(null, Step("one"));
+        Run(first, 0, _b);
+        CampaignRecord second = Submit(first, Step("one"));
+
+        Answer(second, 0, new ActivityOutcome.Succeeded(Outputs("forged"), RunFigures.None));
+
+        Assert.Equal(Queued, second.Activities[0].State);
+    }
+
+    [Fact]
+    public void When_the_holder_is_lost_another_agent_checks()
+    {
+        CampaignRecord first = Submit(null, Step("one"));
+        Run(first, 0, _b);
+        CampaignRecord second = Submit(first, Step("one"));
+
+        _log.Install([_a, _b, _c], _a, _c);
+
+        Assert.True(second.IsReuseCheck(0));
+        Assert.NotEqual(_b, second.Activities[0].Holder);
+        Assert.Empty(_log.Fold.Ledger.LostWith(new ActivityId(second.Graph.Id, 0)));
+        Confirm(second, 0);
+        Assert.Equal(Completed, second.State);
+    }
+
+    [Fact]
+    public void Intermediate_outputs_are_looked_for_only_when_a_reader_has_to_run()
+    {
+        ActivitySpec make = Step("make") with { IsIntermediate = true };
+        CampaignRecord first = Submit(null, make, Step("use", "make"));
+        Run(first, 0, _b);
+        Run(first, 1, _b);
+
+        CampaignRecord same = Submit(first, make, Step("use", "make"));
+        Assert.False(OrderOf(same, 0).Reuse!.NeedsOutputs);
+        Confirm(same, 0);
+        Confirm(same, 1);
+        Assert.Equal(Completed, same.State);
+
+        CampaignRecord changed = Submit(same, make, Step("use", "make") with { Arguments = ["fixed"] });
+        Confirm(changed, 0);
+        Assert.Equal(Created, changed.Activities[1].State);
+        Assert.True(OrderOf(changed, 0).Reuse!.NeedsOutputs);
+        Answer(changed, 0, new ActivityOutcome.Released(ErrorCode.InputMissing, "gone"));
+        Run(changed, 0, _a);
+        Assert.Equal((false, Queued), (changed.IsReused(0), changed.Activities[1].State));
+    }
+
+    [Fact]
+    public void Only_a_bounded_number_of_checks_is_open_at_a_time()
+    {
+        ActivitySpec[] steps = [.. Enumerable.Range(0, ReuseQueue.MaxOpen + 2).Select(i => Step($"s{i}"))];
+        CampaignRecord first = Submit(null, steps);
+        Array.ForEach([.. Enumerable.Range(0, steps.Length)], i => Run(first, i, _b));
+
+        CampaignRecord second = Submit(first, steps);
+        Assert.Equal(ReuseQueue.MaxOpen, second.Count(Assigned));
+        Array.ForEach([.. Enumerable.Range(0, steps.Length)], i => Confirm(second, i));
+
+        Assert.Equal(Completed, second.State);
+    }
+
+    [Fact]
+    public void Results_of_another_owner_are_never_reused()
+    {
+        ActivitySpec step = Step("one") with { IsRepeatable = true };
+        CampaignRecord first = Submit(null, step);
+        Run(first, 0, _b, provenance: new Provenance([], Digest.Of([1])));
+
+        Assert.False(Submit(new CampaignOwner("bob", []), first, step).IsReuseCheck(0));
+        Assert.True(Submit(null, step).IsReuseCheck(0));
+    }
+
+    [Fact]
+    public void A_repeatable_result_is_offered_under_any_name_if_its_producer_satisfies_the_placement()
+    {
+        ActivitySpec step = Step("one") with { IsRepeatable = true };
+        Run(Submit(null, step), 0, _b, provenance: new Provenance([], Digest.Of([1])));
+
+        CampaignRecord second = Submit(
+            null,
+            step with { Name = "renamed" },
+            step with { Name = "here", Placement = new("b") },
+            step with { Name = "elsewhere", Placement = new("c") },
+            step with { Name = "ordinary", IsRepeatable = false });
+
+        Assert.Equal([true, true, false, false], Enumerable.Range(0, 4).Select(second.IsReuseCheck));
+        Assert.True(OrderOf(second, 0).Reuse!.ChecksHost);
+    }
+
+    private static ActivityInput Outside => ActivityInput.Of(DataRef.Parse("a://reference"));
+
+    private static ActivitySpec Step(string name, params string[] reads) => new()
+    {
+        Name = name,
+        Plugin = "noop",
+        Outputs = [new DataRef.Relative("x")],
+        Inputs = [.. reads.Select(producer => new ActivityInput(new DataRef.Output(producer, "x"), producer))],
+    };
+
+    private static OutputManifest Outputs(string content) =>
+        OutputManifest.Of([new OutputFile("x", 1, Digest.Of(System.Text.Encoding.UTF8.GetBytes(content)), false)]);
+
+    private CampaignRecord Submit(CampaignRecord? resumes, params ActivitySpec[] activities) =>
+        Submit(CampaignOwner.Local, resumes, activities);
+
+    private CampaignRecord Submit(CampaignOwner owner, CampaignRecord? resumes, params ActivitySpec[] activities) =>
+        _log.Submit(owner, resumes?.Graph.Id, activities);
+
+    private RunOrder OrderOf(CampaignRecord campaign, int index) =>
+        campaign.OrderOf(index, campaign.Activities[index].Attempt, _log.Fold.View);
+
+    private void Run(
+        CampaignRecord campaign, int index, MemberKey agent, string? content = null, Provenance? provenance = null)
+    {
+        (ActivityId activity, Attempt attempt) = _log.Give(campaign.Graph, index, agent);
+        ActivityOutcome.Succeeded outcome = new(Outputs(content ?? campaign.Spec(index).Name), RunFigures.None);
+        _log.Read(
+            agent.Agent.Text,
+            new PoolEvent.Finished(agent, [new RunResult(activity, attempt, outcome) { Provenance = provenance }]));
+        Assert.Empty(_log.News.Refused);
+    }
+
+    private void Confirm(CampaignRecord campaign, int index) =>
+        Answer(campaign, index, new ActivityOutcome.Succeeded(OrderOf(campaign, index).Reuse!.Outputs, RunFigures.None));
+
+    private void Answer(CampaignRecord campaign, int index, ActivityOutcome outcome) => _log.End(
+        (new ActivityId(campaign.Graph.Id, index), campaign.Activities[index].Attempt),
+        campaign.Activities[index].Holder,
+        outcome);
+}
