@@ -24,6 +24,7 @@ unset MSBUILDDISABLENODEREUSE UseSharedCompilation
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 # Hundreds of short-lived processes start faster without profiling and without remapping each page of compiled code.
 export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0
+export VSTEST_CONNECTION_TIMEOUT=900   # a test host of the lowest priority is slow to start
 simulator_gen0=0x4000000   # what a simulation allocates dies young
 lanes=$(nproc)             # test classes that run at a time
 results=$PWD/artifacts/test-results
@@ -109,14 +110,18 @@ if [ $fast = yes ]; then
   finish UnitTests
 else
   # An agent takes two seconds of CPU to start, and the agents' timeouts are real. So the end-to-end tests share the
-  # machine only with work of the lowest priority, which fills the time in which they wait.
+  # machine with work of the lowest priority, which fills the time in which they wait: the simulations, the linters and
+  # the builds of the installation tests. None of these has a deadline.
   start_tests EndToEndTests 0 EndToEndTests "$lanes" 'FullyQualifiedName!~EndToEndTests.Installation.'
+  start_tests InstallationTests 0 EndToEndTests 1 'FullyQualifiedName~EndToEndTests.Installation.'
+  DOTNET_GCgen0size=$simulator_gen0 start_tests CoreTests 19 UnitTests 1 'FullyQualifiedName~UnitTests.Core.'
   start lint 19 scripts/lint.sh
   finish EndToEndTests
-  start_tests IntegrationTests 0 IntegrationTests "$lanes"
-  start_tests InstallationTests 0 EndToEndTests 1 'FullyQualifiedName~EndToEndTests.Installation.'
-  DOTNET_GCgen0size=$simulator_gen0 start_tests UnitTests 0 UnitTests 1
-  finish IntegrationTests UnitTests InstallationTests lint
+
+  # Many integration tests wait for Slurm or a server, so more of them run at a time.
+  start_tests IntegrationTests 0 IntegrationTests $((lanes + 1))
+  start_tests UnitTests 0 UnitTests 1 'FullyQualifiedName!~UnitTests.Core.'
+  finish IntegrationTests UnitTests CoreTests InstallationTests lint
 fi
 
 scripts/sum-trx.sh "$results" "$broken"

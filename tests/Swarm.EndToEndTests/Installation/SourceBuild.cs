@@ -18,6 +18,9 @@ public sealed class SourceBuild : IAsyncLifetime
 {
     internal static readonly TimeSpan Limit = TimeSpan.FromMinutes(12);
 
+    // The builds have the lowest priority, so that they do not delay the agents of the tests beside them.
+    private static readonly TimeSpan s_buildLimit = TimeSpan.FromMinutes(40);
+
     private TestHome Home { get; } = new();
 
     /// <summary>The prefix of <c>install.sh</c>, which ran twice.</summary>
@@ -103,12 +106,12 @@ public sealed class SourceBuild : IAsyncLifetime
             .Where(name => name.StartsWith("GIT_", StringComparison.Ordinal))
             .Select(name => KeyValuePair.Create(name, (string?)null));
         await using ChildProgram program = ChildProgram.Start(
-            ["env", "--", .. command],
+            ["nice", "-n", "19", "env", "--", .. command],
             [
                 .. Ambient.Variables, .. Compiler, .. inherited, new("GIT_CONFIG_GLOBAL", "/dev/null"),
                 new("GIT_CONFIG_NOSYSTEM", "1"), new("XDG_STATE_HOME", Home.File("state")),
             ],
             folder);
-        return (await program.WaitAsync(Limit)).Well().Output.Trim();
+        return (await program.WaitAsync(s_buildLimit)).Well().Output.Trim();
     }
 }
