@@ -313,6 +313,11 @@ internal sealed class CampaignLedger
         if (campaign.IsReuseCheck(index))
         {
             _moves.EndCheck(campaign, index, result.Outcome, news);
+            if (campaign.Activities[index].State == ActivityState.Completed)
+            {
+                _losses.Forget(campaign, index);
+            }
+
             _moves.EndIfFinal(campaign, news);
             return;
         }

@@ -343,8 +343,9 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
 
     private void NextAttempt(CampaignRecord campaign, int index, Reason reason, FoldNews news)
     {
+        ref ActivityRecord record = ref campaign.Activities[index];
         Tell(campaign, index, ActivityState.Created, news, reason);
-        campaign.Activities[index].Attempt = campaign.Activities[index].Attempt.Next;
+        record.Attempt = record.Attempt.Next;
         campaign.Set(index, ActivityState.Created);
     }
 
