@@ -88,7 +88,7 @@ public abstract record DataRef
         /// <inheritdoc/>
         public override string BaseName => RefPath.BaseName(Path);
 
-        /// <summary>A text without blanks, so that it may stand in a command line.</summary>
+        /// <summary>The activity's name percent-encoded, and the path as it is.</summary>
         public override string ToString() =>
             RefPath.Join($"{ActivityScheme}://{System.Uri.EscapeDataString(Activity)}", Path) + Told;
     }
@@ -147,9 +147,11 @@ public abstract record DataRef
     {
         if (scheme.Equals(ActivityScheme, StringComparison.OrdinalIgnoreCase))
         {
-            int slash = rest.IndexOf('/');
-            string activity = System.Uri.UnescapeDataString(slash < 0 ? rest : rest[..slash]);
-            return new Output(activity, slash < 0 ? "" : RefPath.Normalize(rest[(slash + 1)..], text));
+            // After a third '/' the path is percent-encoded too, so that any file name can stand in a command line.
+            bool isEncoded = rest.StartsWith('/');
+            string[] parts = rest[(isEncoded ? 1 : 0)..].Split('/', 2);
+            string below = parts.Length == 1 ? "" : isEncoded ? System.Uri.UnescapeDataString(parts[1]) : parts[1];
+            return new Output(System.Uri.UnescapeDataString(parts[0]), RefPath.Normalize(below, text));
         }
 
         if (scheme.Length == 0)

@@ -16,6 +16,11 @@ public sealed record OutputManifest(Digest Digest, int Count, long TotalBytes, I
     /// <summary>The most files that are named in the log itself.</summary>
     public const int MaxInline = 24;
 
+    // The flags that end an entry. Release 0.1.0 knows only the first, so the others need protocol 6.
+    private const byte ExecutableFlag = 1;
+    private const byte DirectoryFlag = 2;
+    private const byte WriteOrderFlag = 4;
+
     /// <summary>A manifest of nothing.</summary>
     public static OutputManifest Empty { get; } = Of([]);
 
@@ -44,7 +49,13 @@ public sealed record OutputManifest(Digest Digest, int Count, long TotalBytes, I
             BinaryPrimitives.WriteInt64BigEndian(number, file.SizeBytes);
             bytes.Write(number);
             bytes.Write(file.Digest.ToArray());
-            bytes.WriteByte(file.Executable ? (byte)1 : (byte)0);
+            bytes.WriteByte((byte)((file.Executable ? ExecutableFlag : 0) | (file.IsDirectory ? DirectoryFlag : 0)
+                | (file.WriteOrder != 0 ? WriteOrderFlag : 0)));
+            if (file.WriteOrder != 0)
+            {
+                BinaryPrimitives.WriteInt32BigEndian(number, file.WriteOrder);
+                bytes.Write(number[..4]);
+            }
         }
 
         return bytes.ToArray();
@@ -72,16 +83,27 @@ public sealed record OutputManifest(Digest Digest, int Count, long TotalBytes, I
             }
 
             ReadOnlySpan<byte> rest = bytes[(4 + length)..];
+            byte flags = rest[AfterPath - 1];
+            int end = AfterPath + ((flags & WriteOrderFlag) != 0 ? 4 : 0);
+            if (flags > (ExecutableFlag | DirectoryFlag | WriteOrderFlag) || rest.Length < end)
+            {
+                throw new FormatException("the bytes are no output manifest");
+            }
+
             if (--skip < 0)
             {
                 files.Add(new OutputFile(
                     Encoding.UTF8.GetString(bytes.Slice(4, length)),
                     BinaryPrimitives.ReadInt64BigEndian(rest),
                     new Digest(rest.Slice(8, Digest.SizeBytes)),
-                    rest[AfterPath - 1] != 0));
+                    (flags & ExecutableFlag) != 0)
+                {
+                    IsDirectory = (flags & DirectoryFlag) != 0,
+                    WriteOrder = end > AfterPath ? BinaryPrimitives.ReadInt32BigEndian(rest[AfterPath..]) : 0,
+                });
             }
 
-            bytes = rest[AfterPath..];
+            bytes = rest[end..];
         }
 
         return files;

@@ -101,12 +101,24 @@ public static class ModelCodec
         SizeBytes = (ulong)file.SizeBytes,
         Digest = Encode(file.Digest),
         Executable = file.Executable,
+        IsDirectory = file.IsDirectory,
+        WriteOrder = file.WriteOrder,
     };
 
     /// <summary>From the wire.</summary>
     /// <exception cref="FormatException">Its path is not plain, or its size or digest is impossible.</exception>
-    public static OutputFile Decode(V1.OutputFile wire) =>
-        new(PlainPath(wire.Path), Size(wire.SizeBytes), Decode(wire.Digest), wire.Executable);
+    public static OutputFile Decode(V1.OutputFile wire)
+    {
+        OutputFile file = new(PlainPath(wire.Path), Size(wire.SizeBytes), Decode(wire.Digest), wire.Executable)
+        {
+            IsDirectory = wire.IsDirectory,
+            WriteOrder = wire.WriteOrder,
+        };
+        return file.WriteOrder >= 0 && (!file.IsDirectory || file == OutputFile.EmptyDirectory(file.Path))
+            ? file
+            : throw new FormatException(
+                $"'{Printable.Of(file.Path)}' has a negative write order, or is a folder with content");
+    }
 
     /// <summary>From the wire.</summary>
     /// <exception cref="FormatException">Its path is not plain, or its size or digest is impossible.</exception>
