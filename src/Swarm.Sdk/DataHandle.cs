@@ -28,8 +28,9 @@ public sealed class DataHandle
         _client.LocateAsync(Reference, cancellationToken);
 
     /// <summary>
-    /// Fetches it. A single file is saved as <paramref name="path"/>, or into it if that is a folder; several files are
-    /// saved below <paramref name="path"/>. A file appears under its name only when it is whole and verified.
+    /// Fetches it. A single file is saved as <paramref name="path"/>, or into it if that is a folder; a folder or
+    /// several files are saved below <paramref name="path"/>. A file appears under its name only when it is whole and
+    /// verified.
     /// </summary>
     /// <param name="path">The file or folder to write.</param>
     /// <param name="cancellationToken">Gives up; nothing half-written stays.</param>
@@ -40,6 +41,17 @@ public sealed class DataHandle
     /// <exception cref="IOException">It cannot be written.</exception>
     public Task<IReadOnlyList<string>> SaveAsAsync(string path, CancellationToken cancellationToken = default) =>
         new Download(_client, Reference).SaveAsync(path, cancellationToken);
+
+    /// <summary>
+    /// Fetches it into a folder: every file and empty folder is saved under its own path, also if there is only one.
+    /// </summary>
+    /// <param name="folder">The folder; it is created if it is missing.</param>
+    /// <param name="cancellationToken">Gives up; nothing half-written stays.</param>
+    /// <returns>The files that were written, by their full paths.</returns>
+    /// <exception cref="SwarmException">It is unknown, no agent has it, or its digest is wrong.</exception>
+    /// <exception cref="IOException">It cannot be written.</exception>
+    public Task<IReadOnlyList<string>> SaveIntoAsync(string folder, CancellationToken cancellationToken = default) =>
+        new Download(_client, Reference).SaveIntoAsync(folder, cancellationToken);
 
     /// <summary>What it is called.</summary>
     public override string ToString() => Reference;

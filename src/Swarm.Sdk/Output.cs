@@ -18,6 +18,12 @@ public sealed class Output
     /// <param name="name">A path below the working directory of the activity that reads it.</param>
     public Input As(string name) => new(ToString(), name);
 
-    /// <summary>The reference as text: <c>activity://name</c>, without blanks.</summary>
-    public override string ToString() => _reference.ToString();
+    /// <summary>The same, shared instead of copied: see <see cref="Input.ReadOnly"/>.</summary>
+    public Input ReadOnly() => Input.FromOutput(this).ReadOnly();
+
+    /// <summary>
+    /// The reference as text, such as <c>activity://name/path</c>. It has no character that a command line treats
+    /// specially: a path with such characters is percent-encoded, and decoded when the campaign is dispatched.
+    /// </summary>
+    public override string ToString() => Authoring.OutputMentions.TextOf(_reference);
 }

@@ -1,3 +1,5 @@
+using Swarm.Sdk.Views;
+
 namespace Swarm.Sdk.Wire;
 
 /// <summary>
@@ -6,44 +8,95 @@ namespace Swarm.Sdk.Wire;
 internal sealed class Download(SwarmClient client, string reference)
 {
     private const int MaxPieceBytes = 16 << 20;
+    private const int MaxNameInTemporary = 40;
 
     /// <summary>Saves what the reference means; see <see cref="DataHandle.SaveAsAsync"/>.</summary>
     internal async Task<IReadOnlyList<string>> SaveAsync(string path, CancellationToken cancellationToken)
     {
-        IReadOnlyList<OutputFile> files = (await client.LocateAsync(reference, cancellationToken)
-            .ConfigureAwait(false)).Files;
-        if (files.Count == 0)
+        DataPlaces places = await LocateAsync(cancellationToken).ConfigureAwait(false);
+        if (places is not { Files: [{ } file], EmptyDirectories.Count: 0 } || NamesFolderOf(file))
         {
-            throw new SwarmException(
-                ErrorCode.InputMissing, $"Nothing is known of '{reference}'. See what there is with 'swarm campaign "
-                    + "show'.");
+            return await SaveAllAsync(places, path, cancellationToken).ConfigureAwait(false);
         }
 
         string full = Path.GetFullPath(path);
-        bool isFolder = files.Count > 1 || Directory.Exists(full) || path.EndsWith('/');
-        List<string> written = [];
-        foreach (OutputFile file in files)
-        {
-            string target = isFolder ? Path.Combine(full, Within(files, file)) : full;
-            await SaveOneAsync(file, target, cancellationToken).ConfigureAwait(false);
-            written.Add(target);
-        }
-
-        return written;
+        string target = Directory.Exists(full) || path.EndsWith('/')
+            ? Path.Combine(full, Path.GetFileName(Below(full, file.Path))) : full;
+        await SaveOneAsync(file, target, cancellationToken).ConfigureAwait(false);
+        return [target];
     }
 
-    /// <summary>Where a file goes below the folder; the path comes from elsewhere and may not leave it.</summary>
-    private static string Within(IReadOnlyList<OutputFile> files, OutputFile file)
+    /// <summary>Saves what the reference means; see <see cref="DataHandle.SaveIntoAsync"/>.</summary>
+    internal async Task<IReadOnlyList<string>> SaveIntoAsync(string folder, CancellationToken cancellationToken) =>
+        await SaveAllAsync(await LocateAsync(cancellationToken).ConfigureAwait(false), folder, cancellationToken)
+            .ConfigureAwait(false);
+
+    /// <summary>Where an entry goes below the folder; the path comes from elsewhere and may not leave it.</summary>
+    private static string Below(string folder, string path) => Path.Combine(folder, RefPath.Normalize(path, path));
+
+    private async Task<DataPlaces> LocateAsync(CancellationToken cancellationToken)
     {
-        string path = RefPath.Normalize(file.Path, file.Path);
-        return files.Count > 1 ? path : RefPath.BaseName(path);
+        DataPlaces places = await client.LocateAsync(reference, cancellationToken).ConfigureAwait(false);
+        return places.Files.Count + places.EmptyDirectories.Count > 0 ? places : throw new SwarmException(
+            ErrorCode.InputMissing,
+            $"Nothing is known of '{reference}'. See what there is with 'swarm campaign show'.");
+    }
+
+    private bool NamesFolderOf(OutputFile file)
+    {
+        string path = !reference.Contains("://", StringComparison.Ordinal)
+            && reference.Split('/', 3) is [_, _, { } below] ? below.TrimEnd('/') : "";
+        return file.Path.Contains('/') && file.Path != path && RefPath.IsWithin(file.Path, path);
+    }
+
+    // Files are saved in the order in which they were written, and those of one rank get the same time.
+    private async Task<IReadOnlyList<string>> SaveAllAsync(
+        DataPlaces places, string folder, CancellationToken cancellationToken)
+    {
+        string full = Path.GetFullPath(folder);
+        foreach (string directory in places.EmptyDirectories)
+        {
+            Directory.CreateDirectory(Below(full, directory));
+        }
+
+        DateTime earlier = DateTime.MinValue;
+        foreach (IGrouping<int, OutputFile> rank
+            in places.Files.GroupBy(file => file.WriteOrder).OrderBy(one => one.Key))
+        {
+            DateTime? time = null;
+            foreach (OutputFile file in rank)
+            {
+                string target = Below(full, file.Path);
+                await SaveOneAsync(file, target, cancellationToken).ConfigureAwait(false);
+                time ??= new DateTime(
+                    Math.Max(File.GetLastWriteTimeUtc(target).Ticks, earlier.Ticks + TimeSpan.TicksPerMicrosecond),
+                    DateTimeKind.Utc);
+                SetTime(target, earlier = time.Value);
+            }
+        }
+
+        return [.. places.Files.Select(file => Below(full, file.Path))];
+    }
+
+    private static void SetTime(string path, DateTime time)
+    {
+        try
+        {
+            File.SetLastWriteTimeUtc(path, time);
+        }
+        catch (Exception unsupported) when (unsupported is IOException or UnauthorizedAccessException)
+        {
+            // Some network file systems refuse this. The order of saving still orders files of different ranks.
+        }
     }
 
     private async Task SaveOneAsync(OutputFile file, string target, CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-        string temporary = Path.Combine(
-            Path.GetDirectoryName(target)!, $".{Path.GetFileName(target)}.{Guid.NewGuid():N}.part");
+
+        // The temporary name must fit where the file's own name has the greatest length.
+        string name = string.Concat(Path.GetFileName(target).EnumerateRunes().Take(MaxNameInTemporary));
+        string temporary = Path.Combine(Path.GetDirectoryName(target)!, $".{name}.{Guid.NewGuid():N}.part");
         try
         {
             // Written through, in long pieces: a flush to the disk would not tell when the disk fails to keep it.
