@@ -48,6 +48,9 @@ public sealed class ActivityContext
     /// <summary>The variables for its programs: the agent's allow-list, Swarm's own and the activity's.</summary>
     public required IReadOnlyDictionary<string, string> Environment { get; init; }
 
+    /// <summary>The file that its program reads as standard input; null for none.</summary>
+    public string? StandardInputPath { get; init; }
+
     /// <summary>Where what its program says on standard output is kept.</summary>
     public required string OutputLogPath { get; init; }
 
@@ -87,4 +90,13 @@ public sealed class ActivityContext
     /// <see cref="IActivityPlugin.AbandonAsync"/>. A plugin that does not ask ends everything.
     /// </summary>
     public Func<bool> TryLeaveRunning { get; init; } = () => false;
+
+    /// <summary>A program with the activity's files for standard streams, and its failure patterns.</summary>
+    public ProcessSpec WithStreams(ProcessSpec process) => process with
+    {
+        InputPath = StandardInputPath ?? process.InputPath,
+        OutputFile = Spec.StandardOutput,
+        ErrorFile = Spec.StandardError,
+        FailurePatterns = Spec.FailurePatterns,
+    };
 }

@@ -49,6 +49,20 @@ public interface IActivityPlugin
     bool NeedsFolder(ActivitySpec activity) => true;
 
     /// <summary>
+    /// The stream settings that it applies to an activity, usually by <see cref="ActivityContext.WithStreams"/>.
+    /// </summary>
+    StreamFeatures StreamsOf(ActivitySpec activity) => StreamFeatures.None;
+
+    /// <summary>
+    /// Whether only the programs that it starts read an activity's inputs. Read-only inputs may then be symbolic links,
+    /// or mounts that only programs of <see cref="ActivityContext.Processes"/> see.
+    /// </summary>
+    bool SharesInputs(ActivitySpec activity) => false;
+
+    /// <summary>The default for <c>OMP_NUM_THREADS</c> and similar variables: each program's whole cores.</summary>
+    int ThreadsPerProgram(ActivitySpec activity) => Math.Max(1, (int)activity.Resources.Cores);
+
+    /// <summary>
     /// Makes ready what an attempt needs beside its inputs, such as an environment; it is not yet running, and no time
     /// limit counts. An outcome other than <see cref="PluginOutcome.Done"/> ends the attempt.
     /// </summary>

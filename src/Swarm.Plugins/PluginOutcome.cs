@@ -4,7 +4,7 @@ namespace Swarm.Plugins;
 
 /// <summary>How a plugin's run of an attempt ended.</summary>
 /// <param name="Code"><see cref="ErrorCode.None"/> when it ended well.</param>
-/// <param name="Message">Why it failed, in one line, with the last lines of what the program said.</param>
+/// <param name="Message">Why it failed: a summary line, then the last lines of the program's output.</param>
 public sealed record PluginOutcome(ErrorCode Code, string Message)
 {
     /// <summary>It ended well.</summary>

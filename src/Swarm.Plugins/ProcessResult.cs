@@ -18,4 +18,7 @@ public sealed record ProcessResult(ProcessEnd End, int ExitCode, string OutputTa
     /// Whether the file for its standard output lacks some of it: it was longer than is kept, or the disk was full.
     /// </summary>
     public bool IsOutputCut { get; init; }
+
+    /// <summary>If it exited with 0 and a line matched a failure pattern: the stream, pattern and line.</summary>
+    public string? FailureMatch { get; init; }
 }

@@ -28,4 +28,15 @@ public sealed record ProcessSpec
 
     /// <summary>The file that gets its standard error; null keeps only the tail.</summary>
     public string? ErrorPath { get; init; }
+
+    /// <summary>
+    /// A file below the working directory that gets all of its standard output, instead of <see cref="OutputPath"/>.
+    /// </summary>
+    public string? OutputFile { get; init; }
+
+    /// <summary>The same for its standard error; it may be the same file.</summary>
+    public string? ErrorFile { get; init; }
+
+    /// <summary>Regular expressions for lines of both streams: see <see cref="ProcessResult.FailureMatch"/>.</summary>
+    public IReadOnlyList<string> FailurePatterns { get; init; } = [];
 }

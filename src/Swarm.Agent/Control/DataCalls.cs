@@ -84,14 +84,24 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
         {
             // Who else holds content is known only by asking for it, and asking brings it here.
             OutputFile file = await ResolveAsync(request.Reference, caller, cancellationToken);
-            reply.Files.Add(ModelCodec.Encode(file));
-            reply.Locations.Add(Location(parts.Facts.Agent, file.Digest, file.SizeBytes));
+            IReadOnlyList<OutputFile>? folder = await FolderAtAsync(request.Reference, file, cancellationToken);
+            reply.EmptyDirectories.AddRange(folder?.Where(one => one.IsDirectory).Select(one => one.Path) ?? []);
+            foreach (OutputFile one in folder?.Where(one => !one.IsDirectory) ?? [file])
+            {
+                reply.Files.Add(ModelCodec.Encode(one));
+                if (folder is null || SizeHere(one.Digest) is not null)
+                {
+                    reply.Locations.Add(Location(parts.Facts.Agent, one.Digest, one.SizeBytes));
+                }
+            }
+
             return reply;
         }
 
         (AgentId? agent, IReadOnlyList<OutputFile> files) =
             await FindOutputAsync(request.Reference, caller, cancellationToken);
-        foreach (OutputFile file in files)
+        reply.EmptyDirectories.AddRange(files.Where(file => file.IsDirectory).Select(file => file.Path));
+        foreach (OutputFile file in files.Where(file => !file.IsDirectory))
         {
             reply.Files.Add(ModelCodec.Encode(file));
             if (agent is { } made)
@@ -134,6 +144,33 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
         SizeBytes = (ulong)sizeBytes,
     };
 
+    // An agent offers a folder as a list of its files; null if the reference names a file.
+    private async Task<IReadOnlyList<OutputFile>?> FolderAtAsync(
+        string reference, OutputFile content, CancellationToken cancellationToken)
+    {
+        await using Stream? list =
+            reference.Contains("://", StringComparison.Ordinal) ? parts.Store.TryOpen(content.Digest) : null;
+        try
+        {
+            return list is not null && await FolderList.ReadAsync(list, cancellationToken) is { } files
+                ? [.. files.DefaultIfEmpty(OutputFile.EmptyDirectory(""))
+                    .Select(file => file with { Path = RefPath.Join(content.Path, file.Path) })]
+                : null;
+        }
+        catch (FormatException bad)
+        {
+            throw new SwarmException(
+                ErrorCode.InputMissing, $"the list of '{Printable.Of(reference)}' is unusable: {bad.Message}", bad);
+        }
+    }
+
+    // Also of a file that this agent offers in place, outside its store.
+    private long? SizeHere(Digest digest)
+    {
+        using Stream? content = parts.Store.TryOpen(digest) ?? parts.Fabric.Outside.TryOpen(digest);
+        return content?.Length;
+    }
+
     private async Task<string> KeepSafeAsync(Digest digest, long sizeBytes, CancellationToken cancellationToken)
     {
         if (sizeBytes > ContentNeeds.MaxInBrokerBytes)
@@ -174,12 +211,14 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
         }
 
         (_, IReadOnlyList<OutputFile> files) = await FindOutputAsync(reference, caller, cancellationToken);
+        files = [.. files.Where(file => !file.IsDirectory)];
         return files.Count == 1
             ? await HereAsync(files[0], reference, cancellationToken)
             : throw new SwarmException(
                 ErrorCode.BadReference,
-                $"'{Printable.Of(reference)}' names {files.Count} files; name one of them: "
-                + string.Join(", ", files.Take(10).Select(file => file.Path)));
+                files.Count == 0 ? $"'{Printable.Of(reference)}' is an empty folder; fetch it with 'swarm data get'"
+                : $"'{Printable.Of(reference)}' names {files.Count} files; name one of them: "
+                    + string.Join(", ", files.Take(10).Select(file => file.Path)));
     }
 
     private async Task RequireReadableAsync(
@@ -209,7 +248,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
 
     private async Task<OutputFile> HereAsync(OutputFile file, string reference, CancellationToken cancellationToken)
     {
-        if (parts.Store.SizeOf(file.Digest) is null)
+        if (SizeHere(file.Digest) is null)
         {
             FetchOutcome fetched = await parts.Fabric.FetchAsync(file.Digest, file.SizeBytes, cancellationToken);
             if (!fetched.IsHere)
@@ -218,7 +257,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
             }
         }
 
-        return file with { SizeBytes = parts.Store.SizeOf(file.Digest) ?? file.SizeBytes };
+        return file with { SizeBytes = SizeHere(file.Digest) ?? file.SizeBytes };
     }
 
     private async Task<(AgentId? Agent, IReadOnlyList<OutputFile> Files)> FindOutputAsync(
@@ -242,7 +281,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
                 return (campaign.Graph.Activities[index].Name, campaign.Activity(index));
             },
             cancellationToken);
-        string path = words.Length > 2 ? words[2] : "";
+        string path = words.Length > 2 ? words[2].TrimEnd('/') : "";
         IReadOnlyList<OutputFile> all = await _outputs.FilesAsync(activity.Outputs, cancellationToken);
         IReadOnlyList<OutputFile> files = RefPath.Meant(all, file => file.Path, path);
         return files.Count > 0

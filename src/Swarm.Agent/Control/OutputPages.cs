@@ -31,7 +31,7 @@ internal sealed class OutputPages(ControlParts parts)
             // What an agent says that it made is its own word; only what was declared has a place.
             ActivitySpec spec = campaign.Graph.Activities[index];
             ActivityReading activity = campaign.Activity(index);
-            int count = spec.Outputs.Count > 0 ? activity.Outputs?.Count ?? 0 : 0;
+            int count = spec.Outputs.Count + spec.OutputPatterns.Count > 0 ? activity.Outputs?.Count ?? 0 : 0;
             if (before >= count)
             {
                 before -= count;
@@ -74,7 +74,7 @@ internal sealed class OutputPages(ControlParts parts)
                 await BringAsync(left.Activity.Outputs!, either.Token);
                 IReadOnlyList<OutputFile> files = await FilesAsync(
                     left.Activity.Outputs, cancellationToken, left.Skip, left.Take);
-                shown.AddRange(files.Select(file => Show(page.Campaign, left, file)));
+                shown.AddRange(files.Where(file => !file.IsDirectory).Select(file => Show(page.Campaign, left, file)));
             }
             catch (Exception missing) when (missing is SwarmException or OperationCanceledException)
             {
@@ -128,7 +128,8 @@ internal sealed class OutputPages(ControlParts parts)
     private V1.PublishedOutput Show(CampaignId campaign, LeftOutputs left, OutputFile file)
     {
         string first = file.Path.Split('/')[0];
-        DataRef declared = left.Spec.Outputs.FirstOrDefault(output => output.BaseName == first) ?? left.Spec.Outputs[0];
+        DataRef declared = left.Spec.Outputs.FirstOrDefault(output => output.BaseName == first)
+            ?? (left.Spec.OutputPatterns.Count > 0 ? new DataRef.Relative(first) : left.Spec.Outputs[0]);
         string below = file.Path[first.Length..].TrimStart('/');
         string place = PlaceOf(campaign, left.Spec, declared);
         return new V1.PublishedOutput

@@ -85,7 +85,8 @@ internal sealed partial class ArgumentExpansion
     {
         if (input.Ref is DataRef.Output { Path.Length: 0 } whole)
         {
-            _words.Add(new Word(whole.ToString(), staged.Paths.Count == 1 ? staged.Paths[0] : workingDir, workingDir));
+            string folder = Path.Combine(workingDir, input.Name);
+            _words.Add(new Word(whole.ToString(), staged.Paths.Count == 1 ? staged.Paths[0] : folder, folder));
         }
         else if (input.Ref.ToString() is { } text && text != input.Name)
         {

@@ -1,5 +1,6 @@
 using Swarm.Agent.Execution.Enclosures;
 using Swarm.Agent.Execution.Limits;
+using Swarm.Agent.Fabric;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution;
@@ -12,11 +13,13 @@ internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace,
     : IProcessRunner, IAsyncDisposable
 {
     private const string ImageFile = "image";
+    private const string InputFile = "stdin";
 
     private readonly Lock _gate = new();
     private Confinement? _confinement;
     private Container? _container;
     private SandboxNetwork? _network;
+    private IReadOnlyList<int> _gpus = [];
 
     /// <summary>What those that have ended used.</summary>
     internal ProgramUsage Usage { get; private set; } = ProgramUsage.None;
@@ -35,6 +38,16 @@ internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace,
     /// <summary>Whether they are in a sandbox, where they reach nobody else.</summary>
     internal bool IsSandboxed { get; private set; }
 
+    /// <summary>How many threads each of them should start.</summary>
+    internal int Threads { get; init; } = 1;
+
+    /// <summary>The variables that show their GPUs. A batch system assigns those of its jobs itself.</summary>
+    internal IEnumerable<KeyValuePair<string, string>> GpuVariables =>
+        IsElsewhere ? [] : runner.Gpus.VariablesOf(_gpus);
+
+    /// <summary>The file for standard input; null for none.</summary>
+    internal string? StandardInputPath { get; private set; }
+
     // What they may use together; null for no limit.
     private Resources? Needs => IsElsewhere ? null : workspace.Order.Spec.Resources;
 
@@ -48,6 +61,14 @@ internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace,
         IReadOnlyList<StagedInput> inputs, CancellationToken cancellationToken)
     {
         ActivitySpec spec = workspace.Order.Spec;
+        if (inputs.Count > 0 && spec.StandardInput is { } name && !TrySetInputAside(name))
+        {
+            return new PluginOutcome(
+                ErrorCode.BadReference,
+                $"its standard input '{Printable.Of(name)}' is a folder or was not written; name one file");
+        }
+
+        _gpus = IsElsewhere ? [] : await runner.Gpus.TakeAsync(spec.Resources.Gpus, cancellationToken);
         if (IsElsewhere && !IsEnclosedElsewhere)
         {
             return WhyNotElsewhere(spec);
@@ -111,9 +132,39 @@ internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace,
         return (enclosure, seen);
     }
 
-    /// <summary>The same outcome, unless what stood around the programs elsewhere knows better.</summary>
-    internal PluginOutcome Explain(PluginOutcome outcome) => !IsElsewhere ? outcome
-        : JobEnclosure.Explain(outcome, workspace) with { Usage = outcome.Usage.Plus(KeeperWatch.Read(workspace)) };
+    /// <summary>The outcome, with what the enclosure, the streams and the scripts tell about it.</summary>
+    internal PluginOutcome Explain(PluginOutcome outcome)
+    {
+        if (IsElsewhere)
+        {
+            outcome = JobStreams.Check(JobEnclosure.Explain(outcome, workspace), workspace, Options.MaxLogBytes) with
+            {
+                Usage = outcome.Usage.Plus(KeeperWatch.Read(workspace)),
+            };
+        }
+
+        return ScriptHints.Add(outcome, workspace);
+    }
+
+    // The file is opened outside the sandbox, so it gets a name that no program can replace by a symbolic link.
+    private bool TrySetInputAside(string name)
+    {
+        string source = workspace.SourceOf(name);
+        string aside = Path.Combine(workspace.Root, InputFile);
+        if (!File.Exists(source))
+        {
+            return false;
+        }
+
+        bool isInWorkspace = source == workspace.PathOf(name);
+        if (isInWorkspace && !FileCalls.TryLink(source, aside))
+        {
+            File.Copy(source, aside);
+        }
+
+        StandardInputPath = isInWorkspace ? aside : source;
+        return true;
+    }
 
     // Each machine takes the image in when a program begins there: by then an earlier one could have put another in its
     // place, which all who ask for this one would get.
@@ -156,7 +207,8 @@ internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace,
         ValueTask<ProcessResult> Run(ProcessSpec one) => runner.RunAsync(one, confinement, cancellationToken);
         ProcessResult result = IsElsewhere ? await Run(process)
             : _container is { } container ? await container.RunAsync(process, Run)
-            : await Run(IsSandboxed ? Sandbox.Wrap(process, hidden, workspace, Options, _network) : process);
+            : IsSandboxed ? await Run(Sandbox.Wrap(process, hidden, workspace, Options, _network))
+            : await Run(runner.Mounts.Wrap(process, workspace));
         lock (_gate)
         {
             Usage = Usage.Plus(result.Usage);
@@ -167,6 +219,18 @@ internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace,
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            await EndAsync();
+        }
+        finally
+        {
+            runner.Gpus.Release(Interlocked.Exchange(ref _gpus, []));
+        }
+    }
+
+    private async ValueTask EndAsync()
     {
         if (Interlocked.Exchange(ref _confinement, null) is { } confinement)
         {

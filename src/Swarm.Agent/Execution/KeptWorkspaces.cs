@@ -40,15 +40,18 @@ internal sealed class KeptWorkspaces
         }
     }
 
+    /// <summary>The outcome; a failure whose folder is kept ends with a line that says where.</summary>
+    internal ActivityOutcome WithLocation(Workspace workspace, ActivityOutcome outcome, AgentId agent) =>
+        outcome is ActivityOutcome.Failed failed && workspace.IsCreated && Keeps(workspace, outcome)
+            && _options.MaxKeptWorkspaces > 0
+            ? failed with { Message = $"{failed.Message}\nworkspace kept on {agent}: {workspace.WorkingDir}" }
+            : outcome;
+
     /// <summary>An attempt is settled: it uses no content any more, and its folder is kept or removed.</summary>
     internal void Settle(Workspace workspace, ActivityOutcome outcome)
     {
         workspace.InUse.Dispose();
         bool full = outcome is ActivityOutcome.Failed { Code: ErrorCode.DiskFull };
-        bool keep = _options.KeepWorkspaces == KeepWorkspaces.Always
-            || (_options.KeepWorkspaces == KeepWorkspaces.Failed
-                && (outcome is ActivityOutcome.Failed
-                    || (outcome is ActivityOutcome.Released && workspace.HasElements)));
         if (!workspace.IsCreated)
         {
             return;
@@ -60,7 +63,7 @@ internal sealed class KeptWorkspaces
             DropAllBut(0);
         }
 
-        if (keep && !full)
+        if (Keeps(workspace, outcome))
         {
             Keep(workspace.Root);
         }
@@ -87,6 +90,13 @@ internal sealed class KeptWorkspaces
 
         DropAllBut(_options.MaxKeptWorkspaces);
     }
+
+    private bool Keeps(Workspace workspace, ActivityOutcome outcome) =>
+        outcome is not ActivityOutcome.Failed { Code: ErrorCode.DiskFull }
+        && (_options.KeepWorkspaces == KeepWorkspaces.Always
+            || (_options.KeepWorkspaces == KeepWorkspaces.Failed
+                && (outcome is ActivityOutcome.Failed
+                    || (outcome is ActivityOutcome.Released && workspace.HasElements))));
 
     private void DropAllBut(int count)
     {

@@ -25,6 +25,9 @@ internal sealed class OutputPipe(int descriptor, string? path, long capBytes, in
     /// <summary>Whether the file lacks some of what was said; where there is none, nothing is missing.</summary>
     internal bool IsFileCut => _isCut && path is not null;
 
+    /// <summary>Sees all output, also beyond the cap.</summary>
+    internal LineMatcher? Lines { get; init; }
+
     /// <summary>The descriptor to wait on.</summary>
     internal int Descriptor { get; } = descriptor;
 
@@ -68,6 +71,7 @@ internal sealed class OutputPipe(int descriptor, string? path, long capBytes, in
     private void Keep(ReadOnlySpan<byte> said)
     {
         _tail.Add(said);
+        Lines?.Add(said);
         if (_isCut)
         {
             return;

@@ -21,7 +21,8 @@ internal static class PluginCall
 
         async ValueTask<PluginOutcome?> CheckAndPrepareAsync(CancellationToken token)
         {
-            IReadOnlyList<string> objections = plugin.Check(context.Spec);
+            IReadOnlyList<string> objections =
+                [.. plugin.Check(context.Spec), .. StreamSupport.Check(plugin, context.Spec)];
             return objections.Count > 0
                 ? new PluginOutcome(ErrorCode.PluginRefused, string.Join("; ", objections))
                 : await plugin.PrepareAsync(context, token);

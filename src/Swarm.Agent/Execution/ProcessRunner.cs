@@ -1,3 +1,5 @@
+using Microsoft.Win32.SafeHandles;
+using Swarm.Agent.Execution.Enclosures;
 using Swarm.Agent.Execution.Limits;
 using Swarm.Plugins;
 
@@ -20,6 +22,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
 
     private readonly ChildWatcher _watcher = new();
     private readonly Spawner _spawner = new();
+    private ReadOnlyMounts? _mounts;
 
     /// <summary>How activities are run here.</summary>
     internal ExecutionOptions Options => options;
@@ -29,6 +32,12 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
 
     /// <summary>What keeps programs to what they asked for.</summary>
     internal ProgramLimits Limits { get; } = new(options, time);
+
+    /// <summary>The agent's GPUs.</summary>
+    internal GpuPool Gpus { get; init; } = GpuPool.OfHost(0);
+
+    /// <summary>Read-only mounts for programs without a sandbox or container.</summary>
+    internal ReadOnlyMounts Mounts => LazyInitializer.EnsureInitialized(ref _mounts, () => new ReadOnlyMounts(this));
 
     /// <inheritdoc/>
     public void Dispose()
@@ -52,12 +61,14 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
             return NotStarted(ProgramFinder.NotFound(process));
         }
 
+        using ProgramStreams streams = new(process);
+        streams.Open();
         int slot = records.Reserve();
         ChildProcess? child = null;
         try
         {
             (child, int refused) = await StartWhenWritten(
-                path, process, confinement, cancellationToken);
+                path, process, streams, confinement, cancellationToken);
             if (child is null)
             {
                 return NotStarted(ProgramFinder.Explain(refused, path, process));
@@ -68,7 +79,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
                 child, process.TimeLimit, confinement.Grace ?? options.KillGrace, cancellationToken);
             ProgramExit exit = await child.Ended;
             await GroupIsGone(child.Pid);
-            return Result(exit, inTime, child, confinement);
+            return streams.Complete(Result(exit, inTime, child, confinement), cancellationToken);
         }
         finally
         {
@@ -96,29 +107,35 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
     // Between its fork and its exec, a program that is started beside this one holds all that this agent has open: also
     // a file that is just being written, which no system executes until then.
     private async ValueTask<(ChildProcess? Child, int Refused)> StartWhenWritten(
-        string path, ProcessSpec process, Confinement confinement, CancellationToken cancellationToken)
+        string path,
+        ProcessSpec process,
+        ProgramStreams streams,
+        Confinement confinement,
+        CancellationToken cancellationToken)
     {
-        ChildProcess? child = Start(path, process, confinement, out int refused);
+        ChildProcess? child = Start(path, process, streams, confinement, out int refused);
         for (int look = 0; refused == Libc.TextBusy && look < MaxLooks; look++)
         {
             await Task.Delay(s_look, time, cancellationToken);
-            child = Start(path, process, confinement, out refused);
+            child = Start(path, process, streams, confinement, out refused);
         }
 
         return (child, refused);
     }
 
     // Null when the system refused to start it. What was opened for it is closed on every way out.
-    private ChildProcess? Start(string path, ProcessSpec process, Confinement confinement, out int refused)
+    private ChildProcess? Start(
+        string path, ProcessSpec process, ProgramStreams streams, Confinement confinement, out int refused)
     {
         Stack<int> opened = new();
         try
         {
-            (OutputPipe output, int outputEnd) = Open(process.OutputPath, opened);
-            (OutputPipe error, int errorEnd) = Open(process.ErrorPath, opened);
+            (OutputPipe output, int outputEnd) = Open(process.OutputPath, streams.OutputLines, opened);
+            (OutputPipe error, int errorEnd) = Open(process.ErrorPath, streams.ErrorLines, opened);
             int pid = 0;
+            (int toOutput, int toError) = (EndOf(streams.Output, outputEnd), EndOf(streams.Error, errorEnd));
             refused = confinement.Start(
-                group => _spawner.Start(path, process, new SpawnEnds(outputEnd, errorEnd, group), out pid));
+                group => _spawner.Start(path, process, new SpawnEnds(toOutput, toError, group), out pid));
             if (refused != 0)
             {
                 return null;
@@ -141,12 +158,14 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
         }
     }
 
-    private (OutputPipe Pipe, int WriteEnd) Open(string? path, Stack<int> opened)
+    private static int EndOf(SafeFileHandle? file, int pipe) => file is null ? pipe : (int)file.DangerousGetHandle();
+
+    private (OutputPipe Pipe, int WriteEnd) Open(string? path, LineMatcher? lines, Stack<int> opened)
     {
         (int read, int write) = Libc.OpenPipe();
         opened.Push(read);
         opened.Push(write);
-        return (new OutputPipe(read, path, options.MaxLogBytes, TailSizeBytes), write);
+        return (new OutputPipe(read, path, options.MaxLogBytes, TailSizeBytes) { Lines = lines }, write);
     }
 
     // What cannot be recorded must not run: a restarted agent would not find it.

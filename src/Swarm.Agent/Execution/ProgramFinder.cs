@@ -42,6 +42,8 @@ internal static class ProgramFinder
     internal static string NotFound(ProcessSpec process) =>
         process.FileName.Length == 0
             ? "the program's name is empty; write a name or a path"
+            : File.Exists(Path.Combine(process.WorkingDirectory, process.FileName))
+            ? ScriptHints.NotOnPath(process.FileName)
             : $"'{Show(process.FileName)}' is not on PATH ({Printable.Of(PathOf(process), 200)}); install it on this "
                 + "agent, or write its path";
 
@@ -50,8 +52,11 @@ internal static class ProgramFinder
     {
         Libc.NoEntry => ExplainMissing(path, process),
         Libc.AccessDenied when Directory.Exists(path) => $"'{Show(process.FileName)}' is a folder; name a program",
+        Libc.AccessDenied when Fabric.FileCalls.FactsOf(path, follow: true) is { IsExecutable: false } =>
+            ScriptHints.NotExecutable(process.FileName),
         Libc.AccessDenied =>
-            $"'{Show(process.FileName)}' is not executable; chmod +x it, or declare it as an executable input",
+            $"'{Show(process.FileName)}' is not executable for the agent's user; check its mode, and that its file "
+            + "system is not mounted noexec",
         Libc.NoExec =>
             $"'{Show(process.FileName)}' is no program for this machine; a script begins with a line such as #!/bin/sh",
         Libc.TooBig =>
@@ -78,8 +83,7 @@ internal static class ProgramFinder
         return InterpreterOf(path) is not { } interpreter
             ? $"'{Show(process.FileName)}' needs a loader that does not exist here; build it for this machine"
             : interpreter.EndsWith('\r')
-            ? $"'{Show(process.FileName)}' has the line ends of Windows, with which '{Show(interpreter.TrimEnd())}' is "
-                + "not found; save it with those of Unix, as dos2unix does"
+            ? ScriptHints.Crlf(process.FileName)
             : $"'{Show(process.FileName)}' asks in its first line for '{Show(interpreter)}', which does not exist "
                 + "here; mend that line or install it on this agent";
     }

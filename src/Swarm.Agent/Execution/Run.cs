@@ -204,6 +204,7 @@ internal sealed class Run(
             || spec.Checkpoint is not null)
         {
             Workspace.Create();
+            Workspace.Sharing = await tools.Processes.Mounts.SharingOfAsync(plugin, spec, cancellationToken);
             long start = tools.Time.GetTimestamp();
             _staging = await fabric.MaterialiseAsync(
                 Workspace, () => advance(ActivityState.StagingIn, ""), cancellationToken);
@@ -318,6 +319,7 @@ internal sealed class Run(
             IsElsewhere = plugin.WaitsElsewhere,
             IsEnclosedElsewhere = plugin.EnclosesElsewhere,
             AreTalking = plugin.ProgramsTalk,
+            Threads = plugin.ThreadsPerProgram(workspace.Order.Spec),
         };
 
     private LogCap? CapOf(Workspace workspace, IActivityPlugin plugin) => plugin.WaitsElsewhere
@@ -328,7 +330,7 @@ internal sealed class Run(
     {
         ArgumentExpansion expansion = new(workspace, inputs);
         (Enclosure? enclosure, IReadOnlyDictionary<string, string> variables) =
-            programs.EncloseElsewhere(environment.Of(workspace));
+            programs.EncloseElsewhere(environment.Of(workspace, programs));
         return new ActivityContext
         {
             Id = order.Activity,
@@ -342,6 +344,7 @@ internal sealed class Run(
             OutputPaths = [.. workspace.Outputs.Select(place => place.WorkPath)],
             Environment = variables,
             Enclosure = enclosure,
+            StandardInputPath = programs.StandardInputPath,
             OutputLogPath = workspace.OutputLog,
             ErrorLogPath = workspace.ErrorLog,
             Processes = programs,

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Swarm.Agent.Execution;
 
 /// <summary>The variables of programs: what the agent passes on, Swarm's own, then the activity's.</summary>
@@ -12,6 +14,12 @@ internal sealed class RunEnvironment
     internal const string JobVariable = "SWARM_JOB";
 
     private static readonly string[] s_allowed = ["PATH", "HOME", "USER", "LANG", "TZ", "TMPDIR"];
+
+    private static readonly string[] s_threads =
+    [
+        "OMP_NUM_THREADS", "OPENBLAS_NUM_THREADS", "MKL_NUM_THREADS", "BLIS_NUM_THREADS", "NUMEXPR_NUM_THREADS",
+        "NUMBA_NUM_THREADS", "RAYON_NUM_THREADS", "JULIA_NUM_THREADS", "POLARS_MAX_THREADS",
+    ];
 
     // By these the commands of batch systems find their cluster.
     private static readonly string[] s_clusters =
@@ -53,7 +61,7 @@ internal sealed class RunEnvironment
     internal IReadOnlyDictionary<string, string> ForTools => _forTools;
 
     /// <summary>The variables of one attempt.</summary>
-    internal IReadOnlyDictionary<string, string> Of(Workspace workspace)
+    internal IReadOnlyDictionary<string, string> Of(Workspace workspace, AttemptPrograms programs)
     {
         ActivitySpec spec = workspace.Order.Spec;
         Dictionary<string, string> variables = new(_passed, StringComparer.Ordinal)
@@ -67,9 +75,31 @@ internal sealed class RunEnvironment
             ["SWARM_OUTPUTDIR"] = workspace.OutputDir,
             ["SWARM_CORES"] = Math.Max(1, spec.Resources.MilliCores / 1000).ToString(),
         };
+        if (spec.Resources.MemoryBytes > 0)
+        {
+            variables["SWARM_MEMORY_BYTES"] = spec.Resources.MemoryBytes.ToString(CultureInfo.InvariantCulture);
+            variables["SWARM_MEMORY_MIB"] = (spec.Resources.MemoryBytes >> 20).ToString(CultureInfo.InvariantCulture);
+        }
+
         foreach ((string name, string value) in spec.Environment)
         {
             variables[name] = value;
+        }
+
+        // The libraries' own variables override OMP_NUM_THREADS, so an explicit OMP_NUM_THREADS replaces them all.
+        if (spec.Resources != Resources.OneCore && !variables.ContainsKey(s_threads[0]))
+        {
+            string threads = programs.Threads.ToString(CultureInfo.InvariantCulture);
+            Array.ForEach(s_threads, name => variables.TryAdd(name, threads));
+        }
+
+        // One of these restricts the other, so an explicit one replaces both.
+        if (!GpuPool.Variables.Any(variables.ContainsKey))
+        {
+            foreach ((string name, string value) in programs.GpuVariables)
+            {
+                variables[name] = value;
+            }
         }
 
         return variables;

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Swarm.Agent.Fabric;
 using Swarm.Core;
 using Swarm.Plugins;
@@ -17,7 +18,10 @@ internal sealed class Workspace
     /// <summary>Where outputs lie that are published at the agent's root.</summary>
     private const string Out = "out";
 
+    private const string InputsFile = "inputs.json";
+
     private readonly AgentFolders _folders;
+    private HashSet<string>? _inputs;
 
     internal Workspace(AgentFolders folders, RunOrder order, ContentPins.Use inUse)
     {
@@ -70,6 +74,15 @@ internal sealed class Workspace
     /// <summary>Under what its outputs may be used again; null when they are not.</summary>
     internal Digest? ReuseKey { get; set; }
 
+    /// <summary>How its read-only inputs may be shared.</summary>
+    internal InputSharing Sharing { get; set; }
+
+    /// <summary>The read-only mounts that its programs need.</summary>
+    internal List<InputMount> Mounts { get; } = [];
+
+    /// <summary>When it began, in nanoseconds since 1970, if it waited for other activities; otherwise 0.</summary>
+    internal long BeganNanos { get; set; }
+
     /// <summary>Where the agent keeps the images of containers.</summary>
     internal string Images => _folders.Images;
 
@@ -120,6 +133,31 @@ internal sealed class Workspace
         }
     }
 
+    /// <summary>The absolute path of a path below the working directory.</summary>
+    internal string PathOf(string path) => Below(WorkingDir, path);
+
+    /// <summary>Where the agent itself finds a file that programs see below the working directory.</summary>
+    internal string SourceOf(string path) => PathOf(path) is var full
+        && Mounts.Find(mount => RefPath.IsWithin(full, mount.Target)) is { } mounted
+            ? mounted.Source + full[mounted.Target.Length..] : full;
+
+    /// <summary>The place of a file or folder of the output directory that a pattern matched.</summary>
+    internal OutputPlace PlaceOf(string name) => Place(new DataRef.Relative(name));
+
+    /// <summary>Records the paths of its input files, from the working directory.</summary>
+    internal void NoteInputs(IEnumerable<string> paths)
+    {
+        _inputs = new HashSet<string>(paths, StringComparer.Ordinal);
+        if (Order.Spec.OutputPatterns.Count > 0)
+        {
+            // Patterns leave inputs out, also when a restarted agent collects the outputs of a batch job.
+            File.WriteAllBytes(Path.Combine(Root, InputsFile), JsonSerializer.SerializeToUtf8Bytes(_inputs));
+        }
+    }
+
+    /// <summary>Whether an absolute path is that of an input file.</summary>
+    internal bool IsInput(string path) => (_inputs ??= ReadInputs()).Contains(Path.GetRelativePath(WorkingDir, path));
+
     /// <summary>Makes the folders of an earlier attempt its own, with all that is in them.</summary>
     internal void TakeOver(Workspace earlier)
     {
@@ -164,6 +202,19 @@ internal sealed class Workspace
         else
         {
             Directory.CreateDirectory(folder);
+        }
+    }
+
+    private HashSet<string> ReadInputs()
+    {
+        string path = Path.Combine(Root, InputsFile);
+        try
+        {
+            return File.Exists(path) ? JsonSerializer.Deserialize<HashSet<string>>(File.ReadAllBytes(path)) ?? [] : [];
+        }
+        catch (JsonException damaged)
+        {
+            throw new IOException($"'{path}' is damaged", damaged);
         }
     }
 

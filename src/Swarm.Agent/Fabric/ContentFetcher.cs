@@ -71,7 +71,7 @@ internal sealed class ContentFetcher(
                         return ValueTask.FromResult(content);
                     },
                     stopping);
-                return new FetchOutcome(ErrorCode.None, digest, bytes, "");
+                return new FetchOutcome(ErrorCode.None, digest, bytes, "") { Moved = new MovedBytes(bytes) };
             }
         }
         catch (SwarmException full) when (full.Code == ErrorCode.DiskFull)

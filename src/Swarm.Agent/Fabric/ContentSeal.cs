@@ -39,6 +39,10 @@ internal static class ContentSeal
             file, new DateTime(wholeSeconds + FractionOf(digest, sizeBytes), DateTimeKind.Utc));
     }
 
+    /// <summary>The latest sealed time that is not after a moment, in nanoseconds since 1970.</summary>
+    internal static long LatestTime(long nanos, Digest digest, long sizeBytes) =>
+        nanos - ((nanos - (FractionOf(digest, sizeBytes) * TimeSpan.NanosecondsPerTick)) % 1_000_000_000);
+
     /// <summary>Whether the seal of a file holds.</summary>
     internal static bool Holds(FileFacts facts, Digest digest) =>
         facts.IsFile && facts.WrittenNanos % 1_000_000_000 / 100 == FractionOf(digest, facts.SizeBytes);

@@ -43,7 +43,7 @@ internal sealed class DataFabric : IAsyncDisposable
         _desk = new OfferDesk(options, ports);
         _fetcher = new ContentFetcher(store, ports, _desk, Traffic, _stopping.Token);
         _small = new SmallContents(store, ports, _desk, Traffic);
-        _keeper = new OutputKeeper(store);
+        _keeper = new OutputKeeper(store, ports);
         _publisher = new Publisher(store);
         _remote = new RemoteFetcher(store, ports, Traffic, _stopping.Token);
         _sender = new RemoteSender(ports, Traffic);
@@ -105,6 +105,7 @@ internal sealed class DataFabric : IAsyncDisposable
         Workspace workspace, Func<ValueTask> announce, CancellationToken cancellationToken)
     {
         IReadOnlyList<ActivityInput> inputs = workspace.Order.Spec.Inputs;
+        workspace.BeganNanos = workspace.Order.Inputs.Count > 0 ? WriteWindow.Now(_ports.Time) : 0;
         if (inputs.Count == 0)
         {
             workspace.ReuseKey = await _reuse.KeyOfAsync(workspace.Order.Spec, [], cancellationToken);
@@ -124,13 +125,8 @@ internal sealed class DataFabric : IAsyncDisposable
             IReadOnlyList<PlannedFile>[] plans =
                 await Task.WhenAll(inputs.Select(input => planner.PlanAsync(input, cancellationToken)));
             workspace.ReuseKey = await _reuse.KeyOfAsync(workspace.Order.Spec, plans, cancellationToken);
-            InputPlacer placer = new(workspace, _store);
-            List<StagedInput> staged = [];
-            for (int i = 0; i < plans.Length; i++)
-            {
-                staged.Add(await placer.PlaceAsync(inputs[i], plans[i], cancellationToken));
-            }
-
+            IReadOnlyList<StagedInput> staged =
+                await new InputPlacer(workspace, _store, plans, _ports.Time).PlaceAsync(cancellationToken);
             return new Staging(staged, travel.Bytes, null)
             {
                 Key = Staging.KeyOf(plans.SelectMany(files => files)),
@@ -347,8 +343,13 @@ internal sealed class DataFabric : IAsyncDisposable
 
     private async ValueTask<DataOffer> OfferFolderAsync(string path)
     {
-        IReadOnlyList<OutputFile> files = await _outside.DescribeAsync([.. LocalFiles.Walk(path)], _stopping.Token);
-        byte[] list = FolderList.Encode(files);
+        ILookup<bool, FoundFile> found = LocalFiles.WalkWithFolders(path).Files(path).ToLookup(one => one.Facts.IsFile);
+        IReadOnlyList<OutputFile> files = await _outside.DescribeAsync([.. found[true]], _stopping.Token);
+        byte[] list = FolderList.Encode(_ports.Readable(
+        [
+            .. WriteOrder.Ranked([.. files.Zip(found[true].Select(file => file.Facts.WrittenNanos))]),
+            .. found[false].Select(folder => OutputFile.EmptyDirectory(folder.Below)),
+        ]));
         return Offer(await _store.ImportAsync(list, _stopping.Token), list.Length);
     }
 

@@ -47,10 +47,14 @@ internal sealed class DiskContentStore : IContentStore
         _budget = new ContentBudget(options, _shelf, _protection, time, logger);
         _own = FileCalls.RealPath(Folders.Own) ?? Folders.Own;
         _intake = new ContentIntake(Folders.Partial, options.StallTimeout, time);
+        WriteOrder = new WriteOrder(_sharing);
     }
 
     /// <summary>Where everything lies.</summary>
     internal AgentFolders Folders { get; }
+
+    /// <summary>Orders the modification times of files that come from here.</summary>
+    internal WriteOrder WriteOrder { get; }
 
     /// <summary>How much is kept.</summary>
     internal ContentUsage Usage => _shelf.Usage;
@@ -219,6 +223,28 @@ internal sealed class DiskContentStore : IContentStore
         }
 
         FileCalls.SetMode(path, executable ? FileFacts.Runnable : FileFacts.ReadOnly);
+    }
+
+    /// <summary>Links content also for programs of root; the caller protects it by a read-only mount.</summary>
+    internal async ValueTask ShareIntoAsync(
+        Digest digest, string path, bool executable, CancellationToken cancellationToken)
+    {
+        await _sharing.LinkAsync(await WithMode(digest, executable, cancellationToken), path, cancellationToken);
+        FileCalls.SetMode(path, executable ? FileFacts.Runnable : FileFacts.ReadOnly);
+    }
+
+    /// <summary>The file of a content; null when it is not here.</summary>
+    internal string? PathOf(Digest digest, bool executable) => Find(digest, executable);
+
+    /// <summary>Stores the empty content if a list has empty folders, so every digest in the list is here.</summary>
+    internal async ValueTask KeepFolderContentAsync(
+        IEnumerable<OutputFile> files, ContentPins.Use use, CancellationToken cancellationToken)
+    {
+        if (files.FirstOrDefault(file => file.IsDirectory) is { } folder)
+        {
+            use.Pin(folder.Digest);
+            await ImportAsync(Array.Empty<byte>(), cancellationToken);
+        }
     }
 
     /// <summary>Copies a file that is not ours and may be written: a reflink, else a copy.</summary>

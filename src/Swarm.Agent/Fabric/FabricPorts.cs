@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Ports;
+using Swarm.Core.Membership;
 
 namespace Swarm.Agent.Fabric;
 
@@ -14,4 +15,14 @@ internal sealed record FabricPorts(
 {
     /// <summary>Moves files between here and places outside the swarm.</summary>
     internal MoverCatalog Movers { get; init; } = MoverCatalog.None;
+
+    /// <summary>The swarm's active protocol version.</summary>
+    internal Func<int> Protocol { get; init; } = () => ProtocolVersion.Oldest;
+
+    /// <summary>
+    /// The entries as every member can read them: before protocol 6, without empty folders and write order.
+    /// </summary>
+    internal IReadOnlyList<OutputFile> Readable(IReadOnlyList<OutputFile> files) =>
+        Protocol() >= ProtocolVersion.CampaignControls
+            ? files : [.. files.Where(file => !file.IsDirectory).Select(file => file with { WriteOrder = 0 })];
 }

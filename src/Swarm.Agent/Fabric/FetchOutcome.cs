@@ -3,7 +3,7 @@ namespace Swarm.Agent.Fabric;
 /// <summary>How fetching content ended.</summary>
 /// <param name="Code"><see cref="ErrorCode.None"/> when it is here now.</param>
 /// <param name="Digest">Its digest, when it is here.</param>
-/// <param name="Bytes">How much travelled for it.</param>
+/// <param name="Bytes">Its length, if a holder offered it.</param>
 /// <param name="Why">Why it is not here.</param>
 internal sealed record FetchOutcome(ErrorCode Code, Digest Digest, long Bytes, string Why)
 {
@@ -15,4 +15,7 @@ internal sealed record FetchOutcome(ErrorCode Code, Digest Digest, long Bytes, s
 
     /// <summary>Whether it may be executed where it came from.</summary>
     internal bool Executable { get; init; }
+
+    /// <summary>How much moved for it: nothing if it was cached.</summary>
+    internal MovedBytes Moved { get; init; } = new();
 }

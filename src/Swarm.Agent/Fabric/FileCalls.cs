@@ -8,6 +8,7 @@ namespace Swarm.Agent.Fabric;
 internal static class FileCalls
 {
     private const int Exists = 17;
+    private const int WriteAccess = 2;
     private const int NoFollow = 0x100;
     private const uint NoReplace = 1;
     private const int CurrentFolder = -100;
@@ -105,6 +106,13 @@ internal static class FileCalls
         // A file that is gone, or a disk that keeps no such times, only spoils the order in which content goes.
         _ = SetTimes(CurrentFolder, path, times, NoFollow);
     }
+
+    /// <summary>Sets a file's modification time in nanoseconds since 1970; false when that is refused.</summary>
+    internal static bool TrySetWriteTime(string path, long nanos) =>
+        SetTimes(CurrentFolder, path, [0, LeaveTime, nanos / 1_000_000_000, nanos % 1_000_000_000], NoFollow) == 0;
+
+    /// <summary>Whether this process may write to a file.</summary>
+    internal static bool MayWrite(string path) => Libc.Access(path, WriteAccess) == 0;
 
     private static long Nanoseconds(ReadOnlySpan<byte> stamp) =>
         (BinaryPrimitives.ReadInt64LittleEndian(stamp) * 1_000_000_000)

@@ -16,6 +16,8 @@ internal sealed class HolderTransfer(
     // Less is over before a second holder has begun.
     private const long MinSpreadBytes = 32L << 20;
 
+    private readonly MovedBytes _moved = new();
+
     /// <summary>Brings it here.</summary>
     internal async Task<FetchOutcome> RunAsync(IReadOnlyList<DataOffer> offers)
     {
@@ -47,6 +49,7 @@ internal sealed class HolderTransfer(
         FetchOutcome Here(DataOffer came) => new(ErrorCode.None, came.Digest, came.SizeBytes, "")
         {
             Executable = offers.Any(offer => offer.Executable && offer.Digest == came.Digest),
+            Moved = _moved,
         };
     }
 
@@ -96,6 +99,7 @@ internal sealed class HolderTransfer(
         return new MeteredStream(part, flow, () =>
         {
             flow.Dispose();
+            _moved.Add(flow.Bytes);
             long micros = (long)ports.Time.GetElapsedTime(start).TotalMicroseconds;
             ports.Mailbox.PostOrDrop(new AgentInput.TransferMeasured(offer.Holder, flow.Bytes, micros));
         });

@@ -4,22 +4,102 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>Puts the files of inputs at their places below an attempt's working directory.</summary>
-internal sealed class InputPlacer(Workspace workspace, DiskContentStore store)
+internal sealed class InputPlacer(
+    Workspace workspace, DiskContentStore store, IReadOnlyList<IReadOnlyList<PlannedFile>> plans, TimeProvider time)
 {
-    /// <summary>Puts the files of one input there.</summary>
+    private readonly ReadOnlyInputs _readOnly = new(workspace, plans);
+
+    private IReadOnlyList<ActivityInput> Inputs => workspace.Order.Spec.Inputs;
+
+    /// <summary>Puts the files of all inputs there, with modification times in the order of writing.</summary>
     /// <exception cref="SwarmException">
     /// A path leaves the working directory, two inputs collide, or the disk is full.
     /// </exception>
-    /// <exception cref="StagingEndedException">It has another digest than its author told.</exception>
-    internal async ValueTask<StagedInput> PlaceAsync(
+    /// <exception cref="StagingEndedException">An input has another digest than its reference names.</exception>
+    internal async ValueTask<IReadOnlyList<StagedInput>> PlaceAsync(CancellationToken cancellationToken)
+    {
+        // Local files keep their own times, and what activities wrote comes after them.
+        WriteWindow window = WriteWindow.Since(
+            plans.SelectMany(files => files).Select(file => file.WrittenNanos).DefaultIfEmpty().Max(), time);
+        bool hasOrder = plans.Sum(files => files.Count) > 1;
+        if (hasOrder)
+        {
+            // Before any link exists: attempts that waited for the same transfer link at the same moment.
+            store.WriteOrder.Prepare(
+                Ordered(file => WriteOrder.IsLarge(file.SizeBytes)
+                    ? store.PathOf(file.Digest!.Value, file.Executable) : null),
+                window,
+                isInStore: true);
+        }
+
+        List<StagedInput> staged = [];
+        for (int i = 0; i < plans.Count; i++)
+        {
+            staged.Add(await PlaceAsync(Inputs[i], plans[i], cancellationToken));
+        }
+
+        if (hasOrder)
+        {
+            await store.WriteOrder.ApplyAsync(
+                Ordered(file => workspace.PathOf(file.Target)), window, cancellationToken);
+        }
+
+        workspace.NoteInputs(plans.SelectMany(files => files).Select(file => file.Target));
+        return staged;
+    }
+
+    // Files without a known order form one group of one rank, so none looks older than another.
+    private List<OrderedFile> Ordered(Func<PlannedFile, string?> pathOf)
+    {
+        CampaignGraph graph = workspace.Order.Graph;
+        List<OrderedFile> ordered = [];
+        for (int i = 0; i < plans.Count; i++)
+        {
+            (int level, int group) =
+                Inputs[i].Ref is DataRef.Output output && graph.TryFind(output.Activity, out int by)
+                ? (ActivityDepths.Of(graph, by), by)
+                : (0, plans[i].Any(file => file.WriteOrder > 0) ? i : -1);
+            foreach (PlannedFile file in plans[i])
+            {
+                if (file is { Digest: { } digest, IsDirectory: false } && pathOf(file) is { } path)
+                {
+                    ordered.Add(new OrderedFile(path, digest, level, group, file.WriteOrder));
+                }
+            }
+        }
+
+        return ordered;
+    }
+
+    private async ValueTask<StagedInput> PlaceAsync(
         ActivityInput input, IReadOnlyList<PlannedFile> files, CancellationToken cancellationToken)
     {
-        // Files of one folder go there together: it is looked for once.
-        foreach (IGrouping<string, PlannedFile> folder in files.GroupBy(FolderOf, StringComparer.Ordinal))
+        string[] tops = TopsOf(input, files);
+        ReadOnlyInputs.Method method = _readOnly.Choose(input, files, tops);
+        if (method == ReadOnlyInputs.Method.MountOriginal)
         {
-            string place = Path.GetDirectoryName(Beneath.Prepare(workspace.WorkingDir, folder.First().Target))!;
-            await Parallel.ForEachAsync(
-                folder, cancellationToken, (file, token) => PutIntoAsync(place, file, token));
+            MountOriginal(input, files.First(file => !file.IsDirectory).MountSource!);
+        }
+        else
+        {
+            // Files of one folder go there together: it is looked for once.
+            foreach (IGrouping<string, PlannedFile> folder in files.GroupBy(FolderOf, StringComparer.Ordinal))
+            {
+                string place = Path.GetDirectoryName(Beneath.Prepare(workspace.WorkingDir, folder.First().Target))!;
+                await Parallel.ForEachAsync(
+                    folder, cancellationToken, (file, token) => PutIntoAsync(place, file, input, method, token));
+            }
+        }
+
+        if (method == ReadOnlyInputs.Method.MountStored)
+        {
+            workspace.Mounts.AddRange(tops.Select(top => new InputMount(top, top)));
+        }
+
+        if (files.Count == 0 && input is { Ref: DataRef.Output { Path.Length: 0 }, Name.Length: > 0 })
+        {
+            // A renamed whole output is a folder, also when the producer wrote nothing.
+            FileCalls.TryMakeFolder(Beneath.Prepare(workspace.WorkingDir, input.Name));
         }
 
         if (input.Ref.Digest is not null)
@@ -27,17 +107,32 @@ internal sealed class InputPlacer(Workspace workspace, DiskContentStore store)
             await CheckDigestAsync(input, files, cancellationToken);
         }
 
-        return new StagedInput(input.Ref, TopsOf(input, files))
+        return new StagedInput(input.Ref, tops)
         {
-            Digest = files.Count == 1 ? files[0].Digest : null,
+            Digest = files is [{ IsDirectory: false } only] ? only.Digest : null,
         };
+    }
+
+    private void MountOriginal(ActivityInput input, string source)
+    {
+        string placeholder = Beneath.Prepare(workspace.WorkingDir, input.Name);
+        if (Directory.Exists(source))
+        {
+            Directory.CreateDirectory(placeholder);
+        }
+        else
+        {
+            File.WriteAllBytes(placeholder, []);
+        }
+
+        workspace.Mounts.Add(new InputMount(source, workspace.PathOf(input.Name)));
     }
 
     // Of a file that is read in place the copy is hashed: its owner may write to the file at any time.
     private async ValueTask CheckDigestAsync(
         ActivityInput input, IReadOnlyList<PlannedFile> files, CancellationToken cancellationToken)
     {
-        if (files is not [{ } file] || file.Target != input.Name)
+        if (files is not [{ IsDirectory: false } file] || file.Target != input.Name)
         {
             throw StagingEndedException.Failed(
                 ErrorCode.BadReference,
@@ -45,7 +140,7 @@ internal sealed class InputPlacer(Workspace workspace, DiskContentStore store)
         }
 
         Digest found = file.Digest
-            ?? (await FileHasher.HashAsync(Path.Combine(workspace.WorkingDir, file.Target), cancellationToken)).Digest;
+            ?? (await FileHasher.HashAsync(workspace.SourceOf(file.Target), cancellationToken)).Digest;
         if (input.Ref.WhyNot(found) is { } why)
         {
             // Another agent may have the right file at this place.
@@ -57,31 +152,55 @@ internal sealed class InputPlacer(Workspace workspace, DiskContentStore store)
     private static string FolderOf(PlannedFile file) =>
         file.Target[..Math.Max(0, file.Target.LastIndexOf('/'))];
 
-    private async ValueTask PutIntoAsync(string folder, PlannedFile file, CancellationToken cancellationToken)
+    private async ValueTask PutIntoAsync(
+        string folder,
+        PlannedFile file,
+        ActivityInput input,
+        ReadOnlyInputs.Method method,
+        CancellationToken cancellationToken)
     {
         Beneath.Check(file.Target);
         string target = Path.Combine(folder, RefPath.BaseName(file.Target));
-        if (FileCalls.FactsOf(target, follow: false) is not null)
+        if (FileCalls.FactsOf(target, follow: false) is { } there && !(there.IsFolder && file.IsDirectory))
         {
             throw new SwarmException(
                 ErrorCode.BadReference,
                 $"two inputs bring '{Printable.Of(file.Target)}'; give one another name with .As(\"name\")");
         }
 
-        await PutAsync(file, target, cancellationToken);
+        if (file.IsDirectory)
+        {
+            FileCalls.TryMakeFolder(target);
+        }
+        else if (file.Digest is { } digest)
+        {
+            await (method == ReadOnlyInputs.Method.MountStored
+                ? store.ShareIntoAsync(digest, target, file.Executable, cancellationToken)
+                : store.LinkIntoAsync(digest, target, file.Executable, cancellationToken));
+        }
+        else if (method == ReadOnlyInputs.Method.Link)
+        {
+            File.CreateSymbolicLink(target, file.LocalPath!);
+        }
+        else
+        {
+            await CopyAsync(file, target, input.IsReadOnly, cancellationToken);
+        }
     }
 
-    private async ValueTask PutAsync(PlannedFile file, string target, CancellationToken cancellationToken)
+    // A program that writes to its copy leaves the original intact.
+    private async ValueTask CopyAsync(
+        PlannedFile file, string target, bool isReadOnly, CancellationToken cancellationToken)
     {
-        if (file.Digest is { } digest)
-        {
-            await store.LinkIntoAsync(digest, target, file.Executable, cancellationToken);
-            return;
-        }
-
-        // A file of people is never linked: a program that writes to it would write to theirs.
         await store.CopyAsync(file.LocalPath!, target, cancellationToken);
-        if (file.Executable && FileCalls.FactsOf(target, follow: false) is { } facts)
+
+        // A reflink does not keep the time.
+        FileCalls.TrySetWriteTime(target, file.WrittenNanos);
+        if (isReadOnly)
+        {
+            FileCalls.SetMode(target, file.Executable ? FileFacts.Runnable : FileFacts.ReadOnly);
+        }
+        else if (file.Executable && FileCalls.FactsOf(target, follow: false) is { } facts)
         {
             FileCalls.SetMode(target, facts.ExecutableMode);
         }
@@ -89,7 +208,8 @@ internal sealed class InputPlacer(Workspace workspace, DiskContentStore store)
 
     private string[] TopsOf(ActivityInput input, IReadOnlyList<PlannedFile> files)
     {
-        IEnumerable<string> tops = input.Name.Length > 0
+        bool isAbsent = files.Count == 0 && input.Ref is DataRef.Output { Path.Length: > 0 };
+        IEnumerable<string> tops = input.Name.Length > 0 && !isAbsent
             ? [input.Name]
             : files.Select(file => file.Target.Split('/')[0]).Distinct(StringComparer.Ordinal);
         return [.. tops.Select(top => Path.Combine(workspace.WorkingDir, top))];

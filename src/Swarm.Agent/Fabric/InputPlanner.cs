@@ -40,18 +40,21 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
         }
     }
 
-    private static List<PlannedFile> Here(string path, ActivityInput input) =>
-    [
-        .. LocalFiles.Walk(path).Select(file => new PlannedFile(
-            RefPath.Join(input.Name, file.Below),
-            null,
-            file.Facts.SizeBytes,
-            input.Executable || file.Facts.IsExecutable,
-            file.Path)
-        {
-            WrittenNanos = file.Facts.WrittenNanos,
-        }),
-    ];
+    private static List<PlannedFile> Here(string path, ActivityInput input)
+    {
+        TreeWalk walk = LocalFiles.WalkWithFolders(path);
+        FoundFile[] found = [.. walk.Files(path)];
+        return [.. found.Select(file => Plan(file, RefPath.Join(input.Name, file.Below)))];
+
+        PlannedFile Plan(FoundFile file, string target) => file.Facts.IsFolder
+            ? PlannedFile.Of(OutputFile.EmptyDirectory(target), target, input)
+            : new PlannedFile(
+                target, null, file.Facts.SizeBytes, input.Executable || file.Facts.IsExecutable, file.Path)
+            {
+                WrittenNanos = file.Facts.WrittenNanos,
+                MountSource = walk.IsRelocatable ? path : null,
+            };
+    }
 
     private StagingEndedException NotHere(DataRef reference) => StagingEndedException.Failed(
         ErrorCode.InputMissing,
@@ -136,7 +139,8 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
 
         IReadOnlyList<OutputFile> all = made.Manifest.Files ?? await Listed(made, producer, cancellationToken);
         bool fetched = made.Manifest.Files is null;
-        List<PlannedFile> planned = Chosen(output, input, all);
+        List<PlannedFile> planned = Chosen(output, input, all, _graph.Activities[producer]);
+        await tools.Store.KeepFolderContentAsync(all, tools.InUse, cancellationToken);
         await BringSmall(
             planned.Select(file => (file.Digest!.Value, file.SizeBytes)),
             order.Activity with { Index = producer },
@@ -180,18 +184,19 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
         ErrorCode.InputMissing,
         $"the list of what '{Printable.Of(_graph.Activities[producer].Name)}' left is unusable: {why}");
 
-    private static List<PlannedFile> Chosen(DataRef.Output output, ActivityInput input, IReadOnlyList<OutputFile> all)
+    private static List<PlannedFile> Chosen(
+        DataRef.Output output, ActivityInput input, IReadOnlyList<OutputFile> all, ActivitySpec producer)
     {
         // A path may begin with the declared output's name or leave it out, as in results/loss.csv or loss.csv.
         List<PlannedFile> chosen = Matching(output.Path, input, all);
-        if (chosen.Count == 0)
+        if (chosen.Count == 0 && !IsOptional(output.Path, producer))
         {
             IEnumerable<string> tops = all.Select(file => file.Path.Split('/')[0]).Distinct(StringComparer.Ordinal);
             chosen = tops.Select(top => Matching(RefPath.Join(top, output.Path), input, all))
                 .FirstOrDefault(found => found.Count > 0, []);
         }
 
-        return chosen.Count > 0 || output.Path.Length == 0
+        return chosen.Count > 0 || output.Path.Length == 0 || IsOptional(output.Path, producer)
             ? chosen
             : throw StagingEndedException.Failed(
                 ErrorCode.BadReference,
@@ -199,13 +204,15 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
                 + Printable.Of(string.Join(", ", all.Take(5).Select(file => file.Path)), 200));
     }
 
+    // An input that names an optional output is absent when that was not written.
+    private static bool IsOptional(string path, ActivitySpec producer) =>
+        producer.OptionalOutputs.Any(output => RefPath.IsWithin(path, output.BaseName))
+        || producer.OutputPatterns.Any(pattern => pattern.IsOptional && new OutputGlob(pattern.Glob).Covers(path));
+
     private static List<PlannedFile> Matching(string path, ActivityInput input, IReadOnlyList<OutputFile> all) =>
     [
-        .. all.Where(file => RefPath.IsWithin(file.Path, path)).Select(file => new PlannedFile(
-            RefPath.Join(input.Name, Rest(file.Path, path)),
-            file.Digest,
-            file.SizeBytes,
-            input.Executable || file.Executable)),
+        .. all.Where(file => RefPath.IsWithin(file.Path, path))
+            .Select(file => PlannedFile.Of(file, RefPath.Join(input.Name, Rest(file.Path, path)), input)),
     ];
 
     private Task<bool> EnsureProduced(
@@ -252,13 +259,10 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
             return [new PlannedFile(input.Name, outcome.Digest, outcome.Bytes, executable)];
         }
 
+        await tools.Store.KeepFolderContentAsync(folder, tools.InUse, cancellationToken);
         await BringSmall(folder.Select(file => (file.Digest, file.SizeBytes)), null, cancellationToken);
         await Task.WhenAll(folder.Select(file => EnsureElsewhere(file, at, cancellationToken)));
-        return
-        [
-            .. folder.Select(file => new PlannedFile(
-                RefPath.Join(input.Name, file.Path), file.Digest, file.SizeBytes, input.Executable || file.Executable)),
-        ];
+        return [.. folder.Select(file => PlannedFile.Of(file, RefPath.Join(input.Name, file.Path), input))];
     }
 
     private async Task<IReadOnlyList<OutputFile>?> ListedIn(
@@ -295,7 +299,7 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
     {
         if (outcome.IsHere)
         {
-            _travel.Add(outcome.Bytes);
+            _travel.Add(outcome.Moved.Claim());
             return;
         }
 

@@ -46,6 +46,10 @@ internal sealed class LocalFiles(FabricOptions options, string root)
     internal static IEnumerable<FoundFile> Walk(string path) =>
         new TreeWalk(path, ErrorCode.BadReference) { LeavesOutOwn = true }.Files(path);
 
+    /// <summary>The same walk, which finds empty folders too.</summary>
+    internal static TreeWalk WalkWithFolders(string path) =>
+        new(path, ErrorCode.BadReference) { LeavesOutOwn = true, FindsEmptyFolders = true };
+
     private static bool IsBelow(string path, string folder) =>
         RefPath.IsWithin(path, (FileCalls.RealPath(folder) ?? Path.GetFullPath(folder)).TrimEnd('/'));
 

@@ -1,11 +1,10 @@
-using System.Collections.Concurrent;
 using System.Text;
 using Swarm.Agent.Execution;
 
 namespace Swarm.Agent.Fabric;
 
 /// <summary>Takes what an attempt left behind into the content store, and makes its manifest.</summary>
-internal sealed class OutputKeeper(DiskContentStore store)
+internal sealed class OutputKeeper(DiskContentStore store, FabricPorts ports)
 {
     // PATH_MAX of Linux, less the zero at the end and the name that stands beside a place while it is made.
     private const int MaxDiskPathBytes = 4095 - 48;
@@ -17,26 +16,43 @@ internal sealed class OutputKeeper(DiskContentStore store)
     internal async ValueTask<IReadOnlyList<OutputFile>> TakeAsync(
         Workspace workspace, CancellationToken cancellationToken)
     {
-        if (workspace.Outputs.Count == 0)
+        if (workspace.Outputs.Count + workspace.Order.Spec.OutputPatterns.Count == 0)
         {
             return [];
         }
 
-        RefuseMissing(workspace);
-        List<(FoundFile File, string Path)> found =
-            [.. workspace.Outputs.SelectMany(place => FilesOf(workspace, place))];
-        ConcurrentBag<OutputFile> kept = [];
-        if (found.Count == 1)
+        (FoundFile File, string Path)[] found =
+            [.. new OutputFinder(workspace).Find().Select(one => (one.Value, one.Key))];
+        foreach ((_, string path) in found)
         {
-            kept.Add(await TakeAsync(found[0], workspace, cancellationToken));
+            RefuseUnusable(path, path);
+            (string place, string below) = PublishItem.Locate(workspace, path);
+            RefuseUnusable(RefPath.Join(place, below), path);
+        }
+
+        OutputFile[] taken = new OutputFile[found.Length];
+        if (found.Length == 1)
+        {
+            taken[0] = await TakeAsync(found[0], workspace, cancellationToken);
         }
         else
         {
-            await Parallel.ForEachAsync(
-                found, cancellationToken, async (file, token) => kept.Add(await TakeAsync(file, workspace, token)));
+            await Parallel.ForAsync(
+                0,
+                found.Length,
+                cancellationToken,
+                async (i, token) => taken[i] = await TakeAsync(found[i], workspace, token));
         }
 
-        return [.. kept];
+        IReadOnlyList<OutputFile> ranked =
+            WriteOrder.Ranked([.. taken.Zip(found.Select(one => one.File.Facts.WrittenNanos))]);
+
+        // Sealing changed the times. While only this workspace links to the files, they can be put in order again.
+        store.WriteOrder.Prepare(
+            ranked.Zip(found, (file, one) => new OrderedFile(one.File.Path, file.Digest, 1, 0, file.WriteOrder)),
+            WriteWindow.Since(workspace.BeganNanos, ports.Time),
+            isInStore: false);
+        return ports.Readable(ranked);
     }
 
     /// <summary>Notes where what is kept is to be seen when the result stands, and makes its manifest.</summary>
@@ -44,6 +60,7 @@ internal sealed class OutputKeeper(DiskContentStore store)
     internal async ValueTask<OutputManifest> TellAsync(
         IReadOnlyList<OutputFile> kept, Workspace workspace, CancellationToken cancellationToken)
     {
+        kept = ports.Readable(kept);
         if (kept.Count == 0)
         {
             return OutputManifest.Empty;
@@ -52,37 +69,12 @@ internal sealed class OutputKeeper(DiskContentStore store)
         ActivitySpec spec = workspace.Order.Spec;
         if (!spec.IsIntermediate || spec.Outputs.Any(output => output is DataRef.Uri))
         {
-            PublishItem.Write(workspace.Root, [.. kept.Select(file => PublishItem.Of(workspace, file))]);
+            WriteWindow window = WriteWindow.Since(workspace.BeganNanos, ports.Time);
+            PublishItem.Write(workspace.Root, [.. kept.Select(file => PublishItem.Of(workspace, file, window))]);
         }
 
+        await store.KeepFolderContentAsync(kept, workspace.InUse, cancellationToken);
         return await NameAsync(kept, workspace, cancellationToken);
-    }
-
-    private static void RefuseMissing(Workspace workspace)
-    {
-        List<string> missing =
-        [
-            .. workspace.Outputs.Where(place => FileCalls.FactsOf(place.WorkPath, follow: true) is null)
-                .Select(place => $"'{Printable.Of(place.Ref.ToString())}'"),
-        ];
-        if (missing.Count > 0)
-        {
-            throw new SwarmException(
-                ErrorCode.OutputMissing,
-                $"it ended well but did not make {string.Join(", ", missing)}; "
-                + "let it write there, or mend .Writes(...)");
-        }
-    }
-
-    private IEnumerable<(FoundFile File, string Path)> FilesOf(Workspace workspace, OutputPlace place)
-    {
-        foreach (FoundFile file in new TreeWalk(workspace.Root, ErrorCode.OutputRejected).Files(place.WorkPath))
-        {
-            string path = RefPath.Join(place.Ref.BaseName, file.Below);
-            RefuseUnusable(path, path);
-            RefuseUnusable(RefPath.Join(place.PublishedPath, file.Below), path);
-            yield return (file, path);
-        }
     }
 
     // Its readers and its place below the root take no other paths, and after its result stands it is too late.
@@ -102,6 +94,11 @@ internal sealed class OutputKeeper(DiskContentStore store)
     private async ValueTask<OutputFile> TakeAsync(
         (FoundFile File, string Path) found, Workspace workspace, CancellationToken cancellationToken)
     {
+        if (found.File.Facts.IsFolder)
+        {
+            return OutputFile.EmptyDirectory(found.Path);
+        }
+
         try
         {
             OutputFile taken = await store.TakeAsync(found.File.Path, workspace.InUse, cancellationToken);

@@ -11,4 +11,21 @@ internal sealed record PlannedFile(
 {
     /// <summary>When what it is copied from was last written, in nanoseconds since 1970.</summary>
     internal long WrittenNanos { get; init; }
+
+    /// <summary>Whether it is an empty folder; its digest is then that of no bytes.</summary>
+    internal bool IsDirectory { get; init; }
+
+    /// <summary>Its <see cref="OutputFile.WriteOrder"/> in the list that it comes from.</summary>
+    internal int WriteOrder { get; init; }
+
+    /// <summary>The local file or folder of its whole input, if a mount of that shows exactly the input.</summary>
+    internal string? MountSource { get; init; }
+
+    /// <summary>An entry of a list, placed at a path.</summary>
+    internal static PlannedFile Of(OutputFile file, string target, ActivityInput input) =>
+        new(target, file.Digest, file.SizeBytes, !file.IsDirectory && (input.Executable || file.Executable))
+        {
+            IsDirectory = file.IsDirectory,
+            WriteOrder = file.WriteOrder,
+        };
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Swarm.Agent.Execution;
 
 namespace Swarm.Agent.Fabric;
@@ -15,6 +16,18 @@ internal sealed record PublishItem(string Place, string Below, string Content, b
 {
     private const string FileName = "kept.json";
 
+    /// <summary>Whether it is an empty folder.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDirectory { get; init; }
+
+    /// <summary>Its <see cref="OutputFile.WriteOrder"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int WriteOrder { get; init; }
+
+    /// <summary>Where the times of its attempt's files belong; the default in lists of older releases.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public WriteWindow Window { get; init; }
+
     /// <summary>The path below the agent's root at which the file is seen.</summary>
     internal string Target => RefPath.Join(Place, Below);
 
@@ -22,12 +35,24 @@ internal sealed record PublishItem(string Place, string Below, string Content, b
     internal static bool IsIn(string runFolder) => File.Exists(Path.Combine(runFolder, FileName));
 
     /// <summary>Where a kept file of an attempt is to be seen.</summary>
-    internal static PublishItem Of(Workspace workspace, OutputFile file)
+    internal static PublishItem Of(Workspace workspace, OutputFile file, WriteWindow window)
     {
-        OutputPlace place = workspace.Outputs.First(place => RefPath.IsWithin(file.Path, place.Ref.BaseName));
-        int name = place.Ref.BaseName.Length;
-        string below = file.Path.Length > name ? file.Path[(name + 1)..] : "";
-        return new PublishItem(place.PublishedPath, below, file.Digest.ToString(), file.Executable);
+        (string place, string below) = Locate(workspace, file.Path);
+        return new PublishItem(place, below, file.Digest.ToString(), file.Executable)
+        {
+            IsDirectory = file.IsDirectory,
+            WriteOrder = file.WriteOrder,
+            Window = window,
+        };
+    }
+
+    /// <summary>The published path of the output to which a manifest's path belongs, and the rest of it.</summary>
+    internal static (string Place, string Below) Locate(Workspace workspace, string path)
+    {
+        string[] parts = path.Split('/', 2);
+        OutputPlace place =
+            workspace.Outputs.FirstOrDefault(place => place.Ref.BaseName == parts[0]) ?? workspace.PlaceOf(parts[0]);
+        return (place.PublishedPath, parts.Length > 1 ? parts[1] : "");
     }
 
     /// <summary>Writes the list of an attempt.</summary>

@@ -33,6 +33,15 @@ internal sealed class Publisher(DiskContentStore store)
                 }
             }
         }
+
+        if (items is [{ Window.NotAfter: > 0 } first, ..])
+        {
+            await store.WriteOrder.ApplyAsync(
+                items.Where(item => !item.IsDirectory).Select(item => new OrderedFile(
+                    Path.Combine(store.Folders.Root, item.Target), DigestOf(item), 1, 0, item.WriteOrder)),
+                first.Window,
+                cancellationToken);
+        }
     }
 
     // False when somebody else made the folder meanwhile: then its files go there one by one.
@@ -63,11 +72,19 @@ internal sealed class Publisher(DiskContentStore store)
 
     private async ValueTask PublishFileAsync(PublishItem item, string target, CancellationToken cancellationToken)
     {
-        if (!Digest.TryParse(item.Content, out Digest digest))
+        if (item.IsDirectory)
         {
-            throw new SwarmException(ErrorCode.TransferFailed, $"'{Printable.Of(item.Content)}' is no digest");
+            if (!FileCalls.TryMakeFolder(target) && !Directory.Exists(target))
+            {
+                throw new SwarmException(
+                    ErrorCode.BadReference,
+                    $"'{Printable.Of(target)}' is a file; remove it, or publish the folder under another name");
+            }
+
+            return;
         }
 
+        Digest digest = DigestOf(item);
         FileFacts? there = FileCalls.FactsOf(target, follow: false);
         if (there is { IsFolder: true })
         {
@@ -81,6 +98,9 @@ internal sealed class Publisher(DiskContentStore store)
             await store.PublishAsync(digest, target, item.Executable, cancellationToken);
         }
     }
+
+    private static Digest DigestOf(PublishItem item) => Digest.TryParse(item.Content, out Digest digest) ? digest
+        : throw new SwarmException(ErrorCode.TransferFailed, $"'{Printable.Of(item.Content)}' is no digest");
 
     private static async ValueTask<bool> IsSameAsync(
         string path, FileFacts facts, Digest digest, CancellationToken cancellationToken) =>

@@ -58,14 +58,14 @@ internal sealed class RemoteInputs(AgentFacts facts, FabricTools tools, string c
 
         await tools.Travel.BeginAsync();
         FetchOutcome outcome = await tools.Fetcher.FetchAsync(digest, 0, campaign, cancellationToken);
-        tools.Travel.Add(outcome.Bytes);
+        tools.Travel.Add(outcome.Moved.Claim());
         return outcome.IsHere
             ? new PlannedFile(input.Name, digest, outcome.Bytes, input.Executable || outcome.Executable) : null;
     }
 
     private void Settle(RemoteOutcome outcome)
     {
-        tools.Travel.Add(outcome.Bytes);
+        tools.Travel.Add(outcome.Moved.Claim());
         switch (outcome.Code)
         {
             case ErrorCode.None:

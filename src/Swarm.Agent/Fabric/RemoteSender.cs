@@ -20,12 +20,18 @@ internal sealed class RemoteSender(FabricPorts ports, TrafficBook traffic)
             if (place.Ref is DataRef.Uri remote)
             {
                 kept ??= PublishItem.Read(workspace.Root);
+                PublishItem[] items = [.. kept.Where(item => item.Place == place.PublishedPath)];
+                if (items.Length == 0 && workspace.Order.Spec.OptionalOutputs.Contains(remote))
+                {
+                    continue;
+                }
+
                 using TrafficBook.Flow flow = await traffic.BeginAsync(
                     remote, isSent: true, campaign, cancellationToken);
                 MoveRequest move = new()
                 {
                     Remote = remote,
-                    Files = [.. kept.Where(item => item.Place == place.PublishedPath).Select(FileOf)],
+                    Files = [.. items.Where(item => !item.IsDirectory).Select(FileOf)],
                     LocalPath = place.WorkPath,
                     Moved = flow.Add,
                     MaxBytesPerSecond = traffic.ShareBytesPerSecond,

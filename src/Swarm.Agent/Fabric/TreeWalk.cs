@@ -15,6 +15,18 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
     /// <summary>Whether to leave out what is an agent's own, and its folder of campaigns.</summary>
     internal bool LeavesOutOwn { get; init; }
 
+    /// <summary>Whether empty folders are found too.</summary>
+    internal bool FindsEmptyFolders { get; init; }
+
+    /// <summary>Entries to leave out, by their path from the start.</summary>
+    internal Predicate<string> Skips { get; init; } = _ => false;
+
+    /// <summary>
+    /// Whether the walk so far showed the folder as it would look when mounted elsewhere: nothing was left out, and no
+    /// link depends on where the folder is.
+    /// </summary>
+    internal bool IsRelocatable { get; private set; } = true;
+
     /// <summary>All files at and below a path, in no order.</summary>
     /// <exception cref="SwarmException">Something there is refused.</exception>
     internal IEnumerable<FoundFile> Files(string start)
@@ -32,6 +44,7 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
             (string real, FileFacts facts) = Look(next.Path);
             if (real != next.Path && IsLeftOut(_boundary, real))
             {
+                IsRelocatable = false;
                 continue;
             }
 
@@ -46,13 +59,26 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
                 throw Refuse(next.Path, $"is nested deeper than {MaxDepth} folders, or a link leads in a circle");
             }
 
+            bool isEmpty = true;
             foreach (string entry in Directory.EnumerateFileSystemEntries(real))
             {
-                string name = NameOf(entry);
-                if (!IsLeftOut(real, entry))
+                string below = RefPath.Join(next.Below, NameOf(entry));
+                if (IsLeftOut(real, entry))
                 {
-                    open.Push((entry, RefPath.Join(next.Below, name), next.Depth + 1));
+                    IsRelocatable = false;
+                    continue;
                 }
+
+                isEmpty = false;
+                if (!Skips(below))
+                {
+                    open.Push((entry, below, next.Depth + 1));
+                }
+            }
+
+            if (isEmpty && FindsEmptyFolders)
+            {
+                yield return new FoundFile(real, next.Below, facts);
             }
         }
     }
@@ -69,6 +95,7 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
         string real = path;
         if (facts.IsLink)
         {
+            IsRelocatable &= new FileInfo(path).LinkTarget is [not '/', ..] target && !target.Split('/').Contains("..");
             real = FileCalls.RealPath(path) ?? throw Refuse(path, "is a link that leads nowhere");
             facts = FileCalls.FactsOf(real, follow: false) ?? throw Refuse(path, "is a link that leads nowhere");
             if (!RefPath.IsWithin(real, _boundary))

@@ -93,6 +93,17 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
             ? EarlierElements.CheckInputs(context) : PluginOutcome.Done);
 
     /// <inheritdoc/>
+    public StreamFeatures StreamsOf(ActivitySpec activity) =>
+        new BatchOrder(activity, system).Elements > 0 ? StreamFeatures.Input : StreamFeatures.All;
+
+    /// <inheritdoc/>
+    public bool SharesInputs(ActivitySpec activity) => true;
+
+    /// <inheritdoc/>
+    public int ThreadsPerProgram(ActivitySpec activity) =>
+        Math.Max(1, new BatchOrder(activity, system).Needs.CoresPerTask);
+
+    /// <inheritdoc/>
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
         BatchOrder order = new(context.Spec, system);

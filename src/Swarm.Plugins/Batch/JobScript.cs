@@ -137,12 +137,32 @@ internal sealed class JobScript(string folder)
 
         // Who is asked to end ends its programs first, and they have not ended by themselves.
         script.Append(Run).Append("swarm_asked=; trap 'swarm_asked=yes' TERM\n");
-        script.Append(CultureInfo.InvariantCulture, $"({command}) >>{Quote(context.OutputLogPath)}");
-        script.Append(CultureInfo.InvariantCulture, $" 2>>{Quote(context.ErrorLogPath)}\n");
+        script.Append(CultureInfo.InvariantCulture, $"({command}) {RedirectionsOf(context)}\n");
         script.Append(Note);
         Directory.CreateDirectory(folder);
         File.WriteAllText(Path, script.ToString());
         File.SetUnixFileMode(Path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+    }
+
+    // A file is removed first, because it may be a link to stored content.
+    private static string RedirectionsOf(ActivityContext context)
+    {
+        string input = context.StandardInputPath is { } path ? $"<{Quote(path)} " : "";
+        return $"{input}>>{To(context.Spec.StandardOutput, context.OutputLogPath)} "
+            + $"2>>{To(context.Spec.StandardError, context.ErrorLogPath)}";
+
+        string To(string? name, string log)
+        {
+            if (name is null)
+            {
+                return Quote(log);
+            }
+
+            string file = System.IO.Path.Combine(context.WorkingDirectory, name);
+            Directory.CreateDirectory(System.IO.Path.GetDirectoryName(file)!);
+            File.Delete(file);
+            return Quote(file);
+        }
     }
 
     private string Below(string name) => System.IO.Path.Combine(folder, name);

@@ -94,6 +94,16 @@ internal sealed class DaskPlugin : IActivityPlugin
     }
 
     /// <inheritdoc/>
+    public StreamFeatures StreamsOf(ActivitySpec activity) =>
+        ElementTable.IsIn(activity) ? StreamFeatures.None : StreamFeatures.All;
+
+    /// <inheritdoc/>
+    public bool SharesInputs(ActivitySpec activity) => !activity.Options.ContainsKey(SchedulerOption);
+
+    /// <summary>One, because each core has a worker of its own.</summary>
+    public int ThreadsPerProgram(ActivitySpec activity) => 1;
+
+    /// <inheritdoc/>
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
         PythonHome python = new(context, _python);
@@ -123,7 +133,7 @@ internal sealed class DaskPlugin : IActivityPlugin
         using ElementJournal? journal = ElementTable.IsIn(context.Spec)
             ? _earlier!.Open(context, ElementTable.Read(context.Spec, []).Count) : null;
         ProcessSpec run = journal is null
-            ? python.Run(context.Arguments) : python.Drive("map", WriteJob(context, journal));
+            ? context.WithStreams(python.Run(context.Arguments)) : python.Drive("map", WriteJob(context, journal));
         run = run with
         {
             Environment = new Dictionary<string, string>(run.Environment) { [AddressVariable] = address },

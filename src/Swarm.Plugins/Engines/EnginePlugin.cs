@@ -55,12 +55,18 @@ internal sealed class EnginePlugin : IActivityPlugin
     ];
 
     /// <inheritdoc/>
+    public StreamFeatures StreamsOf(ActivitySpec activity) => StreamFeatures.All;
+
+    /// <inheritdoc/>
+    public bool SharesInputs(ActivitySpec activity) => true;
+
+    /// <inheritdoc/>
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
         int cores = Math.Max(1, context.Spec.Resources.MilliCores / MilliCoresOfOne);
         string[] words = _words(context.Arguments[0], cores.ToString(CultureInfo.InvariantCulture));
         ProcessResult result = await context.Processes.RunAsync(
-            new ProcessSpec
+            context.WithStreams(new ProcessSpec
             {
                 FileName = Name,
                 Arguments = [.. words, .. context.Arguments.Skip(1)],
@@ -69,7 +75,7 @@ internal sealed class EnginePlugin : IActivityPlugin
                 TimeLimit = context.Spec.TimeLimit,
                 OutputPath = context.OutputLogPath,
                 ErrorPath = context.ErrorLogPath,
-            },
+            }),
             cancellationToken);
         return ProgramEnd.Describe(result, context.Spec.TimeLimit);
     }

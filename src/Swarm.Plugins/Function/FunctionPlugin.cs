@@ -40,6 +40,12 @@ internal sealed class FunctionPlugin : IActivityPlugin
     ];
 
     /// <inheritdoc/>
+    public StreamFeatures StreamsOf(ActivitySpec activity) => StreamFeatures.All;
+
+    /// <inheritdoc/>
+    public bool SharesInputs(ActivitySpec activity) => true;
+
+    /// <inheritdoc/>
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
         // The agent's own folder is not there in a sandbox or in a container.
@@ -52,7 +58,7 @@ internal sealed class FunctionPlugin : IActivityPlugin
             [MethodVariable] = context.Arguments[1],
         };
         ProcessResult result = await context.Processes.RunAsync(
-            new ProcessSpec
+            context.WithStreams(new ProcessSpec
             {
                 FileName = "dotnet",
                 Arguments = ["exec", context.Arguments[0], .. context.Arguments.Skip(FixedWords)],
@@ -61,7 +67,7 @@ internal sealed class FunctionPlugin : IActivityPlugin
                 TimeLimit = context.Spec.TimeLimit,
                 OutputPath = context.OutputLogPath,
                 ErrorPath = context.ErrorLogPath,
-            },
+            }),
             cancellationToken);
         return ProgramEnd.Describe(result, context.Spec.TimeLimit);
     }

@@ -23,8 +23,12 @@ internal sealed class ElementTable
     private readonly string[] _columns;
     private readonly string[] _rows;
 
-    private ElementTable(string[] columns, string[] rows, int count)
+    // Braces in the name of another activity's file are part of that name.
+    private readonly string[] _names;
+
+    private ElementTable(string[] columns, string[] rows, int count, string[] names)
     {
+        _names = names;
         _columns = columns;
         _rows = rows;
         Count = count;
@@ -63,9 +67,16 @@ internal sealed class ElementTable
             objections.Add($"element {crooked} has not one value for each of {string.Join(", ", columns)}");
         }
 
+        string[] names =
+        [
+            .. activity.Inputs.Where(input => input.Ref is DataRef.Output && input.Name.Contains('{'))
+                .SelectMany(input => new[] { "/" + input.Name, input.Ref.ToString() }),
+        ];
         string[] unknown =
         [
-            .. activity.Arguments.SelectMany(word => s_mention.Matches(word)).Select(match => match.Groups[1].Value)
+            .. activity.Arguments
+                .SelectMany(word => s_mention.Matches(word).Where(match => !IsInName(word, match, names)))
+                .Select(match => match.Groups[1].Value)
                 .Where(name => name != Number && !columns.Contains(name) && s_word.IsMatch(name)).Distinct(),
         ];
         if (unknown.Length > 0)
@@ -75,7 +86,7 @@ internal sealed class ElementTable
                 + $"{{{string.Join("}, {", columns.Append(Number).Distinct())}}}");
         }
 
-        return new ElementTable(columns, rows, count);
+        return new ElementTable(columns, rows, count, names);
     }
 
     /// <summary>Words with the values of an element in them.</summary>
@@ -85,11 +96,16 @@ internal sealed class ElementTable
         return
         [
             .. words.Select(word => !word.Contains('{') ? word : s_mention.Replace(word, match =>
-                Array.IndexOf(_columns, match.Groups[1].Value) is var column and >= 0 ? values[column]
+                IsInName(word, match, _names) ? match.Value
+                    : Array.IndexOf(_columns, match.Groups[1].Value) is var column and >= 0 ? values[column]
                     : match.Groups[1].Value == Number ? index.ToString(CultureInfo.InvariantCulture)
                     : match.Value)),
         ];
     }
+
+    private static bool IsInName(string word, Match match, string[] names) =>
+        names.Any(name => word.LastIndexOf(name, StringComparison.Ordinal) is >= 0 and int at
+            && at <= match.Index && match.Index < at + name.Length);
 
     // An empty line is an empty value. The last line may end like the others, as it does in a file.
     private static string[] LinesOf(string table) =>

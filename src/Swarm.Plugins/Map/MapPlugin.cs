@@ -19,6 +19,9 @@ internal sealed class MapPlugin : IActivityPlugin
     private const int MilliCoresOfOne = 1000;
     private const int MaxMessage = 500;
 
+    // Longer limits than the system's timers take are none.
+    private static readonly TimeSpan s_longest = TimeSpan.FromDays(49);
+
     private EarlierElements? _earlier;
 
     /// <inheritdoc/>
@@ -43,18 +46,47 @@ internal sealed class MapPlugin : IActivityPlugin
         ValueTask.FromResult(EarlierElements.CheckInputs(context));
 
     /// <inheritdoc/>
+    public StreamFeatures StreamsOf(ActivitySpec activity) => StreamFeatures.Input | StreamFeatures.FailurePatterns;
+
+    /// <inheritdoc/>
+    public bool SharesInputs(ActivitySpec activity) => true;
+
+    /// <inheritdoc/>
+    public int ThreadsPerProgram(ActivitySpec activity) =>
+        Math.Max(1, (int)activity.Resources.Cores / Math.Max(1, AtOnceOf(activity)));
+
+    /// <inheritdoc/>
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
         ElementTable table = ElementTable.Read(context.Spec, []);
         using ElementJournal journal = _earlier!.Open(context, table.Count);
-        int atOnce = NumberOf(context.Spec, AtOnce, Math.Max(1, context.Spec.Resources.MilliCores / MilliCoresOfOne));
-        ParallelOptions options = new() { MaxDegreeOfParallelism = atOnce, CancellationToken = cancellationToken };
-        await Parallel.ForEachAsync(journal.Open, options, async (index, token) =>
+
+        // The limit is for the whole map: its elements get their SIGTERM together.
+        TimeSpan? limit = context.Spec.TimeLimit;
+        using CancellationTokenSource late =
+            new(limit < s_longest ? limit.Value : Timeout.InfiniteTimeSpan, context.Time);
+        using CancellationTokenSource either =
+            CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        ParallelOptions options = new()
         {
-            journal.Add(context.Arguments.Count == 0
-                ? new ElementEnd(index, 1, 0, 0, "") : await RunAsync(context, table, index, token));
-            context.Progress.Report(journal.Progress);
-        });
+            MaxDegreeOfParallelism = AtOnceOf(context.Spec),
+            CancellationToken = either.Token,
+        };
+        try
+        {
+            await Parallel.ForEachAsync(journal.Open, options, async (index, token) =>
+            {
+                journal.Add(context.Arguments.Count == 0
+                    ? new ElementEnd(index, 1, 0, 0, "") : await RunAsync(context, table, index, token));
+                context.Progress.Report(journal.Progress);
+            });
+        }
+        catch (OperationCanceledException)
+            when (late.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            return ProgramEnd.Describe(new ProcessResult(ProcessEnd.TimedOut, 0, "", ""), limit);
+        }
+
         return _earlier.Close(context, journal.Judge());
     }
 
@@ -79,6 +111,9 @@ internal sealed class MapPlugin : IActivityPlugin
         !activity.Options.TryGetValue(option, out string? text) ? otherwise
         : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : -1;
 
+    private static int AtOnceOf(ActivitySpec activity) =>
+        NumberOf(activity, AtOnce, Math.Max(1, activity.Resources.MilliCores / MilliCoresOfOne));
+
     private static async ValueTask<ElementEnd> RunAsync(
         ActivityContext context, ElementTable table, int index, CancellationToken cancellationToken)
     {
@@ -97,21 +132,22 @@ internal sealed class MapPlugin : IActivityPlugin
         long start = context.Time.GetTimestamp();
         for (int attempt = 1; ; attempt++)
         {
-            ProcessResult result = await context.Processes.RunAsync(process, cancellationToken);
+            ProcessResult result = await context.Processes.RunAsync(context.WithStreams(process), cancellationToken);
             PluginOutcome outcome = ProgramEnd.Describe(result, null);
             if (outcome.IsDone || attempt >= tries)
             {
                 long micros = (long)context.Time.GetElapsedTime(start).TotalMicroseconds;
                 int code = outcome.IsDone ? 0 : CodeOf(result);
-                return new ElementEnd(index, attempt, code, micros, Printable.Of(outcome.Message, MaxMessage));
+                string message = Printable.Of(ProgramEnd.OneLine(outcome.Message), MaxMessage);
+                return new ElementEnd(index, attempt, code, micros, message);
             }
         }
     }
 
-    // As shells have it: 127 for what could not start.
+    // As shells have it: 127 for what could not start. An element that matched a failure pattern counts as 1.
     private static int CodeOf(ProcessResult result) => result.End switch
     {
-        ProcessEnd.Exited => result.ExitCode,
+        ProcessEnd.Exited => Math.Max(1, result.ExitCode),
         ProcessEnd.NotStarted => 127,
         _ => -Math.Max(1, result.ExitCode),
     };

@@ -42,9 +42,16 @@ internal sealed class PythonPlugin : IActivityPlugin
         new PythonHome(context).RequireAsync(null, cancellationToken);
 
     /// <inheritdoc/>
+    public StreamFeatures StreamsOf(ActivitySpec activity) => StreamFeatures.All;
+
+    /// <inheritdoc/>
+    public bool SharesInputs(ActivitySpec activity) => true;
+
+    /// <inheritdoc/>
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
-        ProcessSpec run = new PythonHome(context).Run(context.Arguments) with { TimeLimit = context.Spec.TimeLimit };
+        ProcessSpec run = context.WithStreams(
+            new PythonHome(context).Run(context.Arguments) with { TimeLimit = context.Spec.TimeLimit });
         return ProgramEnd.Describe(await context.Processes.RunAsync(run, cancellationToken), context.Spec.TimeLimit);
     }
 }

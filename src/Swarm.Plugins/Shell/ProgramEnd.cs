@@ -2,7 +2,7 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Shell;
 
-/// <summary>Says in one line how a program ended, with the last lines it said.</summary>
+/// <summary>Says how a program ended: a summary line, then the last lines of its output.</summary>
 internal static class ProgramEnd
 {
     private const int MaxLines = 5;
@@ -28,6 +28,7 @@ internal static class ProgramEnd
     /// <summary>The outcome of an activity whose program ended in this way.</summary>
     internal static PluginOutcome Describe(ProcessResult result, TimeSpan? limit) => result switch
     {
+        { FailureMatch: { } match } => new PluginOutcome(ErrorCode.ExitCode, $"exit code 0, but {match}"),
         { End: ProcessEnd.Exited, ExitCode: 0 } => PluginOutcome.Done,
         { End: ProcessEnd.OutOfMemory } => Failed(
             ErrorCode.OutOfMemory,
@@ -40,20 +41,26 @@ internal static class ProgramEnd
         _ => new PluginOutcome(ErrorCode.CannotStart, result.ErrorTail),
     };
 
+    /// <summary>A message on one line, for a table or a list.</summary>
+    internal static string OneLine(string message) =>
+        string.Join(" | ", message.Replace(":\n", ": ", StringComparison.Ordinal)
+            .Split('\n', StringSplitOptions.TrimEntries));
+
     private static PluginOutcome Failed(ErrorCode code, string what, ProcessResult result)
     {
         bool isSilent = string.IsNullOrWhiteSpace(result.ErrorTail);
         string tail = LastLines(isSilent ? result.OutputTail : result.ErrorTail);
         return new PluginOutcome(
-            code, tail.Length == 0 ? what : $"{what}; {(isSilent ? "stdout" : "stderr")} ends: {tail}");
+            code, tail.Length == 0 ? what : $"{what}; {(isSilent ? "stdout" : "stderr")} ends:\n{tail}");
     }
 
     private static string LastLines(string text)
     {
-        string[] lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        string last = string.Join(" | ", lines.TakeLast(MaxLines));
+        string last = string.Join(
+            '\n', text.Split('\n').Select(line => line.TrimEnd()).Where(line => line.Length > 0).TakeLast(MaxLines));
         string cut = last.Length > MaxTailLength ? "…" + last[^MaxTailLength..] : last;
-        return Printable.Of(cut, MaxTailLength + 1);
+        return string.Join(
+            '\n', cut.Split('\n').Select(line => Printable.Of(line.Replace('\t', ' '), MaxTailLength + 1)));
     }
 
     private static string SignalName(int signal) =>

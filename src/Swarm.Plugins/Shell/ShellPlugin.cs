@@ -55,11 +55,17 @@ internal sealed class ShellPlugin : IActivityPlugin
     }
 
     /// <inheritdoc/>
+    public StreamFeatures StreamsOf(ActivitySpec activity) => StreamFeatures.All;
+
+    /// <inheritdoc/>
+    public bool SharesInputs(ActivitySpec activity) => true;
+
+    /// <inheritdoc/>
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
         bool byShell = context.Spec.Options.TryGetValue(ShellOption, out string? shell);
         ProcessResult result = await context.Processes.RunAsync(
-            new ProcessSpec
+            context.WithStreams(new ProcessSpec
             {
                 FileName = byShell ? shell! : context.Arguments[0],
                 Arguments = byShell ? ["-c", context.Spec.Arguments[0]] : [.. context.Arguments.Skip(1)],
@@ -68,7 +74,7 @@ internal sealed class ShellPlugin : IActivityPlugin
                 TimeLimit = context.Spec.TimeLimit,
                 OutputPath = context.OutputLogPath,
                 ErrorPath = context.ErrorLogPath,
-            },
+            }),
             cancellationToken);
         return ProgramEnd.Describe(result, context.Spec.TimeLimit);
     }

@@ -68,10 +68,20 @@ internal sealed class TransferPlugin : IActivityPlugin
 
     private static string? MoveContents(string source, string target)
     {
+        foreach (string folder in Directory.EnumerateDirectories(source, "*", SearchOption.AllDirectories))
+        {
+            string place = Path.Combine(target, Path.GetRelativePath(source, folder));
+            if (File.Exists(place))
+            {
+                return place;
+            }
+
+            Directory.CreateDirectory(place);
+        }
+
         foreach (string file in Directory.EnumerateFiles(source, "*", SearchOption.AllDirectories).ToArray())
         {
             string place = Path.Combine(target, Path.GetRelativePath(source, file));
-            Directory.CreateDirectory(Path.GetDirectoryName(place)!);
             if (MoveFile(file, place) is { } taken)
             {
                 return taken;

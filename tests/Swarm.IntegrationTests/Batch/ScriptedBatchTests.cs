@@ -96,7 +96,7 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
         Task<OutputManifest>[] made = [.. Enumerable.Range(0, 9).Select(_ => site.Succeed(Orders.Single(good)))];
         ActivityOutcome.Failed failed = await site.Fail(Orders.Single(bad));
 
-        Assert.Equal((ErrorCode.ExitCode, "exit code 7; stderr ends: oh"), (failed.Code, failed.Message));
+        Assert.Equal((ErrorCode.ExitCode, "exit code 7; stderr ends:\noh"), (failed.Code, failed.Message));
         Assert.All(await Task.WhenAll(made), manifest => Assert.Equal(1, manifest.Count));
         Assert.Equal(10, CountOf("submissions"));
         Assert.InRange(CountOf("listings"), 2, 9);

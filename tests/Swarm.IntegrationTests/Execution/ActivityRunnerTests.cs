@@ -139,10 +139,10 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
 
     [Theory]
     [InlineData("echo one; for i in 1 2 3 4 5 6 7; do echo bad$i >&2; done; exit 7", ErrorCode.ExitCode,
-        "exit code 7; stderr ends: bad3 | bad4 | bad5 | bad6 | bad7")]
-    [InlineData("echo only out; exit 1", ErrorCode.ExitCode, "exit code 1; stdout ends: only out")]
+        "exit code 7; stderr ends:\nbad3\nbad4\nbad5\nbad6\nbad7")]
+    [InlineData("echo only out; exit 1", ErrorCode.ExitCode, "exit code 1; stdout ends:\nonly out")]
     [InlineData("exit 3", ErrorCode.ExitCode, "exit code 3")]
-    [InlineData("printf '\\033[31mred\\n' >&2; exit 1", ErrorCode.ExitCode, "exit code 1; stderr ends: \\x1b[31mred")]
+    [InlineData("printf '\\033[31mred\\n' >&2; exit 1", ErrorCode.ExitCode, "exit code 1; stderr ends:\n\\x1b[31mred")]
     [InlineData("kill -9 $$", ErrorCode.Signal, "ended by signal 9 (SIGKILL)")]
     public async Task A_failed_program_is_told_in_one_line(string line, ErrorCode code, string message)
     {
@@ -216,7 +216,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
 
         Assert.Equal(ErrorCode.OutputMissing, failed.Code);
         Assert.Contains("'@agentdir/y', 'deep/z'", failed.Message, StringComparison.Ordinal);
-        Assert.DoesNotContain("'x'", failed.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("'x'", failed.Message.Split('\n')[0], StringComparison.Ordinal);
     }
 
     [Theory]

@@ -4,6 +4,7 @@ using Swarm.Agent.Execution;
 using Swarm.Agent.Fabric;
 using Swarm.Agent.Ports;
 using Swarm.Core.Fabric;
+using Swarm.Core.Membership;
 using Swarm.Model;
 using Swarm.Plugins;
 
@@ -29,11 +30,20 @@ internal sealed class TestNet : IBlobSource, IAsyncDisposable
     /// <summary>The clock by which programs have their limits.</summary>
     internal TimeProvider ProgramTime { get; set; } = TimeProvider.System;
 
+    /// <summary>The clock of attempts and their plugins.</summary>
+    internal TimeProvider RunTime { get; init; } = TimeProvider.System;
+
     /// <summary>How sites reach places outside the swarm; null when they reach none.</summary>
     internal MoverOptions? Movers { get; init; }
 
     /// <summary>Further ways to such places.</summary>
     internal List<IDataMover> OwnMovers { get; } = [];
+
+    /// <summary>The active protocol version.</summary>
+    internal int Protocol { get; set; } = ProtocolVersion.Latest;
+
+    /// <summary>The GPUs of sites that are added from now on.</summary>
+    internal GpuPool Gpus { get; set; } = GpuPool.OfHost(0);
 
     internal HashSet<AgentId> Dead { get; } = [];
 

@@ -43,7 +43,7 @@ internal sealed class TestSite : IAsyncDisposable
         _records = new RunRecords(Folders);
         _records.Clear();
         execution ??= new ExecutionOptions { KillGrace = TimeSpan.FromMilliseconds(300) };
-        _processes = new ProcessRunner(execution, _records, net.ProgramTime);
+        _processes = new ProcessRunner(execution, _records, net.ProgramTime) { Gpus = net.Gpus };
         MoverTools movers = new(_processes, fabric.StallTimeout, TimeProvider.System);
         Capabilities capabilities = new(["shell", "noop", "transfer"], ["viz"], [name[..1]], new Resources(4000), 1000);
         Fabric = new DataFabric(
@@ -54,6 +54,7 @@ internal sealed class TestSite : IAsyncDisposable
             {
                 Movers = new MoverCatalog(
                     [.. net.Movers is { } options ? BuiltInMovers.All(options, movers) : [], .. net.OwnMovers]),
+                Protocol = () => net.Protocol,
             });
         Directory.CreateDirectory(Folders.Plugins);
         _plugins = new([.. BuiltInPlugins.All(), .. net.Plugins]);
@@ -69,7 +70,7 @@ internal sealed class TestSite : IAsyncDisposable
         });
         Runner = new ActivityRunner(
             execution,
-            new ExecutionTools(Agent, _plugins, _processes, TimeProvider.System, NullLogger.Instance)
+            new ExecutionTools(Agent, _plugins, _processes, net.RunTime, NullLogger.Instance)
             {
                 Private = [Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), .. net.Private],
             },
@@ -128,8 +129,12 @@ internal sealed class TestSite : IAsyncDisposable
         return ((ActivityOutcome.Succeeded)outcome).Outputs;
     }
 
-    internal async Task<ActivityOutcome.Failed> Fail(RunOrder order) =>
-        Xunit.Assert.IsType<ActivityOutcome.Failed>(await Start(order));
+    /// <summary>Runs, and returns the failure without the line that names the kept workspace.</summary>
+    internal async Task<ActivityOutcome.Failed> Fail(RunOrder order)
+    {
+        ActivityOutcome.Failed failed = Xunit.Assert.IsType<ActivityOutcome.Failed>(await Start(order));
+        return failed with { Message = failed.Message.Split($"\nworkspace kept on {Agent}: ")[0] };
+    }
 
     /// <summary>Waits until all started work has ended.</summary>
     internal async Task Quiet()

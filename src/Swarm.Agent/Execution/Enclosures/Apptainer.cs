@@ -128,6 +128,8 @@ internal sealed class Apptainer(
     private IEnumerable<string> ExecWords(string workingDirectory) =>
     [
         "--containall", "--no-eval", .. Workspace.WorkFolders.SelectMany(folder => new[] { "--bind", folder }),
+        .. Mounts.SelectMany(mount => new[] { "--bind", mount }),
+        .. GpuDevices.ForApptainer(Workspace.Order.Spec.Resources, Options),
         "--pwd", workingDirectory, .. Options.ContainerRun, Folder,
     ];
 }

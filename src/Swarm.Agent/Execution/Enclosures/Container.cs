@@ -24,8 +24,14 @@ internal abstract class Container(
     private static readonly string[] s_own = ["PATH", "HOME", "USER", "TMPDIR"];
 
     /// <summary>What a batch system tells its jobs, and a job its elements.</summary>
-    protected static IReadOnlyList<string> OfJobs { get; } =
-        ["SWARM_ELEMENT", RunEnvironment.JobVariable, "SLURM_*", "LSB_*", "PBS_*", "FLUX_*"];
+    protected IReadOnlyList<string> OfJobs =>
+    [
+        "SWARM_ELEMENT", RunEnvironment.JobVariable, "SLURM_*", "LSB_*", "PBS_*", "FLUX_*",
+        .. GpuPool.Variables.Where(name => !workspace.Order.Spec.Environment.ContainsKey(name)),
+    ];
+
+    /// <summary>The read-only mounts of inputs, as both runtimes describe them.</summary>
+    protected IEnumerable<string> Mounts => workspace.Mounts.Select(mount => $"{mount.Source}:{mount.Target}:ro");
 
     /// <summary>
     /// Whether its programs are no children of who starts them, who then cannot limit them.

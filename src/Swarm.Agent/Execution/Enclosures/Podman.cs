@@ -85,7 +85,9 @@ internal sealed class Podman(
               exit 143
             }
             trap 'end >/dev/null 2>&1' TERM INT
-            {{podman}} run --rm --name "$name" --conmon-pidfile "$swarm_keeper" {{run}} "$@" &
+            # A background command would read /dev/null.
+            exec 3<&0
+            {{podman}} run --rm --name "$name" --conmon-pidfile "$swarm_keeper" {{run}} "$@" <&3 3<&- &
             swarm_podman=$!
             watch_keeper "$swarm_keeper" $swarm_podman {{JobEnclosure.Quote(KeeperWatch.FileOf(Workspace))}} &
             wait $swarm_podman
@@ -125,6 +127,9 @@ internal sealed class Podman(
         return
         [
             "--network", "host", .. writable.SelectMany(folder => new[] { "--volume", $"{folder}:{folder}" }),
+            .. Mounts.SelectMany(mount => new[] { "--volume", mount }),
+            .. GpuDevices.ForPodman(Workspace.Order.Spec.Resources, Options),
+            .. Workspace.Order.Spec.StandardInput is null ? Array.Empty<string>() : ["--interactive"],
             "--workdir", workingDirectory,
             .. memory > 0 ? ["--memory", memory.ToString(CultureInfo.InvariantCulture)] : Array.Empty<string>(),
             "--env-file", variables, .. Options.ContainerRun, Tag,

@@ -59,7 +59,7 @@ internal static class Sandbox
         }
 
         (IEnumerable<string> shown, Dictionary<string, string> environment) =
-            Shown(process.Environment, process.WorkingDirectory, workspace.WorkFolders, options);
+            Shown(process.Environment, process.WorkingDirectory, workspace, options);
 
         // Beside them lie the agent's notes, by which it goes on after a restart: a program must not write its own.
         words.AddRange(["--ro-bind", workspace.Root, workspace.Root]);
@@ -90,7 +90,7 @@ internal static class Sandbox
     {
         string program = JobEnclosure.Quote(ProgramFinder.FindOwn(Program, options));
         (IEnumerable<string> shown, Dictionary<string, string> environment) =
-            Shown(variables, workspace.WorkingDir, workspace.WorkFolders, options);
+            Shown(variables, workspace.WorkingDir, workspace, options);
 
         // Only that machine knows what there is to hide. Words are put before the others, so the last comes first. Who
         // ends a job asks all of its processes: a sandbox that heeded this would end at once, with the program in it.
@@ -115,7 +115,7 @@ internal static class Sandbox
     private static (IEnumerable<string> Words, Dictionary<string, string> Environment) Shown(
         IReadOnlyDictionary<string, string> variables,
         string workingDirectory,
-        IEnumerable<string> writable,
+        Workspace workspace,
         ExecutionOptions options)
     {
         List<string> words = [.. options.SandboxShows.SelectMany(shown => new[] { "--ro-bind", shown, shown })];
@@ -126,7 +126,9 @@ internal static class Sandbox
             environment.Remove(name);
         }
 
-        words.AddRange(writable.SelectMany(folder => new[] { "--bind", folder, folder }));
+        words.AddRange(workspace.WorkFolders.SelectMany(folder => new[] { "--bind", folder, folder }));
+        words.AddRange(ReadOnlyMounts.WordsOf(workspace));
+        words.AddRange(GpuDevices.ForSandbox(workspace.Order.Spec.Resources));
         words.AddRange(["--chdir", workingDirectory, "--"]);
         return (words, environment);
     }

@@ -1,0 +1,25 @@
+using Swarm.Agent.Fabric;
+using Xunit;
+
+namespace Swarm.UnitTests.Fabric;
+
+public sealed class OutputGlobTests
+{
+    [Theory]
+    [InlineData("*.txt", "a.b.txt", true)]
+    [InlineData("*.txt", "d/a.txt", false)]
+    [InlineData("*.txt", ".a.txt", false)]
+    [InlineData("**/*.txt", "a.txt", true)]
+    [InlineData("**/*.txt", ".git/a.txt", false)]
+    [InlineData("a/**/**/b", "a/x/y/b/below", true)]
+    [InlineData("?.txt", "😀.txt", true)]
+    [InlineData("[a-c]", "b", true)]
+    [InlineData("[^a-c]", "b", false)]
+    [InlineData("[]-]", "-", true)]
+    [InlineData("[z-a]", "b", false)]
+    [InlineData("plate\\[A1]*", "plate[A1].txt", true)]
+    [InlineData("open[", "open[", true)]
+    [InlineData("*a*a*a*a*a*a*a*a*a*a*b", "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa", false)]
+    public void A_pattern_is_read_as_by_a_shell(string glob, string path, bool matches) =>
+        Assert.Equal(matches, new OutputGlob(glob).Covers(path));
+}
