@@ -142,7 +142,8 @@ public sealed class CoreReading
             Bid? bid = _market.BidsIn(bucket).FirstOrDefault(known => known.Bidder == member.Key).Bid;
             Resources offered = member.Capabilities.Resources;
             BidItem? item = bid?.Items.Where(line => line.Activity == id).Cast<BidItem?>().FirstOrDefault();
-            long run = _fold.History.Expect(graph, index, _fold.Record.SpeedOf(member));
+            long run = _fold.Record.Corrected(
+                _fold.History.Expect(graph, index, _fold.Record.SpeedOf(member)), member.Agent, graph, index);
             LaneBoard lanes = member.Agent == self
                 ? _runs.LanesAt(now) : new LaneBoard(offered.MilliCores, bid?.BusyMicros ?? []);
             long wait = lanes.WaitMicros(spec.Resources.MilliCores);

@@ -3,7 +3,9 @@ using Swarm.Core.Authorisation;
 
 namespace Swarm.Simulation;
 
-/// <summary>Gives a drawn campaign an owner, priorities, concurrency limits, large memory needs and remote inputs.</summary>
+/// <summary>
+/// Gives a drawn campaign an owner, priorities, concurrency limits, large memory needs and remote inputs.
+/// </summary>
 internal static class QueueControls
 {
     private static readonly ActivityInput s_program = new(DataRef.Parse("agent-0://bin/program"), "program");

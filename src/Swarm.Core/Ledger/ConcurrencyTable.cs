@@ -18,7 +18,9 @@ internal sealed class ConcurrencyTable
     /// <summary>The sequence of the last entry that closed such an attempt.</summary>
     internal ulong ReleasedSequence { get; private set; }
 
-    /// <summary>Whether a place was taken in the current view, so that honest proposers may have raced for it.</summary>
+    /// <summary>
+    /// Whether a place was taken in the current view, so that honest proposers may have raced for it.
+    /// </summary>
     internal bool IsContended { get; private set; }
 
     /// <summary>Sets the position of the next entry and the protocol version that applies to it.</summary>

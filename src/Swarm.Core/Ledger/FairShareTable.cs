@@ -106,7 +106,9 @@ internal sealed class FairShareTable
         /// <summary>What its open attempts need together.</summary>
         internal ResourceSum Held { get; set; }
 
-        /// <summary>When it was created, or an attempt of it was last opened or closed, by the broker's clock.</summary>
+        /// <summary>
+        /// When it was created, or an attempt of it was last opened or closed, by the broker's clock.
+        /// </summary>
         internal long ServedMicros { get; set; }
 
         /// <summary>The same moment as a unique number. Of two equal shares the lower number goes first.</summary>

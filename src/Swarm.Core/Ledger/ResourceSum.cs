@@ -1,6 +1,8 @@
 namespace Swarm.Core.Ledger;
 
-/// <summary>A sum of <see cref="Resources"/> that cannot overflow and costs no allocation. It may be negative.</summary>
+/// <summary>
+/// A sum of <see cref="Resources"/> that cannot overflow and costs no allocation. It may be negative.
+/// </summary>
 /// <param name="MilliCores">Thousandths of a core.</param>
 /// <param name="MemoryBytes">Memory in bytes.</param>
 /// <param name="Gpus">Accelerators.</param>

@@ -29,6 +29,10 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
     /// <summary>How long runs took of late, in microseconds.</summary>
     internal long MeanMicros => _meanMicros;
 
+    /// <summary>How much work hides the time of a decision if it is as short as the recent runs.</summary>
+    internal long AheadMilliCores =>
+        Math.Min(settings.MaxAhead, Lanes * settings.AheadMicros / Math.Max(1, _meanMicros)) * 1000;
+
     private int Lanes => Math.Max(1, settings.Capabilities.Resources.MilliCores / 1000);
 
     /// <summary>How many run.</summary>
@@ -54,14 +58,15 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
     /// <summary>
     /// How much more work to take: what is free, and enough ahead to keep busy while the next decision is made.
     /// </summary>
-    internal int BudgetMilliCores()
+    /// <param name="takesAhead">Whether to include the part ahead.</param>
+    internal int BudgetMilliCores(bool takesAhead)
     {
         if (_kept.MilliCores > 0)
         {
             return 0;
         }
 
-        long ahead = Math.Min(settings.MaxAhead, Lanes * settings.AheadMicros / Math.Max(1, _meanMicros)) * 1000;
+        long ahead = takesAhead ? AheadMilliCores : 0;
         return (int)(settings.Capabilities.Resources.MilliCores + ahead - _used.MilliCores - QueuedMilliCores());
     }
 

@@ -256,7 +256,7 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
                 _candidates.Add(new Candidate(
                     offer.Seat,
                     item.MoveMicros,
-                    item.RunMicros,
+                    fold.Record.Corrected(item.RunMicros, agent, campaign.Graph, work.Index),
                     fold.Conduct.DistrustMicros(agent, campaign.Graph.Id, _brokerMicros))
                 {
                     ShipMicros = item.ShipMicros,

@@ -29,6 +29,9 @@ internal sealed class BidMaker(
     /// <summary>No proposer keeps work so long for an agent without room that nobody has to wonder.</summary>
     private const long MaxPatienceMicros = 10_000_000;
 
+    // An activity that takes longer gains nothing from being taken ahead.
+    private const long LongMicros = 300_000;
+
     // For this long a guess counts against an idle agent.
     private const long GuessMicros = 300_000;
 
@@ -77,14 +80,14 @@ internal sealed class BidMaker(
     internal IEnumerable<OwnBid> Make(MemberKey self, bool takesWork, Func<int, int> promised, Instant now)
     {
         LaneBoard lanes = runs.LanesAt(now);
-        _roomSince = runs.BudgetMilliCores() > 0 ? _roomSince ?? now : null;
+        int budget = runs.BudgetMilliCores(takesAhead: runs.AheadMilliCores > 0 && !IsLongWorkNext(self.Agent));
+        _roomSince = budget > 0 ? _roomSince ?? now : null;
         _idleSince = _roomSince is null ? null : _idleSince ?? now;
         long idleMicros = _roomSince is { } since ? now.Since(since) : 0;
         long turns = _idleSince is { } given ? now.Since(given) / (TurnRepeats * settings.RepeatMicros) : 0;
         _reservations.Plan(self.Agent, takesWork, now);
         Func<CampaignRecord, int, bool> canBegin = (campaign, index) => CanBegin(campaign, index, self);
-        BudgetSplit split = BudgetSplit.Of(
-            fold, self.Agent, new BudgetSplit.Budget(runs.BudgetMilliCores(), canBegin, promised, turns));
+        BudgetSplit split = BudgetSplit.Of(fold, self.Agent, new BudgetSplit.Budget(budget, canBegin, promised, turns));
         for (int bucket = 0; bucket < fold.View.Buckets; bucket++)
         {
             if (_asked.HasIn(bucket))
@@ -95,6 +98,36 @@ internal sealed class BidMaker(
                 yield return Make(bucket, self, share, standing);
             }
         }
+    }
+
+    // Long activities that are taken ahead wait here while other agents idle, and pass later campaigns.
+    private bool IsLongWorkNext(AgentId self)
+    {
+        ReadyScan scan = fold.Ledger.Ready.ScanAll();
+        (CampaignRecord?, int, TimeSpan?) lastShort = default;
+        foreach (ReadyActivity ready in scan.Activities.Take(MaxItems))
+        {
+            CampaignRecord campaign = fold.Ledger.Find(ready.Campaign)!;
+            ActivitySpec spec = campaign.Spec(ready.Index);
+            scan.Charge(campaign, ready.Index);
+            (CampaignRecord?, int, TimeSpan?) kind = (campaign, campaign.Graph.Kind(ready.Index), spec.ExpectedTime);
+            if (kind == lastShort)
+            {
+                continue;
+            }
+
+            if (KnownMicros(campaign, ready.Index) is { } micros
+                ? micros <= LongMicros : fold.History.HasRunsOf(campaign.Graph))
+            {
+                lastShort = kind;
+            }
+            else if (settings.Capabilities.CanRun(self, campaign.Owner, spec))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private OwnBid Make(int bucket, MemberKey self, int? budget, Standing standing)

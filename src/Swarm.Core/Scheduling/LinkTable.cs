@@ -3,7 +3,9 @@ namespace Swarm.Core.Scheduling;
 /// <summary>How fast data comes from each agent, and how fast it leaves this one, by recent transfers.</summary>
 internal sealed class LinkTable(long unknownBytesPerSecond)
 {
-    /// <summary>A sample is forgotten after this time. Otherwise a link that once was slow is never tried again.</summary>
+    /// <summary>
+    /// A sample is forgotten after this time. Otherwise a link that once was slow is never tried again.
+    /// </summary>
     internal const long MaxAgeMicros = 600_000_000;
 
     private const long ExpiryStepMicros = 1_000_000;

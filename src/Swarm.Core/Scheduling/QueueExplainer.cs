@@ -2,7 +2,9 @@ using Swarm.Core.Ledger;
 
 namespace Swarm.Core.Scheduling;
 
-/// <summary>Says what keeps a ready activity in the queue: a concurrency limit, or the activities ahead of it.</summary>
+/// <summary>
+/// Says what keeps a ready activity in the queue: a concurrency limit, or the activities ahead of it.
+/// </summary>
 internal static class QueueExplainer
 {
     private const int MaxNamed = 3;
@@ -66,7 +68,8 @@ internal static class QueueExplainer
 
     /// <summary>An activity's name, with its campaign if that is another than the one being explained.</summary>
     internal static string NameOf(CampaignRecord campaign, int index, CampaignRecord explained) =>
-        $"'{campaign.Graph.Activities[index].Name}'{(campaign == explained ? "" : $" of campaign {campaign.Graph.Id}")}";
+        $"'{campaign.Graph.Activities[index].Name}'"
+        + (campaign == explained ? "" : $" of campaign {campaign.Graph.Id}");
 
     private static string Describe(CampaignRecord other, CampaignRecord explained) =>
         other == explained ? "its own campaign"

@@ -9,7 +9,9 @@ internal sealed class ResourceTimeline(Resources offered)
     private readonly List<(long EndMicros, Resources Needs)> _runs = [];
     private ResourceSum _free = ResourceSum.Of(offered);
 
-    /// <summary>Adds a run. One that is overdue is expected to go on for a quarter of the time that it has run.</summary>
+    /// <summary>
+    /// Adds a run. One that is overdue is expected to go on for a quarter of the time that it has run.
+    /// </summary>
     internal void Add(Resources needs, long expectedMicros, long ranMicros)
     {
         _runs.Add((ranMicros < expectedMicros ? expectedMicros - ranMicros : ranMicros / 4, needs));

@@ -61,6 +61,9 @@ internal sealed class RunHistory(long unknownMicros, long unknownBytes)
         return atSpeedOne * 1000 / Math.Max(1, speedPermille);
     }
 
+    /// <summary>Whether any run of a campaign has succeeded.</summary>
+    internal bool HasRunsOf(CampaignGraph graph) => _leftBytes.ContainsKey(graph.Id);
+
     /// <summary>Whether the expected time comes from its author or from finished runs, not from the default.</summary>
     internal bool IsKnown(CampaignGraph graph, int index) =>
         graph.Activities[index].ExpectedTime is not null || _lessons.ContainsKey(KindOf(graph, index));

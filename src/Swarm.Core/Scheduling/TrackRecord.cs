@@ -67,6 +67,8 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
         HeldRun held = record.Held[place];
         long speed = holder.Capabilities.SpeedPermille;
         long took = brokerMicros - held.SinceMicros;
+        (CampaignId, int) kind = (run.Graph.Id, run.Graph.Kind(run.Index));
+        record.LastKind = (kind, record.LastKind.Kind == kind ? (record.LastKind.MeanMicros + took) / 2 : took);
         if (held.IsTelling && held.ExpectedMicros >= BriefMicros)
         {
             record.Took.Add(Scale(took, speed, held.ExpectedMicros));
@@ -105,6 +107,17 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
         return record.Took.Median <= Tolerated * usual ? said
             : (int)Math.Max(1, Scale(said, usual, record.Took.Median));
     }
+
+    /// <summary>
+    /// Lowers the expected run time at a slow member to what its last runs of this kind took, but not below the time at
+    /// speed 1. A configured speed is only a guess for one program, and must not keep the member idle against evidence.
+    /// Where the author gave times, the activities of a kind may differ, so earlier runs prove nothing.
+    /// </summary>
+    internal long Corrected(long expectedMicros, AgentId agent, CampaignGraph graph, int index) =>
+        graph.Activities[index].ExpectedTime is null && _records.TryGetValue(agent, out Record? record)
+        && record.LastKind.Kind == (graph.Id, graph.Kind(index))
+            ? Math.Min(expectedMicros, Math.Max(record.LastKind.MeanMicros, history.Expect(graph, index, 1000)))
+            : expectedMicros;
 
     /// <summary>Whether a member is faster than that. No record makes it faster than it says.</summary>
     internal bool IsFaster(Member member, int speedPermille) =>
@@ -221,6 +234,9 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
         internal long HeldGpus { get; set; }
 
         internal long ClosedMicros { get; set; }
+
+        /// <summary>The kind of its last successful run, and a moving mean of its runs of that kind.</summary>
+        internal ((CampaignId, int) Kind, long MeanMicros) LastKind { get; set; }
 
         /// <summary>What its runs were expected to take there, a moving mean.</summary>
         internal long MeanMicros { get; set; } = meanMicros;

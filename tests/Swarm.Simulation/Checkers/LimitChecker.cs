@@ -11,7 +11,8 @@ internal sealed class LimitChecker
 
     /// <summary>Whether the replicated rule holds an activity back after the last entry.</summary>
     internal bool IsHeldBack(ActivityId activity) =>
-        _reading is { Protocol: >= ProtocolVersion.CampaignControls } && _reading.Find(activity.Campaign) is { } campaign
+        _reading is { Protocol: >= ProtocolVersion.CampaignControls }
+        && _reading.Find(activity.Campaign) is { } campaign
         && FullLimit(campaign.Owner.Name, campaign.Graph.Activities[activity.Index]) is not null;
 
     /// <summary>Checks the changes of one entry.</summary>

@@ -3,7 +3,9 @@ using Swarm.Core.Fabric;
 
 namespace Swarm.Simulation.Rooms;
 
-/// <summary>The files that activities name by a path at an agent, and the copies that other agents have cached.</summary>
+/// <summary>
+/// The files that activities name by a path at an agent, and the copies that other agents have cached.
+/// </summary>
 internal sealed class SimFiles
 {
     /// <summary>The rate of every link.</summary>

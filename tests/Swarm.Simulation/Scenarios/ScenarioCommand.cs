@@ -28,7 +28,8 @@ internal static class ScenarioCommand
             catch (SimulationException wrong)
             {
                 failed++;
-                write($"{wrong.Message.Split(" (replay")[0]} (replay: scheduling --only {name} --seeds {seed} --trace)");
+                string finding = wrong.Message.Split(" (replay")[0];
+                write($"{finding} (replay: scheduling --only {name} --seeds {seed} --trace)");
             }
         }
 

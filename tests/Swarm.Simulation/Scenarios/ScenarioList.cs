@@ -29,6 +29,7 @@ internal static class ScenarioList
         OneReservation(),
         SpreadGpus(),
         ShortCampaign(),
+        LongAfterShort(),
         Owners(),
         Priorities(),
         Limits("limit", agents: 3),
@@ -50,14 +51,15 @@ internal static class ScenarioList
         new("large-input", [Agent(1), Agent(2)], [(0, Campaign("c", Many(8, Task("t", 1) with { Inputs = [s_file] })))])
         {
             Files = files => files.Sizes = new Dictionary<string, long> { ["file"] = 20_000 * Mib },
-            Expects = [("20 GB are not moved for seconds of work", runs => runs.Values.All(run => run.Agent == "agent-0"))],
+            Expects = [("20 GB are not moved", runs => runs.Values.All(run => run.Agent == "agent-0"))],
         };
 
     private static Scenario CachedInput()
     {
         ActivitySpec reader = Task("t", 1) with { Inputs = [s_file] };
         ActivitySpec warm = reader with { Name = "warm", Placement = Placement.Parse("agent-1") };
-        return new("cached-input", [Agent(1), Agent(2)], [(0, Campaign("a", [warm])), (15, Campaign("b", Many(9, reader)))])
+        return new(
+            "cached-input", [Agent(1), Agent(2)], [(0, Campaign("a", [warm])), (15, Campaign("b", Many(9, reader)))])
         {
             Files = files => files.Sizes = new Dictionary<string, long> { ["file"] = 1000 * Mib },
         };
@@ -110,7 +112,10 @@ internal static class ScenarioList
         return new(
             "one-reservation",
             [Agent(2), Agent(2), Agent(2)],
-            [(0, Campaign("a", running)), (1, Campaign("b", [big, .. Many(4, Task("t", 20) with { Resources = small })]))])
+            [
+                (0, Campaign("a", running)),
+                (1, Campaign("b", [big, .. Many(4, Task("t", 20) with { Resources = small })])),
+            ])
         {
             Expects =
             [
@@ -132,6 +137,19 @@ internal static class ScenarioList
         "short-campaign",
         [Agent(1), Agent(2)],
         [(0, Campaign("a", Many(30, Task("t", 1)))), (2.5, Campaign("b", [Task("quick", 0.006)]))])
+    {
+        Expects = [("a later campaign gets the next free core", runs => runs["quick"].Wait < 1.3)],
+    };
+
+    // Short runs make agents take work ahead. That must not bind a queue of long activities to them.
+    private static Scenario LongAfterShort() => new(
+        "long-after-short",
+        [Agent(2)],
+        [
+            (0, Campaign("a", Many(80, Task("short", 0.001)))),
+            (2, Campaign("b", Many(20, Task("long", 1)))),
+            (2.5, Campaign("c", [Task("quick", 0.006)])),
+        ])
     {
         Expects = [("a later campaign gets the next free core", runs => runs["quick"].Wait < 1.3)],
     };
@@ -209,7 +227,7 @@ internal static class ScenarioList
 
     private static PoolEvent.CampaignSubmitted Campaign(
         string id, ActivitySpec[] activities, string owner = "", int priority = 0) => new(
-            CampaignGraph.Create(CampaignId.Parse(id), id, activities, [], new CampaignSettings { Priority = priority }),
+            CampaignGraph.Create(CampaignId.Parse(id), id, activities, [], new() { Priority = priority }),
             Digest.Of([1]))
         {
             Owner = new CampaignOwner(owner, []),

@@ -12,7 +12,9 @@ internal interface ISchedulingPolicy
     /// </summary>
     bool BindsEarly { get; }
 
-    /// <summary>Whether an owner's campaigns get equal shares; otherwise <see cref="Urgency"/> orders them too.</summary>
+    /// <summary>
+    /// Whether an owner's campaigns get equal shares; otherwise <see cref="Urgency"/> orders them too.
+    /// </summary>
     bool SharesFairly => false;
 
     /// <summary>How much some work should come before other work; asked once, when it becomes ready.</summary>

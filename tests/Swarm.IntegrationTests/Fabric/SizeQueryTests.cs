@@ -1,0 +1,42 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Swarm.Agent;
+using Swarm.Agent.Fabric;
+using Swarm.Core;
+using Swarm.Core.Fabric;
+using Swarm.Core.Membership;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Fabric;
+
+public sealed class SizeQueryTests : IAsyncLifetime
+{
+    private readonly TestNet _net = TestNet.Create();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _net.DisposeAsync();
+
+    [Theory]
+    [InlineData("alpha://reference/a", 3)]
+    [InlineData("alpha://reference", 8)]
+    public async Task A_holder_reports_the_total_size_without_hashing(string path, long expected)
+    {
+        TestSite holder = _net.Add("alpha");
+        holder.Write("reference/a", "abc");
+        holder.Write("reference/deep/b", "defgh");
+        AgentMailbox mailbox = new();
+        await using DataFabric fabric = new(
+            new FabricOptions { Root = holder.Root },
+            new AgentFacts(holder.Agent, "127.0.0.1:1", new Capabilities([], [], [], Resources.OneCore, 1000)),
+            holder.Store,
+            new FabricPorts(_net.Pool, _net, mailbox, TimeProvider.System, NullLogger.Instance));
+        DataNeed query = new(1, null, (DataRef.At)DataRef.Parse(path), 0) { IsSizeOnly = true };
+
+        fabric.Look(new MemberKey(AgentId.Parse("beta"), default), query);
+
+        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(1));
+        DataOffer offer = Assert.IsType<AgentInput.DataLooked>(await mailbox.Reader.ReadAsync(limit.Token)).Offer!;
+        Assert.Equal((expected, default(Digest)), (offer.SizeBytes, offer.Digest));
+    }
+}

@@ -1,0 +1,87 @@
+using Swarm.Core;
+using Swarm.Core.Fabric;
+using Swarm.Core.Membership;
+using Swarm.Core.Scheduling;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.UnitTests.Core.Scheduling;
+
+/// <summary>Size queries, the cache of staged inputs, and run times that contradict a configured speed.</summary>
+public sealed class InputPriceTests
+{
+    private static readonly DataRef.At s_file = (DataRef.At)DataRef.Parse("a://reference");
+
+    private readonly FoldedLog _log = new();
+
+    [Fact]
+    public void Only_the_answer_of_the_holder_counts_and_it_is_asked_again_after_a_minute()
+    {
+        MemberKey holder = _log.Found("a");
+        InputSizeTable sizes = new(_log.Fold);
+        DataNeed query = Assert.Single(Queries(sizes, 0));
+        PeerMessage.Offered answer = new(query.Number, new DataOffer(holder.Agent, "a:1", 216, default, 0));
+
+        Assert.True(query.IsSizeOnly);
+        Assert.False(sizes.OnAnswer(AgentId.Parse("other"), answer, default));
+        Assert.Null(sizes.SizeOf(s_file));
+        Assert.True(sizes.OnAnswer(holder.Agent, answer, default));
+        Assert.Equal(216, sizes.SizeOf(s_file));
+        Assert.Empty(Queries(sizes, 59));
+        Assert.Single(Queries(sizes, 60));
+    }
+
+    [Fact]
+    public void A_silent_holder_is_asked_less_and_less_often()
+    {
+        _log.Found("a");
+        InputSizeTable sizes = new(_log.Fold);
+
+        Assert.Equal([0, 1, 3, 7, 15], Enumerable.Range(0, 20).Where(second => Queries(sizes, second).Length > 0));
+    }
+
+    [Fact]
+    public void A_released_agent_is_not_asked_because_it_would_hash_the_input()
+    {
+        _log.Found("a", ProtocolVersion.Oldest);
+        InputSizeTable sizes = new(_log.Fold);
+
+        Assert.False(sizes.Want(s_file, default));
+        Assert.Empty(Queries(sizes, 0));
+    }
+
+    [Fact]
+    public void A_staged_input_is_cached_until_it_changes_or_is_old()
+    {
+        StagedInputs staged = new();
+        StagedInputs.Key key = new(s_file);
+        staged.Add(key, 100, 0);
+
+        Assert.True(staged.Has(key, 100, 1));
+        Assert.True(staged.Has(key, null, 1));
+        Assert.False(staged.Has(key, 101, 1));
+        Assert.False(staged.Has(key, 100, StagedInputs.MaxAgeMicros));
+    }
+
+    [Fact]
+    public void A_slow_agent_that_ran_this_kind_faster_is_expected_to_do_so_again()
+    {
+        MemberKey slow = _log.Found("a");
+        CampaignGraph graph = _log.Submit(("first", []), ("second", []));
+        Assert.Equal(4_000_000, _log.Fold.Record.Corrected(4_000_000, slow.Agent, graph, 1));
+
+        // The log's entries are one second apart.
+        _log.Run(graph, 0, new ActivityOutcome.Succeeded(OutputManifest.Empty, new RunFigures(RunMicros: 500_000)));
+
+        Assert.Equal(1_000_000, _log.Fold.Record.Corrected(4_000_000, slow.Agent, graph, 1));
+        Assert.Equal(300_000, _log.Fold.Record.Corrected(300_000, slow.Agent, graph, 1));
+    }
+
+    private static DataNeed[] Queries(InputSizeTable sizes, int second)
+    {
+        Outbox outbox = new();
+        sizes.Want(s_file, new Instant(second * 1_000_000L));
+        sizes.Send(outbox);
+        return [.. outbox.Effects.OfType<Effect.Send>().Select(send => ((PeerMessage.Needed)send.Message).Need)];
+    }
+}
