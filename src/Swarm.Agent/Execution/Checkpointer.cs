@@ -16,6 +16,9 @@ internal sealed class Checkpointer(
     private static readonly TimeSpan s_defaultInterval = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
+    // Below the 30 s that a stopping agent waits, so that time is left to save the files.
+    private static readonly TimeSpan s_defaultGrace = TimeSpan.FromSeconds(20);
+
     // Below the ten minutes that the log allows an attempt beyond its time limit.
     private static readonly TimeSpan s_replicationLimit = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan s_replicationLimitAtStop = TimeSpan.FromSeconds(10);
@@ -24,6 +27,10 @@ internal sealed class Checkpointer(
 
     /// <summary>The checkpoint that this attempt saved last, or null.</summary>
     internal SavedCheckpoint? Latest { get; private set; }
+
+    /// <summary>The time between SIGTERM and SIGKILL for an activity; null if it has no checkpoint policy.</summary>
+    internal static TimeSpan? GraceOf(ActivitySpec spec, ExecutionOptions options) => spec.Checkpoint is not { } policy
+        ? null : policy.Grace ?? (options.KillGrace > s_defaultGrace ? options.KillGrace : s_defaultGrace);
 
     /// <summary>Restores the order's checkpoint.</summary>
     /// <returns>A note on how the attempt starts; empty if there was no checkpoint.</returns>

@@ -39,6 +39,12 @@ internal sealed class ReuseChecker(DataFabric fabric, InputDigests digests, Exec
             _slots.Release();
         }
 
+        if (!workspace.IsCreated)
+        {
+            // Nothing will be published, which is where the pins of an attempt are otherwise released.
+            workspace.InUse.Dispose();
+        }
+
         long micros = (long)tools.Time.GetElapsedTime(start).TotalMicroseconds;
         return reason is null
             ? new ActivityOutcome.Succeeded(

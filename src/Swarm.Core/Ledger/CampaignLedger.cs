@@ -312,7 +312,7 @@ internal sealed class CampaignLedger
         int index = result.Activity.Index;
         if (campaign.IsReuseCheck(index))
         {
-            _moves.EndCheck(campaign, index, result.Outcome, news);
+            _moves.Reuse.EndCheck(campaign, index, result.Outcome, news);
             if (campaign.Activities[index].State == ActivityState.Completed)
             {
                 _losses.Forget(campaign, index);
@@ -391,7 +391,7 @@ internal sealed class CampaignLedger
     }
 
     /// <summary>Assigns waiting reuse checks. Called at the end of each entry.</summary>
-    internal void AssignChecks(FoldNews news) => _moves.AssignChecks(news);
+    internal void AssignChecks(FoldNews news) => _moves.Reuse.AssignChecks(_micros, news);
 
     /// <summary>Whether an attempt is ready.</summary>
     internal bool IsReady(ActivityId activity, Attempt attempt) =>

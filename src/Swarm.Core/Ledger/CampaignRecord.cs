@@ -127,7 +127,7 @@ internal sealed class CampaignRecord
     internal bool IsReused(int index) => Reuse.IsReused(index);
 
     /// <summary>Why an earlier result was not reused; empty if none was considered.</summary>
-    internal string RerunReason(int index) => Reuse.RerunReason(index);
+    internal string RerunReason(int index) => IsReused(index) ? "" : Reuse.RerunReason(index);
 
     /// <summary>The order for the open attempt of an activity.</summary>
     internal RunOrder OrderOf(int index, Attempt attempt, MemberView view)

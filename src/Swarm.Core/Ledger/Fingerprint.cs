@@ -4,6 +4,7 @@ namespace Swarm.Core.Ledger;
 /// Everything in the log that determines what an activity produces, as named digests. Limits, placement, priorities and
 /// retries are left out: they decide whether and when it completes, not what it produces.
 /// </summary>
+/// <remarks>Replay depends on it: a change to what it covers is a new replicated rule.</remarks>
 internal sealed class Fingerprint
 {
     private const int MaxNamed = 3;

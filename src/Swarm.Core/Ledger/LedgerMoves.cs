@@ -9,9 +9,9 @@ namespace Swarm.Core.Ledger;
 /// </summary>
 internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy policy, ReuseFinder finder)
 {
-    private readonly ReuseQueue _checks = new();
     private readonly SortedDictionary<ActivityId, SortedSet<AgentId>> _missing = [];
     private readonly Dictionary<AgentId, (long MilliCores, long MovedMicros)> _held = [];
+    private ReuseMoves? _reuse;
     private ulong _sequence;
     private long _micros;
     private long _workMicros;
@@ -24,6 +24,9 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
 
     /// <summary>From whom a run was taken back, and who has written nothing since: they are given nothing.</summary>
     internal SortedSet<AgentId> Silent { get; } = [];
+
+    /// <summary>The moves of reuse checks.</summary>
+    internal ReuseMoves Reuse => _reuse ??= new ReuseMoves(this, finder, limits);
 
     /// <summary>The view in force.</summary>
     internal MemberView View { get; private set; } = MemberView.None;
@@ -105,63 +108,6 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
             {
                 Open(campaign, child, news);
             }
-        }
-    }
-
-    /// <summary>An agent answered a reuse check: the activity is completed, checked elsewhere, or has to run.</summary>
-    internal void EndCheck(CampaignRecord campaign, int index, ActivityOutcome outcome, FoldNews news)
-    {
-        ReuseCheck check = campaign.Reuse.CheckOf(index)!;
-        if (outcome is ActivityOutcome.Succeeded reused && reused.Outputs.Digest == check.Candidate.Outputs.Digest)
-        {
-            Close(campaign, index, true, news);
-            campaign.Reuse.Adopt(index, check);
-            Complete(campaign, index, new(check.Candidate.Outputs, reused.Figures with { IsReused = true }), news);
-            return;
-        }
-
-        Close(campaign, index, false, news);
-        string reason = outcome switch
-        {
-            ActivityOutcome.Released released => released.Message,
-            ActivityOutcome.Failed failed => failed.Message,
-            _ => "",
-        };
-        reason = reason.Length > 0 ? Printable.Of(reason, 500) : "its earlier result was not confirmed";
-        if (outcome is not ActivityOutcome.Released { Code: ErrorCode.Draining or ErrorCode.NotAllowed })
-        {
-            campaign.Reuse.MustRun(index, reason);
-        }
-
-        NextAttempt(campaign, index, new Reason(ErrorCode.None, $"not reused: {reason}"), news);
-        Wait(campaign, index, news);
-    }
-
-    /// <summary>Assigns the reuse checks that wait, as far as their campaigns have room for them.</summary>
-    internal void AssignChecks(FoldNews news)
-    {
-        while (!_checks.IsEmpty && _checks.Take() is (CampaignRecord campaign, int index))
-        {
-            if (ReuseQueue.CheckerOf(campaign, index, View, Silent) is not { } checker)
-            {
-                campaign.Reuse.MustRun(index, "no agent could check its earlier result");
-                Open(campaign, index, news);
-                continue;
-            }
-
-            ref ActivityRecord record = ref campaign.Activities[index];
-            record.ReadyMicros = _micros;
-            record.WasReady = true;
-            record.Holder = default;
-            Tell(campaign, index, ActivityState.Queued, news, Reason.None);
-            campaign.Reuse.CheckOf(index)!.Tried.Add(checker.Agent);
-            campaign.Reuse.OpenChecks++;
-            campaign.Set(index, ActivityState.Assigned);
-            record.Holder = checker.Key;
-            Expect(campaign, index, limits().StartWaitMicros);
-            news.Opened.Add((new ActivityId(campaign.Graph.Id, index), record.Attempt, checker.Key));
-            Tell(campaign, index, ActivityState.Assigned, news, Reason.None);
-            Begin(campaign, news);
         }
     }
 
@@ -247,7 +193,8 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         return witnesses.Count >= Takers.Witnesses(campaign, index, View, limits().MaxReleases);
     }
 
-    private void Reopen(CampaignRecord campaign, int producer, FoldNews news)
+    /// <summary>Withdraws the result of a completed activity; its readers wait for it again.</summary>
+    internal void Reopen(CampaignRecord campaign, int producer, FoldNews news)
     {
         _missing.Remove(new ActivityId(campaign.Graph.Id, producer));
         foreach (int child in campaign.Graph.Children(producer))
@@ -269,26 +216,6 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
 
         campaign.Activities[producer].Outputs = null;
         campaign.Reuse.Forget(producer);
-    }
-
-    // Intermediate outputs are deleted once they are read, so they are only looked for when a reader has to run.
-    private bool DemandInputs(CampaignRecord campaign, int index, FoldNews news)
-    {
-        bool isWaiting = false;
-        foreach (ActivityInput input in campaign.Graph.Activities[index].Inputs)
-        {
-            if (input.Ref is DataRef.Output output && campaign.Graph.TryFind(output.Activity, out int producer)
-                && campaign.Reuse.Demand(producer))
-            {
-                string why = $"'{campaign.Graph.Activities[index].Name}' has to run and needs its outputs";
-                Reopen(campaign, producer, news);
-                NextAttempt(campaign, producer, new Reason(ErrorCode.None, why), news);
-                Wait(campaign, producer, news);
-                isWaiting = true;
-            }
-        }
-
-        return isWaiting;
     }
 
     /// <summary>It is taken back from a holder that shows no progress.</summary>
@@ -341,7 +268,8 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         return true;
     }
 
-    private void NextAttempt(CampaignRecord campaign, int index, Reason reason, FoldNews news)
+    /// <summary>Ends an attempt without a result; the activity is created again.</summary>
+    internal void NextAttempt(CampaignRecord campaign, int index, Reason reason, FoldNews news)
     {
         ref ActivityRecord record = ref campaign.Activities[index];
         Tell(campaign, index, ActivityState.Created, news, reason);
@@ -418,15 +346,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
     /// <summary>It can run.</summary>
     internal void Open(CampaignRecord campaign, int index, FoldNews news)
     {
-        campaign.Reuse.ResetInputs(index);
-        if (finder.Find(campaign, index, View) is { } check)
-        {
-            _checks.Add(campaign, index, check);
-            return;
-        }
-
-        campaign.Reuse.SetCheck(index, null);
-        if (campaign.Reuse.HasUnverified && DemandInputs(campaign, index, news))
+        if (Reuse.Intercept(campaign, index, news))
         {
             return;
         }

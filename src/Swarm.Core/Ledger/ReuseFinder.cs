@@ -44,7 +44,7 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf)
     {
         bool isRepeatable = IsRepeatable(campaign.Graph.Activities[index]);
         if (!campaign.HasControls || (campaign.Reuse.Resumes is null && !isRepeatable)
-            || campaign.RerunReason(index).Length > 0)
+            || campaign.Reuse.RerunReason(index).Length > 0)
         {
             return null;
         }
