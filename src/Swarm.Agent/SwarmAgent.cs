@@ -239,7 +239,10 @@ public sealed class SwarmAgent : IAsyncDisposable
         AgentFolders folders = new(_options.Fabric.Root);
         _parts.Records = new RunRecords(folders);
         await new LeftoverSweep(folders, _parts.Records, _time, logger).RunAsync(cancellationToken);
-        _parts.Processes = new ProcessRunner(_options.Execution, _parts.Records, _time);
+        _parts.Processes = new ProcessRunner(_options.Execution, _parts.Records, _time)
+        {
+            Gpus = GpuPool.OfHost(_options.Gpus),
+        };
         _parts.Plugins = new PluginCatalog(OfferedPlugins.Of(_options.Plugins));
         Directory.CreateDirectory(folders.Plugins);
         _parts.Plugins.Begin(new PluginSite
@@ -267,7 +270,11 @@ public sealed class SwarmAgent : IAsyncDisposable
             _options.Fabric,
             _parts.Facts,
             _parts.Store,
-            new FabricPorts(_parts.Pool, _parts.Peers, _parts.Mailbox, _time, logger) { Movers = movers });
+            new FabricPorts(_parts.Pool, _parts.Peers, _parts.Mailbox, _time, logger)
+            {
+                Movers = movers,
+                Protocol = () => _parts.Identity.Protocols.Active,
+            });
         _parts.Runner = new ActivityRunner(
             _options.Execution,
             new ExecutionTools(_options.Id, _parts.Plugins, _parts.Processes, _time, logger)

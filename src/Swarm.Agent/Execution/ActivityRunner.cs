@@ -221,6 +221,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
         if (!mayGoOn && (outcome is not ActivityOutcome.Succeeded || !isWanted))
         {
             _runs.TryRemove((order.Activity, order.Attempt), out _);
+            outcome = _kept.WithLocation(workspace, outcome, _tools.Agent);
             _kept.Settle(workspace, outcome);
         }
 

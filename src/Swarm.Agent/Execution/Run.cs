@@ -249,6 +249,7 @@ internal sealed class Run(
         }
 
         await advance(plugin.WaitsElsewhere ? ActivityState.StagingIn : ActivityState.Running, _startNote);
+        _progress.Restart();
         outcome = (await RunPluginAsync(plugin, context, Workspace, null, cancellationToken))!;
         return Judge(outcome, programs);
     }

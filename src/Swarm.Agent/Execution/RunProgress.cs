@@ -26,6 +26,15 @@ internal sealed class RunProgress(
     /// <summary>When the attempt began to run, or began to wait if it still does.</summary>
     internal long Since { get; private set; } = time.GetTimestamp();
 
+    /// <summary>Staging and preparation are over: they do not count as running.</summary>
+    internal void Restart()
+    {
+        lock (_gate)
+        {
+            Since = time.GetTimestamp();
+        }
+    }
+
     /// <inheritdoc/>
     public void Report(ActivityProgress value)
     {
