@@ -95,7 +95,7 @@ internal sealed class Checkpointer(
                     continue;
                 }
 
-                if (saved.Count == 0)
+                if (saved.All(file => file.IsDirectory))
                 {
                     return "the program has not created the files";
                 }

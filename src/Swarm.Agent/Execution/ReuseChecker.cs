@@ -129,7 +129,14 @@ internal sealed class ReuseChecker(DataFabric fabric, InputDigests digests, Exec
             foreach (OutputFile file in files.Where(file => RefPath.IsWithin(file.Path, place.Ref.BaseName)))
             {
                 string target = Beneath.Prepare(Path.GetDirectoryName(place.WorkPath)!, file.Path);
-                await store.LinkIntoAsync(file.Digest, target, file.Executable, cancellationToken);
+                if (file.IsDirectory)
+                {
+                    Directory.CreateDirectory(target);
+                }
+                else
+                {
+                    await store.LinkIntoAsync(file.Digest, target, file.Executable, cancellationToken);
+                }
             }
         }
 

@@ -7,6 +7,7 @@ namespace Swarm.Agent.Fabric;
 internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string> paths, FabricTools tools)
 {
     private const string CopyName = "checkpoint-copy";
+    private const int MaxAgeSeconds = 10_000_000;
 
     private Dictionary<string, (FileFacts Facts, OutputFile File)> _stored = [];
 
@@ -16,11 +17,22 @@ internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string>
     {
         ManifestFetcher fetcher = new(tools, workspace.Order.Activity.Campaign, null);
         IReadOnlyList<OutputFile> files = await fetcher.FetchAsync(manifest, cancellationToken);
+        DateTime now = tools.Ports.Time.GetUtcNow().UtcDateTime;
+        int lastRank = files.Select(file => file.WriteOrder).DefaultIfEmpty().Max();
         foreach (OutputFile file in files.Where(file => paths.Any(path => RefPath.IsWithin(file.Path, path))))
         {
             string target = Beneath.Prepare(workspace.WorkingDir, file.Path);
+            if (file.IsDirectory)
+            {
+                Directory.CreateDirectory(target);
+                continue;
+            }
+
             File.Delete(target);
             await fetcher.CopyAsync(file, target, cancellationToken);
+
+            // Programs often pick the newest of several checkpoint files. Some compare whole seconds only.
+            File.SetLastWriteTimeUtc(target, now.AddSeconds(-Math.Min(lastRank - (double)file.WriteOrder, MaxAgeSeconds)));
         }
     }
 
@@ -35,6 +47,12 @@ internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string>
         Dictionary<string, (FileFacts Facts, OutputFile File)> stored = [];
         foreach ((string path, FoundFile file) in found)
         {
+            if (file.Facts.IsFolder)
+            {
+                stored[path] = (file.Facts, OutputFile.EmptyDirectory(path));
+                continue;
+            }
+
             OutputFile? known = !rereadsAll && _stored.TryGetValue(path, out (FileFacts Facts, OutputFile File) old)
                 && old.Facts == file.Facts ? old.File : null;
             if (known is not null)
@@ -52,7 +70,9 @@ internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string>
             return null;
         }
 
-        OutputFile[] files = [.. found.Keys.Select(path => stored[path].File)];
+        OutputFile[] files =
+            [.. WriteOrder.Ranked([.. found.Select(one => (stored[one.Key].File, one.Value.Facts.WrittenNanos))])];
+        await tools.Store.KeepFolderContentAsync(files, use, cancellationToken);
         Array.ForEach(files, file => tools.Store.MarkUpload(file.Digest));
         if (files.Length > OutputManifest.MaxInline)
         {
@@ -67,7 +87,7 @@ internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string>
     private SortedDictionary<string, FoundFile> Find()
     {
         SortedDictionary<string, FoundFile> found = new(StringComparer.Ordinal);
-        TreeWalk walk = new(workspace.Root, ErrorCode.OutputRejected);
+        TreeWalk walk = new(workspace.Root, ErrorCode.OutputRejected) { FindsEmptyFolders = true };
         foreach (string path in paths)
         {
             string start = Path.Combine(workspace.WorkingDir, path);

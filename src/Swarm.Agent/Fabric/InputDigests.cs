@@ -46,7 +46,8 @@ internal sealed class InputDigests(OutsideFiles shared)
                 string content = file.Digest?.ToString() ?? (byContent
                     ? await HashAsync(spec.IsRepeatable ? shared : _private, file, cancellationToken)
                     : $"{file.SizeBytes} {file.WrittenNanos}");
-                digest.Append(Encoding.UTF8.GetBytes($"{file.Target}\0{content}\0{file.Executable}\0"));
+                string kind = file.IsDirectory ? "d" : file.Executable ? "x" : "";
+                digest.Append(Encoding.UTF8.GetBytes($"{file.Target}\0{content}\0{kind}\0"));
             }
 
             digests.Add(digest.Finish());

@@ -58,7 +58,7 @@ internal sealed class ReuseBook
         foreach (PlannedFile file in inputs.SelectMany(files => files))
         {
             Digest digest = file.Digest ?? (await _outside.DescribeAsync(file.LocalPath!, cancellationToken)).Digest;
-            Add("input", [file.Target, digest.ToString(), file.Executable ? "x" : ""]);
+            Add("input", [file.Target, digest.ToString(), file.IsDirectory ? "d" : file.Executable ? "x" : ""]);
         }
 
         return Digest.Of(Encoding.UTF8.GetBytes(all.ToString()));

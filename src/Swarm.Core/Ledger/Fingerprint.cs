@@ -147,7 +147,7 @@ internal sealed class Fingerprint
             string below = file.Path[(file.Path.IndexOf('/') + 1)..];
             if (path.Length == 0 || RefPath.IsWithin(file.Path, path) || RefPath.IsWithin(below, path))
             {
-                bytes.Add(file.Path).Add(file.Digest).Add(file.Executable ? 1 : 0);
+                bytes.Add(file.Path).Add(file.Digest).Add(file.IsDirectory ? 2 : file.Executable ? 1 : 0);
             }
         }
 
