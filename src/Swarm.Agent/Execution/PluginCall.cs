@@ -49,7 +49,9 @@ internal static class PluginCall
         using CancellationTokenSource late = new(Timeout.InfiniteTimeSpan, context.Time);
         using CancellationTokenSource either =
             CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
-        progress.WhenBegun(() => late.CancelAfter(limit + s_beyond));
+
+        // A batch system counts in whole minutes, so the limit of a job is the agent's to enforce.
+        progress.WhenBegun(() => late.CancelAfter(plugin.WaitsElsewhere ? limit : limit + s_beyond));
         try
         {
             return await GuardAsync(plugin, context, RunAsync, either.Token);
