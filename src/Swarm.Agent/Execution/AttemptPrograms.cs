@@ -201,7 +201,7 @@ internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace,
             // What is apart has a memory group of its own.
             confinement = _confinement ??= runner.Limits.Take(
                 _container is { IsApart: true } && Needs is { } needs ? needs with { MemoryBytes = 0 } : Needs);
-            confinement.Grace = IsElsewhere ? null : workspace.Order.Spec.Checkpoint?.Grace;
+            confinement.Grace = IsElsewhere ? null : Checkpointer.GraceOf(workspace.Order.Spec, Options);
         }
 
         ValueTask<ProcessResult> Run(ProcessSpec one) => runner.RunAsync(one, confinement, cancellationToken);
