@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=agent.schema.json
 # A small computer at the edge: few cores, a thin link, and a swarm whose broker somebody else operates.
 #
 #   swarm agent start --config agents/edge.yaml --join 127.0.0.1:7411 --secret-file FILE

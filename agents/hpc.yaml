@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=agent.schema.json
 # The agent on the login node of a cluster: most of the computing happens here.
 #
 #   swarm agent start --config agents/hpc.yaml --join 127.0.0.1:7411 --secret-file FILE

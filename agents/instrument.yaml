@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=agent.schema.json
 # The agent beside an instrument. It founds the swarm and runs the broker as its child.
 #
 #   swarm agent start --config agents/instrument.yaml

@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=agent.schema.json
 # The agent beside an archive: results are published here. It has little to compute with and says so.
 #
 #   swarm agent start --config agents/repository.yaml --join 127.0.0.1:7411 --secret-file FILE

@@ -27,6 +27,7 @@ internal static class SwarmCommands
                 Agent.EvictCommand.Create(binder),
                 Agent.PardonCommand.Create(binder),
                 Agent.DoctorCommand.Create(binder),
+                Agent.SchemaCommand.Create(binder),
                 ServeCommand.Create(binder)),
             Noun(
                 "campaign", "Run campaigns and see how they go",

@@ -29,4 +29,24 @@ public static class TextDecoding
         string text = encoding.GetString(bytes.StartsWith(Encoding.UTF8.Preamble) ? bytes[3..] : bytes).TrimStart('\uFEFF');
         return text.Contains('\0') ? throw new FormatException("is binary, not text") : text;
     }
+
+    /// <summary>Reads a stream to its end and decodes it. Line endings become line feeds.</summary>
+    /// <exception cref="FormatException">
+    /// It is longer than <paramref name="maxBytes"/> or is not text. The message continues "the file …".
+    /// </exception>
+    public static string Read(Stream stream, int maxBytes)
+    {
+        // A pipe or a device does not tell its length.
+        using MemoryStream bytes = new();
+        byte[] piece = new byte[1 << 16];
+        bool isTooLong = stream.CanSeek && stream.Length > maxBytes;
+        for (int count; !isTooLong && (count = stream.Read(piece)) > 0; isTooLong = bytes.Length > maxBytes)
+        {
+            bytes.Write(piece, 0, count);
+        }
+
+        return isTooLong
+            ? throw new FormatException($"is larger than {maxBytes >> 20} MiB")
+            : Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length)).Replace("\r\n", "\n").Replace('\r', '\n');
+    }
 }

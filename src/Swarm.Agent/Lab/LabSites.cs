@@ -26,7 +26,7 @@ public sealed class LabSites
     {
         try
         {
-            using StreamReader text = File.OpenText(file);
+            using TextReader text = LatencyFile.Open(file);
             LabSites sites = new(LatencyFile.Read(text, new LatencyReading(IsRoundTrip: false, IsMended: false)));
             return sites._names.Distinct().Count(name => AgentId.TryParse(name, out _)) == sites.Count
                 ? sites

@@ -4,12 +4,13 @@ using Swarm.Core.Overlay;
 namespace Swarm.Agent.Overlay;
 
 /// <summary>
-/// Reads a matrix of latencies in milliseconds: the first line names the columns, the first cell of every other line
-/// its row. Where semicolons or tabs part the cells, as many a spreadsheet writes them, a number may have a decimal
-/// comma. All problems are named at once, as far as a person can read them.
+/// Reads a matrix of latencies in milliseconds (docs/overlay.md). All problems are reported together, up to a limit.
 /// </summary>
 internal sealed class LatencyFile
 {
+    /// <summary>The largest file.</summary>
+    internal const int MaxBytes = 512 << 20;
+
     private const int MaxNamed = 20;
 
     // Nothing travels faster, and a clock that says 0 was too coarse.
@@ -20,23 +21,28 @@ internal sealed class LatencyFile
 
     private readonly List<string> _problems = [];
     private readonly LatencyReading _reading;
-    private readonly char _between;
+    private readonly MatrixNumbers _numbers;
+    private readonly Dictionary<string, int> _columns = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _columnsInAnyCase = new(StringComparer.OrdinalIgnoreCase);
     private readonly string[] _names;
     private readonly double[] _cells;
     private int _problemCount;
     private int _mended;
+    private int _rows;
+    private bool _isMendable;
 
     private LatencyFile(TextReader text, LatencyReading reading)
     {
         _reading = reading;
-        string head = text.ReadLine() ?? "";
-        _between = head.Contains(';') ? ';' : head.Contains('\t') ? '\t' : ',';
-        _names = CellsOf(head)[1..];
+        MatrixRecords records = new(text.ReadToEnd());
+        _numbers = new MatrixNumbers(records.Delimiter);
+        string[][] top = [.. records.Read(_ => false).Take(2)];
+        (_names, bool hasHeader, bool hasLabels) = LayoutOf(top);
         if (_names.Length is < 2 or > LatencyMatrix.MaxCount)
         {
             throw new FormatException(
-                $"A latency matrix has 2 to {LatencyMatrix.MaxCount} columns after the first, which names the rows; "
-                + $"this one has {_names.Length}. Commas, semicolons or tabs part them, from the first line on.");
+                $"A latency matrix has 2 to {LatencyMatrix.MaxCount} columns of numbers; this one has {_names.Length}. "
+                + "Separate them with commas, semicolons or tabs.");
         }
 
         foreach (IGrouping<string, string> twice in _names.GroupBy(name => name).Where(same => same.Count() > 1))
@@ -46,7 +52,33 @@ internal sealed class LatencyFile
 
         _cells = new double[_names.Length * _names.Length];
         Array.Fill(_cells, double.NaN);
-        ReadRows(text);
+        foreach ((int column, string name) in _names.Index())
+        {
+            _columns.TryAdd(name, column);
+            _columnsInAnyCase.TryAdd(name, column);
+        }
+
+        IEnumerable<string[]> rows = records.Read(_columnsInAnyCase.ContainsKey).SkipWhile(row => !row.SequenceEqual(top[0]));
+        ReadRows(rows.Skip(hasHeader ? 1 : 0), hasLabels);
+        if (_numbers.Unclear is { } cell)
+        {
+            Add($"{cell}, which could have a decimal or a thousands separator: write it without grouping digits");
+        }
+    }
+
+    /// <summary>Opens a matrix in any usual encoding.</summary>
+    /// <exception cref="FormatException">It is too large or not text.</exception>
+    internal static TextReader Open(string file)
+    {
+        using FileStream bytes = File.OpenRead(file);
+        try
+        {
+            return new StringReader(TextDecoding.Read(bytes, MaxBytes));
+        }
+        catch (FormatException unusable)
+        {
+            throw new FormatException($"The latency matrix '{file}' {unusable.Message}. Save it as CSV.", unusable);
+        }
     }
 
     /// <summary>Reads a matrix.</summary>
@@ -55,6 +87,12 @@ internal sealed class LatencyFile
     {
         LatencyFile file = new(text, reading);
         int count = file._names.Length;
+        if (file._rows != count)
+        {
+            // Otherwise every pair would be estimated over every other site, in vain.
+            file.Refuse();
+        }
+
         int[] micros = new int[count * count];
         for (int a = 0; a < count; a++)
         {
@@ -69,56 +107,82 @@ internal sealed class LatencyFile
             file._names, new LatencyMatrix(count, (a, b) => micros[(a * count) + b]), file._mended);
     }
 
-    private void ReadRows(TextReader text)
+    // The header, the row labels or both can be absent, and the header can lack the corner above the labels.
+    private static (string[] Names, bool HasHeader, bool HasLabels) LayoutOf(string[][] top)
     {
-        int row = 0;
-        for (; text.ReadLine() is { } line; row++)
+        if (top is not [var first, ..])
         {
-            bool isBlank = string.IsNullOrWhiteSpace(line);
-            if (isBlank || row >= _names.Length)
-            {
-                row -= isBlank ? 1 : 0;
-                continue;
-            }
-
-            string[] cells = CellsOf(line);
-            if (cells[0] != _names[row])
-            {
-                Add($"row {row + 1} is called '{Printable.Of(cells[0], 60)}' and its column '{NameOf(row)}'");
-            }
-
-            if (cells.Length - 1 != _names.Length)
-            {
-                Add($"row '{NameOf(row)}' has {cells.Length - 1} cells instead of {_names.Length}");
-            }
-
-            for (int column = 0; column < Math.Min(cells.Length - 1, _names.Length); column++)
-            {
-                _cells[(row * _names.Length) + column] = Cell(row, column, cells[column + 1]);
-            }
+            return ([], false, false);
         }
 
-        if (row != _names.Length)
+        first = first[..(Array.FindLastIndex(first, cell => cell.Length > 0) + 1)];
+        string label = top is [_, [var cell, ..]] ? cell : "";
+        bool isNumbered = first[0].Length == 0 && first[1] is "0" or "1"
+            && first.Skip(1).Select((name, i) => name == $"{i + (first[1] == "1" ? 1 : 0)}").All(isNext => isNext);
+        if (first.All(MatrixNumbers.IsValue) && !isNumbered)
         {
-            Add($"there are {row} rows and {_names.Length} columns");
+            return ([.. Enumerable.Range(1, first.Length).Select(site => $"{site}")], false, false);
         }
+
+        bool IsLabel(string name) => name.Equals(label, StringComparison.OrdinalIgnoreCase);
+        return top.Length < 2 || first.Skip(1).Any(IsLabel) ? (first[1..], true, true)
+            : IsLabel(first[0]) ? (first, true, true)
+            : MatrixNumbers.IsValue(label) && !isNumbered ? (first, true, false)
+            : (first[1..], true, true);
     }
 
-    private string[] CellsOf(string line) => [.. line.Split(_between).Select(cell => Unquoted(cell.Trim()))];
+    private void ReadRows(IEnumerable<string[]> rows, bool hasLabels)
+    {
+        bool[] isRead = new bool[_names.Length];
+        foreach (string[] record in rows.Take(2 * LatencyMatrix.MaxCount))
+        {
+            int row = _rows++;
+            if (hasLabels && (_columns.TryGetValue(record[0], out int named) || _columnsInAnyCase.TryGetValue(record[0], out named)))
+            {
+                (row, _names[named]) = (named, record[0]);
+            }
+            else if (row >= _names.Length)
+            {
+                continue;
+            }
+            else if (hasLabels)
+            {
+                Add($"row {row + 1} is called '{Printable.Of(record[0], 60)}' and its column '{NameOf(row)}'");
+            }
 
-    private static string Unquoted(string cell) =>
-        cell is ['"', .. string inner, '"'] ? inner.Replace("\"\"", "\"", StringComparison.Ordinal) : cell;
+            if (isRead[row])
+            {
+                Add($"there are two rows for '{NameOf(row)}'");
+            }
+
+            isRead[row] = true;
+            string[] cells = record[(hasLabels ? 1 : 0)..];
+            if (cells.Length < _names.Length || cells.Skip(_names.Length).Any(cell => cell.Length > 0))
+            {
+                Add($"row '{NameOf(row)}' has {cells.Length} cells instead of {_names.Length}");
+            }
+
+            for (int column = 0; column < Math.Min(cells.Length, _names.Length); column++)
+            {
+                _cells[(row * _names.Length) + column] = Cell(row, column, cells[column]);
+            }
+        }
+
+        if (_rows != _names.Length)
+        {
+            Add($"there are {_rows} rows and {_names.Length} columns");
+        }
+    }
 
     // NaN stands for a cell without a usable number.
     private double Cell(int row, int column, string text)
     {
-        if (text.Length == 0)
+        if (MatrixNumbers.IsMissing(text))
         {
             return double.NaN;
         }
 
-        string number = _between == ',' ? text : text.Replace(',', '.');
-        if (!double.TryParse(number, NumberStyles.Float, CultureInfo.InvariantCulture, out double value))
+        if (!_numbers.TryParse(text, () => Pair(row, column), out double value))
         {
             Add($"{Pair(row, column)} is '{Printable.Of(text, 20)}', no number");
             return double.NaN;
@@ -174,6 +238,7 @@ internal sealed class LatencyFile
             return least;
         }
 
+        _isMendable |= double.IsFinite(least);
         Add($"{Pair(a, b)} is missing, both ways");
         return double.NaN;
     }
@@ -186,6 +251,7 @@ internal sealed class LatencyFile
         }
         else
         {
+            _isMendable = true;
             Add(problem);
         }
 
@@ -211,8 +277,8 @@ internal sealed class LatencyFile
         string more = _problemCount > _problems.Count ? $"\n  … and {_problemCount - _problems.Count} more" : "";
         throw new FormatException(
             $"The latency matrix has {_problemCount} problem{(_problemCount == 1 ? "" : "s")}:\n"
-            + $"{string.Join('\n', _problems)}{more}\nCorrect them; what is missing or differs by direction can be "
-            + "estimated with --mend.");
+            + $"{string.Join('\n', _problems)}{more}\nCorrect them"
+            + (_isMendable ? "; what is missing or differs by direction can be estimated with --mend." : "."));
     }
 
     private string Pair(int row, int column) => $"'{NameOf(row)}' to '{NameOf(column)}'";

@@ -12,6 +12,10 @@ public sealed class OverlayBench(TimeProvider time)
     /// <summary>The names of all builders.</summary>
     public static IReadOnlyList<string> Builders { get; } = [.. OverlayBuilders.All(0).Select(one => one.Name)];
 
+    /// <summary>Opens a matrix file in any usual encoding.</summary>
+    /// <exception cref="FormatException">It is too large or not text.</exception>
+    public static TextReader Open(string file) => LatencyFile.Open(file);
+
     /// <summary>Reads a matrix and compares builders on it.</summary>
     /// <param name="matrix">Latencies in milliseconds, with a header line and a first column of names.</param>
     /// <param name="options">What is compared.</param>

@@ -25,6 +25,7 @@ internal static class DoctorCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         AgentPlace place = AgentPlace.Settle(options.Order, context);
+        context.Terminal.Warn(place.Settings.Notes.Select(note => note.TrimEnd('.')));
         IReadOnlyList<Finding> findings = await new HostChecks(place, context).RunAsync(cancellationToken);
         context.Output.Write(new Report()
             .Table("checks", "checks", Grid.Of(

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Swarm.Agent.Pilots;
+using Swarm.Cli.Configuration;
 using Swarm.Sdk;
 
 namespace Swarm.Cli.Agent;
@@ -22,10 +23,10 @@ internal sealed class PilotProgram(IConfiguration settings) : IPilotProgram
     public string ScriptOf(PilotStart start)
     {
         string swarm = ShellWords.Join(OwnProgram.Words());
-        string scratch = start.Scratch is { } folder ? ShellWords.Quote(folder) : "\"${TMPDIR:-/tmp}\"";
+        string scratch = start.Scratch is { } folder ? PathTemplate.ForShell(folder) : "\"${TMPDIR:-/tmp}\"";
         string who = $"--name {start.Agent} --state \"$home/state\"";
         IEnumerable<string> variables = Shared().Concat(start.Settings)
-            .Select(one => $"export {VariableOf(one.Key)}={Quoted(one.Value)}")
+            .Select(one => $"export {VariableOf(one.Key)}={WordOf(one.Key, one.Value)}")
             .Append(Environment.GetEnvironmentVariable("DOTNET_ROOT") is { Length: > 0 } runtime
                 ? $"export DOTNET_ROOT={Quoted(runtime)}" : ":");
         return $"""
@@ -55,6 +56,12 @@ internal sealed class PilotProgram(IConfiguration settings) : IPilotProgram
 
     private static string VariableOf(string key) =>
         $"SWARM_{key.Replace(":", "__", StringComparison.Ordinal).ToUpperInvariant()}";
+
+    // Paths are expanded on the pilot's host, where the home folder and the variables can differ.
+    private string WordOf(string key, string value) =>
+        key.StartsWith("Plugins:", StringComparison.Ordinal) ? PathTemplate.ForShell(value)
+        : SettingsProvider.TemplateOf(settings, key) is { } template ? PathTemplate.ForShell(template)
+        : Quoted(value);
 
     private static string Quoted(string value) => ShellWords.Quote(value);
 

@@ -1,5 +1,7 @@
+using System.Text;
 using Swarm.Model;
 using Swarm.Sdk.Formats;
+using Swarm.Sdk.Formats.Documents;
 
 namespace Swarm.Cli.Campaign;
 
@@ -21,7 +23,7 @@ internal static class CampaignDocument
     internal static async Task<Sdk.Campaign> ReadAsync(
         FileInfo file, WfFormatOptions options, CommandContext context, CancellationToken cancellationToken)
     {
-        byte[] document = await File.ReadAllBytesAsync(file.FullName, cancellationToken);
+        byte[] document = await Task.Run(() => AsUtf8(file), cancellationToken);
         ICampaignImporter[] importers = [new WfFormatImporter(options)];
         ICampaignImporter importer = importers.FirstOrDefault(known => known.Recognizes(document))
             ?? throw new FormatException(
@@ -34,5 +36,19 @@ internal static class CampaignDocument
         }
 
         return report.Campaign;
+    }
+
+    // PowerShell saves redirected output as UTF-16.
+    private static byte[] AsUtf8(FileInfo file)
+    {
+        using FileStream bytes = file.OpenRead();
+        try
+        {
+            return Encoding.UTF8.GetBytes(TextDecoding.Read(bytes, DocumentText.MaxBytes));
+        }
+        catch (FormatException unusable)
+        {
+            throw new FormatException($"'{file.Name}' {unusable.Message}. Name a WfFormat instance in plain JSON.", unusable);
+        }
     }
 }

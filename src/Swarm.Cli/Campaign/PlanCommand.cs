@@ -14,7 +14,7 @@ namespace Swarm.Cli.Campaign;
 internal static class PlanCommand
 {
     /// <summary>What can be said on the command line.</summary>
-    internal sealed record Options(FileInfo File, double TimeScale, IReadOnlyList<string> Arguments)
+    internal sealed record Options(FileInfo File, WfFormatOptions Replay, IReadOnlyList<string> Arguments)
     {
         /// <summary>Warnings about the command line.</summary>
         internal IReadOnlyList<string> Warnings { get; init; } = [];
@@ -23,19 +23,19 @@ internal static class PlanCommand
     internal static Command Create(CommandBinder binder)
     {
         Argument<FileInfo> file = new("FILE") { Description = CampaignDocument.Described };
-        Option<double> scale = ReplayOption.Create();
+        ReplayOptions replay = new();
         Argument<string[]> arguments = ProgramArguments.Create();
         return binder.Bind(
             new Command("plan", "Check a campaign and show what it would do, without running it; needs no agent")
             {
-                file, scale, arguments,
+                file, replay.TimeScale, replay.SizeScale, replay.IgnoreNeeds, arguments,
             },
             parsed =>
             {
                 FileInfo named = parsed.GetRequiredValue(file);
                 IReadOnlyList<string> warnings = ProgramArguments.NearMisses(parsed, arguments, named);
                 return new Options(
-                    ProgramOrder.Checked(named, id: null), parsed.GetValue(scale), parsed.GetValue(arguments) ?? [])
+                    ProgramOrder.Checked(named, id: null), replay.Read(parsed), parsed.GetValue(arguments) ?? [])
                 { Warnings = warnings };
             },
             RunAsync);
@@ -48,8 +48,7 @@ internal static class PlanCommand
         IReadOnlyList<AgentAddress> agents = context.HasAgent ? context.LocateAll() : [];
         if (CampaignDocument.Is(options.File))
         {
-            WfFormatOptions replay = new() { TimeScale = options.TimeScale };
-            Sdk.Campaign campaign = await CampaignDocument.ReadAsync(options.File, replay, context, cancellationToken);
+            Sdk.Campaign campaign = await CampaignDocument.ReadAsync(options.File, options.Replay, context, cancellationToken);
             FrozenCampaign frozen = await campaign.FreezeAsync(cancellationToken);
             return await WriteAsync(frozen.Graph.Name, frozen.Bytes, agents, context, cancellationToken);
         }

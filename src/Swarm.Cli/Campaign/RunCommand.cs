@@ -15,7 +15,7 @@ internal static class RunCommand
 
     /// <summary>What can be said on the command line.</summary>
     internal sealed record Options(
-        FileInfo File, string? Id, bool CancelOnExit, double TimeScale, IReadOnlyList<string> Arguments)
+        FileInfo File, string? Id, bool CancelOnExit, WfFormatOptions Replay, IReadOnlyList<string> Arguments)
     {
         /// <summary>Whether everything is run, also what is repeatable and was run before.</summary>
         internal bool NoReuse { get; init; }
@@ -62,12 +62,13 @@ internal static class RunCommand
             Description = "Save the final outputs as DIR/ACTIVITY/... when the campaign ends",
             HelpName = "DIR",
         };
-        Option<double> scale = ReplayOption.Create();
+        ReplayOptions replay = new();
         Argument<string[]> arguments = ProgramArguments.Create();
         return binder.Bind(
             new Command("run", "Run a campaign and follow it; Ctrl-C detaches")
             {
-                file, id, resume, results, dryRun, detach, cancel, fresh, scale, arguments,
+                file, id, resume, results, dryRun, detach, cancel, fresh,
+                replay.TimeScale, replay.SizeScale, replay.IgnoreNeeds, arguments,
             },
             parsed =>
             {
@@ -77,7 +78,7 @@ internal static class RunCommand
                     ProgramOrder.Checked(named, parsed.GetValue(id)),
                     parsed.GetValue(id),
                     parsed.GetValue(cancel),
-                    parsed.GetValue(scale),
+                    replay.Read(parsed),
                     parsed.GetValue(arguments) ?? [])
                 {
                     NoReuse = parsed.GetValue(fresh),
@@ -114,7 +115,7 @@ internal static class RunCommand
                 ? "Dry run: nothing is submitted."
                 : "Dry run: nothing is submitted. The plan lists every activity, also those that would be reused.");
             return await PlanCommand.RunAsync(
-                new PlanCommand.Options(options.File, options.TimeScale, options.Arguments), context, cancellationToken);
+                new PlanCommand.Options(options.File, options.Replay, options.Arguments), context, cancellationToken);
         }
 
         if (options.Results is { } folder)
@@ -189,7 +190,7 @@ internal static class RunCommand
     private static async Task<int> RunDocumentAsync(
         Options options, OpenCampaigns open, CommandContext context, CancellationToken cancellationToken)
     {
-        WfFormatOptions replay = new() { Id = options.Id, TimeScale = options.TimeScale };
+        WfFormatOptions replay = options.Replay with { Id = options.Id };
         Sdk.Campaign campaign = await CampaignDocument.ReadAsync(options.File, replay, context, cancellationToken);
         FrozenCampaign frozen = await campaign.FreezeAsync(cancellationToken);
         using SwarmClient client = context.Connect();

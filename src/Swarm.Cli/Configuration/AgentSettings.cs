@@ -9,6 +9,7 @@ namespace Swarm.Cli.Configuration;
 internal sealed class AgentSettings
 {
     private const string Prefix = "SWARM_";
+    private const int MaxProblems = 50;
 
     /// <summary>Variables of ours that are no settings of an agent.</summary>
     private static readonly string[] s_others =
@@ -18,11 +19,16 @@ internal sealed class AgentSettings
     ];
 
     private readonly KnownKeys _known;
+    private readonly Func<string, string?> _variable;
     private readonly List<Setting> _settings = [];
     private readonly List<string> _problems = [];
     private readonly List<string> _notes = [];
 
-    private AgentSettings(Type options) => _known = new KnownKeys(options);
+    private AgentSettings(Type options, IEnumerable<KeyValuePair<string, string>> variables)
+    {
+        _known = new KnownKeys(options);
+        _variable = name => variables.LastOrDefault(pair => pair.Key == name).Value;
+    }
 
     /// <summary>The settings that count, one for each key, in order of key.</summary>
     internal IReadOnlyList<Setting> Effective { get; private set; } = [];
@@ -31,8 +37,8 @@ internal sealed class AgentSettings
     internal IReadOnlyCollection<string> Keys => _known.Patterns;
 
     /// <summary>
-    /// What a person should read: variables that mean no setting. They are no error, for the environment belongs to
-    /// others too.
+    /// Warnings: keys without a value, and variables that name no setting. The latter are not errors, because other
+    /// programs share the environment.
     /// </summary>
     internal IReadOnlyList<string> Notes => _notes;
 
@@ -50,8 +56,8 @@ internal sealed class AgentSettings
     internal static AgentSettings Read(
         Type options, string? file, IEnumerable<KeyValuePair<string, string>> variables, IEnumerable<Setting> flags)
     {
-        AgentSettings settings = new(options);
-        settings.Take(file is null ? [] : YamlSettings.Read(file));
+        AgentSettings settings = new(options, variables);
+        settings.Take(file is null ? [] : settings.Prepare(YamlSettings.Read(file)));
         settings.Take(variables.Where(IsSetting).Select(OfVariable));
         settings.Take(flags);
         return settings.Problemless();
@@ -70,7 +76,7 @@ internal sealed class AgentSettings
         // A list in a later place replaces an earlier one whole: half of each would be nobody's wish.
         Effective = [.. _settings
             .GroupBy(ListOf, StringComparer.OrdinalIgnoreCase)
-            .SelectMany(same => same.Where(setting => setting.Source == same.Max(other => other.Source)))
+            .SelectMany(same => same.GroupBy(setting => setting.Source).MaxBy(source => source.Key)!)
             .GroupBy(setting => setting.Key, StringComparer.OrdinalIgnoreCase)
             .Select(same => same.Last())
             .OrderBy(setting => setting.Key, StringComparer.OrdinalIgnoreCase)];
@@ -78,13 +84,88 @@ internal sealed class AgentSettings
         return this;
     }
 
+    // Resolves dotted keys, and reports keys and sections that have no value.
+    private IEnumerable<Setting> Prepare(IReadOnlyList<Setting> written)
+    {
+        Dictionary<string, string> places = new(StringComparer.OrdinalIgnoreCase);
+        for (int i = 0; i < written.Count; i++)
+        {
+            Setting setting = written[i];
+            if (setting.Key.Contains('.') && _known.Find(setting.Key) is null && !_known.IsList(setting.Key))
+            {
+                setting = setting with { Key = setting.Key.Replace('.', ':') };
+            }
+
+            string key = Printable.Of(KnownKeys.YamlOf(setting.Key));
+            string? known = _known.Find(setting.Key);
+            if (known is not null && !places.TryAdd(known, setting.Place))
+            {
+                _notes.Add($"{setting.Place}: '{key}' replaces the value at {places[known]}");
+            }
+
+            if (known is not null || _known.IsList(setting.Key) || !_known.IsSection(setting.Key))
+            {
+                if (setting.Value is null && (known is not null || _known.IsList(setting.Key)))
+                {
+                    _notes.Add($"{setting.Place}: '{key}' has no value, so its default applies");
+                }
+
+                yield return setting;
+            }
+            else if (setting.Value is not null)
+            {
+                _problems.Add($"{setting.Place}: '{key}' is a section; write its settings indented on the lines below it");
+            }
+            else if (i + 1 < written.Count && $"{setting.Key}:{written[i + 1].Key.Split(':')[^1]}" is var member
+                && (_known.Find(member) is not null || _known.IsList(member)))
+            {
+                i++;
+                _problems.Add(
+                    $"{written[i].Place}: '{Printable.Of(KnownKeys.YamlOf(written[i].Key))}' follows the empty section "
+                    + $"'{key}' at {setting.Place}; indent it with spaces, or remove that line");
+            }
+            else
+            {
+                _notes.Add($"{setting.Place}: the section '{key}' is empty, so its defaults apply");
+            }
+        }
+    }
+
+    // A pilot's own paths are expanded on its host. Variables and flags have been through a shell, which leaves only a
+    // tilde after '='.
+    private Setting Expanded(Setting setting)
+    {
+        bool isOfPilot = setting.Key.StartsWith("Pilots:", StringComparison.Ordinal);
+        if (setting is not { Template: null, Value: { Length: > 0 } path } || !PathTemplate.IsPath(setting.Key))
+        {
+            return setting;
+        }
+
+        try
+        {
+            string template = setting.Source == SettingSource.File || isOfPilot ? path : path.Replace("$", "$$");
+            string expanded = isOfPilot ? PathTemplate.ForShell(template) : PathTemplate.Expand(template, _variable);
+            return isOfPilot ? setting : setting with { Value = expanded, Template = template };
+        }
+        catch (FormatException bad)
+        {
+            _problems.Add($"{setting.Place}: in '{KnownKeys.YamlOf(setting.Key)}', {bad.Message}");
+            return setting;
+        }
+    }
+
     private void Take(IEnumerable<Setting> settings)
     {
-        foreach (Setting setting in settings.SelectMany(Elements))
+        foreach (Setting setting in settings.SelectMany(Elements).TakeWhile(_ => _problems.Count < MaxProblems))
         {
+            if (_settings.Count == YamlLimits.MaxNodes)
+            {
+                throw new HostUnfitException($"{setting.Place}: there are more than {YamlLimits.MaxNodes} settings. Shorten the lists.");
+            }
+
             if (_known.Find(setting.Key) is { } known)
             {
-                _settings.Add(setting with { Key = known, Value = _known.Spelling(known, setting.Value) });
+                _settings.Add(Expanded(setting with { Key = known, Value = _known.Spelling(known, setting.Value) }));
                 if (_known.Objection(known, setting.Value) is { } objection)
                 {
                     _problems.Add($"{setting.Place}: {objection}; correct '{KnownKeys.YamlOf(known)}'");

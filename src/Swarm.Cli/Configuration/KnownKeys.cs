@@ -13,6 +13,7 @@ namespace Swarm.Cli.Configuration;
 internal sealed class KnownKeys
 {
     private const string AnyKey = "*";
+    private const int MaxCompared = 100;
 
     private readonly SortedDictionary<string, Type> _types = new(StringComparer.OrdinalIgnoreCase);
 
@@ -32,6 +33,14 @@ internal sealed class KnownKeys
         string[] words = key.Split(':');
         return _types.Keys.Select(pattern => pattern.Split(':')).Any(parts =>
             parts.Length > words.Length && parts[words.Length] == AnyKey && parts.Zip(words).All(IsMet));
+    }
+
+    /// <summary>Whether a key names a section: other keys lie below it.</summary>
+    internal bool IsSection(string key)
+    {
+        string[] words = key.Split(':');
+        return _types.Keys.Select(pattern => pattern.Split(':'))
+            .Any(parts => parts.Length > words.Length && parts.Zip(words).All(IsMet));
     }
 
     /// <summary>What speaks against a value of a known key; null when nothing does.</summary>
@@ -62,7 +71,7 @@ internal sealed class KnownKeys
     /// <summary>The known key that looks most like an unknown one, as YAML writes it; null when none does.</summary>
     internal string? Nearest(string key)
     {
-        string plain = Plain(key);
+        string plain = Plain(key[..Math.Min(key.Length, MaxCompared)]);
         (string Pattern, int Distance) best = _types.Keys
             .Select(pattern => (pattern, EditDistance.Of(plain, Plain(pattern))))
             .DefaultIfEmpty(("", int.MaxValue))
@@ -128,7 +137,7 @@ internal sealed class KnownKeys
         }
     }
 
-    private static bool IsLeaf(Type type)
+    internal static bool IsLeaf(Type type)
     {
         Type plain = Nullable.GetUnderlyingType(type) ?? type;
         return plain.IsPrimitive || plain.IsEnum || plain == typeof(string) || plain == typeof(decimal)
@@ -136,7 +145,7 @@ internal sealed class KnownKeys
     }
 
     /// <summary>What a list or a dictionary with free keys holds.</summary>
-    private static Type? ElementOf(Type type) =>
+    internal static Type? ElementOf(Type type) =>
         type == typeof(string) || !typeof(IEnumerable).IsAssignableFrom(type) ? null
         : type.IsArray ? type.GetElementType()
         : type.GetGenericArguments().LastOrDefault();

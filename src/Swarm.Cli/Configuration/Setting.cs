@@ -7,6 +7,9 @@ namespace Swarm.Cli.Configuration;
 /// <param name="Place">The place for people: <c>hpc.yaml:12</c>, <c>SWARM_PORT</c> or <c>--port</c>.</param>
 internal sealed record Setting(string Key, string? Value, SettingSource Source, string Place)
 {
+    /// <summary>For a path whose variables were expanded, the path as it was written; otherwise null.</summary>
+    internal string? Template { get; init; }
+
     /// <summary>Reads what <c>--set</c> says.</summary>
     /// <exception cref="FormatException">It has no '='.</exception>
     internal static Setting OfFlag(string text)

@@ -5,13 +5,23 @@ namespace Swarm.Cli.Configuration;
 /// <summary>Gives settings that were read and checked to the platform's configuration.</summary>
 internal sealed class SettingsProvider : ConfigurationProvider, IConfigurationSource
 {
+    private readonly Dictionary<string, string> _templates = new(StringComparer.OrdinalIgnoreCase);
+
     internal SettingsProvider(IEnumerable<Setting> settings)
     {
         foreach (Setting setting in settings)
         {
             Data[setting.Key] = setting.Value;
+            if (setting.Template is { } template)
+            {
+                _templates[setting.Key] = template;
+            }
         }
     }
+
+    /// <summary>The unexpanded form of a path in a configuration; null if it was not expanded.</summary>
+    internal static string? TemplateOf(IConfiguration configuration, string key) =>
+        (configuration as IConfigurationRoot)?.Providers.OfType<SettingsProvider>().LastOrDefault()?._templates.GetValueOrDefault(key);
 
     /// <inheritdoc/>
     public IConfigurationProvider Build(IConfigurationBuilder builder) => this;

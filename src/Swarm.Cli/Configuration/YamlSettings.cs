@@ -1,3 +1,4 @@
+using Swarm.Model;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
@@ -18,8 +19,12 @@ internal sealed class YamlSettings(string file)
     {
         try
         {
-            using StreamReader text = new(file);
-            return new YamlSettings(file).Read(text);
+            using FileStream bytes = File.OpenRead(file);
+            return new YamlSettings(file).ReadText(TextDecoding.Read(bytes, YamlLimits.MaxBytes));
+        }
+        catch (FormatException unusable)
+        {
+            throw new HostUnfitException($"The configuration '{file}' {unusable.Message}. Name a YAML file.", unusable);
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -32,25 +37,30 @@ internal sealed class YamlSettings(string file)
         }
     }
 
-    /// <summary>Reads YAML from a text.</summary>
-    internal IReadOnlyList<Setting> Read(TextReader text)
+    private List<Setting> ReadText(string text)
     {
         YamlStream stream = [];
+        YamlTypos.RefuseInvisible(file, text);
         try
         {
-            stream.Load(text);
+            YamlLimits.Require(file, text);
+            using StringReader reader = new(text);
+            stream.Load(reader);
         }
         catch (YamlException malformed)
         {
             throw new HostUnfitException(
-                $"{file}:{malformed.Start.Line}:{malformed.Start.Column}: this is no YAML: "
-                    + $"{malformed.InnerException?.Message ?? malformed.Message}",
+                YamlTypos.Explain(file, text, malformed.End.Line)
+                ?? $"{file}:{malformed.Start.Line}:{malformed.Start.Column}: invalid YAML: "
+                    + Printable.Of(malformed.InnerException?.Message ?? malformed.Message, 300),
                 malformed);
         }
         catch (InvalidOperationException lost)
         {
-            // The reader loses its way behind a list that is not closed, and does not say where.
-            throw new HostUnfitException($"{file}: this is no YAML: a list or a quote is not closed.", lost);
+            // The parser gives no position for a list that is not closed.
+            throw new HostUnfitException(
+                YamlTypos.Explain(file, text, long.MaxValue) ?? $"{file}: invalid YAML: a list or a quote is not closed.",
+                lost);
         }
 
         if (stream.Documents.Count > 1)
@@ -74,11 +84,20 @@ internal sealed class YamlSettings(string file)
         switch (node)
         {
             case YamlMappingNode mapping:
-                foreach ((YamlNode name, YamlNode value) in mapping.Children)
+                // A merge key supplies defaults, so it comes first.
+                foreach ((YamlNode name, YamlNode value) in mapping.Children.OrderBy(pair => $"{pair.Key}" != "<<"))
                 {
                     string word = (name as YamlScalarNode)?.Value
                         ?? throw new HostUnfitException($"{file}:{name.Start.Line}: a key is a word.");
-                    Take(Join(key, word), value);
+                    if (word != "<<" && value is YamlScalarNode written)
+                    {
+                        // An empty value has the position of whatever follows it.
+                        _settings.Add(new Setting(Join(key, word), ValueOf(written), SettingSource.File, PlaceOf(name)));
+                    }
+                    else
+                    {
+                        Take(word == "<<" ? key : Join(key, word), value);
+                    }
                 }
 
                 break;
@@ -104,5 +123,6 @@ internal sealed class YamlSettings(string file)
     private static string Join(string key, string word) => key.Length == 0 ? word : $"{key}:{word}";
 
     private static string? ValueOf(YamlScalarNode scalar) =>
-        scalar.Style == ScalarStyle.Plain && scalar.Value is null or "" or "null" or "~" ? null : scalar.Value;
+        scalar.Style == ScalarStyle.Plain && scalar.Value is null or "" or "null" or "~" ? null
+        : scalar.Style == ScalarStyle.Plain ? scalar.Value!.Trim() : scalar.Value;
 }

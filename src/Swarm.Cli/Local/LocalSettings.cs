@@ -42,7 +42,7 @@ internal static class LocalSettings
         LocalFolder folder, string socket, string file, IEnumerable<KeyValuePair<string, string>> variables)
     {
         IReadOnlyList<Setting> written = File.Exists(file)
-            ? AgentSettings.Read(AgentHost.Options, file, [], []).Effective : [];
+            ? AgentSettings.Read(AgentHost.Options, file, variables.Where(IsNoSetting), []).Effective : [];
         if (written.FirstOrDefault(IsFixed) is { } refused)
         {
             throw new HostUnfitException(
@@ -67,6 +67,9 @@ internal static class LocalSettings
     }
 
     private static Setting Of(string key, string value) => new(key, value, SettingSource.Flag, Origin);
+
+    private static bool IsNoSetting(KeyValuePair<string, string> variable) =>
+        !variable.Key.StartsWith("SWARM_", StringComparison.Ordinal);
 
     private static bool IsFixed(Setting setting) => s_fixed.Any(section => IsWithin(setting.Key, section));
 

@@ -63,7 +63,7 @@ internal static class BenchCommand
     internal static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
-        using StreamReader matrix = options.File.OpenText();
+        using TextReader matrix = OverlayBench.Open(options.File.FullName);
         OverlayBenchReport report = new OverlayBench(context.Time).Run(matrix, options.Bench, cancellationToken);
         if (options.Picture is { } picture)
         {

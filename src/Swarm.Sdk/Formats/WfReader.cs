@@ -49,6 +49,8 @@ internal sealed class WfReader(DocumentFindings findings)
             instance = version == "1.4" ? ReadV14(workflow, instance, tasks) : ReadV15(workflow, instance, tasks);
         }
 
+        system?.Take("url");
+        top.Take("author");
         system?.Close();
         top.Close();
         return instance;
@@ -56,14 +58,17 @@ internal sealed class WfReader(DocumentFindings findings)
 
     private WfInstance ReadV14(DocumentObject workflow, WfInstance instance, WfTaskTable tasks)
     {
-        foreach (DocumentObject one in workflow.RequiredObjects("tasks"))
+        DocumentObject[] all = [.. workflow.RequiredObjects("tasks")];
+        bool isById = IsById(all, instance);
+        foreach (DocumentObject one in all)
         {
             if (one.RequiredText("name") is { } name)
             {
-                WfTask task = new() { Id = name, Name = one.Text("category") ?? name };
+                string id = isById ? one.RequiredText("id")! : name;
+                WfTask task = new() { Id = id, Name = one.Text("category") ?? name };
                 tasks.Add(one, ReadExecution(one, task), alias: one.Text("id"));
-                tasks.AddLinks(one, name);
-                ReadFiles(one, name, tasks);
+                tasks.AddLinks(one, id, onlyKnown: isById);
+                ReadFiles(one, id, tasks, isById);
                 if (one.Text("type") is { } type && type != "compute")
                 {
                     findings.Note(one.Take("type")!, $"a task of type '{Printable.Of(type, 20)}' runs as any other");
@@ -74,6 +79,17 @@ internal sealed class WfReader(DocumentFindings findings)
         }
 
         return ReadRun(workflow, tasks.Complete(instance, workflow.Node));
+    }
+
+    // Nextflow's instances give all tasks of a process its name, also in parents and children. There a task is its id, a
+    // file is its path and name, and the files give the dependencies.
+    private static bool IsById(DocumentObject[] tasks, WfInstance instance)
+    {
+        int Distinct(string key) => tasks.Select(task => task.Take(key))
+            .Where(value => value is { Kind: JsonValueKind.String, Text.Length: > 0 }).DistinctBy(value => value!.Text).Count();
+
+        return Distinct("id") == tasks.Length && (Distinct("name") < tasks.Length
+            || "Nextflow".Equals(instance.RuntimeSystem, StringComparison.OrdinalIgnoreCase));
     }
 
     private WfInstance ReadV15(DocumentObject workflow, WfInstance instance, WfTaskTable tasks)
@@ -98,6 +114,7 @@ internal sealed class WfReader(DocumentFindings findings)
                 file.Close();
             }
 
+            specification.Take("metrics");
             specification.Close();
         }
 
@@ -117,13 +134,15 @@ internal sealed class WfReader(DocumentFindings findings)
         return execution is null ? instance : ReadRun(execution, instance);
     }
 
-    private void ReadFiles(DocumentObject task, string name, WfTaskTable tasks)
+    private void ReadFiles(DocumentObject task, string name, WfTaskTable tasks, bool isById)
     {
-        List<(DocumentNode, string)> inputs = [];
-        List<(DocumentNode, string)> outputs = [];
+        List<(DocumentNode At, string Id)> inputs = [];
+        List<(DocumentNode At, string Id)> outputs = [];
         foreach (DocumentObject file in task.Objects("files"))
         {
             string? id = file.RequiredText("name");
+            string? folder = file.Text("path");
+            id = isById && id is not null && folder is { Length: > 0 } ? $"{folder.TrimEnd('/')}/{id}" : id;
             string? link = file.RequiredText("link");
             if (link is not (null or "input" or "output"))
             {
@@ -138,7 +157,8 @@ internal sealed class WfReader(DocumentFindings findings)
             file.Close();
         }
 
-        tasks.AddFiles(name, inputs, outputs);
+        // Nextflow lists a file once for each channel that emits it, and also when a task passes an input on.
+        tasks.AddFiles(name, inputs, isById ? outputs.ExceptBy(inputs.Select(input => input.Id), output => output.Id) : outputs);
     }
 
     private WfTask ReadExecution(DocumentObject one, WfTask task)
@@ -150,7 +170,8 @@ internal sealed class WfReader(DocumentFindings findings)
             RuntimeSeconds = one.Number("runtimeInSeconds", "runtime"),
             ExecutedAt = TimeOf(one, "executedAt"),
             Program = command?.Text("program"),
-            Arguments = [.. command?.Words("arguments").Select(word => word.Text) ?? []],
+            Arguments = command?.Take("arguments") is { Kind: JsonValueKind.String } script
+                ? [script.Text] : [.. command?.Words("arguments").Select(word => word.Text) ?? []],
             Cores = one.Number("coreCount", "cores"),
             AverageCpuPercent = one.Number("avgCPU"),
             ReadBytes = one.Count("readBytes", "bytesRead"),
@@ -162,6 +183,7 @@ internal sealed class WfReader(DocumentFindings findings)
             Machines =
                 [.. one.Words("machines").Select(word => word.Text), .. machine is null ? [] : new[] { machine }],
         };
+        one.Take("inputFilesBytes", "outputFilesBytes", "launchDir", "startedAt");
         command?.Close();
         return read;
     }
@@ -189,6 +211,7 @@ internal sealed class WfReader(DocumentFindings findings)
                 });
             }
 
+            one.Take("memory");
             cpu?.Close();
             one.Close();
         }
@@ -199,6 +222,7 @@ internal sealed class WfReader(DocumentFindings findings)
             ExecutedAt = TimeOf(run, "executedAt"),
             Machines = machines,
         };
+        run.Take("repo", "runName", "metrics");
         run.Close();
         return instance;
     }

@@ -11,7 +11,7 @@ internal sealed class WfTaskTable(DocumentFindings findings)
     private readonly OrderedDictionary<string, WfTask> _tasks = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _aliases = new(StringComparer.Ordinal);
     private readonly Dictionary<string, SortedSet<string>> _parents = new(StringComparer.Ordinal);
-    private readonly List<(DocumentNode At, string Task, string Other, bool IsParent)> _links = [];
+    private readonly List<(DocumentNode At, string Task, string Other, bool IsParent, bool IsOptional)> _links = [];
     private readonly OrderedDictionary<string, long?> _files = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _producers = new(StringComparer.Ordinal);
     private readonly HashSet<string> _ran = new(StringComparer.Ordinal);
@@ -32,11 +32,14 @@ internal sealed class WfTaskTable(DocumentFindings findings)
         }
     }
 
-    /// <summary>Adds whom a task waits for and who waits for it.</summary>
-    internal void AddLinks(DocumentObject at, string task)
+    /// <summary>Adds a task's parents and children.</summary>
+    /// <param name="at">Where it stands.</param>
+    /// <param name="task">Its id.</param>
+    /// <param name="onlyKnown">Whether a name that is no task is skipped instead of refused.</param>
+    internal void AddLinks(DocumentObject at, string task, bool onlyKnown = false)
     {
-        _links.AddRange(at.Words("parents").Select(word => (word.At, task, word.Text, true)));
-        _links.AddRange(at.Words("children").Select(word => (word.At, task, word.Text, false)));
+        _links.AddRange(at.Words("parents").Select(word => (word.At, task, word.Text, true, onlyKnown)));
+        _links.AddRange(at.Words("children").Select(word => (word.At, task, word.Text, false, onlyKnown)));
     }
 
     /// <summary>Adds the files a task reads and writes.</summary>
@@ -125,10 +128,14 @@ internal sealed class WfTaskTable(DocumentFindings findings)
     /// <summary>Joins everything; what does not fit together is noted.</summary>
     internal WfInstance Complete(WfInstance instance, DocumentNode workflow)
     {
-        foreach ((DocumentNode at, string task, string other, bool isParent) in _links)
+        foreach ((DocumentNode at, string task, string other, bool isParent, bool isOptional) in _links)
         {
             string? known = _tasks.ContainsKey(other) ? other : _aliases.GetValueOrDefault(other);
-            if (known is null)
+            if (known is null && isOptional)
+            {
+                findings.Note(workflow, "parents and children name processes, not tasks; the files give the dependencies");
+            }
+            else if (known is null)
             {
                 findings.Problem(at.Place, $"there is no task '{Printable.Of(other, 60)}'", "add it, or take it out");
             }

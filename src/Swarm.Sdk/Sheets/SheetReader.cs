@@ -36,20 +36,8 @@ internal sealed partial class SheetReader(string name)
     {
         try
         {
-            // Read in pieces, because a pipe or a device does not tell its length.
             using FileStream file = File.OpenRead(path);
-            using MemoryStream bytes = new();
-            byte[] piece = new byte[1 << 16];
-            for (int count; (count = file.Read(piece)) > 0;)
-            {
-                bytes.Write(piece, 0, count);
-                if (bytes.Length > MaxBytes)
-                {
-                    throw Refusal($"is larger than {MaxBytes >> 20} MiB", "Split it, or remove columns that are not needed");
-                }
-            }
-
-            return TextDecoding.Decode(bytes.GetBuffer().AsSpan(0, (int)bytes.Length)).Replace("\r\n", "\n").Replace('\r', '\n');
+            return TextDecoding.Read(file, MaxBytes);
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -59,9 +47,9 @@ internal sealed partial class SheetReader(string name)
         {
             throw Refusal($"cannot be read ({unreadable.Message.TrimEnd('.')})", "Name a readable file");
         }
-        catch (FormatException binary)
+        catch (FormatException unusable)
         {
-            throw Refusal(binary.Message, "Save it as CSV or TSV");
+            throw Refusal(unusable.Message, $"Save it as CSV or TSV, in parts of at most {MaxBytes >> 20} MiB");
         }
     }
 

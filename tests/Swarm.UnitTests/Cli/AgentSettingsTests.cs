@@ -131,7 +131,7 @@ public sealed class AgentSettingsTests : IDisposable
 
         Assert.Equal(
             [
-                "agent.yaml:2: 'soon' is no time such as 90s, 15m, 2h, 7d or 00:01:30; correct 'pool.killGrace'",
+                "agent.yaml:2: 'soon' is no time such as 90s, 15m, 1h30m, 7d, 48:00:00 or 2-00:00:00; correct 'pool.killGrace'",
                 "--port: 'many' is no whole number that fits; correct 'port'",
             ],
             wrong.Message.Split('\n'));
@@ -142,12 +142,23 @@ public sealed class AgentSettingsTests : IDisposable
     [InlineData("15 m", "00:15:00")]
     [InlineData("36h", "1.12:00:00")]
     [InlineData("00:00:05", "00:00:05")]
+    [InlineData("24:00:00", "1.00:00:00")]
+    [InlineData("168:00:00", "7.00:00:00")]
+    [InlineData("2-00:00:00", "2.00:00:00")]
+    [InlineData("1-12", "1.12:00:00")]
+    [InlineData("1-0:30", "1.00:30:00")]
+    [InlineData("1.12:00:00", "1.12:00:00")]
+    [InlineData("1h30m", "01:30:00")]
+    [InlineData("1.5 Hours", "01:30:00")]
+    [InlineData("1 min 250ms", "00:01:00.2500000")]
     public void A_time_is_written_with_its_unit(string written, string meant) =>
         Assert.Equal(meant, Read($"pool:\n  killGrace: {written}\n", [], []).Get("pool:killGrace"));
 
     [Theory]
     [InlineData("30")] // which the platform takes for 30 days
-    [InlineData("24:00:00")] // and this for 24
+    [InlineData("1h30")]
+    [InlineData("00:61:00")]
+    [InlineData("999999w999999w")]
     [InlineData("00:30")]
     [InlineData("-5s")]
     public void A_time_without_a_clear_unit_is_refused(string written)

@@ -43,6 +43,50 @@ public sealed class WorkflowFileTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_nextflow_instance_runs_by_ids_and_paths_with_scaled_sizes_and_without_its_needs()
+    {
+        static string Task(string id, string name, string links, params string[] files) => $$"""
+            { "name": "{{name}}", "id": "{{id}}", "type": "compute", {{links}}, "runtimeInSeconds": 1,
+              "command": { "program": "<composite>", "arguments": "one\nscript" }, "memoryInBytes": 999999999999,
+              "inputFilesBytes": 1, "outputFilesBytes": 1, "files": [{{string.Join(',', files)}}] }
+            """;
+        static string Use(string link, string path) => $$"""{ "link": "{{link}}", "name": "r.txt", "path": "{{path}}", "sizeInBytes": 100 }""";
+        string file = Path.Combine(_agent.Folder.FullName, "nextflow.json");
+        await File.WriteAllTextAsync(
+            file,
+            $$"""
+            { "name": "n", "schemaVersion": "1.4", "author": { "name": "a" }, "wms": { "name": "Nextflow", "url": "u" },
+              "workflow": { "repo": "r", "runName": "x", "tasks": [
+                {{Task("7", "QC", "\"children\": [\"SUM\", \"NEVER_RAN\"]", Use("output", "/a/"), Use("output", "/a/"))}},
+                {{Task("8", "QC", "\"children\": [\"SUM\"]", Use("output", "/b/"))}},
+                {{Task("9", "SUM", "\"parents\": [\"QC\"]", Use("input", "/a/"), Use("input", "/b/"), Use("output", "/b/"))}} ] } }
+            """,
+            Encoding.Unicode);
+        SwarmLine swarm = new();
+
+        int code = await swarm.RunAsync(
+            "campaign", "run", file, "--size-scale", "0.1", "--ignore-needs", "--detach", "-a", _agent.Socket);
+
+        Assert.True(code == 0, swarm.Error);
+        CampaignGraph graph = CampaignCodec.Decode(Assert.Single(_agent.Submitted).Campaign.Memory);
+        Assert.Equal(["7", "8", "9"], graph.Activities.Select(activity => activity.Name));
+        Assert.Equal([0, 1], graph.Parents(2).ToArray());
+        Assert.Equal("10", graph.Activities[0].Options["bytes"]);
+        Assert.All(graph.Activities, activity => Assert.Equal(0, activity.Resources.MemoryBytes));
+        Assert.DoesNotContain("not read", swarm.Error);
+    }
+
+    [Theory]
+    [InlineData("[", 100_000, "more than 64 levels")]
+    [InlineData("0,", 10_000_000, "more than 10000000 values")]
+    public void An_instance_past_a_limit_is_refused(string piece, int count, string limit)
+    {
+        byte[] document = Encoding.UTF8.GetBytes(new StringBuilder("[").Insert(1, piece, count).ToString());
+
+        Assert.Contains(limit, Assert.Throws<CampaignInvalidException>(() => WfFormatImporter.Read(document)).Message);
+    }
+
+    [Fact]
     public async Task An_instance_is_planned()
     {
         string file = Write(Workflows.Draw("chain", 3, new WorkflowLoad(10, 1000), 1));

@@ -38,6 +38,48 @@ public sealed class LatencyFileTests
         Assert.Equal(1_500, read.Latencies[0, 1]);
     }
 
+    [Theory]
+    [InlineData("# measured, in May\nsite,A,B,C\nA,0,1.5,20\nB,1.5,0,3\nC,20,3,0\n", "A B C")]
+    [InlineData("Report; draft,,,\n,,,\nsite,A,B,C,\nA,0,1.5,20,\nB,1.5,0,3,\nC,20,3,0,\n,,,\nSource: ping,,,\n", "A B C")]
+    [InlineData("sep=;\nsite;A;B;C\nA;0;1,500;20\nB;1,500;0;3\nC;20;3;0\n", "A B C")]
+    [InlineData("site,A,B,C\nC,20,3,0\nA,0,1.5,20\nB,1.5,0,3\n", "A B C")]
+    [InlineData("SITE,OSLO,B,C\nOslo,-,1.5 ms,20 ms\nB,1.5 ms,-,3 ms\nC,20 ms,3 ms,-\n", "Oslo B C")]
+    [InlineData("site,A,B,\"C, D\"\nA,0,1.5,20\nB,1.5,0,3\n\"C, D\",20,3,0\n", "A B C, D")]
+    [InlineData("0,1.5,20\n1.5,0,3\n20,3,0\n", "1 2 3")]
+    [InlineData(",1.5,20\n1.5,,3\n20,3,\n", "1 2 3")]
+    [InlineData("0.0e+00  1.5e+00 2.0e+01\n1.5e+00  0.0e+00 3.0e+00\n2.0e+01  3.0e+00 0.0e+00\n", "1 2 3")]
+    [InlineData(",0,1,2\n0,0,1.5,20\n1,1.5,0,3\n2,20,3,0\n", "0 1 2")]
+    [InlineData("A,B,C\n0,1.5,20\n1.5,0,3\n20,3,0\n", "A B C")]
+    [InlineData("\"A\" \"B\" \"C\"\n\"A\" 0 1.5 20\n\"B\" 1.5 0 3\n\"C\" 20 3 0\n", "A B C")]
+    public void Layouts_of_other_programs_read_like_the_clean_file(string text, string names)
+    {
+        LatencyTable read = LatencyFile.Read(new StringReader(text), s_strict);
+
+        Assert.Equal(names, string.Join(' ', read.Names));
+        Assert.Equal((1_500, 20_000, 3_000), (read.Latencies[0, 1], read.Latencies[0, 2], read.Latencies[1, 2]));
+    }
+
+    [Theory]
+    [InlineData("s\tA\tB\tC\nA\t0\t1.5\t1,308\nB\t1.5\t0\t3\nC\t1,308\t3\t0", "'A' to 'C' is 1,308, which could have")]
+    [InlineData("s;A;B;C\nA;0;1,5;1.308\nB;1,5;0;3\nC;1.308;3;0", "'A' to 'C' is 1.308, which could have")]
+    [InlineData("s,A,B\nA,0,\"1,308\"\nB,\"1,308\",0", "'A' to 'B' is 1,308, which could have")]
+    [InlineData("s,A,B\nA,0,1\nA,0,1", "two rows for 'A'")]
+    public void An_ambiguous_cell_is_refused_without_advice_that_does_not_help(string text, string reason)
+    {
+        string said = Assert.Throws<FormatException>(() => LatencyFile.Read(new StringReader(text), s_mending)).Message;
+
+        Assert.Contains(reason, said);
+        Assert.DoesNotContain("--mend", said);
+    }
+
+    [Fact]
+    public void Markers_of_missing_values_are_mended_and_grouped_digits_with_a_fraction_are_read()
+    {
+        const string Text = "s,A,B,C\nA,0,\"1,308.5\",NA\nB,\"1,308.5\",0,3\nC,#N/A,3,0\n";
+
+        Assert.Equal(1_311_500, LatencyFile.Read(new StringReader(Text), s_mending).Latencies[0, 2]);
+    }
+
     [Fact]
     public void Everything_that_is_wrong_is_named_at_once()
     {
@@ -47,14 +89,14 @@ public sealed class LatencyFileTests
         string said = Assert.Throws<FormatException>(
             () => LatencyFile.Read(new StringReader(Text), s_strict)).Message;
 
-        Assert.Contains("'A' to 'B' is NaN, no length of time", said);
+        Assert.Contains("'A' to 'B' is missing", said);
         Assert.Contains("'A' to 'C' is -3, no length of time", said);
         Assert.Contains("'B' to 'C' is Infinity, no length of time", said);
         Assert.Contains("'C' to 'B' is 'soon', no number", said);
         Assert.Contains("row 4 is called 'X' and its column 'D'", said);
         Assert.Contains("'B' to 'D' is 8 and 9 the other way", said);
         Assert.Contains("'C' to 'D' is missing, both ways", said);
-        Assert.Contains("10 problems", said);
+        Assert.Contains("9 problems", said);
         Assert.Contains("--mend", said);
     }
 

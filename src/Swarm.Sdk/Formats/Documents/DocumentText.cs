@@ -6,6 +6,18 @@ namespace Swarm.Sdk.Formats.Documents;
 /// <summary>The bytes of a JSON document, read into values that know where they stand.</summary>
 internal sealed class DocumentText(ReadOnlyMemory<byte> bytes)
 {
+    /// <summary>The largest document.</summary>
+    internal const int MaxBytes = 256 << 20;
+
+    /// <summary>The most values, lists and objects.</summary>
+    internal const int MaxValues = 10_000_000;
+
+    /// <summary>The deepest nesting.</summary>
+    internal const int MaxDepth = 64;
+
+    private static readonly JsonReaderOptions s_options =
+        new() { MaxDepth = MaxDepth + 1, AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
+
     private readonly Lazy<List<int>> _lines = new(() => LinesOf(bytes.Span));
 
     private static ReadOnlySpan<byte> Mark => [0xEF, 0xBB, 0xBF];
@@ -16,9 +28,15 @@ internal sealed class DocumentText(ReadOnlyMemory<byte> bytes)
     /// <returns>The value at its top, or null when it is no JSON; then that is the one problem found.</returns>
     internal DocumentNode? Read(DocumentFindings findings)
     {
-        Utf8JsonReader reader = new(bytes.Span[Skipped..]);
+        Utf8JsonReader reader = new(bytes.Span[Skipped..], s_options);
         try
         {
+            if (Excess(reader) is { } excess)
+            {
+                findings.Problem("the document", excess, "split the workflow");
+                return null;
+            }
+
             reader.Read();
             DocumentNode root = ReadValue(ref reader, null, "", findings);
             reader.Read();
@@ -38,6 +56,21 @@ internal sealed class DocumentText(ReadOnlyMemory<byte> bytes)
         int line = _lines.Value.BinarySearch((int)offset);
         line = line < 0 ? ~line - 1 : line;
         return (line + 1, (int)offset - _lines.Value[line] + 1);
+    }
+
+    // Counted first, because each value that is read takes a few hundred bytes.
+    private string? Excess(Utf8JsonReader reader)
+    {
+        int values = 0;
+        while (bytes.Length <= MaxBytes && values <= MaxValues && reader.CurrentDepth < MaxDepth && reader.Read())
+        {
+            values += reader.TokenType is JsonTokenType.PropertyName or JsonTokenType.EndArray or JsonTokenType.EndObject ? 0 : 1;
+        }
+
+        return bytes.Length > MaxBytes ? $"it is larger than {MaxBytes >> 20} MiB"
+            : values > MaxValues ? $"it has more than {MaxValues} values"
+            : reader.CurrentDepth >= MaxDepth ? $"it is nested more than {MaxDepth} levels deep"
+            : null;
     }
 
     private static List<int> LinesOf(ReadOnlySpan<byte> text)

@@ -1,0 +1,128 @@
+using System.Diagnostics;
+using System.Text;
+using Swarm.Agent.Pilots;
+using Swarm.Cli;
+using Swarm.Cli.Agent;
+using Swarm.Cli.Configuration;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.UnitTests.Cli;
+
+/// <summary>An agent's YAML as operators write and save it.</summary>
+public sealed class AgentYamlTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("swarm-ut-");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [InlineData("state: ~/s", "State", "/users/ann/s")]
+    [InlineData("fabric:\n  root: $SCRATCH/swarm", "Fabric:Root", "/scr/$x/swarm")]
+    [InlineData("fabric.root: ${SCRATCH}2/a~$$b$", "Fabric:Root", "/scr/$x2/a~$b$")]
+    [InlineData("plugins: shell, ~/p.dll", "Plugins:1", "/users/ann/p.dll")]
+    [InlineData("movers.ssh:\n  keyFile: ~/.ssh/id", "Movers:Ssh:KeyFile", "/users/ann/.ssh/id")]
+    [InlineData("tags: [$SCRATCH]", "Tags:0", "$SCRATCH")]
+    [InlineData("pilots.scratch: $NODE_TMP", "Pilots:Scratch", "$NODE_TMP")]
+    [InlineData("fabric.transferSlots: 8", "Fabric:TransferSlots", "8")]
+    [InlineData("name: hpc\u00A0\r\nport: 0\r\n", "Name", "hpc")]
+    [InlineData("allow:\n- &a {owners: [x], cores: 1}\n- cores: 2\n  <<: *a", "Allow:1:Cores", "2")]
+    public void A_value_means_what_its_author_expects(string yaml, string key, string expected) =>
+        Assert.Equal(expected, Read(yaml).Get(key));
+
+    [Theory]
+    [InlineData(1252)]
+    [InlineData(1200)]
+    public void Other_encodings_are_read(int codePage)
+    {
+        Encoding encoding = CodePagesEncodingProvider.Instance.GetEncoding(codePage) ?? Encoding.Unicode;
+
+        Assert.Equal("/data/Müller", Read([.. encoding.GetPreamble(), .. encoding.GetBytes("state: /data/Müller")]).Get("State"));
+    }
+
+    [Theory]
+    [InlineData("name: a\nstate: $UNSET/x", ":2: in 'state', the variable UNSET is not set")]
+    [InlineData("state: ~bob/x", ":1: in 'state', '~USER' is not expanded")]
+    [InlineData("pilots.scratch: ${A:-/tmp}", "only ${NAME} is expanded")]
+    [InlineData("name: a\ntags: [a]\nfabric:\n\ttransferSlots: 8", ":4: the line is indented with a tab")]
+    [InlineData("fabric:\ntransferSlots: 8", ":2: 'transferSlots' follows the empty section 'fabric' at agent.yaml:1")]
+    [InlineData("pilots:\ncores: 8", ":2: 'cores' follows the empty section 'pilots'")]
+    [InlineData("fabric: 8", ":1: 'fabric' is a section")]
+    [InlineData("# x\nname:\u00A0hpc\nport: 0", ":2: the line has a non-breaking space")]
+    [InlineData("name: \u201Chpc\u201D", ":1: the value has typographic quotes")]
+    [InlineData("name: a\nport:0\ncores: 1", ":2: write 'key: value'")]
+    [InlineData("allow:\n- owners: [*all]", ":2: the alias '*all' has no complete anchor")]
+    [InlineData("tags: &a [*a]", "has no complete anchor")]
+    public void A_mistake_is_named_with_its_line_and_cause(string yaml, string expected) =>
+        Assert.Contains(expected, Assert.Throws<HostUnfitException>(() => Read(yaml)).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void A_key_without_a_value_is_a_warning() => Assert.Equal(
+        [
+            "agent.yaml:1: 'name' has no value, so its default applies",
+            "agent.yaml:3: the section 'pool' is empty, so its defaults apply",
+            "agent.yaml:5: 'cores' has no value, so its default applies",
+        ],
+        Read("name: \n\npool:\n  # url: x\ncores:\n").Notes);
+
+    [Fact]
+    public void Input_past_a_limit_is_refused()
+    {
+        string Aliases(string item) => "a0: &a0 [x]\n" + string.Concat(Enumerable.Range(1, 40).Select(
+            i => $"a{i}: &a{i} [{item.Replace("#", $"*a{i - 1}", StringComparison.Ordinal)}]\n"));
+        (string Yaml, string Limit)[] cases =
+        [
+            ("tags: " + new string('[', 100_000), "more than 32 levels"),
+            (Aliases("#"), "more than 32 levels"),
+            (Aliases("#,#,#,#"), "more than 20000 keys and values"),
+            ($"tags: [{string.Join(',', Enumerable.Repeat('a', 100_000))}]", "more than 20000 keys and values"),
+            ($"tags: {string.Join(',', Enumerable.Repeat('a', 30_000))}", "more than 20000 settings"),
+            ($"name: &a {new string('a', 500_000)}\ntags: [{string.Join(',', Enumerable.Repeat("*a", 20))}]", "4 MiB of text"),
+            (new string('#', YamlLimits.MaxBytes + 1), "larger than 1 MiB"),
+        ];
+
+        Assert.All(cases, one => Assert.Contains(
+            one.Limit, Assert.Throws<HostUnfitException>(() => Read(one.Yaml)).Message, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_pilot_expands_its_paths_on_its_own_host()
+    {
+        AgentSettings settings = Read("movers.ssh.keyFile: ~/a $$b;c\npilots.scratch: $NODE_TMP/x");
+        string script = new PilotProgram(settings.Configuration).ScriptOf(
+            new PilotStart(AgentId.Parse("p"), "token", settings.Get("Pilots:Scratch"), []));
+        Directory.CreateDirectory(Path.Combine(_folder.FullName, "x"));
+
+        string prologue = script[..script.IndexOf("trap", StringComparison.Ordinal)];
+        using Process shell = Process.Start(
+            new ProcessStartInfo("/bin/sh", ["-c", prologue + "echo \"$SWARM_MOVERS__SSH__KEYFILE $home\""])
+            {
+                Environment = { ["HOME"] = "/node/ann", ["NODE_TMP"] = _folder.FullName },
+                RedirectStandardOutput = true,
+            })!;
+
+        Assert.StartsWith($"/node/ann/a $b;c {_folder.FullName}/x/swarm-", await shell.StandardOutput.ReadToEndAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_shipped_schema_is_the_generated_one()
+    {
+        SwarmLine swarm = new();
+
+        Assert.Equal(0, await swarm.RunAsync("agent", "schema"));
+
+        Assert.Contains("\"description\": \"How many cores runs may use together.", swarm.Output, StringComparison.Ordinal);
+        Assert.True(
+            swarm.Output == await File.ReadAllTextAsync(Path.Combine(REPO, "agents", "agent.schema.json")),
+            "run: swarm agent schema > agents/agent.schema.json");
+    }
+
+    private AgentSettings Read(string yaml) => Read(Encoding.UTF8.GetBytes(yaml));
+
+    private AgentSettings Read(byte[] bytes)
+    {
+        string file = Path.Combine(_folder.FullName, "agent.yaml");
+        File.WriteAllBytes(file, bytes);
+        return AgentSettings.Read(AgentHost.Options, file, [new("HOME", "/users/ann"), new("SCRATCH", "/scr/$x")], []);
+    }
+}
