@@ -8,6 +8,7 @@ internal sealed class ActivityPicture(string name)
 {
     private DateTimeOffset? _ready;
     private DateTimeOffset? _begun;
+    private DateTimeOffset? _running;
 
     internal string Name { get; } = name;
 
@@ -36,7 +37,7 @@ internal sealed class ActivityPicture(string name)
 
     /// <summary>How long it ran, or has been running.</summary>
     internal TimeSpan RanAt(DateTimeOffset now) => State.IsFinal() ? TimeSpan.FromMicroseconds(Cost.RunMicros)
-        : State == ActivityState.Running && _begun is { } begun && now > begun ? now - begun
+        : State == ActivityState.Running && _running is { } running && now > running ? now - running
         : TimeSpan.Zero;
 
     /// <summary>Takes a change in.</summary>
@@ -50,10 +51,11 @@ internal sealed class ActivityPicture(string name)
         {
             case ActivityState.Queued:
                 _ready = change.Time;
-                _begun = null;
+                _begun = _running = null;
                 break;
             case ActivityState.StagingIn or ActivityState.Running:
                 _begun ??= change.Time;
+                _running ??= change.State == ActivityState.Running ? change.Time : null;
                 break;
             case ActivityState.Completed or ActivityState.Failed:
                 _begun ??= change.Time - TimeSpan.FromMicroseconds(change.Cost.RunMicros + change.Cost.StagingMicros);

@@ -15,7 +15,7 @@ internal sealed class AgentSettings
     private static readonly string[] s_others =
     [
         "AGENT", "DEBUG", "DETACHED_LOG", "CAMPAIGN", "CAMPAIGN_", "ACTIVITY", "ATTEMPT", "AGENTDIR", "WORKINGDIR",
-        "OUTPUTDIR",
+        "OUTPUTDIR", "MEMORY_BYTES", "MEMORY_MIB", "INPUT_",
     ];
 
     private readonly KnownKeys _known;

@@ -17,7 +17,13 @@ internal sealed class KnownKeys
 
     private readonly SortedDictionary<string, Type> _types = new(StringComparer.OrdinalIgnoreCase);
 
-    internal KnownKeys(Type options) => Collect("", options);
+    private readonly (string Pattern, string[] Parts)[] _normalized;
+
+    internal KnownKeys(Type options)
+    {
+        Collect("", options);
+        _normalized = [.. _types.Keys.Select(pattern => (pattern, Plain(pattern).Split(':')))];
+    }
 
     /// <summary>All keys; <c>*</c> stands for a number in a list or a key of the user's own.</summary>
     internal IReadOnlyCollection<string> Patterns => _types.Keys;
@@ -28,20 +34,10 @@ internal sealed class KnownKeys
         : null;
 
     /// <summary>Whether a key names a list: its elements are the keys behind it.</summary>
-    internal bool IsList(string key)
-    {
-        string[] words = key.Split(':');
-        return _types.Keys.Select(pattern => pattern.Split(':')).Any(parts =>
-            parts.Length > words.Length && parts[words.Length] == AnyKey && parts.Zip(words).All(IsMet));
-    }
+    internal bool IsList(string key) => Below(key).Any(match => match.Next == AnyKey);
 
     /// <summary>Whether a key names a section: other keys lie below it.</summary>
-    internal bool IsSection(string key)
-    {
-        string[] words = key.Split(':');
-        return _types.Keys.Select(pattern => pattern.Split(':'))
-            .Any(parts => parts.Length > words.Length && parts.Zip(words).All(IsMet));
-    }
+    internal bool IsSection(string key) => Below(key).Any(match => match.Next is not null);
 
     /// <summary>What speaks against a value of a known key; null when nothing does.</summary>
     internal string? Objection(string key, string? value)
@@ -53,19 +49,15 @@ internal sealed class KnownKeys
             : $"'{Printable.Of(value, 40)}' is no {Describe(plain)}";
     }
 
-    private string? FindPattern(string key)
-    {
-        string[] words = key.Split(':');
-        foreach (string pattern in _types.Keys)
-        {
-            string[] parts = pattern.Split(':');
-            if (parts.Length == words.Length && parts.Zip(words).All(IsMet))
-            {
-                return pattern;
-            }
-        }
+    private string? FindPattern(string key) => Below(key).FirstOrDefault(match => match.Next is null).Pattern;
 
-        return null;
+    // The patterns that begin with a key, each with its next name; null where the key is the whole pattern.
+    private IEnumerable<(string Pattern, string? Next)> Below(string key)
+    {
+        string[] words = Plain(key).Split(':');
+        return _normalized
+            .Where(one => one.Parts.Length >= words.Length && one.Parts[0] == words[0] && one.Parts.Zip(words).All(IsMet))
+            .Select(one => (one.Pattern, one.Parts.ElementAtOrDefault(words.Length)));
     }
 
     /// <summary>The known key that looks most like an unknown one, as YAML writes it; null when none does.</summary>
@@ -110,7 +102,7 @@ internal sealed class KnownKeys
         : type.IsPrimitive ? "whole number that fits"
         : type.Name;
 
-    private static bool IsMet((string Part, string Word) pair) => pair.Part == AnyKey || IsSame(pair.Part, pair.Word);
+    private static bool IsMet((string Part, string Word) pair) => pair.Part == AnyKey || pair.Part == pair.Word;
 
     private static bool IsSame(string known, string word) => Plain(known).Equals(Plain(word), StringComparison.Ordinal);
 

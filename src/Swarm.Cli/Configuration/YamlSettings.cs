@@ -49,8 +49,10 @@ internal sealed class YamlSettings(string file)
         }
         catch (YamlException malformed)
         {
+            // For a tab, the parser gives the position of the enclosing section.
+            bool isTab = malformed.Message.Contains(" tab ", StringComparison.Ordinal);
             throw new HostUnfitException(
-                YamlTypos.Explain(file, text, malformed.End.Line)
+                YamlTypos.Explain(file, text, isTab ? long.MaxValue : malformed.End.Line)
                 ?? $"{file}:{malformed.Start.Line}:{malformed.Start.Column}: invalid YAML: "
                     + Printable.Of(malformed.InnerException?.Message ?? malformed.Message, 300),
                 malformed);

@@ -25,14 +25,14 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
         }
 
         DataRef[] optional = [.. _draft.OptionalOutputs.Select(Reference).OfType<DataRef>()];
-        return new ActivitySpec
+        ActivitySpec written = new()
         {
             Name = _draft.Name,
             Plugin = _draft.Plugin,
             Arguments = arguments,
             Options = _draft.Options,
             Environment = _draft.Environment,
-            Inputs = Inputs(arguments),
+            Inputs = [.. _draft.Inputs.Select(InputOf).OfType<ActivityInput>().Distinct()],
             Outputs = Outputs(optional),
             After = After(),
             WorkingDirectory = Folder(_draft.WorkingDirectory),
@@ -56,6 +56,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             StandardError = _draft.StandardError is { } error ? Plain(error) : null,
             FailurePatterns = _draft.FailurePatterns,
         };
+        return OutputMentions.Resolve(written, activity.Campaign, Add);
     }
 
     // "./state/" means "state". Any other fault of a path is reported by the model's check.
@@ -115,40 +116,6 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
         }
 
         return words ?? [];
-    }
-
-    private List<ActivityInput> Inputs(IReadOnlyList<string> arguments)
-    {
-        List<ActivityInput> inputs = [.. _draft.Inputs.Select(InputOf).OfType<ActivityInput>().Distinct()];
-        CheckMentions(arguments);
-        foreach (DataRef.Output mention in OutputMentions.In(arguments))
-        {
-            bool isRead = inputs.Select(input => input.Ref).OfType<DataRef.Output>()
-                .Any(read => read.Activity == mention.Activity && RefPath.IsWithin(mention.Path, read.Path));
-            if (!isRead)
-            {
-                inputs.Add(ActivityInput.Of(mention));
-            }
-        }
-
-        return inputs;
-    }
-
-    /// <summary>
-    /// An output that is mentioned where nobody replaces it would reach the program as it is written.
-    /// </summary>
-    private void CheckMentions(IReadOnlyList<string> arguments)
-    {
-        bool byShell = _draft.Options.ContainsKey(Campaign.ShellOption);
-        IEnumerable<string> lost = (byShell ? OutputMentions.In(arguments).Select(mention => mention.ToString())
-            : OutputMentions.OutOfPlace(arguments))
-            .Concat(OutputMentions.In(_draft.Environment.Values).Select(mention => mention.ToString()));
-        foreach (string mention in lost)
-        {
-            Add(
-                $"'{Printable.Of(mention)}' stands where it is not replaced by a path",
-                "let it begin a word or follow a '=', or .Reads(...) it and use its name in the working directory");
-        }
     }
 
     private ActivityInput? InputOf(InputDraft input) =>

@@ -44,7 +44,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder)
         try
         {
             IReadOnlyList<string> files = await client.Find($"{campaign}/@{activity.Index}")
-                .SaveAsAsync(Path.Combine(folder, activity.Name) + "/", cancellationToken).ConfigureAwait(false);
+                .SaveIntoAsync(Path.Combine(folder, activity.Name), cancellationToken).ConfigureAwait(false);
             lock (_lock)
             {
                 _written[activity.Index] = files;

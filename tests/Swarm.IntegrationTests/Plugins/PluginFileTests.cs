@@ -122,11 +122,11 @@ public sealed class PluginFileTests : IAsyncLifetime, IDisposable
     [Fact]
     public void An_assembly_for_a_later_contract_is_refused_and_one_for_an_earlier_works()
     {
-        Assert.Equal(new Version(1, 0, 0, 0), typeof(IActivityPlugin).Assembly.GetName().Version);
-        Assert.Equal("greet", Assert.Single(PluginFile.Load(BuiltFor(contract: 0))).Name);
-        string later = BuiltFor(contract: 2);
+        Assert.Equal(new Version(2, 0, 0, 0), typeof(IActivityPlugin).Assembly.GetName().Version);
+        Assert.Equal("greet", Assert.Single(PluginFile.Load(BuiltFor(contract: 1))).Name);
+        string later = BuiltFor(contract: 3);
         Assert.Equal(
-            $"the plugin '{later}' cannot be used: it was built for plugin contract 2, and this agent has 1; "
+            $"the plugin '{later}' cannot be used: it was built for plugin contract 3, and this agent has 2; "
             + "update the agent",
             Assert.Throws<SwarmException>(() => PluginFile.Load(later)).Message);
     }

@@ -5,6 +5,7 @@ using Swarm.Cli;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Configuration;
 using Swarm.Model;
+using Swarm.UnitTests.Architecture;
 using Xunit;
 
 namespace Swarm.UnitTests.Cli;
@@ -113,7 +114,7 @@ public sealed class AgentYamlTests : IDisposable
 
         Assert.Contains("\"description\": \"How many cores runs may use together.", swarm.Output, StringComparison.Ordinal);
         Assert.True(
-            swarm.Output == await File.ReadAllTextAsync(Path.Combine(REPO, "agents", "agent.schema.json")),
+            swarm.Output == await File.ReadAllTextAsync(Path.Combine(SourceTree.Root, "agents", "agent.schema.json")),
             "run: swarm agent schema > agents/agent.schema.json");
     }
 

@@ -83,7 +83,7 @@ public sealed class OverlayBenchTests : IDisposable
         SwarmLine swarm = new();
 
         Assert.Equal(2, await swarm.RunAsync("overlay", "bench", _file));
-        Assert.Contains("'B' to 'C' is NaN", swarm.Error);
+        Assert.Contains("'B' to 'C' is missing", swarm.Error);
     }
 
     [Fact]

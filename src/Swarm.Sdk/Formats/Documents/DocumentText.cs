@@ -15,8 +15,7 @@ internal sealed class DocumentText(ReadOnlyMemory<byte> bytes)
     /// <summary>The deepest nesting.</summary>
     internal const int MaxDepth = 64;
 
-    private static readonly JsonReaderOptions s_options =
-        new() { MaxDepth = MaxDepth + 1, AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
+    private static readonly JsonReaderOptions s_options = new() { MaxDepth = MaxDepth + 1 };
 
     private readonly Lazy<List<int>> _lines = new(() => LinesOf(bytes.Span));
 
