@@ -21,6 +21,10 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
     private readonly List<Run> _queue = [];
     private readonly List<RunResult> _results = [];
     private readonly SortedDictionary<long, List<RunResult>> _sent = [];
+
+    // Ended runs whose result may make more urgent work ready, until the log has that result.
+    private readonly Dictionary<(ActivityId, Attempt), Resources> _unconfirmed = [];
+    private ResourceSum _withheld;
     private Resources _used = new(0);
     private ResourceSum _queued;
     private long _meanMicros = settings.UnknownRunMicros;
@@ -29,8 +33,8 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
     /// <summary>How long runs took of late, in microseconds.</summary>
     internal long MeanMicros => _meanMicros;
 
-    /// <summary>How much work hides the time of a decision if it is as short as the recent runs.</summary>
-    internal long AheadMilliCores =>
+    // How much work hides the time of a decision if it is as short as the recent runs.
+    private long AheadMilliCores =>
         Math.Min(settings.MaxAhead, Lanes * settings.AheadMicros / Math.Max(1, _meanMicros)) * 1000;
 
     private int Lanes => Math.Max(1, settings.Capabilities.Resources.MilliCores / 1000);
@@ -45,8 +49,12 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
     internal Resources Used => _used;
 
     /// <summary>What neither running nor queued activities need; negative where the queue exceeds it.</summary>
-    internal ResourceSum Free => new ResourceSum(-_queued.MilliCores, -_queued.MemoryBytes, -_queued.Gpus)
+    internal ResourceSum Free => new ResourceSum(
+            -_queued.MilliCores, -_queued.MemoryBytes - _withheld.MemoryBytes, -_queued.Gpus - _withheld.Gpus)
         .Plus(settings.Capabilities.Resources).Minus(_used);
+
+    /// <summary>Whether the budget differs for long work.</summary>
+    internal bool DependsOnLength => AheadMilliCores > 0 || _withheld.MilliCores > 0;
 
     /// <summary>What is held, and since when: for people.</summary>
     internal IEnumerable<(ActivityId Activity, Attempt Attempt, ActivityState State, Instant Since)> Held =>
@@ -58,15 +66,18 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
     /// <summary>
     /// How much more work to take: what is free, and enough ahead to keep busy while the next decision is made.
     /// </summary>
-    /// <param name="takesAhead">Whether to include the part ahead.</param>
-    internal int BudgetMilliCores(bool takesAhead)
+    /// <param name="isForLongWork">
+    /// Whether long activities are next. They are not taken ahead, nor on the cores of a run whose successors are about
+    /// to become ready.
+    /// </param>
+    internal int BudgetMilliCores(bool isForLongWork)
     {
         if (_kept.MilliCores > 0)
         {
             return 0;
         }
 
-        long ahead = takesAhead ? AheadMilliCores : 0;
+        long ahead = isForLongWork ? -_withheld.MilliCores : AheadMilliCores;
         return (int)(settings.Capabilities.Resources.MilliCores + ahead - _used.MilliCores - QueuedMilliCores());
     }
 
@@ -207,6 +218,12 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
 
         Remove(run);
         _results.Add(result);
+        if (run.Order.Spec.Limits.Count > 0 || !run.Order.Graph.Children(result.Activity.Index).IsEmpty)
+        {
+            _unconfirmed[(result.Activity, result.Attempt)] = run.Order.Spec.Resources;
+            _withheld = _withheld.Plus(run.Order.Spec.Resources);
+        }
+
         if (result.Outcome is ActivityOutcome.Succeeded { Figures.IsReused: false } succeeded)
         {
             _meanMicros += (succeeded.Figures.RunMicros - _meanMicros) / 8;
@@ -224,6 +241,11 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
             }
 
             Remove(run);
+        }
+
+        if (_unconfirmed.Remove((activity, attempt), out Resources? withheld))
+        {
+            _withheld = _withheld.Minus(withheld);
         }
 
         Forget(activity, attempt);
@@ -286,6 +308,8 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
         _sent.Clear();
         _used = new Resources(0);
         _queued = default;
+        _unconfirmed.Clear();
+        _withheld = default;
         _kept = new Resources(0);
     }
 

@@ -80,7 +80,7 @@ internal sealed class BidMaker(
     internal IEnumerable<OwnBid> Make(MemberKey self, bool takesWork, Func<int, int> promised, Instant now)
     {
         LaneBoard lanes = runs.LanesAt(now);
-        int budget = runs.BudgetMilliCores(takesAhead: runs.AheadMilliCores > 0 && !IsLongWorkNext(self.Agent));
+        int budget = runs.BudgetMilliCores(isForLongWork: runs.DependsOnLength && IsLongWorkNext(self.Agent));
         _roomSince = budget > 0 ? _roomSince ?? now : null;
         _idleSince = _roomSince is null ? null : _idleSince ?? now;
         long idleMicros = _roomSince is { } since ? now.Since(since) : 0;
@@ -100,7 +100,7 @@ internal sealed class BidMaker(
         }
     }
 
-    // Long activities that are taken ahead wait here while other agents idle, and pass later campaigns.
+    // Long activities that are taken early wait here while other agents idle, or pass more urgent ones.
     private bool IsLongWorkNext(AgentId self)
     {
         ReadyScan scan = fold.Ledger.Ready.ScanAll();

@@ -32,6 +32,7 @@ internal static class ScenarioList
         LongAfterShort(),
         Owners(),
         Priorities(),
+        UrgentChain(),
         Limits("limit", agents: 3),
         Limits("limit-across-buckets", agents: 32),
     ];
@@ -185,6 +186,26 @@ internal static class ScenarioList
             ("the campaign with the higher priority runs alone", runs => Count(runs, "high", 0, 4.2) == 3),
         ],
     };
+
+    // Each step becomes ready only when the log has the result of the one before, or has freed its limit.
+    private static Scenario UrgentChain()
+    {
+        ActivitySpec[] steps =
+        [
+            .. Enumerable.Range(0, 4).Select(i => Task($"step{i}", 0.1) with { After = i > 0 ? [$"step{i - 1}"] : [] }),
+        ];
+        ActivitySpec limited = Task("step-limited", 0.1) with { Limits = [new ConcurrencyLimit("x", 1)] };
+        return new(
+            "urgent-chain",
+            [Agent(1)],
+            [
+                (0, Campaign("a", Many(4, Task("low", 3)))),
+                (1, Campaign("b", [.. steps, .. Many(3, limited)], priority: 1)),
+            ])
+        {
+            Expects = [("no long task runs between the urgent steps", runs => Count(runs, "step", 0, 4.5) == 7)],
+        };
+    }
 
     private static Scenario Limits(string name, int agents)
     {
