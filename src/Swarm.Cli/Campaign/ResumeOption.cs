@@ -27,7 +27,8 @@ internal static class ResumeOption
     internal static string[] Disambiguate(string[] args)
     {
         int at = Array.IndexOf(args, Name);
-        return at >= 0 && args[..at].Contains("run") && !args[..at].Contains("--") && args[(at + 1)..] is [var next, ..]
+        return at >= 0 && args.Take(at).Contains("run") && !args.Take(at).Contains("--")
+            && args[(at + 1)..] is [var next, ..]
             && (next.StartsWith('-') || Path.GetExtension(next) is ".cs" or ".json")
                 ? [.. args[..(at + 1)], CampaignResume.Last, .. args[(at + 1)..]]
                 : args;
