@@ -12,6 +12,7 @@ using Swarm.Simulation.Scenarios;
 //   [--from N] [--count M] [--minutes T] [--jobs J] [--state FILE] [--first]   many seeds; FILE lets it go on later
 //   --seed N [--keep 0,3] [--trace | --words] [--shrink] [--real]              one seed, with its story
 //   --small                                                                    swarms from one agent up
+//   --resume                                                                   resumed campaigns, checkpoints, retries
 //   --policy NAME                                                              another rule than ours gives work away
 //   long --file FILE [--schedules 100000] [--jobs 2] [--minutes T]             until so many were run; it goes on later
 //   disasters [--only NAME] [--seeds N]                                        kills, liars, losses: measured

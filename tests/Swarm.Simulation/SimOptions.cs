@@ -57,4 +57,7 @@ public sealed record SimOptions
 
     /// <summary>Whether a rolling upgrade to the next protocol version runs beside the faults.</summary>
     public bool IsUpgrading { get; init; }
+
+    /// <summary>Whether campaigns are resumed, and have checkpoints, retry policies and canceled activities.</summary>
+    public bool IsResuming { get; init; }
 }

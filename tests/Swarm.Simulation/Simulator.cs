@@ -27,7 +27,7 @@ public sealed class Simulator
         string keeps = options.Keep is { } kept ? $" --keep {string.Join(',', kept)}" : "";
         string signs = options.HasRealSignatures ? " --real" : "";
         string policy = options.Policy == PolicyKind.Swarm ? "" : $" --policy {options.Policy}";
-        string upgrade = options.IsUpgrading ? " --upgrade" : "";
+        string upgrade = (options.IsUpgrading ? " --upgrade" : "") + (options.IsResuming ? " --resume" : "");
         _watch = new Watch(seed, options.Scale.Words + policy + signs + upgrade + keeps, transcript);
         _world = new SimWorld(seed, options, _watch);
         _watch.Use(_world);
@@ -68,6 +68,9 @@ public sealed class Simulator
 
     /// <summary>How many campaigns ended with everything done.</summary>
     public int Completed => _world.User.Completed;
+
+    /// <summary>How many activities were completed with an earlier result.</summary>
+    public int Reused => _watch.Resume?.Reused ?? 0;
 
     /// <summary>How many members were cut out of the swarm, rightly.</summary>
     public int Cuts => _watch.Cuts;

@@ -184,6 +184,8 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         string? wrong = change.State switch
         {
             ActivityState.Queued => OnQueued(activity, story, change),
+            ActivityState.Assigned when IsCheck(entry, activity, story, change) => OnCheck(entry, activity, story, change),
+            ActivityState.Created when story.IsCheck && story.State.IsOpen() => OnCheckClosed(entry, activity, story),
             ActivityState.Assigned => OnAssigned(entry, activity, story, change),
             ActivityState.StagingIn or ActivityState.Running => OnRunning(entry, activity, change),
             ActivityState.Completed => OnCompleted(entry, activity, change),
@@ -206,8 +208,55 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         }
 
         story.ReadyMicros = _micros;
+        story.IsCheck = false;
         return change.Attempt > story.Opened && change.Attempt >= story.Attempt
             ? null : $"an attempt is ready anew, though {story.Opened} was opened";
+    }
+
+    // The log assigns a reuse check by itself, without a decision.
+    private bool IsCheck(AgentInput.PoolEntry entry, ActivityId activity, Story story, CampaignChange change) =>
+        MayReuse(activity) && story.State == ActivityState.Queued && story.ReadyMicros == _micros
+        && !(entry.Event is PoolEvent.Assigned assigned
+            && assigned.Batch.Items.Any(item => item.Activity == activity && item.Attempt == change.Attempt));
+
+    private bool MayReuse(ActivityId activity) => _graphs[activity.Campaign] is var graph
+        && (graph.Settings.ResumeFrom is not null || graph.Activities[activity.Index].IsRepeatable);
+
+    private string? OnCheck(AgentInput.PoolEntry entry, ActivityId activity, Story story, CampaignChange change)
+    {
+        MemberView view = entry.Event is PoolEvent.ViewInstalled installed ? installed.View : _view;
+        if (view.Find(change.Agent!.Value) is not { } checker)
+        {
+            return "its reuse check is assigned to an agent that is no member";
+        }
+
+        (story.IsCheck, story.Holder, story.Opened) = (true, checker.Key, change.Attempt);
+        story.Due = _workMicros + SimWorld.StartWaitMicros;
+        return _winners.TryAdd((activity, change.Attempt), checker.Key) ? null : "an attempt is given away twice";
+    }
+
+    private string? OnCheckClosed(AgentInput.PoolEntry entry, ActivityId activity, Story story)
+    {
+        if (entry.Event is PoolEvent.Assigned && IsOverdue(activity, story))
+        {
+            _silentUntil[story.Holder.Agent] = long.MaxValue;
+            story.HandedBackBy.Add(story.Holder.Agent);
+            return null;
+        }
+
+        return ResultOf(entry, activity, story.Attempt) is not null
+            || (entry.Event is PoolEvent.ViewInstalled installed && !installed.View.Has(story.Holder))
+                ? null : $"its reuse check is closed, although {story.Holder} has not answered";
+    }
+
+    // Reused intermediate outputs are checked again when a reader has to run; the other readers wait meanwhile.
+    private bool IsDemanded(ActivityId activity, Story story)
+    {
+        CampaignGraph graph = _graphs[activity.Campaign];
+        bool IsUnverified(int index) => graph.Activities[index].IsIntermediate
+            && _stories[activity with { Index = index }] is { IsCheck: true, State: ActivityState.Completed };
+        return IsUnverified(activity.Index)
+            || (story.State == ActivityState.Queued && graph.Parents(activity.Index).ToArray().Any(IsUnverified));
     }
 
     private string? OnAssigned(AgentInput.PoolEntry entry, ActivityId activity, Story story, CampaignChange change)
@@ -274,7 +323,7 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
             bool isReopened = entry.Event is PoolEvent.Finished && change.State == ActivityState.Created
                 && story.State is ActivityState.Completed or ActivityState.Queued;
             bool isGivenUp = entry.Event is PoolEvent.Finished && story.State == ActivityState.Completed;
-            return isReopened || isGivenUp ? null : $"it was {story.State} and is closed";
+            return isReopened || isGivenUp || IsDemanded(activity, story) ? null : $"it was {story.State} and is closed";
         }
 
         ActivityOutcome? result = ResultOf(entry, activity, change.Attempt);
@@ -340,6 +389,9 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         internal Attempt Opened { get; set; }
 
         internal MemberKey Holder { get; set; }
+
+        /// <summary>Whether its last attempt is a reuse check.</summary>
+        internal bool IsCheck { get; set; }
 
         /// <summary>By when its holder has to be heard of, by the log's working time.</summary>
         internal long Due { get; set; }

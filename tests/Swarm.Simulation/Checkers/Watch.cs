@@ -50,6 +50,9 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
     /// <summary>The attempts that are open under concurrency limits.</summary>
     internal LimitChecker Limits { get; } = new();
 
+    /// <summary>Checks reuse, checkpoints and raised limits; null if the campaigns have none.</summary>
+    internal ResumeChecker? Resume { get; private set; }
+
     /// <summary>What became of the rings.</summary>
     internal OverlayChecker Overlay => _overlay;
 
@@ -60,6 +63,7 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
     internal void Use(SimWorld world)
     {
         _world = world;
+        Resume = world.Runs.Resume is null ? null : new ResumeChecker();
         _judge = new LogJudge(world.Seals, world.Rules, Limits);
         _votes = new VoteRules(world.Rules.Mode);
         _agreement = new AgreementChecker(world.Rules.Mode);
@@ -85,6 +89,7 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
             AgentInput.PoolEntry stored = _world.Pool.Entries[(int)entry.Sequence - 1];
             Demand(Limits.Check(news, process.Core.Reading));
             Demand(_judge.Judge(stored, news, process.Core.Reading));
+            Demand(Resume?.Check(stored, news, process.Core.Reading));
             Demand(NoFalseKill.Check(_judge.LastCut, _world));
             Demand(NoLostResult.Check(news, _world));
             Times.OnNews(SimPool.TimeOf(stored), news, _judge.LastCut);
@@ -134,6 +139,7 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
     internal void OnRun(SimProcess process, RunOrder order)
     {
         Demand(_judge.OnRun(process.Self, order));
+        Demand(Resume?.OnRun(order));
         Demand(_singleRun.OnRun(order.Activity, order.Attempt, process.Self));
     }
 

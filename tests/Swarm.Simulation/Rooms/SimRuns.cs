@@ -10,10 +10,14 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
 
     private readonly Dictionary<Digest, ActivityId> _outputs = [];
     private readonly Dictionary<AgentId, SimAgent> _byName = agents.ToDictionary(agent => agent.Id);
+    private readonly Dictionary<(ActivityId, Attempt), RunOrder> _checkpointing = [];
     private long _needs;
 
     /// <summary>The files at agents.</summary>
     internal SimFiles Files { get; } = new();
+
+    /// <summary>Plays reuse checks and checkpoints; null if the campaigns have none.</summary>
+    internal SimResume? Resume { get; set; }
 
     /// <summary>How many of a thousand runs fail.</summary>
     internal int FailPermille { get; set; }
@@ -39,6 +43,17 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         Started++;
         process.Agent.Runs++;
         process.Runs.Add((order.Activity, order.Attempt));
+        if (order.Reuse is { } candidate)
+        {
+            clock.After(1_000 + rng.Below(300_000), () => End(process, order, Resume!.Check(candidate)));
+            return;
+        }
+
+        if (order.Spec.Checkpoint is not null)
+        {
+            _checkpointing[(order.Activity, order.Attempt)] = order;
+        }
+
         if (Deadly.TryGetValue(order.Activity.Index, out Action<SimAgent>? strike))
         {
             clock.After(1_000, () => Strike(process, order, strike));
@@ -110,6 +125,12 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         End(process, need.Staging.Order, new ActivityOutcome.Released(
             ErrorCode.InputMissing, "nobody holds it", need.Producer));
     }
+
+    /// <summary>Interrupts a run, which is released.</summary>
+    internal void Preempt(SimProcess process, Effect.Preempt preempt) => clock.After(50_000, () => End(
+        process,
+        _checkpointing[(preempt.Activity, preempt.Attempt)],
+        new ActivityOutcome.Released(ErrorCode.Draining, "its agent is draining")));
 
     /// <summary>Ends a run without an answer.</summary>
     internal static void Cancel(SimProcess process, Effect.Cancel cancel) =>
@@ -207,7 +228,8 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         }
 
         Ended[(order.Activity, order.Attempt)] = (process, clock.Now);
-        process.Post(new AgentInput.RunEnded(new RunResult(order.Activity, order.Attempt, outcome)));
+        RunResult result = new(order.Activity, order.Attempt, outcome);
+        process.Post(new AgentInput.RunEnded(Resume?.Complete(order, result) ?? result));
     }
 
     private Digest Name(ActivityId activity)

@@ -88,6 +88,7 @@ internal sealed class SimWorld
         Pool = new SimPool(Clock, Map, Stream(seed, 4)) { OnStored = OnStored };
         Runs = new SimRuns(Clock, Network, Agents, Stream(seed, 5));
         User = new SimUser(this, Stream(seed, 6), options.IsUserSteady);
+        Runs.Resume = options.IsResuming ? new SimResume(this, Stream(seed, 31)) : null;
         PlanWork(Stream(seed, 7), Stream(seed, 21), options);
     }
 
@@ -225,15 +226,24 @@ internal sealed class SimWorld
         Campaigns = 1 + (int)rng.Below(3);
         int activities = scale.MinActivities + (int)rng.Below(scale.MaxActivities - scale.MinActivities + 1);
         bool hasControls = controls.Below(2) == 0;
+        int resumed = 0;
         for (int i = 0; i < Campaigns; i++)
         {
             int share = i == Campaigns - 1 ? activities - Activities : activities / Campaigns;
             share = Math.Max(1, share);
             Activities += share;
             PoolEvent.CampaignSubmitted campaign = Workload.Draw(rng, i, share);
+            if (Runs.Resume is { } resume)
+            {
+                resumed += resume.Plan(campaign.Graph, 100_000 + rng.Below(10_000_000)) - 1;
+                continue;
+            }
+
             campaign = hasControls ? QueueControls.AddTo(campaign, controls) : campaign;
             User.Plan(campaign, 100_000 + rng.Below(10_000_000));
         }
+
+        Campaigns += resumed;
     }
 
     private void OnStored(AgentInput.PoolEntry entry)
@@ -279,6 +289,9 @@ internal sealed class SimWorld
                 break;
             case Effect.Cancel cancel:
                 SimRuns.Cancel(process, cancel);
+                break;
+            case Effect.Preempt preempt:
+                Runs.Preempt(process, preempt);
                 break;
             case Effect.Publish publish:
                 Watch.OnPublish(process, publish);

@@ -6,7 +6,7 @@ namespace Swarm.Simulation.Runs;
 internal static class RunCommand
 {
     private static readonly string[] s_flags =
-        ["--small", "--trace", "--words", "--shrink", "--first", "--real", "--upgrade"];
+        ["--small", "--trace", "--words", "--shrink", "--first", "--real", "--upgrade", "--resume"];
 
     private static readonly string[] s_options =
         ["--seed", "--keep", "--from", "--count", "--minutes", "--jobs", "--state", "--policy"];
@@ -22,6 +22,7 @@ internal static class RunCommand
             Trace = arguments.Has("--trace") || arguments.Has("--words") ? write : null,
             HasRealSignatures = arguments.Has("--real"),
             IsUpgrading = arguments.Has("--upgrade"),
+            IsResuming = arguments.Has("--resume"),
             WithWords = arguments.Has("--words"),
         };
         return arguments.Has("--seed")
