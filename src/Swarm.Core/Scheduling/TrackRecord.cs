@@ -28,6 +28,9 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
 
     private readonly Dictionary<AgentId, Record> _records = [];
     private readonly RecentValues _all = new(AllRuns);
+
+    // The last successful runs at members that are not slow, brought to speed 1.
+    private RecentRuns _reference;
     private RunStart _lastStart = new(null, 0, 0, Resources.OneCore);
 
     /// <summary>An attempt is open at an agent.</summary>
@@ -68,7 +71,8 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
         long speed = holder.Capabilities.SpeedPermille;
         long took = brokerMicros - held.SinceMicros;
         (CampaignId, int) kind = (run.Graph.Id, run.Graph.Kind(run.Index));
-        record.LastKind = (kind, record.LastKind.Kind == kind ? (record.LastKind.MeanMicros + took) / 2 : took);
+        record.Recent = record.Recent.With(kind, took);
+        _reference = speed >= 1000 ? _reference.With(kind, Scale(took, speed, 1000)) : _reference;
         if (held.IsTelling && held.ExpectedMicros >= BriefMicros)
         {
             record.Took.Add(Scale(took, speed, held.ExpectedMicros));
@@ -109,15 +113,22 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
     }
 
     /// <summary>
-    /// Lowers the expected run time at a slow member to what its last runs of this kind took, but not below the time at
-    /// speed 1. A configured speed is only a guess for one program, and must not keep the member idle against evidence.
-    /// Where the author gave times, the activities of a kind may differ, so earlier runs prove nothing.
+    /// Lowers the expected run time at a slow member whose last runs of this kind were not that much slower than the
+    /// others', at most to the time at speed 1. A configured speed is only a guess for one program. Where the author
+    /// gave times, the activities of a kind may differ, so earlier runs prove nothing.
     /// </summary>
-    internal long Corrected(long expectedMicros, AgentId agent, CampaignGraph graph, int index) =>
-        graph.Activities[index].ExpectedTime is null && _records.TryGetValue(agent, out Record? record)
-        && record.LastKind.Kind == (graph.Id, graph.Kind(index))
-            ? Math.Min(expectedMicros, Math.Max(record.LastKind.MeanMicros, history.Expect(graph, index, 1000)))
-            : expectedMicros;
+    internal long Corrected(long expectedMicros, AgentId agent, CampaignGraph graph, int index)
+    {
+        (CampaignId, int) kind = (graph.Id, graph.Kind(index));
+        if (graph.Activities[index].ExpectedTime is not null || _reference.Kind != kind
+            || _records.GetValueOrDefault(agent)?.Recent is not { } own || own.Kind != kind)
+        {
+            return expectedMicros;
+        }
+
+        long atSpeedOne = history.Expect(graph, index, 1000);
+        return Math.Min(expectedMicros, Math.Max(atSpeedOne, Scale(atSpeedOne, own.MeanMicros, _reference.MeanMicros)));
+    }
 
     /// <summary>Whether a member is faster than that. No record makes it faster than it says.</summary>
     internal bool IsFaster(Member member, int speedPermille) =>
@@ -212,6 +223,13 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
             input.Ref is DataRef.Output output && campaign.Graph.TryFind(output.Activity, out int producer)
             && campaign.Activities[producer].Holder.Agent == holder.Agent);
 
+    /// <summary>A fast-moving mean of the latest runs of one kind; a run of another kind starts it again.</summary>
+    private readonly record struct RecentRuns((CampaignId, int) Kind, long MeanMicros)
+    {
+        internal RecentRuns With((CampaignId, int) kind, long micros) =>
+            new(kind, kind == Kind ? (MeanMicros + micros) / 2 : micros);
+    }
+
     /// <summary>What is known of one agent.</summary>
     private sealed class Record(long meanMicros)
     {
@@ -235,8 +253,8 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
 
         internal long ClosedMicros { get; set; }
 
-        /// <summary>The kind of its last successful run, and a moving mean of its runs of that kind.</summary>
-        internal ((CampaignId, int) Kind, long MeanMicros) LastKind { get; set; }
+        /// <summary>Its last successful runs.</summary>
+        internal RecentRuns Recent { get; set; }
 
         /// <summary>What its runs were expected to take there, a moving mean.</summary>
         internal long MeanMicros { get; set; } = meanMicros;

@@ -63,18 +63,31 @@ public sealed class InputPriceTests
         Assert.False(staged.Has(key, 100, StagedInputs.MaxAgeMicros));
     }
 
-    [Fact]
-    public void A_slow_agent_that_ran_this_kind_faster_is_expected_to_do_so_again()
+    [Theory]
+    [InlineData(0, 1_000_000)]
+    [InlineData(1, 2_000_000)]
+    [InlineData(9, 4_000_000)]
+    public void A_slow_agent_is_expected_to_be_only_as_much_slower_as_it_was(int extraSeconds, long expected)
     {
-        MemberKey slow = _log.Found("a");
-        CampaignGraph graph = _log.Submit(("first", []), ("second", []));
-        Assert.Equal(4_000_000, _log.Fold.Record.Corrected(4_000_000, slow.Agent, graph, 1));
+        MemberKey fast = _log.Found("a");
+        MemberKey slow = _log.Join("b", _log.Settings.Capabilities with { SpeedPermille = 250 });
+        _log.Install([fast], fast, slow);
+        CampaignGraph graph = _log.Submit(("first", []), ("second", []), ("third", []));
+        static ActivityOutcome Ran(long micros) =>
+            new ActivityOutcome.Succeeded(OutputManifest.Empty, new RunFigures(RunMicros: micros));
 
         // The log's entries are one second apart.
-        _log.Run(graph, 0, new ActivityOutcome.Succeeded(OutputManifest.Empty, new RunFigures(RunMicros: 500_000)));
+        _log.Run(graph, 0, fast, Ran(1_000_000));
+        Assert.Equal(4_000_000, _log.Fold.Record.Corrected(4_000_000, slow.Agent, graph, 2));
+        (ActivityId, Attempt) run = _log.Give(graph, 1, slow);
+        for (int i = 0; i < extraSeconds; i++)
+        {
+            _log.Read("a", new PoolEvent.Running(fast, []));
+        }
 
-        Assert.Equal(1_000_000, _log.Fold.Record.Corrected(4_000_000, slow.Agent, graph, 1));
-        Assert.Equal(300_000, _log.Fold.Record.Corrected(300_000, slow.Agent, graph, 1));
+        _log.End(run, slow, Ran(4_000_000));
+
+        Assert.InRange(_log.Fold.Record.Corrected(4_000_000, slow.Agent, graph, 2), expected * 9 / 10, expected);
     }
 
     private static DataNeed[] Queries(InputSizeTable sizes, int second)
