@@ -56,7 +56,7 @@ internal sealed class SimResume(SimWorld world, Rng rng)
             : new ActivityOutcome.Released(ErrorCode.InputMissing, "an outside input changed, or the outputs are gone");
 
     /// <summary>A result with the content, provenance and checkpoint that a real agent would give it.</summary>
-    internal RunResult Complete(RunOrder order, RunResult result) => result.Outcome switch
+    internal static RunResult Complete(RunOrder order, RunResult result) => result.Outcome switch
     {
         _ when order.Reuse is not null => result,
         ActivityOutcome.Succeeded succeeded => result with

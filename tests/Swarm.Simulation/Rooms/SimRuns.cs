@@ -229,7 +229,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
 
         Ended[(order.Activity, order.Attempt)] = (process, clock.Now);
         RunResult result = new(order.Activity, order.Attempt, outcome);
-        process.Post(new AgentInput.RunEnded(Resume?.Complete(order, result) ?? result));
+        process.Post(new AgentInput.RunEnded(Resume is null ? result : SimResume.Complete(order, result)));
     }
 
     private Digest Name(ActivityId activity)
