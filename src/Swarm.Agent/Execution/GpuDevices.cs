@@ -34,7 +34,7 @@ internal static class GpuDevices
     // A site that passes devices in execution.containerRun keeps its own way.
     private static bool IsOurs(Resources needs, ExecutionOptions options) => needs.Gpus > 0
         && !options.ContainerRun.Any(
-            word => s_deviceOptions.Any(one => word.StartsWith(one, StringComparison.Ordinal)));
+            given => s_deviceOptions.Any(one => given.StartsWith(one, StringComparison.Ordinal)));
 
     private static bool HasNvidiaCdi() =>
         s_cdiFolders.Any(folder => Directory.Exists(folder) && Directory.EnumerateFiles(folder, "nvidia*").Any());

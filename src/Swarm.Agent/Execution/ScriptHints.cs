@@ -11,7 +11,7 @@ namespace Swarm.Agent.Execution;
 /// </summary>
 internal static partial class ScriptHints
 {
-    private const int MaxWords = 200;
+    private const int MaxNames = 200;
     private const int HeadBytes = 256;
 
     /// <summary>Why a script with CRLF line endings fails, and the remedy.</summary>
@@ -36,17 +36,17 @@ internal static partial class ScriptHints
 
         ActivitySpec spec = workspace.Order.Spec;
         string? hint = spec.Arguments
-            .SelectMany(argument => Word().Matches(argument).Select(word => word.Value).Prepend(argument))
+            .SelectMany(argument => Token().Matches(argument).Select(name => name.Value).Prepend(argument))
             .Concat(spec.Inputs.Where(input => input.Executable).Select(input => input.Name))
-            .Distinct().Take(MaxWords)
-            .Select(word => HintFor(word, folder, outcome.Message)).FirstOrDefault(found => found is not null);
+            .Distinct().Take(MaxNames)
+            .Select(name => HintFor(name, folder, outcome.Message)).FirstOrDefault(found => found is not null);
         return hint is null || outcome.Message.Contains(hint, StringComparison.Ordinal)
             ? outcome : outcome with { Message = $"{outcome.Message}\nhint: {hint}" };
     }
 
-    private static string? HintFor(string word, string folder, string message)
+    private static string? HintFor(string name, string folder, string message)
     {
-        if (FileCalls.RealPath(Path.Combine(folder, word)) is not { } path || !RefPath.IsWithin(path, folder)
+        if (FileCalls.RealPath(Path.Combine(folder, name)) is not { } path || !RefPath.IsWithin(path, folder)
             || FileCalls.FactsOf(path, follow: false) is not { IsFile: true } facts)
         {
             return null;
@@ -55,17 +55,17 @@ internal static partial class ScriptHints
         string line = FirstLineOf(path);
         bool hasInterpreter = line.StartsWith("#!", StringComparison.Ordinal);
         bool isShell = path.EndsWith(".sh", StringComparison.Ordinal) || ShellLine().IsMatch(line);
-        if (!word.Contains('/') && (hasInterpreter || facts.IsExecutable) && !line.EndsWith('\r') && Says(NotFound()))
+        if (!name.Contains('/') && (hasInterpreter || facts.IsExecutable) && !line.EndsWith('\r') && Says(NotFound()))
         {
-            return NotOnPath(word);
+            return NotOnPath(name);
         }
 
-        bool isProgram = hasInterpreter || word.StartsWith("./", StringComparison.Ordinal);
-        return isProgram && !facts.IsExecutable && Says(Denied()) ? NotExecutable(word)
-            : line.EndsWith('\r') && (isShell || (hasInterpreter && NotStarted().IsMatch(message))) ? Crlf(word)
+        bool isProgram = hasInterpreter || name.StartsWith("./", StringComparison.Ordinal);
+        return isProgram && !facts.IsExecutable && Says(Denied()) ? NotExecutable(name)
+            : line.EndsWith('\r') && (isShell || (hasInterpreter && NotStarted().IsMatch(message))) ? Crlf(name)
             : null;
 
-        bool Says(Regex symptom) => message.Split(word).Skip(1).Any(symptom.IsMatch);
+        bool Says(Regex symptom) => message.Split(name).Skip(1).Any(symptom.IsMatch);
     }
 
     private static string FirstLineOf(string path)
@@ -83,7 +83,7 @@ internal static partial class ScriptHints
     }
 
     [GeneratedRegex("""[^\s;|&()<>'"`]+""")]
-    private static partial Regex Word();
+    private static partial Regex Token();
 
     [GeneratedRegex(@"^#!.*\b(ba|da|k|z)?sh\b")]
     private static partial Regex ShellLine();

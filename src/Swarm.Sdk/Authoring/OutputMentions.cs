@@ -8,20 +8,6 @@ internal static partial class OutputMentions
     private const string Prefix = "activity://";
     private const string EncodedPrefix = "activity:///";
 
-    /// <summary>The outputs mentioned in some words, each once, in order.</summary>
-    internal static IEnumerable<DataRef.Output> In(IEnumerable<string> words) => words
-        .SelectMany(word => Mention().Matches(word))
-        .Select(match => DataRef.Parse(match.Value))
-        .OfType<DataRef.Output>()
-        .Distinct();
-
-    /// <summary>
-    /// The mentions that no agent will replace by a path: it does so where a word begins or right after a '=' only.
-    /// </summary>
-    internal static IEnumerable<string> OutOfPlace(IEnumerable<string> words) => words
-        .SelectMany(word => Mention().Matches(word).Where(match => match.Index > 0 && word[match.Index - 1] != '='))
-        .Select(match => match.Value);
-
     /// <summary>The text of a reference that one mention covers completely, whatever its path contains.</summary>
     internal static string TextOf(DataRef.Output output) => PlainPath().IsMatch(output.Path) ? output.ToString()
         : $"{EncodedPrefix}{Uri.EscapeDataString(output.Activity)}/"
@@ -48,7 +34,7 @@ internal static partial class OutputMentions
         try
         {
             return spec.Options.TryGetValue(Campaign.ShellOption, out string? shell)
-                ? InShellLine(spec, shell, campaign, refuse) : InWords(spec, refuse);
+                ? InShellLine(spec, shell, campaign, refuse) : InArguments(spec, refuse);
         }
         catch (FormatException bad)
         {
@@ -57,20 +43,20 @@ internal static partial class OutputMentions
         }
     }
 
-    // The agent replaces a reference where a word begins or right after a '='.
-    private static ActivitySpec InWords(ActivitySpec spec, Action<string, string> refuse)
+    // The agent replaces a reference where an argument begins or right after a '='.
+    private static ActivitySpec InArguments(ActivitySpec spec, Action<string, string> refuse)
     {
         List<ActivityInput> inputs = [.. spec.Inputs];
-        foreach (string word in spec.Arguments)
+        foreach (string argument in spec.Arguments)
         {
-            foreach (Match match in AnyMention().Matches(word))
+            foreach (Match match in AnyMention().Matches(argument))
             {
-                if (match.Index > 0 && word[match.Index - 1] != '=')
+                if (match.Index > 0 && argument[match.Index - 1] != '=')
                 {
                     RefuseOutOfPlace(match.Value, refuse);
                 }
 
-                Read(InputFor(match.Value, word[match.Index..], spec), inputs);
+                Read(InputFor(match.Value, argument[match.Index..], spec), inputs);
             }
         }
 
@@ -84,10 +70,13 @@ internal static partial class OutputMentions
             : spec.Inputs.Select(input => input.Ref.ToString())
                 .FirstOrDefault(read => read == rest, mention);
 
-        // Release 0.1.0 read the folder above a name that begins with a special character. That works, and such
-        // campaigns keep their bytes.
+        // Release 0.1.0 read the folder above a name that begins with a special character. Such campaigns keep their
+        // bytes, unless the file is an input at that path already: then it came twice, and they failed.
         string plain = Mention().Match(text).Value;
-        return (DataRef.Output)DataRef.Parse(plain.Length < text.Length && text[plain.Length] == '/' ? plain : text);
+        bool readsAbove = plain.Length < text.Length && text[plain.Length] == '/'
+            && !spec.Inputs.Any(input =>
+                input.Ref is DataRef.Output read && read.Path == input.Name && read.ToString() == text);
+        return (DataRef.Output)DataRef.Parse(readsAbove ? plain : text);
     }
 
     // Each name goes into a variable, so the shell never parses a file name as code.
@@ -178,7 +167,7 @@ internal static partial class OutputMentions
 
     private static void RefuseOutOfPlace(string mention, Action<string, string> refuse) => refuse(
         $"'{Printable.Of(Decode(mention))}' stands where it is not replaced by a path",
-        "let it begin a word or follow a '=', or .Reads(...) it and use its name in the working directory");
+        "let it begin an argument or follow a '=', or .Reads(...) it and use its name in the working directory");
 
     private static string Decode(string text) => AnyMention().Replace(text, match =>
         match.Value.StartsWith(EncodedPrefix, StringComparison.Ordinal)

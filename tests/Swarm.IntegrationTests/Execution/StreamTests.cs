@@ -59,21 +59,21 @@ public sealed class StreamTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData("shell", "stdout matches")]
-    [InlineData("pbs", "cannot be checked")]
-    public async Task A_matching_line_fails_a_program_that_exits_with_0(string plugin, string beyondCap)
+    [InlineData("shell", "ERROR: no index", "stdout matches")]
+    [InlineData("pbs", "fine", "cannot be checked")]
+    public async Task A_matching_line_fails_a_program_that_exits_with_0(string plugin, string beyondCap, string why)
     {
         ActivityOutcome.Failed[] failed = await Task.WhenAll(
             Fail("printf 'fine\\nERROR: no index\\r\\n' >&2"),
             Fail("seq 1000; printf 'ERROR: no index'", output: "out"),
-            Fail("seq 1000; echo 'ERROR: no index'; seq 100000"),
+            Fail($"seq 1000; echo '{beyondCap}'; seq 100000"),
             Fail("echo broken >&2; exit 3", error: "err"));
 
         Assert.All(failed, one => Assert.Equal(ErrorCode.ExitCode, one.Code));
         Assert.Equal(
             "exit code 0, but stderr matches the failure pattern '^ERROR.*x$':\nERROR: no index", failed[0].Message);
         Assert.Contains("stdout matches", failed[1].Message, StringComparison.Ordinal);
-        Assert.Contains(beyondCap, failed[2].Message, StringComparison.Ordinal);
+        Assert.Contains(why, failed[2].Message, StringComparison.Ordinal);
         Assert.EndsWith("stderr ends:\nbroken", failed[3].Message, StringComparison.Ordinal);
 
         Task<ActivityOutcome.Failed> Fail(string line, string? output = null, string? error = null) =>
@@ -98,6 +98,21 @@ public sealed class StreamTests : IAsyncLifetime, IDisposable
         Assert.StartsWith("1 of 3 elements failed: 1 ", matched.Message, StringComparison.Ordinal);
         Assert.Equal(ErrorCode.PluginRefused, refused.Code);
         Assert.Contains(".Stdout(...)", refused.Message, StringComparison.Ordinal);
+    }
+
+    [RequiresTool("podman", "runc")]
+    public async Task A_job_in_a_container_gets_its_standard_input()
+    {
+        using TempFolder folder = new();
+        TestSite site = _net.Add("beta", PrivatePodman.OptionsIn(folder));
+        await PrivatePodman.MakeAsync(folder, PrivatePodman.SmallImage, Path.Combine(site.Root, "image.tar"));
+        ActivitySpec job = Spec("pbs", ["cat"], "out", (CommonOptions.Container, "beta://image.tar"))
+            .Reads("beta://image.tar", "alpha://in");
+
+        OutputManifest made =
+            await site.Succeed(Orders.Single(job with { StandardInput = "in", StandardOutput = "out" }));
+
+        Assert.Equal(Digest.Of("abc\n"u8), Assert.Single(made.Files!).Digest);
     }
 
     [Fact]

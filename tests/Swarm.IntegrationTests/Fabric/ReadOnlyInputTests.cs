@@ -68,6 +68,17 @@ public sealed class ReadOnlyInputTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Without_a_mount_an_original_is_linked_if_its_mode_protects_it()
+    {
+        TestSite alpha = WithData(_net.Add("alpha", new ExecutionOptions { Sandbox = SandboxUse.Never }));
+        FileCalls.SetMode($"{alpha.Root}/raw/m.txt", FileFacts.ReadOnly);
+
+        ulong seen = await InodeSeenAsync(alpha, Reader("cat m.txt ref/genome.fa > seen; ls -iL m.txt > inode"));
+
+        Assert.Equal(!FileSharing.IgnoresModes, seen == InodeOf($"{alpha.Root}/raw/m.txt"));
+    }
+
+    [Fact]
     public async Task An_input_that_is_not_marked_is_a_private_writable_copy()
     {
         TestSite alpha = WithData(_net.Add("alpha"));

@@ -100,12 +100,14 @@ public sealed class OutputMentionTests
         Assert.Equal("input-2/x.txt", reader.Environment["SWARM_INPUT_2"]);
     }
 
-    [Fact]
-    public async Task A_script_with_an_odd_name_is_read_once()
+    [Theory]
+    [InlineData("my fit.py")]
+    [InlineData("样本.py")]
+    public async Task A_script_with_an_odd_name_is_read_once(string name)
     {
-        _campaign.Python("run", _campaign.Run("make", "true").Writes("my fit.py").Output["my fit.py"]);
+        _campaign.Python("run", _campaign.Run("make", "true").Writes(name).Output[name]);
 
-        Assert.Equal("my fit.py", Assert.Single((await FreezeAsync())[1].Inputs).Name);
+        Assert.Equal(name, Assert.Single((await FreezeAsync())[1].Inputs).Name);
     }
 
     [Fact]

@@ -17,7 +17,7 @@ internal sealed class ReadOnlyMounts(ProcessRunner runner)
     private string Program => ProgramFinder.FindOwn(Sandbox.Program, runner.Options);
 
     /// <summary>The arguments of bubblewrap for a workspace's mounts.</summary>
-    internal static IEnumerable<string> WordsOf(Workspace workspace) =>
+    internal static IEnumerable<string> ArgumentsOf(Workspace workspace) =>
         workspace.Mounts.SelectMany(mount => new[] { "--ro-bind", mount.Source, mount.Target });
 
     /// <summary>How the read-only inputs of an activity may be shared on this host.</summary>
@@ -44,7 +44,7 @@ internal sealed class ReadOnlyMounts(ProcessRunner runner)
             FileName = Program,
             Arguments =
             [
-                .. s_host, .. WordsOf(workspace), "--chdir", process.WorkingDirectory, "--",
+                .. s_host, .. ArgumentsOf(workspace), "--chdir", process.WorkingDirectory, "--",
                 process.FileName, .. process.Arguments,
             ],
         };

@@ -127,7 +127,7 @@ internal static class Sandbox
         }
 
         words.AddRange(workspace.WorkFolders.SelectMany(folder => new[] { "--bind", folder, folder }));
-        words.AddRange(ReadOnlyMounts.WordsOf(workspace));
+        words.AddRange(ReadOnlyMounts.ArgumentsOf(workspace));
         words.AddRange(GpuDevices.ForSandbox(workspace.Order.Spec.Resources));
         words.AddRange(["--chdir", workingDirectory, "--"]);
         return (words, environment);
