@@ -11,7 +11,7 @@ internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string>
 
     private Dictionary<string, (FileFacts Facts, OutputFile File)> _stored = [];
 
-    /// <summary>Writes the files of a checkpoint into the working directory, in place of inputs of the same name.</summary>
+    /// <summary>Writes the files of a checkpoint into the workspace, in place of inputs of the same name.</summary>
     /// <exception cref="SwarmException">No agent holds them, a transfer failed, or the disk is full.</exception>
     internal async Task RestoreAsync(OutputManifest manifest, CancellationToken cancellationToken)
     {
@@ -21,7 +21,8 @@ internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string>
         int lastRank = files.Select(file => file.WriteOrder).DefaultIfEmpty().Max();
         foreach (OutputFile file in files.Where(file => paths.Any(path => RefPath.IsWithin(file.Path, path))))
         {
-            string target = Beneath.Prepare(workspace.WorkingDir, file.Path);
+            (string folder, string below) = Locate(file.Path);
+            string target = below.Length > 0 ? Beneath.Prepare(folder, below) : folder;
             if (file.IsDirectory)
             {
                 Directory.CreateDirectory(target);
@@ -84,13 +85,22 @@ internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string>
         return files;
     }
 
+    private (string Folder, string Below) Locate(string path) => path.Split('/', 2) switch
+    {
+        ["@agentdir", .. var rest] => (workspace.AgentDir, rest.FirstOrDefault("")),
+        ["@workingdir", .. var rest] => (workspace.WorkingDir, rest.FirstOrDefault("")),
+        ["@outputdir", .. var rest] => (workspace.OutputDir, rest.FirstOrDefault("")),
+        _ => (workspace.WorkingDir, path),
+    };
+
     private SortedDictionary<string, FoundFile> Find()
     {
         SortedDictionary<string, FoundFile> found = new(StringComparer.Ordinal);
         TreeWalk walk = new(workspace.Root, ErrorCode.OutputRejected) { FindsEmptyFolders = true };
         foreach (string path in paths)
         {
-            string start = Path.Combine(workspace.WorkingDir, path);
+            (string folder, string below) = Locate(path);
+            string start = Path.Combine(folder, below);
             foreach (FoundFile file in FileCalls.FactsOf(start, follow: true) is null ? [] : walk.Files(start))
             {
                 string name = RefPath.Join(path, file.Below);
