@@ -1,6 +1,8 @@
 namespace Swarm.Core;
 
-/// <summary>Edits the message of a failure, which starts with the cause and ends with the program's last output.</summary>
+/// <summary>
+/// Edits the message of a failure, which starts with the cause and ends with the program's last output.
+/// </summary>
 public static class FailureMessage
 {
     /// <summary>Inserts text directly after the cause.</summary>

@@ -16,7 +16,8 @@ internal static class AttemptLimits
     internal static ActivitySpec ForJob(RunOrder order)
     {
         ActivitySpec spec = order.Spec;
-        if (spec.TimeLimit is not { } limit || order.Graph.Activities[order.Activity.Index].TimeLimit is not { } declared
+        if (spec.TimeLimit is not { } limit
+            || order.Graph.Activities[order.Activity.Index].TimeLimit is not { } declared
             || limit <= declared || WalltimeOf(spec) is not { } walltime)
         {
             return spec;

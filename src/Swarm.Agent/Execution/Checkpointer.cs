@@ -3,7 +3,9 @@ using Swarm.Core;
 
 namespace Swarm.Agent.Execution;
 
-/// <summary>Restores the checkpoint of one attempt, and saves new ones periodically and when it is interrupted.</summary>
+/// <summary>
+/// Restores the checkpoint of one attempt, and saves new ones periodically and when it is interrupted.
+/// </summary>
 /// <param name="order">The attempt.</param>
 /// <param name="inputs">The digest of its inputs.</param>
 /// <param name="replicator">Copies checkpoints to a second agent.</param>

@@ -122,7 +122,10 @@ internal sealed class ReuseChecker(DataFabric fabric, InputDigests digests, Exec
 
     // The copy outside the swarm may have been removed or overwritten since.
     private async Task UploadAsync(
-        Workspace workspace, IReadOnlyList<OutputFile> files, DiskContentStore store, CancellationToken cancellationToken)
+        Workspace workspace,
+        IReadOnlyList<OutputFile> files,
+        DiskContentStore store,
+        CancellationToken cancellationToken)
     {
         foreach (OutputPlace place in workspace.Outputs.Where(place => place.Ref is DataRef.Uri))
         {

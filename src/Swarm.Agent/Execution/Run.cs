@@ -55,7 +55,7 @@ internal sealed class Run(
 
     /// <summary>Runs the attempt.</summary>
     /// <param name="advance">Told when it begins to stage and to run, and how far it is.</param>
-    /// <param name="interruption">Ends staging and the program, but not the keeping of a finished one's outputs.</param>
+    /// <param name="interruption">Ends staging and the program, but not the storing of outputs.</param>
     /// <param name="cancellationToken">Ends everything that was started.</param>
     /// <exception cref="OperationCanceledException">It was canceled; nothing of it runs any more.</exception>
     internal async ValueTask<ActivityOutcome> RunAsync(
@@ -163,7 +163,8 @@ internal sealed class Run(
         }
 
         using CancellationTokenSource running = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task saving = _checkpointer.SavePeriodicallyAsync(CheckpointFilesOf(workspace), _progress.Repeat, running.Token);
+        Task saving =
+            _checkpointer.SavePeriodicallyAsync(CheckpointFilesOf(workspace), _progress.Repeat, running.Token);
         try
         {
             return await PluginCall.RunInTimeAsync(plugin, context, _progress, handle, cancellationToken);

@@ -60,7 +60,9 @@ internal sealed class RunProgress(
         }
     }
 
-    /// <summary>Reports the progress again although it is unchanged: each report carries the latest checkpoint.</summary>
+    /// <summary>
+    /// Reports the progress again although it is unchanged: each report carries the latest checkpoint.
+    /// </summary>
     internal void Repeat()
     {
         lock (_gate)

@@ -57,7 +57,9 @@ internal sealed record StagedDigests(Provenance? Provenance, Digest? AllInputs)
         }
     }
 
-    /// <summary>Writes them into the folder of an attempt, for a process that attaches to its job after a restart.</summary>
+    /// <summary>
+    /// Writes them into the folder of an attempt, for a process that attaches to its job after a restart.
+    /// </summary>
     internal void Write(string runFolder)
     {
         Digest?[] all = [AllInputs, Provenance?.Host, .. Provenance?.Inputs ?? []];

@@ -33,11 +33,14 @@ internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string>
             await fetcher.CopyAsync(file, target, cancellationToken);
 
             // Programs often pick the newest of several checkpoint files. Some compare whole seconds only.
-            File.SetLastWriteTimeUtc(target, now.AddSeconds(-Math.Min(lastRank - (double)file.WriteOrder, MaxAgeSeconds)));
+            double age = Math.Min(lastRank - (double)file.WriteOrder, MaxAgeSeconds);
+            File.SetLastWriteTimeUtc(target, now.AddSeconds(-age));
         }
     }
 
-    /// <summary>Stores the files as they are now. The stored contents are marked to stay until the log names them.</summary>
+    /// <summary>
+    /// Stores the files as they are now. The stored contents are marked to stay until the log names them.
+    /// </summary>
     /// <param name="rereadsAll">Whether to read also the files whose size and times are unchanged.</param>
     /// <param name="cancellationToken">Ends it.</param>
     /// <returns>The files; null if the program changed them meanwhile.</returns>
@@ -138,7 +141,8 @@ internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string>
                 }
             }
 
-            return await tools.Store.TakeAsync(copy, use, cancellationToken) with { Executable = file.Facts.IsExecutable };
+            OutputFile taken = await tools.Store.TakeAsync(copy, use, cancellationToken);
+            return taken with { Executable = file.Facts.IsExecutable };
         }
         finally
         {

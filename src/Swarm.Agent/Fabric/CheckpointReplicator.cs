@@ -12,7 +12,9 @@ internal sealed class CheckpointReplicator(
     private const int MaxPeers = 3;
     private const int MaxConcurrent = 8;
 
-    /// <summary>The other live members: permanent ones before pilots, then those that could run the next attempt.</summary>
+    /// <summary>
+    /// The other live members: permanent ones before pilots, then those that could run the next attempt.
+    /// </summary>
     internal static Member[] PeersFor(AgentCore core, Instant now, RunOrder order) =>
     [
         .. core.Reading.View.Members
@@ -31,6 +33,11 @@ internal sealed class CheckpointReplicator(
         RunOrder order, OutputManifest manifest, CancellationToken cancellationToken)
     {
         Digest[] contents = [.. ContentProtection.NamedBy(manifest, tools.Store.TryOpen).Distinct()];
+        ParallelOptions options = new()
+        {
+            MaxDegreeOfParallelism = MaxConcurrent,
+            CancellationToken = cancellationToken,
+        };
         string? problem = null;
         foreach (Member peer in await peers(order, cancellationToken))
         {
@@ -38,7 +45,7 @@ internal sealed class CheckpointReplicator(
             {
                 await Parallel.ForEachAsync(
                     contents,
-                    new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrent, CancellationToken = cancellationToken },
+                    options,
                     (digest, token) => tools.Store.SizeOf(digest) is { } sizeBytes
                         ? tools.Ports.Peers.KeepAsync(peer.Agent, peer.Endpoint, digest, sizeBytes, token)
                         : ValueTask.CompletedTask);

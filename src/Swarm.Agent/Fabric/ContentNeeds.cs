@@ -15,7 +15,9 @@ internal sealed record ContentNeeds(IReadOnlyList<OutputManifest> Manifests, IRe
     /// <summary>All other outputs, those of ended campaigns too: people may still ask for them.</summary>
     internal IReadOnlyList<OutputManifest> Shown { get; init; } = [];
 
-    /// <summary>All checkpoints that the log names, current and superseded. The log decides how long they stay.</summary>
+    /// <summary>
+    /// All checkpoints that the log names, current and superseded. The log decides how long they stay.
+    /// </summary>
     internal IReadOnlyList<OutputManifest> Checkpoints { get; init; } = [];
 
     /// <summary>Whether there are others of that kind that are still needed.</summary>

@@ -7,7 +7,9 @@ namespace Swarm.Agent.Fabric;
 /// <param name="shared">The cache of digests that peers and repeatable activities use.</param>
 internal sealed class InputDigests(OutsideFiles shared)
 {
-    /// <summary>A larger input that is read in place is identified by the size and modification time of its files.</summary>
+    /// <summary>
+    /// A larger input that is read in place is identified by the size and modification time of its files.
+    /// </summary>
     internal const long MaxHashedBytes = 256L << 20;
 
     // Separate, because an agent serves every file in the shared cache by its digest.

@@ -24,7 +24,11 @@ internal sealed class ManifestFetcher(FabricTools tools, CampaignId campaign, Ac
         }
 
         await tools.Small.FetchAsync(
-            files.Select(file => (file.Digest, file.SizeBytes)), madeBy, tools.Travel, campaign.Text, cancellationToken);
+            files.Select(file => (file.Digest, file.SizeBytes)),
+            madeBy,
+            tools.Travel,
+            campaign.Text,
+            cancellationToken);
         await Parallel.ForEachAsync(
             files, cancellationToken, (file, token) => EnsureAsync(file.Digest, file.SizeBytes, token));
         return files;

@@ -67,7 +67,8 @@ internal sealed class WorkPermit(CoreSettings settings, LogFold fold)
             // A reused result that was produced here takes no more room.
             bytes = fold.Ledger.Campaigns
                 .Where(campaign => campaign.Owner.Name == owner.Name)
-                .SelectMany(campaign => campaign.Activities.Where((_, i) => campaign.Reuse.OriginOf(i)?.Producer != self))
+                .SelectMany(campaign =>
+                    campaign.Activities.Where((_, i) => campaign.Reuse.OriginOf(i)?.Producer != self))
                 .Where(record => record.State == ActivityState.Completed && record.Holder.Agent == self)
                 .Sum(record => record.Outputs?.TotalBytes ?? 0);
             _keptBytes[owner.Name] = bytes;

@@ -130,7 +130,7 @@ internal sealed class CampaignRecord
     internal string RerunReason(int index) => IsReused(index) ? "" : Reuse.RerunReason(index);
 
     /// <summary>The order for the open attempt of an activity.</summary>
-    internal RunOrder OrderOf(int index, Attempt attempt, MemberView view)
+    internal RunOrder OrderOf(int index, Attempt attempt, MemberView? view = null)
     {
         SortedDictionary<int, ProducedOutput> inputs = [];
         foreach (int parent in Graph.Parents(index))

@@ -38,7 +38,9 @@ internal sealed class Fingerprint
         }
     }
 
-    /// <summary>One digest of all parts and of the resources, which the result of a repeatable activity depends on.</summary>
+    /// <summary>
+    /// One digest of all parts and of the resources, which the result of a repeatable activity depends on.
+    /// </summary>
     internal Digest KeyWith(Resources resources)
     {
         CanonicalBytes bytes = new("swarm result key 1");

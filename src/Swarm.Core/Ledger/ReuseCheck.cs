@@ -1,6 +1,8 @@
 namespace Swarm.Core.Ledger;
 
-/// <summary>An earlier result that matches an activity as far as the log shows. An agent has to check the rest.</summary>
+/// <summary>
+/// An earlier result that matches an activity as far as the log shows. An agent has to check the rest.
+/// </summary>
 /// <param name="Origin">The run that produced it.</param>
 /// <param name="Holder">The agent that held its outputs last.</param>
 /// <param name="Candidate">What the checking agent is told.</param>

@@ -39,7 +39,9 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf)
         }
     }
 
-    /// <summary>The result to check for an activity, or null. In a resumed campaign it records why there is none.</summary>
+    /// <summary>
+    /// The result to check for an activity, or null. In a resumed campaign it records why there is none.
+    /// </summary>
     internal ReuseCheck? Find(CampaignRecord campaign, int index, MemberView view)
     {
         bool isRepeatable = IsRepeatable(campaign.Graph.Activities[index]);

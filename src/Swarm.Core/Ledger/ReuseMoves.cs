@@ -30,7 +30,8 @@ internal sealed class ReuseMoves(LedgerMoves moves, ReuseFinder finder, Func<Rep
         {
             moves.Close(campaign, index, true, news);
             campaign.Reuse.Adopt(index, check);
-            moves.Complete(campaign, index, new(check.Candidate.Outputs, reused.Figures with { IsReused = true }), news);
+            RunFigures figures = reused.Figures with { IsReused = true };
+            moves.Complete(campaign, index, new ActivityOutcome.Succeeded(check.Candidate.Outputs, figures), news);
             return;
         }
 

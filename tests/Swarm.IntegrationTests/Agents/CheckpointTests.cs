@@ -25,7 +25,7 @@ public sealed class CheckpointTests
     public async Task The_attempt_after_a_time_limit_continues_from_the_checkpoint()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
-        ActivitySpec spec = Spec(interval: null, savesOnSignal: true) with
+        ActivitySpec spec = Spec(interval: null, traps: true) with
         {
             TimeLimit = TimeSpan.FromSeconds(2),
             Retries = 3,
@@ -41,7 +41,7 @@ public sealed class CheckpointTests
     public async Task A_drained_agent_interrupts_the_activity_and_another_continues_it()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
-        (CampaignGraph graph, LiveAgent first, LiveAgent other) = await StartAsync(swarm, savesOnSignal: true);
+        (CampaignGraph graph, LiveAgent first, LiveAgent other) = await StartAsync(swarm, traps: true);
 
         await first.Client.DrainAsync(new Protocol.V1.DrainRequest());
         await other.EndOfAsync(graph.Id);
@@ -55,12 +55,13 @@ public sealed class CheckpointTests
     public async Task A_periodic_checkpoint_has_a_protected_copy_that_outlives_its_agent()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
-        (CampaignGraph graph, LiveAgent first, LiveAgent other) = await StartAsync(swarm, savesOnSignal: false);
+        (CampaignGraph graph, LiveAgent first, LiveAgent other) = await StartAsync(swarm, traps: false);
         LedgerNeeds needs = new(other.Name, () => other.Agent.Parts.Loop, TimeProvider.System);
 
         Assert.True(other.Holds(s_first));
         Assert.Contains(
-            (await needs.AskAsync(CancellationToken.None))!.Manifests, manifest => manifest.Files![0].Digest == s_first);
+            (await needs.AskAsync(CancellationToken.None))!.Manifests,
+            manifest => manifest.Files![0].Digest == s_first);
 
         await swarm.LoseAsync(first.Name.Text);
         await other.EndOfAsync(graph.Id);
@@ -71,36 +72,39 @@ public sealed class CheckpointTests
     public async Task A_retry_gets_more_memory_and_the_failure_names_the_limit_and_the_peak()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
-        ActivitySpec grow = Orders.Sh(
-            "grow",
-            "python3 -c 'import os, time; b = b\"x\" * (150 << 20); time.sleep(600 * (os.environ[\"SWARM_ATTEMPT\"] == \"1\"))'")
-            with
-        { Resources = new Resources(1000, 100 << 20) };
+        const string Grow = """
+            python3 -c "import time; b = b'x' * (150 << 20); time.sleep(600 if $SWARM_ATTEMPT == 1 else 0)"
+            """;
+        ActivitySpec grow = Orders.Sh("grow", Grow) with { Resources = new Resources(1000, 100 << 20) };
 
         CampaignReading campaign = await swarm["alpha"].RunAsync(Orders.Graph(
-            [], grow with { Retries = 1, RetryPolicy = new RetryPolicy(MemoryPercent: 300) }, grow with { Name = "fixed" }));
+            [],
+            grow with { Retries = 1, RetryPolicy = new RetryPolicy(MemoryPercent: 300) },
+            grow with { Name = "fixed" }));
 
         Assert.Equal((ActivityState.Completed, 2), (campaign.Activity(0).State, campaign.Activity(0).Attempt.Number));
         Assert.Matches(@"\(limit 100 MiB, peak [0-9.]+ MiB\)", campaign.RootCauseMessage);
     }
 
-    private static ActivitySpec Spec(TimeSpan? interval, bool savesOnSignal) => Orders.Sh("long", Resumable, "result") with
+    private static ActivitySpec Spec(TimeSpan? interval, bool traps) => Orders.Sh("long", Resumable, "result") with
     {
-        Environment = new Dictionary<string, string> { ["SAVES"] = savesOnSignal ? "yes" : "" },
+        Environment = new Dictionary<string, string> { ["SAVES"] = traps ? "yes" : "" },
         Checkpoint = new CheckpointPolicy(["state"], interval, TimeSpan.FromSeconds(30)),
     };
 
     // Returns when both agents have read the first periodic checkpoint from the log.
     private static async Task<(CampaignGraph Graph, LiveAgent Holder, LiveAgent Other)> StartAsync(
-        LiveSwarm swarm, bool savesOnSignal)
+        LiveSwarm swarm, bool traps)
     {
-        CampaignGraph graph = Orders.Graph([], Spec(TimeSpan.FromSeconds(1), savesOnSignal));
+        CampaignGraph graph = Orders.Graph([], Spec(TimeSpan.FromSeconds(1), traps));
         (LiveAgent alpha, LiveAgent beta) = (swarm["alpha"], swarm["beta"]);
         await alpha.SubmitAsync(graph);
         foreach (LiveAgent agent in (LiveAgent[])[alpha, beta])
         {
             await Until.HoldsAsync(
-                () => agent.AskAsync(core => core.Reading.Find(graph.Id)?.Checkpoints.Any() == true), s_limit, "a checkpoint");
+                () => agent.AskAsync(core => core.Reading.Find(graph.Id)?.Checkpoints.Any() == true),
+                s_limit,
+                "a checkpoint");
         }
 
         bool isAtAlpha = await alpha.AskAsync(core => core.Reading.Find(graph.Id)!.Activity(0).Agent) == alpha.Name;

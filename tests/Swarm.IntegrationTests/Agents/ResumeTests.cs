@@ -33,7 +33,12 @@ public sealed class ResumeTests : IDisposable
         ];
         steps[2] = steps[2] with
         {
-            Inputs = [.. steps[2].Inputs, new(DataRef.Parse("activity://sim1/v"), "a"), new(DataRef.Parse("activity://sim2/v"), "b")],
+            Inputs =
+            [
+                .. steps[2].Inputs,
+                new(DataRef.Parse("activity://sim1/v"), "a"),
+                new(DataRef.Parse("activity://sim2/v"), "b"),
+            ],
         };
         CampaignReading broken = await alpha.RunAsync(Graph(null, [await PutAsync(alpha, "cta a b/7 > all")], steps));
         Assert.Equal(ActivityState.Failed, broken.State);
@@ -68,7 +73,8 @@ public sealed class ResumeTests : IDisposable
         File.WriteAllText($"{root}/edited", "old");
         ActivitySpec[] steps =
         [
-            Step("local", "cat edited > x", "x").Reads("alpha://same", "alpha://edited") with { Placement = new("alpha") },
+            Step("local", "cat edited > x", "x").Reads("alpha://same", "alpha://edited")
+                with { Placement = new("alpha") },
             Step("remote", "cat edited > x", "x").Reads("alpha://edited") with { Placement = new("beta") },
             Step("kept", "cat same same > x", "x").Reads("alpha://same") with { Placement = new("beta") },
             Step("lost", "echo lost > x", "x") with { Placement = new("alpha") },
@@ -101,7 +107,8 @@ public sealed class ResumeTests : IDisposable
         TakeRuns();
         ActivitySpec busy = Step("busy", "sleep 600") with { Placement = new("beta"), Resources = new Resources(2000) };
         await alpha.SubmitAsync(Graph(null, [], busy));
-        await Until.HoldsAsync(() => File.Exists(Journal) && File.ReadAllText(Journal) == "busy\n", s_limit, "beta is busy");
+        await Until.HoldsAsync(
+            () => File.Exists(Journal) && File.ReadAllText(Journal) == "busy\n", s_limit, "beta is busy");
 
         CampaignReading second = await alpha.RunAsync(Graph(null, [], sample, Step("more", "echo 2 > v", "v")));
 

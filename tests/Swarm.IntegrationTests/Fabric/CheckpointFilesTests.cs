@@ -46,7 +46,8 @@ public sealed class CheckpointFilesTests : IAsyncLifetime
         await _beta.Succeed(next);
 
         Assert.Contains(
-            _beta.Seen, seen => seen is AgentInput.RunAdvanced { Report.Note: "starts from the beginning: its inputs changed" });
+            _beta.Seen,
+            seen => seen is AgentInput.RunAdvanced { Report.Note: "starts from the beginning: its inputs changed" });
     }
 
     [Fact]

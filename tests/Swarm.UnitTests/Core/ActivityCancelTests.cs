@@ -10,7 +10,8 @@ namespace Swarm.UnitTests.Core;
 /// <summary>Canceling named activities of a campaign.</summary>
 public sealed class ActivityCancelTests
 {
-    private static readonly ActivityOutcome s_done = new ActivityOutcome.Succeeded(OutputManifest.Empty, RunFigures.None);
+    private static readonly ActivityOutcome s_done =
+        new ActivityOutcome.Succeeded(OutputManifest.Empty, RunFigures.None);
 
     private readonly FoldedLog _log = new();
 

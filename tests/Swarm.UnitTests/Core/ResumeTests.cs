@@ -62,7 +62,8 @@ public sealed class ResumeTests
             "OptionalOutputs" => (spec with { OptionalOutputs = spec.Outputs }, "the declared outputs changed"),
             "OutputPatterns" => (spec with { OutputPatterns = [new("*.txt")] }, "the declared outputs changed"),
             "WorkingDirectory" => (
-                spec with { WorkingDirectory = DataRef.Parse("@agentdir/w") }, "the working or output directory changed"),
+                spec with { WorkingDirectory = DataRef.Parse("@agentdir/w") },
+                "the working or output directory changed"),
             "OutputDirectory" => (
                 spec with { OutputDirectory = DataRef.Parse("o") }, "the working or output directory changed"),
             "StandardInput" => (spec with { StandardInput = "i" }, "the standard streams changed"),
@@ -318,7 +319,7 @@ public sealed class ResumeTests
         _log.Submit(owner, resumes?.Graph.Id, activities);
 
     private RunOrder OrderOf(CampaignRecord campaign, int index) =>
-        campaign.OrderOf(index, campaign.Activities[index].Attempt, _log.Fold.View);
+        campaign.OrderOf(index, campaign.Activities[index].Attempt);
 
     private void Run(
         CampaignRecord campaign, int index, MemberKey agent, string? content = null, Provenance? provenance = null)
@@ -331,8 +332,8 @@ public sealed class ResumeTests
         Assert.Empty(_log.News.Refused);
     }
 
-    private void Confirm(CampaignRecord campaign, int index) =>
-        Answer(campaign, index, new ActivityOutcome.Succeeded(OrderOf(campaign, index).Reuse!.Outputs, RunFigures.None));
+    private void Confirm(CampaignRecord campaign, int index) => Answer(
+        campaign, index, new ActivityOutcome.Succeeded(OrderOf(campaign, index).Reuse!.Outputs, RunFigures.None));
 
     private void Answer(CampaignRecord campaign, int index, ActivityOutcome outcome) => _log.End(
         (new ActivityId(campaign.Graph.Id, index), campaign.Activities[index].Attempt),

@@ -150,7 +150,7 @@ public sealed class RetryPolicyTests
         _log.Submit(CampaignOwner.Local, resumes, [spec]);
 
     private RunOrder OrderOf(CampaignRecord campaign) =>
-        campaign.OrderOf(0, campaign.Activities[0].Attempt, _log.Fold.View);
+        campaign.OrderOf(0, campaign.Activities[0].Attempt);
 
     private void Interrupt(CampaignRecord campaign, SavedCheckpoint checkpoint)
     {
