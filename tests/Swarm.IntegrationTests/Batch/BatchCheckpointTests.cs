@@ -1,0 +1,49 @@
+using Swarm.Core;
+using Swarm.IntegrationTests.Execution;
+using Swarm.IntegrationTests.Fabric;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Batch;
+
+/// <summary>Checkpoints and raised limits of a job in a scripted batch system.</summary>
+public sealed class BatchCheckpointTests
+{
+    [Fact]
+    public async Task A_lost_job_continues_from_its_checkpoint_and_is_submitted_with_its_raised_limits()
+    {
+        const string Line = """
+            [ -e state ] && exit; echo 1 > state
+            p=$PPID; until grep -q 'job0/scrip[t]' /proc/$p/cmdline; do p=$(cut -d' ' -f4 /proc/$p/stat); done
+            kill -9 $p
+            """;
+        using TempFolder tools = new();
+        await using TestNet net = TestNet.Create();
+        net.Variables["PATH"] = $"{tools.Below("")}:{Environment.GetEnvironmentVariable("PATH")}";
+        foreach ((string name, string script) in ScriptedBatch.Commands)
+        {
+            tools.Write(name, script + "\n", executable: true);
+        }
+
+        tools.Write(
+            "bsub",
+            ScriptedBatch.Commands["bsub"] + "\n{ echo \"$words\"; cat \"$script\"; } > request\n",
+            executable: true);
+        TestSite site = net.Add("alpha");
+        RunOrder order = Orders.Single(Orders.Spec("lsf", ["sh", "-c", Line], null) with
+        {
+            Resources = new Resources(1000, 111 << 20),
+            Checkpoint = new CheckpointPolicy(["state"]),
+        });
+        Assert.Equal(ErrorCode.JobLost, (await site.Fail(order)).Code);
+
+        await site.Succeed(order with
+        {
+            Attempt = order.Attempt.Next,
+            Adjusted = order.Spec with { Resources = new Resources(1000, 222 << 20) },
+            Checkpoint = site.Seen.OfType<AgentInput.RunEnded>().Single().Result.Checkpoint,
+        });
+
+        Assert.Contains("222M", File.ReadAllText(tools.Below("request")), StringComparison.Ordinal);
+    }
+}
