@@ -40,7 +40,7 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Equal(1, failed.ExitCode);
         Assert.Contains("'gc-s2' failed on a", failed.Output, StringComparison.Ordinal);
         Assert.Contains($"swarm activity logs {first}/gc-s2", failed.Output, StringComparison.Ordinal);
-        Assert.Equal("gc-s2\n", (await swarm.RunAsync("activity", "list", "--failed", "-o", "quiet")).Well().Output);
+        Assert.Equal("gc-s2", (await swarm.RunAsync("activity", "list", "--failed", "-o", "quiet")).Well().Output);
         Assert.StartsWith("[gc-s2] ", (await swarm.RunAsync("campaign", "logs", "--failed")).Well().Output, StringComparison.Ordinal);
 
         Directory.Delete(swarm.Home.File("reads/s2.fa"), recursive: true);

@@ -20,6 +20,12 @@ internal sealed partial class CampaignOverview(SwarmClient client, CommandContex
     /// <summary>Whether it ends with the command that fetches the results.</summary>
     internal bool SuggestsFetch { get; init; } = true;
 
+    /// <summary>The campaign file for the suggested resume command.</summary>
+    internal string File { get; init; } = "FILE";
+
+    /// <summary>The campaign program's arguments for that command.</summary>
+    internal IReadOnlyList<string> Arguments { get; init; } = [];
+
     /// <summary>Makes the overview; the agent is asked for what the report's page does not show.</summary>
     internal async Task<Report> OfAsync(CampaignReport report, CancellationToken cancellationToken)
     {
@@ -50,8 +56,11 @@ internal sealed partial class CampaignOverview(SwarmClient client, CommandContex
         overview.Lines("", "outputs", Outputs(report));
         if (summary.State == ActivityState.Failed)
         {
+            string arguments = Arguments.Count > 0 ? $" -- {ShellWords.Join(Arguments)}" : "";
             overview.Lines(
-                "", "after a fix, run only what changed or failed", [$"swarm campaign run FILE --resume {id}{context.AgentFlag}"]);
+                "",
+                "after a fix, run only what changed or failed",
+                [$"swarm campaign run {ShellWords.Quote(File)} --resume {id}{context.AgentFlag}{arguments}"]);
         }
 
         bool hasResults = SuggestsFetch && summary.Completed > 0 && (report.Published.Count > 0

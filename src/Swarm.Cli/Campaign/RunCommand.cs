@@ -228,7 +228,13 @@ internal static class RunCommand
 
         CampaignReport report = await new Follower(client, context).FollowAsync(notice.Id, 0, cancellationToken);
         open.End(notice.Id);
-        CampaignOverview overview = new(client, context) { IsSummary = true, SuggestsFetch = options.Results is null };
+        CampaignOverview overview = new(client, context)
+        {
+            IsSummary = true,
+            SuggestsFetch = options.Results is null,
+            File = options.File.ToString(),
+            Arguments = options.Arguments,
+        };
         if (context.Form == OutputForm.Table)
         {
             context.Output.Write(await overview.OfAsync(report, cancellationToken));
