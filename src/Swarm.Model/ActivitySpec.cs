@@ -64,7 +64,9 @@ public sealed record ActivitySpec
     /// <summary>The named concurrency limits that it counts against while it runs.</summary>
     public IReadOnlyList<ConcurrencyLimit> Limits { get; init; } = [];
 
-    /// <summary>How a retry differs from the failed attempt; null for an immediate retry with the same limits.</summary>
+    /// <summary>
+    /// How a retry differs from the failed attempt; null for an immediate retry with the same limits.
+    /// </summary>
     public RetryPolicy? RetryPolicy { get; init; }
 
     /// <summary>The files that are saved for its next attempt; null for none.</summary>
@@ -76,7 +78,9 @@ public sealed record ActivitySpec
     /// <summary>Further outputs, whose names are known only after it has run.</summary>
     public IReadOnlyList<OutputPattern> OutputPatterns { get; init; } = [];
 
-    /// <summary>The file that its program reads as standard input, below the working directory; null for none.</summary>
+    /// <summary>
+    /// The file that its program reads as standard input, below the working directory; null for none.
+    /// </summary>
     public string? StandardInput { get; init; }
 
     /// <summary>The file that receives standard output, below the working directory; null for the log.</summary>

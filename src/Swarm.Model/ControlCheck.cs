@@ -2,7 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace Swarm.Model;
 
-/// <summary>Checks how an activity is to be run: priority, limits, retries, checkpoints, streams and patterns.</summary>
+/// <summary>
+/// Checks how an activity is to be run: priority, limits, retries, checkpoints, streams and patterns.
+/// </summary>
 internal readonly struct ControlCheck(ActivitySpec activity, ProblemList problems)
 {
     private const int MaxPatterns = 32;
@@ -19,7 +21,8 @@ internal readonly struct ControlCheck(ActivitySpec activity, ProblemList problem
         const int Max = CampaignSettings.MaxPriority;
         if (priority is < -Max or > Max)
         {
-            problems.Add(name, $"{(name is null ? "the campaign's" : "its")} priority is {priority}", $"use -{Max} to {Max}");
+            problems.Add(
+                name, $"{(name is null ? "the campaign's" : "its")} priority is {priority}", $"use -{Max} to {Max}");
         }
     }
 
@@ -129,11 +132,13 @@ internal readonly struct ControlCheck(ActivitySpec activity, ProblemList problem
         {
             foreach (DataRef optional in activity.OptionalOutputs.Except(activity.Outputs))
             {
-                Add($"its optional output '{Printable.Of(optional.ToString())}' is not among its outputs", "add it there");
+                Add($"its optional output '{Printable.Of(optional.ToString())}' is not among its outputs",
+                    "add it there");
             }
         }
 
-        if (activity.OutputPatterns.Count > 0 && !IsTooMany(activity.OutputPatterns.Count, MaxPatterns, "output patterns"))
+        if (activity.OutputPatterns.Count > 0
+            && !IsTooMany(activity.OutputPatterns.Count, MaxPatterns, "output patterns"))
         {
             foreach (OutputPattern pattern in activity.OutputPatterns)
             {

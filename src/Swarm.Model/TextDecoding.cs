@@ -26,7 +26,8 @@ public static class TextDecoding
             _ when Utf8.IsValid(bytes) => Encoding.UTF8,
             _ => CodePagesEncodingProvider.Instance.GetEncoding(Windows1252)!,
         };
-        string text = encoding.GetString(bytes.StartsWith(Encoding.UTF8.Preamble) ? bytes[3..] : bytes).TrimStart('\uFEFF');
+        string text = encoding.GetString(bytes.StartsWith(Encoding.UTF8.Preamble) ? bytes[3..] : bytes)
+            .TrimStart('\uFEFF');
         return text.Contains('\0') ? throw new FormatException("is binary, not text") : text;
     }
 

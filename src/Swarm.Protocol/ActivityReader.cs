@@ -48,7 +48,8 @@ internal sealed class ActivityReader(List<CampaignProblem> problems)
         OptionalOutputs = ReadOutputs(wire, wire.OptionalOutputs),
         OutputPatterns = wire.OutputPatterns.Count == 0
             ? Array.Empty<OutputPattern>()
-            : [.. wire.OutputPatterns.Select(pattern => new OutputPattern(_words.Get(pattern.Glob), pattern.IsOptional))],
+            : [.. wire.OutputPatterns.Select(
+                pattern => new OutputPattern(_words.Get(pattern.Glob), pattern.IsOptional))],
         StandardInput = ReadOptional(wire.StandardInput),
         StandardOutput = ReadOptional(wire.StandardOutput),
         StandardError = ReadOptional(wire.StandardError),

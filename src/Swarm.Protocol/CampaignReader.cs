@@ -121,7 +121,8 @@ internal sealed class CampaignReader
         }
         else if (text.Length > 0)
         {
-            Add($"it resumes '{Printable.Of(text)}', which is not a campaign id", "'swarm campaign list' shows the ids");
+            Add($"it resumes '{Printable.Of(text)}', which is not a campaign id",
+                "'swarm campaign list' shows the ids");
         }
     }
 

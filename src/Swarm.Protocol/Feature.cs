@@ -26,7 +26,8 @@ internal sealed record Feature(string Name, string Description)
             IsUsedByRequest = request => request is V1.ListCampaignsRequest { OwnName.Length: > 0 },
         },
         OfActivity("concurrency-limits", "concurrency limits", activity => activity.Limits.Count > 0),
-        OfActivity("retry-policies", "retries with raised limits or a delay", activity => activity.RetryPolicy is not null),
+        OfActivity(
+            "retry-policies", "retries with raised limits or a delay", activity => activity.RetryPolicy is not null),
         OfActivity("checkpoints", "checkpoints", activity => activity.Checkpoint is not null),
         OfActivity("optional-outputs", "optional outputs", activity => activity.OptionalOutputs.Count > 0),
         OfActivity("output-patterns", "output patterns", activity => activity.OutputPatterns.Count > 0),
@@ -42,7 +43,8 @@ internal sealed record Feature(string Name, string Description)
     internal static IReadOnlyList<Feature> All { get; } =
     [
         new("strict-campaigns", "refusing campaigns with unknown fields"),
-        new("activity-lists", "listing activities") { IsUsedByRequest = request => request is V1.ListActivitiesRequest },
+        new("activity-lists",
+            "listing activities") { IsUsedByRequest = request => request is V1.ListActivitiesRequest },
         new("activity-cancel", "canceling single activities")
         {
             IsUsedByRequest = request => request is V1.CancelActivitiesRequest,

@@ -45,7 +45,8 @@ public sealed class Campaign
     public IReadOnlyList<Activity> Activities => _activities;
 
     /// <summary>
-    /// Its priority among your campaigns, -1000 to 1000; higher runs first. It does not affect the share of other users.
+    /// Its priority among your campaigns, -1000 to 1000; higher runs first. It does not affect the share of other
+    /// users.
     /// </summary>
     public int Priority { get; set; }
 

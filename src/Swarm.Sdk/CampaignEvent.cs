@@ -29,7 +29,8 @@ public sealed record CampaignEvent(
             : Agent.Length > 0 ? $"{State} on {Agent}"
             : $"{State}";
         string which = Attempt > 1 ? $" (attempt {Attempt})" : "";
-        string why = Cost.IsReused ? " (reused)" : Message.Length > 0 ? $": {Printable.Of(Headline(Message), 400)}" : "";
+        string why = Cost.IsReused ? " (reused)"
+            : Message.Length > 0 ? $": {Printable.Of(Headline(Message), 400)}" : "";
         return $"{Time.ToLocalTime():HH:mm:ss} {who} {what}{which}{why}";
     }
 
@@ -37,6 +38,7 @@ public sealed record CampaignEvent(
     internal static string Headline(string message)
     {
         string line = message.Split('\n', 2)[0];
-        return line.EndsWith(':') && line.LastIndexOf("; ", StringComparison.Ordinal) is > 0 and int cut ? line[..cut] : line;
+        return line.EndsWith(':') && line.LastIndexOf("; ", StringComparison.Ordinal) is > 0 and int cut ? line[..cut]
+            : line;
     }
 }

@@ -16,7 +16,9 @@ public sealed class SampleRow
     /// <summary>The line of the file on which it begins, from 1.</summary>
     public int Line { get; }
 
-    /// <summary>The text of a cell, without surrounding spaces. Case is ignored unless it tells columns apart.</summary>
+    /// <summary>
+    /// The text of a cell, without surrounding spaces. Case is ignored unless it tells columns apart.
+    /// </summary>
     /// <exception cref="SwarmException">There is no such column.</exception>
     public string this[string column] => _cells[_sheet.IndexOf(column)];
 

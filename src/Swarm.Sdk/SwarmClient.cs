@@ -112,7 +112,8 @@ public sealed class SwarmClient : IDisposable
     /// <param name="filter">Which activities; null for all.</param>
     /// <param name="cancellationToken">Ends the listing.</param>
     public async IAsyncEnumerable<Views.ActivitySummary> ListActivitiesAsync(
-        string campaign, ActivityFilter? filter = null, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+        string campaign, ActivityFilter? filter = null,
+        [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         filter ??= new ActivityFilter();
         ListActivitiesRequest request = new()
@@ -157,7 +158,8 @@ public sealed class SwarmClient : IDisposable
     /// <returns>The full paths of the files that were written.</returns>
     /// <exception cref="IOException">The folder cannot be written.</exception>
     public Task<IReadOnlyList<string>> SaveResultsAsync(
-        string campaign, string folder, OutputScope scope = OutputScope.Final, CancellationToken cancellationToken = default) =>
+        string campaign, string folder, OutputScope scope = OutputScope.Final,
+        CancellationToken cancellationToken = default) =>
         new ResultDownload(this, folder).SaveAsync(campaign, scope, cancellationToken);
 
     /// <summary>The changes of a campaign after a number, and then as they come, until it ends.</summary>
@@ -195,7 +197,8 @@ public sealed class SwarmClient : IDisposable
     /// <param name="cancellationToken">Stops waiting for the answer.</param>
     /// <returns>How many of them had not ended.</returns>
     public async Task<int> CancelActivitiesAsync(
-        string campaign, IReadOnlyList<string> activities, string reason = "", CancellationToken cancellationToken = default)
+        string campaign, IReadOnlyList<string> activities, string reason = "",
+        CancellationToken cancellationToken = default)
     {
         string id = await IdToSignAsync(campaign, cancellationToken).ConfigureAwait(false);
         CancelActivitiesRequest request = new()

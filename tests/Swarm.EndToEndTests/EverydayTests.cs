@@ -22,7 +22,8 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
 
         async Task<CommandResult> RunAsync(params string[] options)
         {
-            await using ChildProgram run = swarm.Home.Start(["campaign", "run", "campaign.cs", .. options], TestPrograms.NoServers);
+            await using ChildProgram run =
+                swarm.Home.Start(["campaign", "run", "campaign.cs", .. options], TestPrograms.NoServers);
             return await run.WaitAsync(s_limit);
         }
 
@@ -41,11 +42,13 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Contains("'gc-s2' failed on a", failed.Output, StringComparison.Ordinal);
         Assert.Contains($"swarm activity logs {first}/gc-s2", failed.Output, StringComparison.Ordinal);
         Assert.Equal("gc-s2", (await swarm.RunAsync("activity", "list", "--failed", "-o", "quiet")).Well().Output);
-        Assert.StartsWith("[gc-s2] ", (await swarm.RunAsync("campaign", "logs", "--failed")).Well().Output, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "[gc-s2] ", (await swarm.RunAsync("campaign", "logs", "--failed")).Well().Output, StringComparison.Ordinal);
 
         Directory.Delete(swarm.Home.File("reads/s2.fa"), recursive: true);
         File.Move(swarm.Home.File("s2.fa"), swarm.Home.File("reads/s2.fa"));
-        Assert.Contains("4 done (2 reused)", (await RunAsync("--resume", "--results", "out")).Well().Output, StringComparison.Ordinal);
+        Assert.Contains("4 done (2 reused)", (await RunAsync("--resume", "--results", "out")).Well().Output,
+            StringComparison.Ordinal);
 
         Assert.Equal(
             "s1\tliver\t62.5\ns2\theart, left ventricle\t25\ns3\tliver\t87.5\n",
@@ -53,7 +56,8 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Equal(
             ["gc-s1", "gc-s3"],
             (await swarm.JsonAsync("activity", "list")).EnumerateArray()
-                .Where(row => row.GetProperty("reused").GetBoolean()).Select(row => row.GetProperty("activity").GetString()));
+                .Where(row => row.GetProperty("reused").GetBoolean())
+                .Select(row => row.GetProperty("activity").GetString()));
         Assert.Contains(
             $"the result of campaign {first} was not reused",
             (await swarm.RunAsync("activity", "explain", "gc-s2")).Well().Output,
@@ -64,7 +68,8 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Equal(4, Directory.GetFiles(swarm.Home.File("all"), "*", SearchOption.AllDirectories).Length);
 
         string second = await swarm.DispatchAsync(
-            "a", "cancel", "--bash", "slow", $"echo started; {swarm.Testify}; {swarm.WaitFor("never")}", "--writes", "x",
+            "a", "cancel", "--bash", "slow", $"echo started; {swarm.Testify}; {swarm.WaitFor("never")}",
+            "--writes", "x",
             "--bash", "child", "true", "--reads", "slow", "--bash", "other", "echo fine");
         await using ChildProgram logs = swarm.Home.Start(["campaign", "logs", second, "--follow"]);
         await swarm.RunsOfAsync("slow", 1);
@@ -72,6 +77,7 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Contains("[other] fine", (await logs.WaitAsync(s_limit)).Output, StringComparison.Ordinal);
         Assert.Equal(
             ["Canceled", "Skipped", "Completed"],
-            (await swarm.JsonAsync("activity", "list")).EnumerateArray().Select(row => row.GetProperty("state").GetString()));
+            (await swarm.JsonAsync("activity", "list")).EnumerateArray()
+                .Select(row => row.GetProperty("state").GetString()));
     }
 }

@@ -112,14 +112,16 @@ internal sealed class CampaignCalls(ControlParts parts, CampaignDoor door)
                 int[] named = request.Activities.Count > 0
                     ? [.. request.Activities.Select(name => CampaignSelector.Activity(found, name)).Distinct()]
                     : throw new SwarmException(ErrorCode.BadReference, "name at least one activity to cancel");
-                return (found.Graph.Id, Array.FindAll(named, index => !found.Activity(index).State.IsFinal()), found.LastChange);
+                return (found.Graph.Id, Array.FindAll(named, index => !found.Activity(index).State.IsFinal()),
+                    found.LastChange);
             },
             cancellationToken);
         if (open.Length > 0)
         {
             string reason = request.Reason.Length > 0 ? request.Reason : $"canceled by {caller}";
             await door.ChangeAsync(
-                new PoolEvent.ActivitiesCanceled(id, open, Printable.Of(reason, 500)), id, lastChange, request.Order, cancellationToken);
+                new PoolEvent.ActivitiesCanceled(id, open, Printable.Of(reason, 500)), id, lastChange, request.Order,
+                cancellationToken);
         }
 
         return new V1.CancelActivitiesReply { CampaignId = id.Text, Canceled = open.Length };

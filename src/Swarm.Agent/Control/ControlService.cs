@@ -51,7 +51,8 @@ internal sealed class ControlService(ControlCalls calls, Callers callers) : V1.C
         IServerStreamWriter<V1.CampaignChange> responseStream,
         ServerCallContext context) =>
         StreamAsync(
-            context, request.Campaign, responseStream, (caller, token) => calls.Campaigns.WatchAsync(request, caller, token));
+            context, request.Campaign, responseStream, (caller, token) =>
+                calls.Campaigns.WatchAsync(request, caller, token));
 
     public override Task<V1.CancelCampaignReply> CancelCampaign(
         V1.CancelCampaignRequest request, ServerCallContext context) =>
@@ -60,7 +61,8 @@ internal sealed class ControlService(ControlCalls calls, Callers callers) : V1.C
     public override Task<V1.CancelActivitiesReply> CancelActivities(
         V1.CancelActivitiesRequest request, ServerCallContext context) =>
         AnswerAsync(
-            context, request.Campaign, (caller, token) => calls.Campaigns.CancelActivitiesAsync(request, caller, token));
+            context, request.Campaign, (caller, token) =>
+                calls.Campaigns.CancelActivitiesAsync(request, caller, token));
 
     public override Task<V1.RetryCampaignReply> RetryCampaign(
         V1.RetryCampaignRequest request, ServerCallContext context) =>
@@ -74,17 +76,20 @@ internal sealed class ControlService(ControlCalls calls, Callers callers) : V1.C
         AnswerAsync(context, request.Campaign, (caller, token) => calls.Activities.ShowAsync(request, caller, token));
 
     public override Task<V1.ExplainReply> ExplainActivity(V1.ActivityRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request.Campaign, (caller, token) => calls.Activities.ExplainAsync(request, caller, token));
+        AnswerAsync(
+            context, request.Campaign, (caller, token) => calls.Activities.ExplainAsync(request, caller, token));
 
     public override Task ActivityLogs(
         V1.LogsRequest request, IServerStreamWriter<V1.LogChunk> responseStream, ServerCallContext context) =>
         StreamAsync(
-            context, request.Campaign, responseStream, (caller, token) => calls.Activities.LogsAsync(request, caller, token));
+            context, request.Campaign, responseStream, (caller, token) =>
+                calls.Activities.LogsAsync(request, caller, token));
 
     public override Task Fetch(
         V1.FetchRequest request, IServerStreamWriter<V1.FetchChunk> responseStream, ServerCallContext context) =>
         StreamAsync(
-            context, CampaignOf(request.Reference), responseStream, (caller, token) => calls.Data.FetchAsync(request, caller, token));
+            context, CampaignOf(request.Reference), responseStream, (caller, token) =>
+                calls.Data.FetchAsync(request, caller, token));
 
     public override Task<V1.LocateReply> Locate(V1.LocateRequest request, ServerCallContext context) =>
         AnswerAsync(

@@ -58,7 +58,8 @@ internal sealed class LatencyFile
             _columnsInAnyCase.TryAdd(name, column);
         }
 
-        IEnumerable<string[]> rows = records.Read(_columnsInAnyCase.ContainsKey).SkipWhile(row => !row.SequenceEqual(top[0]));
+        IEnumerable<string[]> rows = records.Read(_columnsInAnyCase.ContainsKey)
+            .SkipWhile(row => !row.SequenceEqual(top[0]));
         ReadRows(rows.Skip(hasHeader ? 1 : 0), hasLabels);
         if (_numbers.Unclear is { } cell)
         {
@@ -137,7 +138,8 @@ internal sealed class LatencyFile
         foreach (string[] record in rows.Take(2 * LatencyMatrix.MaxCount))
         {
             int row = _rows++;
-            if (hasLabels && (_columns.TryGetValue(record[0], out int named) || _columnsInAnyCase.TryGetValue(record[0], out named)))
+            if (hasLabels && (_columns.TryGetValue(record[0], out int named)
+                || _columnsInAnyCase.TryGetValue(record[0], out named)))
             {
                 (row, _names[named]) = (named, record[0]);
             }

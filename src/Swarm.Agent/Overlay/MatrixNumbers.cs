@@ -10,7 +10,8 @@ namespace Swarm.Agent.Overlay;
 /// <param name="delimiter">The character between cells.</param>
 internal sealed partial class MatrixNumbers(char delimiter)
 {
-    private static readonly string[] s_missing = ["", "-", "--", "\u2013", "\u2014", "?", "NA", "N/A", "#N/A", "NaN", "null", "None"];
+    private static readonly string[] s_missing =
+        ["", "-", "--", "\u2013", "\u2014", "?", "NA", "N/A", "#N/A", "NaN", "null", "None"];
 
     private bool _hasDecimalPoint;
     private bool _hasDecimalComma;
@@ -26,7 +27,8 @@ internal sealed partial class MatrixNumbers(char delimiter)
     internal static bool IsMissing(string text) => s_missing.Contains(text, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Whether a cell is a number or missing, and so not a name.</summary>
-    internal static bool IsValue(string text) => IsMissing(text) || new MatrixNumbers(';').TryParse(text, () => "", out _);
+    internal static bool IsValue(string text) =>
+        IsMissing(text) || new MatrixNumbers(';').TryParse(text, () => "", out _);
 
     /// <summary>Parses a cell, which may end in <c>ms</c>.</summary>
     /// <param name="text">The cell.</param>
@@ -51,7 +53,8 @@ internal sealed partial class MatrixNumbers(char delimiter)
         {
             _hasDecimalComma |= number[last] == ',';
             _hasDecimalPoint |= number[last] == '.';
-            number = GroupedWithFraction().IsMatch(number) ? string.Concat(number.Where((c, at) => at >= last || char.IsAsciiDigit(c))) : number;
+            number = GroupedWithFraction().IsMatch(number)
+                ? string.Concat(number.Where((c, at) => at >= last || char.IsAsciiDigit(c))) : number;
         }
 
         return double.TryParse(number.Replace(',', '.'), NumberStyles.Float, CultureInfo.InvariantCulture, out value);

@@ -19,18 +19,23 @@ internal sealed partial class MatrixRecords
         _text = text;
         using StringReader reader = new(text);
         string[] head = [.. Enumerable.Range(0, MaxPreambleLines).Select(_ => reader.ReadLine()).OfType<string>()];
-        string[] lines = [.. head.Where(line => !line.StartsWith('#') && line.Trim().Length > 0).Select(line => Quoted().Replace(line, "_").Trim(' '))];
+        string[] lines = [.. head.Where(line => !line.StartsWith('#') && line.Trim().Length > 0)
+            .Select(line => Quoted().Replace(line, "_").Trim(' '))];
 
         // A title may contain any character, but the delimiter is in most lines.
-        Delimiter = head is [var first, ..] && Separator().Match(first) is { Success: true } declared ? declared.Groups[1].Value[0]
-            : s_delimiters.FirstOrDefault(delimiter => 2 * lines.Count(line => line.Contains(delimiter)) >= lines.Length, ' ');
+        Delimiter = head is [var first, ..] && Separator().Match(first) is { Success: true } declared
+            ? declared.Groups[1].Value[0]
+            : s_delimiters.FirstOrDefault(
+                delimiter => 2 * lines.Count(line => line.Contains(delimiter)) >= lines.Length, ' ');
     }
 
     /// <summary>The character between cells; a space if no other is found.</summary>
     internal char Delimiter { get; }
 
     /// <summary>The rows that have more than one cell, or whose only cell names a site.</summary>
-    /// <param name="isSite">Whether a text is the name of a column; asked only after the header has been returned.</param>
+    /// <param name="isSite">
+    /// Whether a text is the name of a column; asked only after the header has been returned.
+    /// </param>
     internal IEnumerable<string[]> Read(Func<string, bool> isSite)
     {
         CsvConfiguration configuration = new(CultureInfo.InvariantCulture)
@@ -45,7 +50,8 @@ internal sealed partial class MatrixRecords
         using CsvParser parser = new(reader, configuration);
         while (parser.Read())
         {
-            string[] cells = [.. parser.Record!.Select(cell => cell.Trim().Trim('\u200B')).Where(cell => Delimiter != ' ' || cell.Length > 0)];
+            string[] cells = [.. parser.Record!.Select(cell => cell.Trim().Trim('\u200B'))
+                .Where(cell => Delimiter != ' ' || cell.Length > 0)];
             if (cells.Count(cell => cell.Length > 0) > 1 || (cells.Length > 1 && isSite(cells[0])))
             {
                 yield return cells;

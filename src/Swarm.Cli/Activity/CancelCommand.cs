@@ -19,7 +19,8 @@ internal static class CancelCommand
             {
                 activity, reason,
             },
-            parsed => new Options(ActivitySelector.Parse(parsed.GetRequiredValue(activity)), parsed.GetValue(reason) ?? ""),
+            parsed => new Options(
+                ActivitySelector.Parse(parsed.GetRequiredValue(activity)), parsed.GetValue(reason) ?? ""),
             RunAsync);
     }
 

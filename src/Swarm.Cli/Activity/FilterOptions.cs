@@ -14,8 +14,10 @@ internal sealed class FilterOptions
     };
 
     private readonly Option<bool> _failed = new("--failed") { Description = "The same as --state failed" };
-    private readonly Option<string?> _agent = new("--on") { Description = "Only those that ran or run on this agent", HelpName = "AGENT" };
-    private readonly Option<string?> _name = new("--name") { Description = "Only those whose name matches, with * and ?", HelpName = "PATTERN" };
+    private readonly Option<string?> _agent =
+        new("--on") { Description = "Only those that ran or run on this agent", HelpName = "AGENT" };
+    private readonly Option<string?> _name =
+        new("--name") { Description = "Only those whose name matches, with * and ?", HelpName = "PATTERN" };
 
     /// <summary>Adds them to a command.</summary>
     internal void AddTo(Command command)
@@ -32,7 +34,8 @@ internal sealed class FilterOptions
     {
         States =
         [
-            .. (parsed.GetValue(_states) ?? []).SelectMany(list => list.Split(',', StringSplitOptions.TrimEntries)).Select(StateOf),
+            .. (parsed.GetValue(_states) ?? []).SelectMany(list => list.Split(',', StringSplitOptions.TrimEntries))
+            .Select(StateOf),
             .. parsed.GetValue(_failed) ? [ActivityState.Failed] : Array.Empty<ActivityState>(),
         ],
         Agent = parsed.GetValue(_agent) ?? "",

@@ -30,7 +30,8 @@ internal static class ListCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
-        List<ActivitySummary> activities = await client.ListActivitiesAsync(options.Campaign, options.Filter, cancellationToken)
+        List<ActivitySummary> activities =
+            await client.ListActivitiesAsync(options.Campaign, options.Filter, cancellationToken)
             .Take(options.Limit > 0 ? options.Limit : CampaignGraph.MaxActivities).ToListAsync(cancellationToken);
         context.Output.Write(Report.OfList(CampaignReports.Rows(activities)));
         return ExitCode.Done;

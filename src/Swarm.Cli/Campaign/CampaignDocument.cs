@@ -48,7 +48,8 @@ internal static class CampaignDocument
         }
         catch (FormatException unusable)
         {
-            throw new FormatException($"'{file.Name}' {unusable.Message}. Name a WfFormat instance in plain JSON.", unusable);
+            throw new FormatException(
+                $"'{file.Name}' {unusable.Message}. Name a WfFormat instance in plain JSON.", unusable);
         }
     }
 }

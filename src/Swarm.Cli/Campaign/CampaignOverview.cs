@@ -39,14 +39,17 @@ internal sealed partial class CampaignOverview(SwarmClient client, CommandContex
         else
         {
             IReadOnlyList<ActivitySummary> all = report.Activities.Count == summary.Activities ? report.Activities
-                : summary.Activities <= MaxFetched ? await ListAsync(id, new ActivityFilter(), MaxFetched, cancellationToken)
+                : summary.Activities <= MaxFetched
+                ? await ListAsync(id, new ActivityFilter(), MaxFetched, cancellationToken)
                 : [];
-            overview.Table("", "", Groups(all)).Lines("", "", [$"each activity: swarm activity list {id}{context.AgentFlag}"], Tone.Faint);
+            overview.Table("", "", Groups(all))
+                .Lines("", "", [$"each activity: swarm activity list {id}{context.AgentFlag}"], Tone.Faint);
         }
 
         IReadOnlyList<ActivitySummary> failed = [.. report.Activities.Where(one => one.State == ActivityState.Failed)];
         if (failed.Count < summary.Failed
-            && await ListAsync(id, new ActivityFilter { States = [ActivityState.Failed] }, MaxFetched, cancellationToken)
+            && await ListAsync(
+                id, new ActivityFilter { States = [ActivityState.Failed] }, MaxFetched, cancellationToken)
                 is { Count: > 0 } more)
         {
             failed = more;
@@ -64,24 +67,30 @@ internal sealed partial class CampaignOverview(SwarmClient client, CommandContex
         }
 
         bool hasResults = SuggestsFetch && summary.Completed > 0 && (report.Published.Count > 0
-            || (await ListAsync(id, new ActivityFilter { Outputs = OutputScope.Final }, 1, cancellationToken)).Count > 0);
-        return overview.Lines("", "fetch the results", hasResults ? [$"swarm data get {id} results{context.AgentFlag}"] : []);
+            || (await ListAsync(id, new ActivityFilter { Outputs = OutputScope.Final }, 1, cancellationToken))
+                .Count > 0);
+        return overview.Lines(
+            "", "fetch the results", hasResults ? [$"swarm data get {id} results{context.AgentFlag}"] : []);
     }
 
     /// <summary>One row for each series of names, such as <c>align-*</c>.</summary>
     internal static Grid Groups(IReadOnlyList<ActivitySummary> activities)
     {
         IGrouping<string, ActivitySummary>[] groups = [.. activities.GroupBy(one => Suffix().Replace(one.Name, "*"))];
-        string[] shown = [.. groups.OrderByDescending(group => group.Count()).Take(MaxGroups).Select(group => group.Key)];
+        string[] shown =
+            [.. groups.OrderByDescending(group => group.Count()).Take(MaxGroups).Select(group => group.Key)];
         return Grid.Of(
-            groups.SelectMany(group => group.Select(one => (Key: shown.Contains(group.Key) ? group.Key : "(others)", One: one)))
+            groups.SelectMany(
+                group => group.Select(one => (Key: shown.Contains(group.Key) ? group.Key : "(others)", One: one)))
                 .GroupBy(row => row.Key, row => row.One),
-            new Column<IGrouping<string, ActivitySummary>>("", "activities", g => Cell.Of(g.Count() == 1 ? g.First().Name : g.Key)),
+            new Column<IGrouping<string, ActivitySummary>>(
+                "", "activities", g => Cell.Of(g.Count() == 1 ? g.First().Name : g.Key)),
             new("", "count", g => Cell.Of(g.Count()), IsNumber: true),
             new("", "done", g => Cell.Count(g.Count(one => one.State == ActivityState.Completed)), IsNumber: true),
             new("", "reused", g => Cell.Count(g.Count(one => one.IsReused)), IsNumber: true),
             new("", "failed", g => Cell.Count(g.Count(one => one.State == ActivityState.Failed)), IsNumber: true),
-            new("", "not run", g => Cell.Count(g.Count(one => one.State is ActivityState.Skipped or ActivityState.Canceled)), IsNumber: true),
+            new("", "not run", g => Cell.Count(
+                g.Count(one => one.State is ActivityState.Skipped or ActivityState.Canceled)), IsNumber: true),
             new("", "staged", g => Cell.Bytes(g.Sum(one => one.StagedBytes)), IsNumber: true),
             new("", "ran in all", g => Cell.Of(TimeSpan.FromTicks(g.Sum(one => one.Ran.Ticks))), IsNumber: true),
             new("", "longest", g => Cell.Of(g.Max(one => one.Ran)), IsNumber: true));
@@ -105,7 +114,8 @@ internal sealed partial class CampaignOverview(SwarmClient client, CommandContex
     {
         try
         {
-            return await client.ListActivitiesAsync(campaign, filter, cancellationToken).Take(limit).ToListAsync(cancellationToken);
+            return await client.ListActivitiesAsync(campaign, filter, cancellationToken).Take(limit)
+                .ToListAsync(cancellationToken);
         }
         catch (SwarmException refusal) when (refusal.Code is ErrorCode.PeerRefused or ErrorCode.NotAllowed)
         {

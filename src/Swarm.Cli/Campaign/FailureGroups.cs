@@ -66,7 +66,8 @@ internal sealed partial class FailureGroups(string campaign, string agentFlag)
         IEnumerable<string> message = CampaignReports.LinesOf(activity.Message)
             .Select((line, index) => index == 0 || Workspace().IsMatch("\n" + line) ? line : "  " + line);
         string selector = ShellWords.Quote($"{campaign}/{Printable.Of(activity.Name, 200)}");
-        return activity.Agent.Length == 0 ? [.. message] : [.. message, $"all output: swarm activity logs {selector}{agentFlag}"];
+        return activity.Agent.Length == 0 ? [.. message]
+            : [.. message, $"all output: swarm activity logs {selector}{agentFlag}"];
     }
 
     [GeneratedRegex(@"\p{L}+|[0-9]+")]

@@ -9,7 +9,9 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary><c>swarm campaign logs</c>: the output of a campaign's programs, each line with its activity's name.</summary>
+/// <summary>
+/// <c>swarm campaign logs</c>: the output of a campaign's programs, each line with its activity's name.
+/// </summary>
 internal sealed class LogsCommand(SwarmClient client, CommandContext context)
 {
     private const int MaxFollowed = 32;
@@ -35,7 +37,8 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
         return binder.Bind(
             command,
             parsed => new Options(
-                parsed.GetRequiredValue(campaign), filter.Read(parsed), parsed.GetValue(follow), parsed.GetValue(lines)),
+                parsed.GetRequiredValue(campaign), filter.Read(parsed), parsed.GetValue(follow),
+                parsed.GetValue(lines)),
             Readership.Needed<Options>(RunAsync));
     }
 
@@ -46,7 +49,8 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
         string id = await client.IdOfAsync(options.Campaign, cancellationToken);
         LogsCommand logs = new(client, context);
         await Parallel.ForEachAsync(
-            options.Follow ? logs.AttemptsAsync(id, options, cancellationToken) : logs.LatestAsync(id, options, cancellationToken),
+            options.Follow ? logs.AttemptsAsync(id, options, cancellationToken)
+                : logs.LatestAsync(id, options, cancellationToken),
             new ParallelOptions { MaxDegreeOfParallelism = options.Follow ? MaxFollowed : 1, CancellationToken = cancellationToken },
             logs.PrintAsync);
         return logs._isIncomplete ? ExitCode.NotFound : ExitCode.Done;
@@ -67,7 +71,8 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
             .Where(change => change is { Activity: { } name, Agent.Length: > 0, Cost.IsReused: false }
                 && (states.Contains(change.State) || (filter.States.Count == 0 && change.Cost.RunMicros > 0))
                 && (filter.Agent.Length == 0 || change.Agent == filter.Agent)
-                && (filter.Name.Length == 0 || FileSystemName.MatchesSimpleExpression(filter.Name, name, ignoreCase: false)))
+                && (filter.Name.Length == 0
+                    || FileSystemName.MatchesSimpleExpression(filter.Name, name, ignoreCase: false)))
             .Select(change => new LogQuery(id, change.Activity!, change.Attempt, true, options.Lines))
             .Distinct();
     }
@@ -83,7 +88,8 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
                 foreach (byte next in piece.Content.Span)
                 {
                     line.Add(next);
-                    if (next == '\n' || (line.Count >= MaxLineLength && (next < 0x80 || line.Count >= 2 * MaxLineLength)))
+                    if (next == '\n'
+                        || (line.Count >= MaxLineLength && (next < 0x80 || line.Count >= 2 * MaxLineLength)))
                     {
                         Flush(query, line, piece.IsError);
                     }
@@ -96,7 +102,8 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
             lock (_output)
             {
                 _isIncomplete = true;
-                context.Terminal.Say($"The log of '{Printable.Of(query.Activity, 60)}' is not available: {lost.Message}");
+                context.Terminal.Say(
+                    $"The log of '{Printable.Of(query.Activity, 60)}' is not available: {lost.Message}");
             }
         }
 

@@ -48,7 +48,8 @@ internal static class PlanCommand
         IReadOnlyList<AgentAddress> agents = context.HasAgent ? context.LocateAll() : [];
         if (CampaignDocument.Is(options.File))
         {
-            Sdk.Campaign campaign = await CampaignDocument.ReadAsync(options.File, options.Replay, context, cancellationToken);
+            Sdk.Campaign campaign =
+                await CampaignDocument.ReadAsync(options.File, options.Replay, context, cancellationToken);
             FrozenCampaign frozen = await campaign.FreezeAsync(cancellationToken);
             return await WriteAsync(frozen.Graph.Name, frozen.Bytes, agents, context, cancellationToken);
         }

@@ -81,7 +81,8 @@ internal static class ProgressBoard
     private static Table Rows(IReadOnlyList<ActivityPicture> shown, DateTimeOffset now) => SpectreTable.Of(Grid.Of(
         shown,
         new Column<ActivityPicture>("activity", "activity", a => Cell.Of(a.Name)),
-        new("state", "state", a => CampaignReports.StateOf(a.State, a.State == ActivityState.Completed && a.Cost.IsReused)),
+        new("state", "state", a =>
+            CampaignReports.StateOf(a.State, a.State == ActivityState.Completed && a.Cost.IsReused)),
         new("agent", "agent", a => Cell.Of(a.Agent)),
         new("attempts", "attempts", a => Cell.Count(a.Attempt), IsNumber: true),
         new("waited", "waited", a => Cell.Of(a.Waited), IsNumber: true),
@@ -90,7 +91,8 @@ internal static class ProgressBoard
         new("why", shown.Any(a => a.State == ActivityState.Failed) ? "why" : "", ReasonOf)).ForPeople());
 
     private static Cell ReasonOf(ActivityPicture activity) => Cell.Of(
-        activity.State == ActivityState.Failed ? Printable.Of(Sdk.CampaignEvent.Headline(activity.Message), MaxReason) : "",
+        activity.State == ActivityState.Failed
+            ? Printable.Of(Sdk.CampaignEvent.Headline(activity.Message), MaxReason) : "",
         Tone.Bad);
 
     private static Color ColorOf(ActivityState state) => state switch

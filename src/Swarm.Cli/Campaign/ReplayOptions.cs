@@ -35,7 +35,8 @@ internal sealed class ReplayOptions
         };
         scale.Validators.Add(result =>
         {
-            if (result.Tokens is [var token] && !(double.TryParse(token.Value, out double value) && value is >= 0 and <= 1e6 && !token.Value.Contains(',')))
+            if (result.Tokens is [var token] && !(double.TryParse(token.Value, out double value)
+                && value is >= 0 and <= 1e6 && !token.Value.Contains(',')))
             {
                 result.AddError($"{name} is a number from 0 to 1000000, such as 0.01.");
             }

@@ -19,7 +19,8 @@ internal static class RetryCommand
             Arity = ArgumentArity.ZeroOrMore,
         };
         return binder.Bind(
-            new Command("retry", "Run failed, canceled and skipped activities again, with the files as submitted") { campaign, activities },
+            new Command(
+                "retry", "Run failed, canceled and skipped activities again, with the files as submitted") { campaign, activities },
             parsed => new Options(parsed.GetRequiredValue(campaign), parsed.GetValue(activities) ?? []),
             RunAsync);
     }

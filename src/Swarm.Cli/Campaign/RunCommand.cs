@@ -95,7 +95,8 @@ internal static class RunCommand
     private static Options Checked(Options options) => options switch
     {
         { Resume: not null, NoReuse: true } =>
-            throw new FormatException("--resume reuses earlier results and --no-reuse forbids that. Leave one of them out."),
+            throw new FormatException(
+                "--resume reuses earlier results and --no-reuse forbids that. Leave one of them out."),
         { IsDetached: true, Results: not null } => throw new FormatException(
             "--detach does not wait for results. Leave out --results, and later run 'swarm data get CAMPAIGN DIR'."),
         { IsDetached: true, CancelOnExit: true } =>

@@ -114,7 +114,8 @@ internal sealed class AgentSettings
             }
             else if (setting.Value is not null)
             {
-                _problems.Add($"{setting.Place}: '{key}' is a section; write its settings indented on the lines below it");
+                _problems.Add(
+                    $"{setting.Place}: '{key}' is a section; write its settings indented on the lines below it");
             }
             else if (i + 1 < written.Count && $"{setting.Key}:{written[i + 1].Key.Split(':')[^1]}" is var member
                 && (_known.Find(member) is not null || _known.IsList(member)))
@@ -160,7 +161,8 @@ internal sealed class AgentSettings
         {
             if (_settings.Count == YamlLimits.MaxNodes)
             {
-                throw new HostUnfitException($"{setting.Place}: there are more than {YamlLimits.MaxNodes} settings. Shorten the lists.");
+                throw new HostUnfitException(
+                    $"{setting.Place}: there are more than {YamlLimits.MaxNodes} settings. Shorten the lists.");
             }
 
             if (_known.Find(setting.Key) is { } known)

@@ -56,7 +56,8 @@ internal sealed class KnownKeys
     {
         string[] words = Plain(key).Split(':');
         return _normalized
-            .Where(one => one.Parts.Length >= words.Length && one.Parts[0] == words[0] && one.Parts.Zip(words).All(IsMet))
+            .Where(one =>
+                one.Parts.Length >= words.Length && one.Parts[0] == words[0] && one.Parts.Zip(words).All(IsMet))
             .Select(one => (one.Pattern, one.Parts.ElementAtOrDefault(words.Length)));
     }
 

@@ -4,7 +4,9 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Configuration;
 
-/// <summary>Expands <c>~</c>, <c>$VAR</c> and <c>${VAR}</c> in a configured path. <c>$$</c> is a literal dollar.</summary>
+/// <summary>
+/// Expands <c>~</c>, <c>$VAR</c> and <c>${VAR}</c> in a configured path. <c>$$</c> is a literal dollar.
+/// </summary>
 internal static partial class PathTemplate
 {
     // The last name of a key that holds a path, unless it ends in File, Root or Roots.
@@ -25,23 +27,27 @@ internal static partial class PathTemplate
     internal static string Expand(string template, Func<string, string?> variable) => string.Concat(
         Parts(template).Select(part => !part.IsVariable ? part.Text
             : variable(part.Text) is { Length: > 0 } value ? value
-            : throw new FormatException($"the variable {Printable.Of(part.Text, 60)} is not set; set it, or write $$ for a dollar sign")));
+            : throw new FormatException(
+                $"the variable {Printable.Of(part.Text, 60)} is not set; set it, or write $$ for a dollar sign")));
 
     /// <summary>A word that a POSIX shell on another host expands in the same way.</summary>
     /// <exception cref="FormatException">The template is malformed.</exception>
     internal static string ForShell(string template) =>
-        string.Concat(Parts(template).Select(part => part.IsVariable ? $"\"${{{part.Text}:?}}\"" : ShellWords.Quote(part.Text)));
+        string.Concat(
+            Parts(template).Select(part => part.IsVariable ? $"\"${{{part.Text}:?}}\"" : ShellWords.Quote(part.Text)));
 
     private static IEnumerable<(bool IsVariable, string Text)> Parts(string template) =>
         Part().Matches(template).Select(match => match.Value switch
         {
             "~" when match.Index == 0 => (true, "HOME"),
-            ['~', ..] when match.Index == 0 => throw new FormatException("'~USER' is not expanded; write the full path"),
+            ['~', ..] when match.Index == 0 =>
+                throw new FormatException("'~USER' is not expanded; write the full path"),
             "$$" => (false, "$"),
             "${" => throw new FormatException("only ${NAME} is expanded, without defaults; write $$ for a dollar sign"),
             _ => match.Groups["name"].Success ? (true, match.Groups["name"].Value) : (false, match.Value),
         });
 
-    [GeneratedRegex(@"^~[^/]*|\$\$|\$\{(?<name>[A-Za-z_][A-Za-z0-9_]*)\}|\$(?<name>[A-Za-z_][A-Za-z0-9_]*)|\$\{?|[^$]+")]
+    [GeneratedRegex(
+        @"^~[^/]*|\$\$|\$\{(?<name>[A-Za-z_][A-Za-z0-9_]*)\}|\$(?<name>[A-Za-z_][A-Za-z0-9_]*)|\$\{?|[^$]+")]
     private static partial Regex Part();
 }

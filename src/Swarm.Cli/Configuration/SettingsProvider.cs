@@ -21,7 +21,8 @@ internal sealed class SettingsProvider : ConfigurationProvider, IConfigurationSo
 
     /// <summary>The unexpanded form of a path in a configuration; null if it was not expanded.</summary>
     internal static string? TemplateOf(IConfiguration configuration, string key) =>
-        (configuration as IConfigurationRoot)?.Providers.OfType<SettingsProvider>().LastOrDefault()?._templates.GetValueOrDefault(key);
+        (configuration as IConfigurationRoot)?.Providers.OfType<SettingsProvider>()
+            .LastOrDefault()?._templates.GetValueOrDefault(key);
 
     /// <inheritdoc/>
     public IConfigurationProvider Build(IConfigurationBuilder builder) => this;

@@ -50,7 +50,8 @@ internal sealed class SettingsSchema
         }
 
         JsonObject properties = [];
-        foreach (PropertyInfo property in type.GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(one => one.SetMethod is not null))
+        foreach (PropertyInfo property in type.GetProperties(BindingFlags.Public | BindingFlags.Instance)
+            .Where(one => one.SetMethod is not null))
         {
             JsonObject member = Describe(property.PropertyType);
             member.Insert(0, "description", SummaryOf(property));
@@ -72,13 +73,16 @@ internal sealed class SettingsSchema
         if (!_documentation.TryGetValue(owner.Assembly, out ILookup<string?, XElement>? members))
         {
             string file = Path.ChangeExtension(owner.Assembly.Location, ".xml");
-            _documentation[owner.Assembly] = members = (File.Exists(file) ? XDocument.Load(file).Descendants("member") : [])
+            _documentation[owner.Assembly] = members =
+                (File.Exists(file) ? XDocument.Load(file).Descendants("member") : [])
                 .ToLookup(member => member.Attribute("name")?.Value);
         }
 
-        string text = string.Concat(members[$"P:{owner.FullName}.{property.Name}"].Elements("summary").Nodes().Select(node => node switch
+        string text = string.Concat(
+            members[$"P:{owner.FullName}.{property.Name}"].Elements("summary").Nodes().Select(node => node switch
         {
-            XElement reference when reference.Attribute("cref") is { } target => KnownKeys.YamlOf(target.Value.Split('.')[^1]),
+            XElement reference when reference.Attribute("cref") is { } target =>
+                KnownKeys.YamlOf(target.Value.Split('.')[^1]),
             XElement other => other.Value,
             XText plain => plain.Value,
             _ => "",

@@ -36,9 +36,11 @@ internal static partial class SpanText
     }
 
     private static TimeSpan? Sum(decimal seconds) =>
-        seconds < long.MaxValue / TimeSpan.TicksPerSecond ? TimeSpan.FromTicks((long)(seconds * TimeSpan.TicksPerSecond)) : null;
+        seconds < long.MaxValue / TimeSpan.TicksPerSecond
+            ? TimeSpan.FromTicks((long)(seconds * TimeSpan.TicksPerSecond)) : null;
 
-    private static decimal Number(string digits) => digits.Length == 0 ? 0 : decimal.Parse(digits, CultureInfo.InvariantCulture);
+    private static decimal Number(string digits) =>
+        digits.Length == 0 ? 0 : decimal.Parse(digits, CultureInfo.InvariantCulture);
 
     private static decimal SecondsOf(string unit) => unit switch
     {

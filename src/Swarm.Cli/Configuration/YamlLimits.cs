@@ -43,7 +43,8 @@ internal static class YamlLimits
                     break;
                 case SequenceEnd or MappingEnd:
                     var before = open.Pop();
-                    anchors[before.Anchor] = (nodes - before.Nodes, characters - before.Characters, deepest - open.Count);
+                    anchors[before.Anchor] =
+                        (nodes - before.Nodes, characters - before.Characters, deepest - open.Count);
                     deepest = Math.Max(deepest, before.Deepest);
                     break;
                 case AnchorAlias alias:
@@ -58,7 +59,8 @@ internal static class YamlLimits
 
             string? excess = deepest > MaxDepth ? $"is nested more than {MaxDepth} levels deep"
                 : nodes > MaxNodes ? $"has more than {MaxNodes} keys and values, with its aliases expanded"
-                : characters > MaxCharacters ? $"has more than {MaxCharacters >> 20} MiB of text, with its aliases expanded"
+                : characters > MaxCharacters
+                ? $"has more than {MaxCharacters >> 20} MiB of text, with its aliases expanded"
                 : null;
             if (excess is not null)
             {

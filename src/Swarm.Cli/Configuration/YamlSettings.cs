@@ -61,7 +61,8 @@ internal sealed class YamlSettings(string file)
         {
             // The parser gives no position for a list that is not closed.
             throw new HostUnfitException(
-                YamlTypos.Explain(file, text, long.MaxValue) ?? $"{file}: invalid YAML: a list or a quote is not closed.",
+                YamlTypos.Explain(file, text, long.MaxValue)
+                    ?? $"{file}: invalid YAML: a list or a quote is not closed.",
                 lost);
         }
 
@@ -94,7 +95,8 @@ internal sealed class YamlSettings(string file)
                     if (word != "<<" && value is YamlScalarNode written)
                     {
                         // An empty value has the position of whatever follows it.
-                        _settings.Add(new Setting(Join(key, word), ValueOf(written), SettingSource.File, PlaceOf(name)));
+                        _settings.Add(
+                            new Setting(Join(key, word), ValueOf(written), SettingSource.File, PlaceOf(name)));
                     }
                     else
                     {

@@ -2,15 +2,20 @@ using System.Text.RegularExpressions;
 
 namespace Swarm.Cli.Configuration;
 
-/// <summary>Names the line and cause of common typing errors, which the YAML parser reports later or not at all.</summary>
+/// <summary>
+/// Names the line and cause of common typing errors, which the YAML parser reports later or not at all.
+/// </summary>
 internal static partial class YamlTypos
 {
-    /// <summary>Refuses characters from a word processor or web page that would become part of a key or value.</summary>
+    /// <summary>
+    /// Refuses characters from a word processor or web page that would become part of a key or value.
+    /// </summary>
     /// <exception cref="HostUnfitException">There is one.</exception>
     internal static void RefuseInvisible(string file, string text)
     {
         if (First(file, text, long.MaxValue, line =>
-            NonBreakingSpace().IsMatch(line) ? "the line has a non-breaking space (U+00A0) where YAML needs a plain one. Retype the spaces"
+            NonBreakingSpace().IsMatch(line)
+                ? "the line has a non-breaking space (U+00A0) where YAML needs a plain one. Retype the spaces"
             : CurlyQuote().IsMatch(line) ? "the value has typographic quotes. Use \" or ', or none"
             : null) is { } problem)
         {

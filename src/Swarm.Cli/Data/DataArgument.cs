@@ -18,6 +18,7 @@ internal static class DataArgument
 
     /// <summary>The campaign, if the reference names a whole one; otherwise null.</summary>
     internal static string? CampaignOf(string reference) =>
-        reference.TrimEnd('/') is { Length: > 0 } name && !name.Contains('/') && !reference.Contains("://", StringComparison.Ordinal)
+        reference.TrimEnd('/') is { Length: > 0 } name && !name.Contains('/')
+            && !reference.Contains("://", StringComparison.Ordinal)
         && !Model.Digest.TryParse(name, out _) ? name : null;
 }

@@ -24,7 +24,8 @@ internal static class ListCommand
         Option<bool> all = DataArgument.All();
         return binder.Bind(
             new Command("ls", "List the outputs of a campaign or an activity") { reference, all },
-            parsed => new Options(parsed.GetRequiredValue(reference), parsed.GetValue(all) ? OutputScope.All : OutputScope.Final),
+            parsed => new Options(
+                parsed.GetRequiredValue(reference), parsed.GetValue(all) ? OutputScope.All : OutputScope.Final),
             RunAsync);
     }
 
@@ -33,7 +34,8 @@ internal static class ListCommand
     {
         if (options.Reference.Contains("://", StringComparison.Ordinal) || Digest.TryParse(options.Reference, out _))
         {
-            throw new FormatException("'swarm data ls' lists the outputs of campaigns. For other data use 'swarm data locate'.");
+            throw new FormatException(
+                "'swarm data ls' lists the outputs of campaigns. For other data use 'swarm data locate'.");
         }
 
         using SwarmClient client = context.Connect();

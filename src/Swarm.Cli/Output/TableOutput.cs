@@ -98,7 +98,8 @@ internal sealed class TableOutput(Terminal terminal) : IOutput
         && WidthsOf(grid).Sum(width => width + 3) + 1 > terminal.Console.Profile.Width;
 
     private static int[] WidthsOf(Grid grid) =>
-        [.. grid.Heads.Select((head, i) => grid.Rows.Select(row => row[i].Text.Length).Append(head.Title.Length).Max())];
+        [.. grid.Heads.Select(
+            (head, i) => grid.Rows.Select(row => row[i].Text.Length).Append(head.Title.Length).Max())];
 
     private void WritePlain(Grid grid)
     {

@@ -16,7 +16,9 @@ internal static class CampaignResume
     internal static string? Requested =>
         Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } earlier ? earlier : null;
 
-    /// <summary>The campaign with the earlier one's id in it, or with a warning if it is the first of its name.</summary>
+    /// <summary>
+    /// The campaign with the earlier one's id in it, or with a warning if it is the first of its name.
+    /// </summary>
     /// <exception cref="SwarmException">The campaign that was named does not exist.</exception>
     internal static async Task<FrozenCampaign> ApplyAsync(
         FrozenCampaign frozen, string selector, SwarmClient client, CancellationToken cancellationToken)
@@ -32,7 +34,8 @@ internal static class CampaignResume
             : await client.SummaryOfAsync(selector, cancellationToken).ConfigureAwait(false));
         if (earlier is null)
         {
-            string none = $"you have no earlier campaign named '{Printable.Of(graph.Name)}' to resume, so everything runs";
+            string none =
+                $"you have no earlier campaign named '{Printable.Of(graph.Name)}' to resume, so everything runs";
             return frozen with { Warnings = [.. frozen.Warnings, none] };
         }
 
@@ -46,7 +49,8 @@ internal static class CampaignResume
         }
 
         graph = CampaignGraph.Create(
-            graph.Id, graph.Name, graph.Activities, graph.Files, graph.Settings with { ResumeFrom = CampaignId.Parse(id) });
+            graph.Id, graph.Name, graph.Activities, graph.Files,
+            graph.Settings with { ResumeFrom = CampaignId.Parse(id) });
         string[] unfinished = earlier.Id != id || earlier.State.IsFinal() ? []
             : [$"campaign {id} is still running, so its unfinished activities can run twice; 'swarm campaign cancel {id}' stops it"];
         return frozen with

@@ -2,7 +2,9 @@ using System.Collections.Frozen;
 
 namespace Swarm.Sdk.Authoring;
 
-/// <summary>Finds references such as <c>Output["reslt.txt"]</c> that name nothing which their activity declares.</summary>
+/// <summary>
+/// Finds references such as <c>Output["reslt.txt"]</c> that name nothing which their activity declares.
+/// </summary>
 /// <remarks>
 /// A path may leave out the declared folder that holds it, and a declaration does not say whether it is a folder. So a
 /// path is refused only if all declared outputs are of a known file type, or if it is a near miss of one.
@@ -71,6 +73,7 @@ internal static class OutputSpelling
             && Math.Abs(written.Length - declared.Length) <= 2
             && Path.GetExtension(written).Equals(Path.GetExtension(declared), StringComparison.OrdinalIgnoreCase)
             && written.Where(char.IsAsciiDigit).SequenceEqual(declared.Where(char.IsAsciiDigit))
-            && EditDistance.Of(written.ToUpperInvariant(), declared.ToUpperInvariant()) <= (stem > MinStemLength + 1 ? 2 : 1);
+            && EditDistance.Of(
+                written.ToUpperInvariant(), declared.ToUpperInvariant()) <= (stem > MinStemLength + 1 ? 2 : 1);
     }
 }

@@ -45,7 +45,8 @@ internal static partial class UncheckedScripts
         _ => false,
     };
 
-    private static bool IsShell(string? program) => Path.GetFileName(program) is "sh" or "bash" or "dash" or "ksh" or "zsh";
+    private static bool IsShell(string? program) =>
+        Path.GetFileName(program) is "sh" or "bash" or "dash" or "ksh" or "zsh";
 
     private static string WithoutHereDocuments(string script)
     {
@@ -91,7 +92,8 @@ internal static partial class UncheckedScripts
     [GeneratedRegex(@"(&&|\|\|?)[ \t]*\n")]
     private static partial Regex Continuation();
 
-    [GeneratedRegex(@"^((do|then|else)\s+)?((if|elif|while|until|for|case|set|export|echo|printf|trap)\s|(do|then|else|fi|done|\{|\})$|\w+=[^\s(`]*$)|\|\|")]
+    [GeneratedRegex(
+        @"^((do|then|else)\s+)?((if|elif|while|until|for|case|set|export|echo|printf|trap)\s|(do|then|else|fi|done|\{|\})$|\w+=[^\s(`]*$)|\|\|")]
     private static partial Regex Harmless();
 
     [GeneratedRegex(@"^(else|elif|fi|esac|\})(\s|$)")]

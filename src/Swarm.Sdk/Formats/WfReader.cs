@@ -81,12 +81,13 @@ internal sealed class WfReader(DocumentFindings findings)
         return ReadRun(workflow, tasks.Complete(instance, workflow.Node));
     }
 
-    // Nextflow's instances give all tasks of a process its name, also in parents and children. There a task is its id, a
-    // file is its path and name, and the files give the dependencies.
+    // Nextflow's instances give all tasks of a process its name, also in parents and children. There a task is its id,
+    // a file is its path and name, and the files give the dependencies.
     private static bool IsById(DocumentObject[] tasks, WfInstance instance)
     {
         int Distinct(string key) => tasks.Select(task => task.Take(key))
-            .Where(value => value is { Kind: JsonValueKind.String, Text.Length: > 0 }).DistinctBy(value => value!.Text).Count();
+            .Where(value => value is { Kind: JsonValueKind.String, Text.Length: > 0 }).DistinctBy(value => value!.Text)
+            .Count();
 
         return Distinct("id") == tasks.Length && (Distinct("name") < tasks.Length
             || "Nextflow".Equals(instance.RuntimeSystem, StringComparison.OrdinalIgnoreCase));
@@ -158,7 +159,8 @@ internal sealed class WfReader(DocumentFindings findings)
         }
 
         // Nextflow lists a file once for each channel that emits it, and also when a task passes an input on.
-        tasks.AddFiles(name, inputs, isById ? outputs.ExceptBy(inputs.Select(input => input.Id), output => output.Id) : outputs);
+        tasks.AddFiles(
+            name, inputs, isById ? outputs.ExceptBy(inputs.Select(input => input.Id), output => output.Id) : outputs);
     }
 
     private WfTask ReadExecution(DocumentObject one, WfTask task)

@@ -133,7 +133,8 @@ internal sealed class WfTaskTable(DocumentFindings findings)
             string? known = _tasks.ContainsKey(other) ? other : _aliases.GetValueOrDefault(other);
             if (known is null && isOptional)
             {
-                findings.Note(workflow, "parents and children name processes, not tasks; the files give the dependencies");
+                findings.Note(
+                    workflow, "parents and children name processes, not tasks; the files give the dependencies");
             }
             else if (known is null)
             {

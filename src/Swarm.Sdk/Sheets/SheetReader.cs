@@ -41,7 +41,8 @@ internal sealed partial class SheetReader(string name)
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
-            throw Refusal($"does not exist at '{Printable.Of(path, 300)}'", "A relative path starts at the folder of the campaign file");
+            throw Refusal($"does not exist at '{Printable.Of(path, 300)}'",
+                "A relative path starts at the folder of the campaign file");
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
@@ -70,9 +71,11 @@ internal sealed partial class SheetReader(string name)
             && rows.Take(first).All(row => row.Cells is [{ Length: > 0 }, _, ..]) ? first : 0;
         (int headerLine, string[] header) = rows[first];
         header = header[..(Array.FindLastIndex(header, column => column.Length > 0) + 1)];
-        if (header.Where(column => column.Length > 0).CountBy(column => column).FirstOrDefault(one => one.Value > 1).Key is { } twice)
+        if (header.Where(column => column.Length > 0).CountBy(column => column).FirstOrDefault(one => one.Value > 1)
+            .Key is { } twice)
         {
-            throw Refusal($"has the column '{Printable.Of(twice, 60)}' twice in line {headerLine}", "Rename one of them");
+            throw Refusal(
+                $"has the column '{Printable.Of(twice, 60)}' twice in line {headerLine}", "Rename one of them");
         }
 
         rows.RemoveRange(0, first + 1);
@@ -143,7 +146,8 @@ internal sealed partial class SheetReader(string name)
             }
 
             string[] cells = [.. parser.Record!.Select(cell => cell.Trim(s_blanks))];
-            if (rows.Count > 0 && IsComment(parser.RawRecord, rows[0].Cells.Length <= cells.Length) && !parser.RawRecord.AsSpan().TrimEnd().Contains('\n'))
+            if (rows.Count > 0 && IsComment(parser.RawRecord, rows[0].Cells.Length <= cells.Length)
+                && !parser.RawRecord.AsSpan().TrimEnd().Contains('\n'))
             {
                 malformed = null;
             }

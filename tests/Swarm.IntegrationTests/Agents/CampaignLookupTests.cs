@@ -29,7 +29,8 @@ public sealed class CampaignLookupTests
         Assert.NotEqual(0UL, end);
 
         // The broker reports entries that this agent has not read: those of the campaign that follows.
-        Task caughtUp = new ReadBarrier(parts, _ => Task.FromResult(end + 3)).WaitAsync(graph.Id.Text, CancellationToken.None);
+        Task caughtUp = new ReadBarrier(parts, _ => Task.FromResult(end + 3))
+            .WaitAsync(graph.Id.Text, CancellationToken.None);
         await alpha.AskAsync(core => core.Reading.Folded);
         Assert.False(caughtUp.IsCompleted);
         await alpha.RunAsync(graph);
@@ -69,7 +70,8 @@ public sealed class CampaignLookupTests
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         CampaignGraph graph = CampaignGraph.Create(
-            CampaignId.New(), "c", [Orders.Sh("a", "true")], [], new CampaignSettings { ResumeFrom = CampaignId.Parse("gone") });
+            CampaignId.New(), "c", [Orders.Sh("a", "true")], [],
+            new CampaignSettings { ResumeFrom = CampaignId.Parse("gone") });
 
         RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => swarm["alpha"].SubmitAsync(graph));
 
@@ -80,6 +82,7 @@ public sealed class CampaignLookupTests
     private sealed class TimeWithoutLimits : TimeProvider
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, dueTime < TimeSpan.FromSeconds(1) ? dueTime : Timeout.InfiniteTimeSpan, period);
+            base.CreateTimer(
+                callback, state, dueTime < TimeSpan.FromSeconds(1) ? dueTime : Timeout.InfiniteTimeSpan, period);
     }
 }

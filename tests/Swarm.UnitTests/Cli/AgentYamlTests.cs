@@ -38,7 +38,8 @@ public sealed class AgentYamlTests : IDisposable
     {
         Encoding encoding = CodePagesEncodingProvider.Instance.GetEncoding(codePage) ?? Encoding.Unicode;
 
-        Assert.Equal("/data/Müller", Read([.. encoding.GetPreamble(), .. encoding.GetBytes("state: /data/Müller")]).Get("State"));
+        Assert.Equal("/data/Müller",
+            Read([.. encoding.GetPreamble(), .. encoding.GetBytes("state: /data/Müller")]).Get("State"));
     }
 
     [Theory]
@@ -55,7 +56,8 @@ public sealed class AgentYamlTests : IDisposable
     [InlineData("allow:\n- owners: [*all]", ":2: the alias '*all' has no complete anchor")]
     [InlineData("tags: &a [*a]", "has no complete anchor")]
     public void A_mistake_is_named_with_its_line_and_cause(string yaml, string expected) =>
-        Assert.Contains(expected, Assert.Throws<HostUnfitException>(() => Read(yaml)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            expected, Assert.Throws<HostUnfitException>(() => Read(yaml)).Message, StringComparison.Ordinal);
 
     [Fact]
     public void A_key_without_a_value_is_a_warning() => Assert.Equal(
@@ -78,7 +80,8 @@ public sealed class AgentYamlTests : IDisposable
             (Aliases("#,#,#,#"), "more than 20000 keys and values"),
             ($"tags: [{string.Join(',', Enumerable.Repeat('a', 100_000))}]", "more than 20000 keys and values"),
             ($"tags: {string.Join(',', Enumerable.Repeat('a', 30_000))}", "more than 20000 settings"),
-            ($"name: &a {new string('a', 500_000)}\ntags: [{string.Join(',', Enumerable.Repeat("*a", 20))}]", "4 MiB of text"),
+            ($"name: &a {new string('a', 500_000)}\ntags: [{string.Join(',', Enumerable.Repeat("*a", 20))}]",
+                "4 MiB of text"),
             (new string('#', YamlLimits.MaxBytes + 1), "larger than 1 MiB"),
         ];
 
@@ -102,7 +105,8 @@ public sealed class AgentYamlTests : IDisposable
                 RedirectStandardOutput = true,
             })!;
 
-        Assert.StartsWith($"/node/ann/a $b;c {_folder.FullName}/x/swarm-", await shell.StandardOutput.ReadToEndAsync(), StringComparison.Ordinal);
+        Assert.StartsWith($"/node/ann/a $b;c {_folder.FullName}/x/swarm-", await shell.StandardOutput.ReadToEndAsync(),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -112,7 +116,8 @@ public sealed class AgentYamlTests : IDisposable
 
         Assert.Equal(0, await swarm.RunAsync("agent", "schema"));
 
-        Assert.Contains("\"description\": \"How many cores runs may use together.", swarm.Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "\"description\": \"How many cores runs may use together.", swarm.Output, StringComparison.Ordinal);
         Assert.True(
             swarm.Output == await File.ReadAllTextAsync(Path.Combine(SourceTree.Root, "agents", "agent.schema.json")),
             "run: swarm agent schema > agents/agent.schema.json");

@@ -24,14 +24,16 @@ public sealed class CampaignOverviewTests
         {
             Summary = new() { Id = "c1", State = V1.ActivityState.Failed, Activities = 61, Completed = 53, Failed = 8 },
             RootCause = $"'align-s53' failed: {Missing(53)}",
-            Published = { new V1.PublishedOutput { Agent = "hpc", Path = path, File = Swarm.Protocol.ModelCodec.Encode(new OutputFile("p", 1, Digest.Of([]), false)) } },
+            Published =
+                { new V1.PublishedOutput { Agent = "hpc", Path = path, File = Swarm.Protocol.ModelCodec.Encode(new OutputFile("p", 1, Digest.Of([]), false)) } },
             Activities =
             {
                 Enumerable.Range(0, 60).Select(i => Activity(i, $"align-s{i}", i < 53 ? "" : Missing(i))),
                 Activity(60, "plot", "exit code 2; stderr ends:\nno display"),
             },
         };
-        agent.Changes.Add(new V1.CampaignChange { Number = 1, Activity = 60, ActivityName = "plot", State = V1.ActivityState.Failed, Message = agent.Campaign.Activities[60].Message });
+        agent.Changes.Add(
+            new V1.CampaignChange { Number = 1, Activity = 60, ActivityName = "plot", State = V1.ActivityState.Failed, Message = agent.Campaign.Activities[60].Message });
         agent.Changes.Add(new V1.CampaignChange { Number = 2, Activity = -1, State = V1.ActivityState.Failed });
         SwarmLine line = new((AgentLocator.AgentVariable, agent.Socket));
 
@@ -66,7 +68,8 @@ public sealed class CampaignOverviewTests
         terminal.Console.Profile.Width = 80;
         string path = "/data/" + new string('p', 100);
 
-        new TableOutput(terminal).Write(Report.OfList(Grid.Of([path], new Column<string>("path", "path", text => Cell.Of(text)))));
+        new TableOutput(terminal)
+            .Write(Report.OfList(Grid.Of([path], new Column<string>("path", "path", text => Cell.Of(text)))));
 
         Assert.Contains(path, output.ToString(), StringComparison.Ordinal);
     }
@@ -81,7 +84,8 @@ public sealed class CampaignOverviewTests
         picture.Apply(Change("reused", ActivityState.Completed, new RunFigures { IsReused = true }));
         Assert.Null(RemainingTime.Of(picture, s_start));
         picture.Apply(Change("a", ActivityState.Completed, new RunFigures(RunMicros: 10_000_000)));
-        picture.Apply(Change("bad", ActivityState.Failed, RunFigures.None) with { Message = "exit code 3; stderr ends:\nx" });
+        picture.Apply(
+            Change("bad", ActivityState.Failed, RunFigures.None) with { Message = "exit code 3; stderr ends:\nx" });
         using StringWriter output = new();
         Terminal terminal = new(output, TextWriter.Null, isInteractive: true, hasColors: false);
         terminal.Console.Profile.Width = 120;
@@ -90,7 +94,8 @@ public sealed class CampaignOverviewTests
 
         // Two have 6 s left and four wait with 10 s each, on two slots.
         Assert.Equal(TimeSpan.FromSeconds(26), RemainingTime.Of(picture, s_start.AddSeconds(4)));
-        Assert.Contains($"about {Units.Span(TimeSpan.FromSeconds(26))} left", output.ToString(), StringComparison.Ordinal);
+        Assert.Contains(
+            $"about {Units.Span(TimeSpan.FromSeconds(26))} left", output.ToString(), StringComparison.Ordinal);
         Assert.Matches("bad .*Failed.* exit code 3", output.ToString());
         Assert.Contains("Completed (reused)", output.ToString(), StringComparison.Ordinal);
     }

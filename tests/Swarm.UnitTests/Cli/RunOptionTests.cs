@@ -27,7 +27,8 @@ public sealed class RunOptionTests : IDisposable
         Argument<string[]> arguments = ProgramArguments.Create();
         Command command = new("run")
         {
-            arguments, new Option<string>("--agent"), new Option<string>("--id"), new Option<bool>("--dry-run"), ResumeOption.Create(),
+            arguments, new Option<string>("--agent"), new Option<string>("--id"), new Option<bool>("--dry-run"),
+            ResumeOption.Create(),
         };
 
         IReadOnlyList<string> warnings =
@@ -57,7 +58,8 @@ public sealed class RunOptionTests : IDisposable
         await File.WriteAllTextAsync(file, "");
         SwarmLine line = new();
 
-        int code = await line.RunAsync(["campaign", "run", .. words.Split(' ').Select(word => word == "FILE" ? file : word)]);
+        int code = await line.RunAsync(
+            ["campaign", "run", .. words.Split(' ').Select(word => word == "FILE" ? file : word)]);
 
         Assert.Equal(ExitCode.Usage, code);
         Assert.Contains(expected, line.Error, StringComparison.Ordinal);

@@ -40,7 +40,8 @@ public sealed class LatencyFileTests
 
     [Theory]
     [InlineData("# measured, in May\nsite,A,B,C\nA,0,1.5,20\nB,1.5,0,3\nC,20,3,0\n", "A B C")]
-    [InlineData("Report; draft,,,\n,,,\nsite,A,B,C,\nA,0,1.5,20,\nB,1.5,0,3,\nC,20,3,0,\n,,,\nSource: ping,,,\n", "A B C")]
+    [InlineData(
+        "Report; draft,,,\n,,,\nsite,A,B,C,\nA,0,1.5,20,\nB,1.5,0,3,\nC,20,3,0,\n,,,\nSource: ping,,,\n", "A B C")]
     [InlineData("sep=;\nsite;A;B;C\nA;0;1,500;20\nB;1,500;0;3\nC;20;3;0\n", "A B C")]
     [InlineData("site,A,B,C\nC,20,3,0\nA,0,1.5,20\nB,1.5,0,3\n", "A B C")]
     [InlineData("SITE,OSLO,B,C\nOslo,-,1.5 ms,20 ms\nB,1.5 ms,-,3 ms\nC,20 ms,3 ms,-\n", "Oslo B C")]

@@ -153,10 +153,12 @@ public sealed class AuthoringCheckTests
         Assert.Equal([new ConcurrencyLimit("downloads", 5)], spec.Limits);
         Assert.Equal(new RetryPolicy(150, 200, TimeSpan.FromSeconds(3)), spec.RetryPolicy);
         Assert.Equal(["state"], spec.Checkpoint!.Paths);
-        Assert.Equal((TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(9)), (spec.Checkpoint.Interval, spec.Checkpoint.Grace));
+        Assert.Equal(
+            (TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(9)), (spec.Checkpoint.Interval, spec.Checkpoint.Grace));
         Assert.Equal(
             ["resume"],
-            Feature.CampaignControls.Where(feature => !feature.IsUsedByCampaign!(graph)).Select(feature => feature.Name));
+            Feature.CampaignControls.Where(feature => !feature.IsUsedByCampaign!(graph))
+                .Select(feature => feature.Name));
     }
 
     private Task<FrozenCampaign> FreezeAsync() => _campaign.FreezeAsync(CancellationToken.None);
