@@ -318,7 +318,7 @@ public sealed class ResumeTests
     private CampaignRecord Submit(CampaignOwner owner, CampaignRecord? resumes, params ActivitySpec[] activities) =>
         _log.Submit(owner, resumes?.Graph.Id, activities);
 
-    private RunOrder OrderOf(CampaignRecord campaign, int index) =>
+    private static RunOrder OrderOf(CampaignRecord campaign, int index) =>
         campaign.OrderOf(index, campaign.Activities[index].Attempt);
 
     private void Run(

@@ -149,7 +149,7 @@ public sealed class RetryPolicyTests
     private CampaignRecord Submit(ActivitySpec spec, CampaignId? resumes = null) =>
         _log.Submit(CampaignOwner.Local, resumes, [spec]);
 
-    private RunOrder OrderOf(CampaignRecord campaign) =>
+    private static RunOrder OrderOf(CampaignRecord campaign) =>
         campaign.OrderOf(0, campaign.Activities[0].Attempt);
 
     private void Interrupt(CampaignRecord campaign, SavedCheckpoint checkpoint)
