@@ -57,15 +57,16 @@ for word in "$@"; do
 done
 [ ${#words[@]} -gt 0 ] || { sed -n '2,8s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 
-# Debian 12 has no Apptainer, conda, grpcurl or ruff. Who has micromamba gets them for the tests from conda-forge, below the build's
-# output; for others those tests are skipped.
+# Debian 12 lacks these tools. With micromamba they are installed from conda-forge below the build's output; without
+# it their tests are skipped.
 forge=artifacts/tools/conda-forge
-if [ "$list" = no ] && [ "$tests" = yes ] && [ ! -e $forge/complete -o ! -e $forge/bin/ruff ] && command -v micromamba >/dev/null; then
-  echo "Installing apptainer, conda, grpcurl, ruff and mypy from conda-forge (log: artifacts/conda-forge.log)" >&2
+FORGE="apptainer conda grpcurl htcondor mypy parsl ruff seaweedfs"
+if [ "$list" = no ] && [ "$tests" = yes ] && [ "$(cat $forge/complete 2>/dev/null)" != "$FORGE" ] && command -v micromamba >/dev/null; then
+  echo "Installing $FORGE from conda-forge (log: artifacts/conda-forge.log)" >&2
   mkdir -p artifacts
   rm -rf $forge
-  micromamba create -y -p "$PWD/$forge" -c conda-forge --override-channels apptainer conda grpcurl ruff mypy >artifacts/conda-forge.log 2>&1 \
-    && touch $forge/complete \
+  micromamba create -y -p "$PWD/$forge" -c conda-forge --override-channels $FORGE >artifacts/conda-forge.log 2>&1 \
+    && echo "$FORGE" >$forge/complete \
     || { tail -n 5 artifacts/conda-forge.log >&2; echo "install.sh: they are not there, and their tests find none" >&2; }
 fi
 

@@ -21,7 +21,9 @@ public sealed class RequiresToolAttribute : FactAttribute
 
     // These no package of Debian has. Where there is micromamba, scripts/install.sh puts them below the build's output,
     // where these tests are too; elsewhere nobody promises them.
-    private static readonly string[] s_ofForge = ["apptainer", "conda", "grpcurl"];
+    private static readonly string[] s_ofForge =
+        ["apptainer", "conda", "condor_master", "condor_submit", "grpcurl", "parsl-perf", "weed"];
+
     private static readonly string s_own = Path.GetFullPath("../../../tools/conda-forge/bin", AppContext.BaseDirectory);
 
     /// <summary>Why a test that needs these programs is to be skipped; null when it is to run.</summary>
