@@ -285,7 +285,7 @@ public sealed class CoreReading
         {
             yield return campaign.Activities[index].DelayMillis > 0
                 ? $"it failed and is retried in {(rest / 1_000_000) + 1} s"
-                : $"it was handed back {campaign.Activities[index].Releases} times and is tried again in "
+                : $"it was requeued {campaign.Activities[index].Releases} times and is tried again in "
                     + $"{(rest / 1_000_000) + 1} s";
         }
 

@@ -194,7 +194,7 @@ internal static class ScenarioList
         [
             .. Enumerable.Range(0, 4).Select(i => Task($"step{i}", 0.1) with { After = i > 0 ? [$"step{i - 1}"] : [] }),
         ];
-        ActivitySpec limited = Task("step-limited", 0.1) with { Limits = [new ConcurrencyLimit("x", 1)] };
+        ActivitySpec limited = Task("step-limited", 0.1) with { After = ["step3"], Limits = [new("x", 1)] };
         return new(
             "urgent-chain",
             [Agent(1)],
