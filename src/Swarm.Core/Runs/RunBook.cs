@@ -140,7 +140,7 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
     {
         CampaignRecord campaign = fold.Ledger.Find(activity.Campaign)!;
         long expected = fold.History.Expect(campaign.Graph, activity.Index, settings.Capabilities.SpeedPermille);
-        RunOrder order = campaign.OrderOf(activity.Index, attempt, fold.View);
+        RunOrder order = campaign.OrderOf(activity.Index, attempt);
         Run run = new(order, expected) { Since = now, ReportedAt = now };
         _runs[activity] = run;
 
