@@ -1,5 +1,4 @@
 using Swarm.Core.Authorisation;
-using Swarm.Core.Membership;
 using Swarm.Core.Scheduling.Policies;
 
 namespace Swarm.Core.Ledger;
@@ -130,7 +129,7 @@ internal sealed class CampaignRecord
     internal string RerunReason(int index) => IsReused(index) ? "" : Reuse.RerunReason(index);
 
     /// <summary>The order for the open attempt of an activity.</summary>
-    internal RunOrder OrderOf(int index, Attempt attempt, MemberView? view = null)
+    internal RunOrder OrderOf(int index, Attempt attempt)
     {
         SortedDictionary<int, ProducedOutput> inputs = [];
         foreach (int parent in Graph.Parents(index))
