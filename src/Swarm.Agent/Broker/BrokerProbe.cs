@@ -109,8 +109,8 @@ internal sealed class BrokerProbe(BrokerFiles files) : IDisposable
 
     private Uri? MonitorOf(int pid)
     {
-        string path = Path.Combine(files.Ports, $"nats-server_{pid}.ports");
-        return File.Exists(path)
+        // The server names the file after its executable, whatever that is called.
+        return Directory.EnumerateFiles(files.Ports, $"*_{pid}.ports").FirstOrDefault() is { } path
             && JsonNode.Parse(File.ReadAllText(path))?["monitoring"]?[0]?.GetValue<string>() is { } address
             ? new Uri(address)
             : null;

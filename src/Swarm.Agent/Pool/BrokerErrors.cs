@@ -29,6 +29,8 @@ internal static class BrokerErrors
     private const int ClosedByGuard = 10054;
     private const int NotReady = 10008;
     private const int NotEnabled = 10076;
+    private const int DuplicateInProcess = 10158;
+    private const int TooManyRequests = 10167;
     private const int Unavailable = 503;
 
     /// <summary>The outcome of an append that was not acknowledged.</summary>
@@ -51,10 +53,11 @@ internal static class BrokerErrors
             ErrorCode.BrokerUnavailable, $"{what}: the broker does not answer ({error.Message}); try again", error),
     };
 
-    /// <summary>Whether asking again may help: the broker was away, or is just coming up.</summary>
+    /// <summary>Whether asking again may help: the broker is away, starting or overloaded.</summary>
     internal static bool IsPassing(Exception error) => error switch
     {
-        NatsJSApiException refused => refused.Error.ErrCode is NotReady or NotEnabled,
+        NatsJSApiException refused =>
+            refused.Error.ErrCode is NotReady or NotEnabled or DuplicateInProcess or TooManyRequests,
         NatsJSApiNoResponseException or NatsJSPublishNoResponseException => true,
         NatsJSException => false,
         NatsException => true,

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Swarm.Agent;
+using Swarm.Agent.Broker;
 using Swarm.Agent.Execution.Enclosures;
 using Swarm.Agent.Execution.Limits;
 using Swarm.Cli.Output;
@@ -138,6 +139,7 @@ internal sealed class HostChecks(AgentPlace place, CommandContext context)
             : number is null ? Finding.Note("nats-server", $"says '{said.Trim()}', which is no version")
             : System.Version.Parse(number) < s_oldestBroker ? Finding.Wrong(
                 "nats-server", $"{number} is older than {s_oldestBroker}; install a newer one")
+            : BrokerAdvisory.For(number) is { } advisory ? Finding.Note("nats-server", advisory)
             : Finding.Ok("nats-server", number);
     }
 

@@ -168,7 +168,9 @@ public static class WfFormatWriter
         {
             json.WriteStartObject("command");
             WriteText(json, "program", task.Program);
-            WriteTexts(json, "arguments", task.Arguments);
+
+            // The schema allows no empty argument, so one is written as a shell would quote it.
+            WriteTexts(json, "arguments", [.. task.Arguments.Select(word => word.Length == 0 ? "''" : word)]);
             json.WriteEndObject();
         }
 

@@ -43,6 +43,19 @@ public sealed class BrokerProcessTests
     }
 
     [RequiresTool("nats-server", "setsid")]
+    public async Task An_executable_of_another_name_starts()
+    {
+        await using StateFolder state = new();
+        string renamed = Path.Combine(state.Path, "nats-server-2.9");
+        File.Copy(RequiresToolAttribute.Find("nats-server")!, renamed);
+        BrokerProcess broker = await state.BrokerAsync(new BrokerOptions { Executable = renamed });
+
+        await broker.StartAsync(None);
+
+        Assert.True(Until.IsAlive(broker.Pid!.Value));
+    }
+
+    [RequiresTool("nats-server", "setsid")]
     public async Task Many_who_come_at_once_are_let_in_by_telling_it_twice()
     {
         await using StateFolder state = new();

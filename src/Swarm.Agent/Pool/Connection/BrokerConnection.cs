@@ -288,6 +288,11 @@ internal sealed class BrokerConnection : IAsyncDisposable
         _failedAttempts = 0;
         _errors.Take();
         Log.Connected(Logger, Client.ServerInfo?.Name, Client.ServerInfo?.Version);
+        if (BrokerAdvisory.For(Client.ServerInfo?.Version) is { } advisory)
+        {
+            Log.Advisory(Logger, advisory);
+        }
+
         _session.Opened.TrySetResult();
     }
 

@@ -25,4 +25,7 @@ internal static partial class Log
 
     [LoggerMessage(3007, LogLevel.Information, "consumer {Consumer} is made anew after sequence {Sequence}: {Reason}")]
     internal static partial void ConsumerRecreated(ILogger log, string consumer, ulong sequence, string reason);
+
+    [LoggerMessage(3008, LogLevel.Warning, "{Advisory}")]
+    internal static partial void Advisory(ILogger log, string advisory);
 }

@@ -33,6 +33,14 @@ public sealed class WfFormatTests
     }
 
     [Fact]
+    public void An_empty_argument_is_written_as_the_schema_allows()
+    {
+        WfInstance instance = new() { Name = "n", Tasks = [new() { Id = "a", Name = "a", Arguments = ["%s", ""] }] };
+
+        Assert.Equal(["%s", "''"], RoundTrip(instance, WfVersion.V15).Tasks[0].Arguments);
+    }
+
+    [Fact]
     public void Drawn_workflows_of_every_shape_survive_both_versions_and_become_campaigns()
     {
         foreach (string shape in Workflows.Shapes)

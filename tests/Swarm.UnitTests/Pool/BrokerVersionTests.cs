@@ -1,0 +1,33 @@
+using NATS.Client.JetStream;
+using NATS.Client.JetStream.Models;
+using Swarm.Agent.Broker;
+using Swarm.Agent.Pool;
+using Swarm.Core;
+using Xunit;
+
+namespace Swarm.UnitTests.Pool;
+
+/// <summary>What newer releases of nats-server do differently.</summary>
+public sealed class BrokerVersionTests
+{
+    [Theory]
+    [InlineData(429, 10167, true)]
+    [InlineData(409, 10158, true)]
+    [InlineData(400, 10060, false)]
+    public void A_transient_refusal_leaves_an_append_open_to_a_retry(int status, int code, bool isTransient) =>
+        Assert.Equal(
+            isTransient,
+            BrokerErrors.OutcomeOf(new NatsJSApiException(new ApiError { Code = status, ErrCode = code }))
+                is AppendOutcome.Unknown);
+
+    [Theory]
+    [InlineData("2.10.29", false)]
+    [InlineData("2.11.0", true)]
+    [InlineData("2.11.14", true)]
+    [InlineData("2.11.15", false)]
+    [InlineData("2.12.5-RC.1", true)]
+    [InlineData("2.12.6", false)]
+    [InlineData(null, false)]
+    public void Releases_that_bypass_publish_permissions_get_a_warning(string? version, bool warns) =>
+        Assert.Equal(warns, BrokerAdvisory.For(version) is not null);
+}
