@@ -9,7 +9,7 @@ internal sealed class ActivityCheck(ActivitySpec activity, ProblemList problems)
     private const int MaxArgumentsBytes = 1024 * 1024;
     private const int MaxRetries = 1000;
 
-    private static readonly string[] s_written = ["sftp", "rsync", "globus"];
+    private static readonly string[] s_written = ["sftp", "rsync", "globus", "s3"];
 
     /// <summary>Checks the activity; the answer is the activity with its placement settled.</summary>
     internal ActivitySpec Run()

@@ -36,6 +36,10 @@ internal sealed record Feature(string Name, string Description)
             "files for the standard streams",
             activity => (activity.StandardInput ?? activity.StandardOutput ?? activity.StandardError) is not null),
         OfActivity("failure-patterns", "failure patterns", activity => activity.FailurePatterns.Count > 0),
+        OfActivity(
+            "s3-outputs",
+            "outputs to S3",
+            activity => activity.Outputs.Any(output => output is DataRef.Uri { Scheme: "s3" })),
         OfActivity("read-only-inputs", "read-only inputs", activity => activity.Inputs.Any(input => input.IsReadOnly)),
     ];
 

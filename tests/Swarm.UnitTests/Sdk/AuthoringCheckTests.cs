@@ -156,7 +156,7 @@ public sealed class AuthoringCheckTests
         Assert.Equal(
             (TimeSpan.FromMinutes(1), TimeSpan.FromSeconds(9)), (spec.Checkpoint.Interval, spec.Checkpoint.Grace));
         Assert.Equal(
-            ["resume"],
+            ["resume", "s3-outputs"],
             Feature.CampaignControls.Where(feature => !feature.IsUsedByCampaign!(graph))
                 .Select(feature => feature.Name));
     }
