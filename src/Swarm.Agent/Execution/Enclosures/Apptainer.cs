@@ -89,6 +89,7 @@ internal sealed class Apptainer(
             Arguments =
             [
                 .. Command.Skip(1), .. s_exec, scratch, "--bind", $"{Workspace.Root}:{Workspace.Root}:ro",
+                .. GpuDevices.ForApptainer(Workspace.Order.Spec.Resources, Options),
                 .. ExecWords(process.WorkingDirectory), process.FileName, .. process.Arguments,
             ],
             Environment = Hand(process.Environment),
@@ -108,7 +109,8 @@ internal sealed class Apptainer(
             for name in $(env | sed -n 's/^\([A-Za-z_][A-Za-z0-9_]*\)=.*/\1/p'); do
               case $name in {{string.Join('|', OfJobs)}}) eval "export {{Handed}}$name=\"\$$name\"" ;; esac
             done
-            exec {{JobEnclosure.Quote([.. Command, .. s_exec])}} "$scratch" \
+            {{GpuDevices.ScriptForApptainer(Workspace.Order.Spec.Resources, Options)}}
+            exec {{JobEnclosure.Quote([.. Command, .. s_exec])}} "$scratch" $swarm_gpus \
               {{JobEnclosure.Quote(ExecWords(Workspace.WorkingDir))}} "$@"
             """;
         return (script, Hand(environment));
@@ -129,7 +131,6 @@ internal sealed class Apptainer(
     [
         "--containall", "--no-eval", .. Workspace.WorkFolders.SelectMany(folder => new[] { "--bind", folder }),
         .. Mounts.SelectMany(mount => new[] { "--bind", mount }),
-        .. GpuDevices.ForApptainer(Workspace.Order.Spec.Resources, Options),
         "--pwd", workingDirectory, .. Options.ContainerRun, Folder,
     ];
 }

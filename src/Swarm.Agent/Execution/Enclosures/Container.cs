@@ -23,11 +23,16 @@ internal abstract class Container(
     // Those that are the image's own matter.
     private static readonly string[] s_own = ["PATH", "HOME", "USER", "TMPDIR"];
 
+    // Batch systems also name a job's GPUs by these, for HIP, OpenCL and Intel's Level Zero.
+    private static readonly string[] s_jobGpuVariables =
+        ["CUDA_DEVICE_ORDER", "HIP_VISIBLE_DEVICES", "GPU_DEVICE_ORDINAL", "ZE_AFFINITY_MASK"];
+
     /// <summary>What a batch system tells its jobs, and a job its elements.</summary>
     protected IReadOnlyList<string> OfJobs =>
     [
-        "SWARM_ELEMENT", RunEnvironment.JobVariable, "SLURM_*", "LSB_*", "PBS_*", "FLUX_*",
-        .. GpuPool.Variables.Where(name => !workspace.Order.Spec.Environment.ContainsKey(name)),
+        "SWARM_ELEMENT", RunEnvironment.JobVariable, "SLURM_*", "LSB_*", "PBS_*", "FLUX_*", "_CONDOR_*",
+        .. GpuPool.Variables.Concat(s_jobGpuVariables)
+            .Where(name => !workspace.Order.Spec.Environment.ContainsKey(name)),
     ];
 
     /// <summary>The read-only mounts of inputs, as both runtimes describe them.</summary>
@@ -82,7 +87,7 @@ internal abstract class Container(
 
     /// <summary>Takes the image in, unless it is there.</summary>
     /// <returns>Why it cannot be used; null when it can.</returns>
-    internal async ValueTask<string?> PrepareAsync(CancellationToken cancellationToken)
+    internal virtual async ValueTask<string?> PrepareAsync(CancellationToken cancellationToken)
     {
         if (await CheckAsync(cancellationToken) is { } why)
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Swarm.Agent.Execution.Limits;
 using Swarm.Agent.Fabric;
 using Swarm.Plugins;
@@ -13,8 +14,13 @@ internal sealed class Podman(
     private const int Killed = 128 + Libc.SignalKill;
 
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan s_infoLimit = TimeSpan.FromSeconds(30);
+
+    // For each agent's options: whether its podman has the memory controller.
+    private static readonly ConditionalWeakTable<ExecutionOptions, StrongBox<bool>> s_hasController = [];
 
     private int _started;
+    private bool _limitsMemory = true;
 
     /// <inheritdoc/>
     internal override bool IsApart => true;
@@ -25,12 +31,22 @@ internal sealed class Podman(
     private string Tag => $"{ImageIntake.Repository}:{ImageDigest}";
 
     /// <inheritdoc/>
+    internal override async ValueTask<string?> PrepareAsync(CancellationToken cancellationToken)
+    {
+        string? refusal = await base.PrepareAsync(cancellationToken);
+        _limitsMemory = refusal is not null || Workspace.Order.Spec.Resources.MemoryBytes == 0
+            || await HasMemoryControllerAsync(cancellationToken);
+        return refusal;
+    }
+
+    /// <inheritdoc/>
     internal override async ValueTask<ProcessResult> RunAsync(
         ProcessSpec process, Func<ProcessSpec, ValueTask<ProcessResult>> run)
     {
         int number = Interlocked.Increment(ref _started);
         string file = Path.Combine(Workspace.Root, $"keeper-{number}");
-        using Keeper keeper = new(file);
+        bool isWatched = !_limitsMemory && Options.MemoryLimits != MemoryLimits.Off;
+        using Keeper keeper = new(file, isWatched ? Workspace.Order.Spec.Resources.MemoryBytes : 0);
         ProcessResult result = await run(Wrap(process, number, file));
         if (result.End is ProcessEnd.TimedOut or ProcessEnd.Signaled)
         {
@@ -40,6 +56,29 @@ internal sealed class Podman(
 
         ProgramUsage usage = await keeper.EndAsync(Time);
         return Judge(usage == ProgramUsage.None ? result : result with { Usage = usage });
+    }
+
+    // Rootless podman has none with cgroups v1, or with v2 without delegation. It then ignores or refuses --memory.
+    private async ValueTask<bool> HasMemoryControllerAsync(CancellationToken cancellationToken)
+    {
+        if (s_hasController.TryGetValue(Options, out StrongBox<bool>? known))
+        {
+            return known.Value;
+        }
+
+        ProcessResult info = await CallAsync(
+            Command[0],
+            [.. Command.Skip(1), "info", "--format", "{{.Host.CgroupControllers}}"],
+            s_infoLimit,
+            cancellationToken);
+        if (info is not { End: ProcessEnd.Exited, ExitCode: 0 } || !info.OutputTail.StartsWith('['))
+        {
+            return true;
+        }
+
+        bool hasMemory = info.OutputTail.Contains("memory", StringComparison.Ordinal);
+        s_hasController.AddOrUpdate(Options, new StrongBox<bool>(hasMemory));
+        return hasMemory;
     }
 
     private ProcessSpec Wrap(ProcessSpec process, int number, string keeper)
@@ -52,6 +91,7 @@ internal sealed class Podman(
             [
                 .. Command.Skip(1), "run", "--rm", "--name", Name(number), "--conmon-pidfile", keeper,
                 "--volume", $"{Workspace.Root}:{Workspace.Root}:ro",
+                .. GpuDevices.ForPodman(Workspace.Order.Spec.Resources, Options),
                 .. RunWords(variables, process.WorkingDirectory, Workspace.WorkFolders),
                 process.FileName, .. process.Arguments,
             ],
@@ -85,9 +125,10 @@ internal sealed class Podman(
               exit 143
             }
             trap 'end >/dev/null 2>&1' TERM INT
+            {{GpuDevices.ScriptForPodman(Workspace.Order.Spec.Resources, Options)}}
             # A background command would read /dev/null.
             exec 3<&0
-            {{podman}} run --rm --name "$name" --conmon-pidfile "$swarm_keeper" {{run}} "$@" <&3 3<&- &
+            {{podman}} run --rm --name "$name" --conmon-pidfile "$swarm_keeper" $swarm_gpus {{run}} "$@" <&3 3<&- &
             swarm_podman=$!
             watch_keeper "$swarm_keeper" $swarm_podman {{JobEnclosure.Quote(KeeperWatch.FileOf(Workspace))}} &
             wait $swarm_podman
@@ -123,12 +164,13 @@ internal sealed class Podman(
 
     private IEnumerable<string> RunWords(string variables, string workingDirectory, IEnumerable<string> writable)
     {
-        long memory = Workspace.Order.Spec.Resources.MemoryBytes;
+        long memory = _limitsMemory ? Workspace.Order.Spec.Resources.MemoryBytes : 0;
         return
         [
+            // The image's ENTRYPOINT would run first, with the activity's command as its arguments.
+            "--entrypoint", "",
             "--network", "host", .. writable.SelectMany(folder => new[] { "--volume", $"{folder}:{folder}" }),
             .. Mounts.SelectMany(mount => new[] { "--volume", mount }),
-            .. GpuDevices.ForPodman(Workspace.Order.Spec.Resources, Options),
             .. Workspace.Order.Spec.StandardInput is null ? Array.Empty<string>() : ["--interactive"],
             "--workdir", workingDirectory,
             .. memory > 0 ? ["--memory", memory.ToString(CultureInfo.InvariantCulture)] : Array.Empty<string>(),

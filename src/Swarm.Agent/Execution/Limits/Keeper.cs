@@ -17,13 +17,16 @@ internal sealed class Keeper : IDisposable
     private static readonly ConcurrentDictionary<Keeper, bool> s_all = new();
 
     private readonly string _file;
+    private readonly long _limitBytes;
     private int _pid;
     private long _peakBytes;
 
     /// <summary>Expects one.</summary>
     /// <param name="file">Where its process id will be, before it is given to this agent.</param>
-    internal Keeper(string file)
+    /// <param name="limitBytes">The memory above which the agent kills the container; 0 if it does not.</param>
+    internal Keeper(string file, long limitBytes = 0)
     {
+        _limitBytes = limitBytes;
         _file = file;
         s_all[this] = true;
     }
@@ -33,12 +36,18 @@ internal sealed class Keeper : IDisposable
     /// <summary>Whether a process is one that somebody here expects, and nobody else may bury.</summary>
     internal static bool Has(int pid) => s_all.Any(one => one.Key.Pid == pid);
 
-    /// <summary>Looks how much memory is held in each container.</summary>
+    /// <summary>Measures the memory of each container, and kills those above their limit.</summary>
     internal static void LookAtAll()
     {
         foreach ((Keeper one, _) in s_all)
         {
-            one._peakBytes = Math.Max(one._peakBytes, one.Pid == 0 ? 0 : MemoryWatch.HeldBy(one.Pid));
+            long held = one.Pid == 0 ? 0 : MemoryWatch.HeldBy(one.Pid);
+            one._peakBytes = Math.Max(one._peakBytes, held);
+            if (one._limitBytes > 0 && held > one._limitBytes
+                && MemoryWatch.ProportionalHeldBy(one.Pid) > one._limitBytes)
+            {
+                one.KillContainer();
+            }
         }
     }
 
@@ -65,6 +74,22 @@ internal sealed class Keeper : IDisposable
         }
 
         return ProgramUsage.None;
+    }
+
+    // The container ends with its first process, and conmon reports that as the kernel's own kill would be reported.
+    private void KillContainer()
+    {
+        try
+        {
+            foreach (int child in ProcessTable.ChildrenOf(Pid))
+            {
+                _ = Libc.Kill(child, Libc.SignalKill);
+            }
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            // It has just ended.
+        }
     }
 
     private int Read()

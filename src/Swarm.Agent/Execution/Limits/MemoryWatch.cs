@@ -58,6 +58,9 @@ internal sealed class MemoryWatch : IDisposable
     /// <summary>How much memory a process holds now with all that it started.</summary>
     internal static long HeldBy(int pid) => HeldBy(pid, MaxDepth, ResidentOf);
 
+    /// <summary>The same with shared pages counted once, which takes longer.</summary>
+    internal static long ProportionalHeldBy(int pid) => HeldBy(pid, MaxDepth, ShareOf);
+
     private void LookOnce()
     {
         if (_programs.IsEmpty || Interlocked.Exchange(ref _looking, 1) != 0)

@@ -1,0 +1,173 @@
+using Swarm.Agent.Execution;
+using Swarm.Core;
+using Swarm.IntegrationTests.Batch;
+using Swarm.IntegrationTests.Fabric;
+using Swarm.Model;
+using Xunit;
+using static Swarm.IntegrationTests.Fabric.Orders;
+
+namespace Swarm.IntegrationTests.Execution;
+
+/// <summary>Where podman and Apptainer differ: entry points, memory limits, GPUs, mounts and streams.</summary>
+public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
+{
+    private const string Image = "alpha://image.tar";
+
+    private readonly TempFolder _folder = new();
+    private readonly TestNet _net = TestNet.Create();
+
+    public ContainerRuntimeTests()
+    {
+        foreach ((string name, string script) in ScriptedBatch.Commands)
+        {
+            _folder.Write($"batch/{name}", script + "\n", executable: true);
+        }
+
+        _net.Variables["PATH"] =
+            $"{_folder.Below("node")}:{_folder.Below("batch")}:{Environment.GetEnvironmentVariable("PATH")}";
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _net.DisposeAsync();
+
+    public void Dispose() => _folder.Dispose();
+
+    [RequiresTool("podman", "runc")]
+    public async Task Podman_runs_the_command_without_the_entry_point_of_the_image()
+    {
+        ExecutionOptions options = PrivatePodman.OptionsIn(_folder);
+        string podman = string.Join(' ', options.Containers);
+        TestSite site = await SiteAsync(options, $"""
+            {PrivatePodman.SmallImage}
+            {podman} import --quiet --change 'ENTRYPOINT ["/bin/cat"]' image.tar localhost/tool:1
+            rm image.tar; {podman} save --quiet --output image.tar localhost/tool:1
+            """);
+        RunOrder[] orders =
+            [Orders.Single(Inside("shell", "echo ran > x")), Orders.Single(Inside("pbs", "echo ran > x"))];
+
+        await Task.WhenAll(orders.Select(site.Succeed));
+
+        Assert.All(orders, order => Assert.Equal("ran\n", Made(site, order)));
+    }
+
+    [RequiresTool("podman", "runc")]
+    public async Task The_agent_enforces_the_memory_limit_where_podman_has_no_memory_controller()
+    {
+        // Like rootless podman with cgroups v1, it lists no controller and limits nothing.
+        string rootless = _folder.Write("rootless/podman", """
+            #!/bin/sh
+            for argument; do
+              shift
+              [ "$argument" = info ] && { echo '[]'; exit; }
+              if [ "$argument" = --memory ]; then skip=yes; elif [ "$skip" ]; then skip=
+              else set -- "$@" "$argument"; fi
+            done
+            exec podman "$@"
+            """, executable: true);
+        ExecutionOptions options = PrivatePodman.OptionsIn(_folder);
+        TestSite site = await SiteAsync(options with { Containers = [rootless, .. options.Containers.Skip(1)] });
+        Resources needs = new(1000, 64 << 20);
+
+        await site.Succeed(Orders.Single(Inside("shell", "sleep 0.5; echo > x") with { Resources = needs }));
+        ActivityOutcome.Failed greedy = await site.Fail(Orders.Single(
+            Inside("shell", "(head -c 200M /dev/zero; sleep 60) | tail -c 200M > x") with { Resources = needs }));
+
+        Assert.Equal(ErrorCode.OutOfMemory, greedy.Code);
+    }
+
+    // The node has device files that the agent's host lacks; the runtime is a stand-in that records its arguments.
+    [SkippableTheory]
+    [InlineData("apptainer", "/dev/nvidiactl", 1, "--device=/dev/infiniband", "--nv")]
+    [InlineData("apptainer", "/dev/kfd", 1, "--userns", "--rocm")]
+    [InlineData("apptainer", "/dev/nvidiactl", 0, "--userns", "")]
+    [InlineData("podman", "/dev/nvidiactl /run/cdi/nvidia.yaml", 1, "--init", "nvidia.com/gpu=all")]
+    [InlineData("podman", "/dev/nvidiactl /run/cdi/nvidia.yaml", 1, "--gpus=all", "")]
+    [InlineData("podman", "/dev/kfd", 1, "--init", "/dev/kfd /dev/dri")]
+    public async Task A_job_gets_the_GPUs_of_its_node(string runtime, string files, int gpus, string own, string passed)
+    {
+        Skip.If(RequiresToolAttribute.WhyNot("bwrap") is not null, RequiresToolAttribute.WhyNot("bwrap"));
+        string devices = string.Join(' ', files.Split(' ').Select(file => $"--ro-bind /dev/null {file}"));
+        OnNode($"bwrap --bind / / --dev /dev --tmpfs /run {devices}");
+        string record = _folder.Below("arguments");
+        string standIn = _folder.Write(
+            $"stand-in/{runtime}", $"#!/bin/sh\nprintf '%s\\n' \"$@\" >> {record}\n", executable: true);
+        TestSite site = await SiteAsync(new ExecutionOptions { Containers = [standIn], ContainerRun = [own] });
+
+        await site.Succeed(Orders.Single(
+            Inside("pbs", "true") with { Outputs = [], Resources = new Resources(1000) { Gpus = gpus } }));
+
+        string[] known = ["--nv", "--rocm", "nvidia.com/gpu=all", "/dev/kfd", "/dev/dri"];
+        Assert.Equal(passed, string.Join(' ', (await File.ReadAllLinesAsync(record)).Where(known.Contains)));
+    }
+
+    [RequiresTool("apptainer")]
+    public async Task A_job_in_Apptainer_gets_its_streams_and_the_GPU_variables_of_the_batch_system()
+    {
+        OnNode("env CUDA_VISIBLE_DEVICES=2,3 ZE_AFFINITY_MASK=1");
+        TestSite site = await SiteAsync(LocalApptainer.Options);
+        site.Write("in", "abc\n");
+        RunOrder order = Orders.Single(
+            Inside("pbs", "cat; echo $CUDA_VISIBLE_DEVICES $ZE_AFFINITY_MASK").Reads("alpha://in") with
+            {
+                StandardInput = "in",
+                StandardOutput = "x",
+            });
+
+        await site.Succeed(order);
+
+        Assert.Equal("abc\n2,3 1\n", Made(site, order));
+    }
+
+    [RequiresTool("apptainer")]
+    public async Task Apptainer_gets_read_only_mounts_and_the_standard_streams()
+    {
+        TestSite alpha = await SiteAsync(LocalApptainer.Options);
+        TestSite beta = _net.Add("beta", LocalApptainer.Options);
+        string[] names = ["m.txt", "with space", "a,b:c", "quote\"d", "ref/genome.fa"];
+        Array.ForEach(names, name => alpha.Write($"raw/{name}", "original\n"));
+        ActivitySpec spec = Inside("shell", """
+            for file in m.txt 'with space' ref/genome.fa ref/new; do
+              if (echo edited >> "$file") 2>/dev/null; then exit 3; fi
+            done
+            cat - m.txt 'with space' a,b:c 'quote"d' ref/genome.fa; echo note >&2
+            """);
+        spec = spec with
+        {
+            Inputs =
+            [
+                .. spec.Inputs,
+                .. names.Select(name => name.Split('/')[0]).Select(
+                    name => new ActivityInput(DataRef.Parse($"alpha://raw/{name}"), name) { IsReadOnly = true }),
+            ],
+            StandardInput = "m.txt",
+            StandardOutput = "x",
+            StandardError = "x",
+        };
+
+        // At alpha the originals are mounted, at beta the files of its store.
+        foreach (TestSite site in new[] { alpha, beta })
+        {
+            RunOrder order = Orders.Single(spec);
+            await site.Succeed(order);
+            Assert.Equal(string.Concat(Enumerable.Repeat("original\n", 6)) + "note\n", Made(site, order));
+        }
+    }
+
+    // The scripted qstat runs the jobs, so what wraps it is their node.
+    private void OnNode(string wrapper) => _folder.Write(
+        "node/qstat", $"#!/bin/sh\nexec {wrapper} {_folder.Below("batch/qstat")} \"$@\"\n", executable: true);
+
+    private async Task<TestSite> SiteAsync(ExecutionOptions options, string image = PrivatePodman.SmallImage)
+    {
+        TestSite site = _net.Add("alpha", options);
+        await PrivatePodman.MakeAsync(_folder, image, Path.Combine(site.Root, "image.tar"));
+        return site;
+    }
+
+    private static ActivitySpec Inside(string plugin, string line) =>
+        Spec(plugin, ["sh", "-c", line], "x", (CommonOptions.Container, Image)).Reads(Image);
+
+    private static string Made(TestSite site, RunOrder order) =>
+        site.Read($"campaigns/{order.Activity.Campaign}/make/x");
+}
