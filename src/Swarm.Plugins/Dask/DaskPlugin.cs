@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Swarm.Model;
 using Swarm.Plugins.Map;
 using Swarm.Plugins.Python;
@@ -15,6 +14,7 @@ internal sealed class DaskPlugin : IActivityPlugin
     private const string SchedulerOption = "scheduler";
     private const string AddressVariable = "DASK_SCHEDULER_ADDRESS";
     private const string Package = "distributed";
+    private const string JobFile = ".dask-map.json";
 
     private static readonly TimeSpan s_look = TimeSpan.FromSeconds(1);
 
@@ -133,7 +133,8 @@ internal sealed class DaskPlugin : IActivityPlugin
         using ElementJournal? journal = ElementTable.IsIn(context.Spec)
             ? _earlier!.Open(context, ElementTable.Read(context.Spec, []).Count) : null;
         ProcessSpec run = journal is null
-            ? context.WithStreams(python.Run(context.Arguments)) : python.Drive("map", WriteJob(context, journal));
+            ? context.WithStreams(python.Run(context.Arguments))
+            : python.Drive("map", MapJob.Write(context, journal, Path.Combine(context.WorkingDirectory, JobFile)));
         run = run with
         {
             Environment = new Dictionary<string, string>(run.Environment) { [AddressVariable] = address },
@@ -167,23 +168,5 @@ internal sealed class DaskPlugin : IActivityPlugin
         PluginOutcome outcome = ProgramEnd.Describe(await work, context.Spec.TimeLimit);
         journal?.Read();
         return outcome.IsDone && journal is not null ? _earlier!.Close(context, journal.Judge()) : outcome;
-    }
-
-    private static string WriteJob(ActivityContext context, ElementJournal journal)
-    {
-        ElementTable table = ElementTable.Read(context.Spec, []);
-        string path = Path.Combine(context.WorkingDirectory, ".dask-map.json");
-
-        // What an earlier attempt left under this name may be a link.
-        File.Delete(path);
-        using FileStream file = new(path, FileMode.CreateNew);
-        JsonSerializer.Serialize(file, new
-        {
-            folder = context.WorkingDirectory,
-            tries = MapPlugin.NumberOf(context.Spec, "tries", 1),
-            journal = journal.FilePath,
-            elements = journal.Open.ToDictionary(index => index, index => table.Fill(context.Arguments, index)),
-        });
-        return path;
     }
 }

@@ -20,7 +20,7 @@ internal sealed class PythonHome
     // A login shell knows what 'module' is; the names come by a variable, the command as it is.
     private const string ModuleLine = $"module load ${Modules} && exec \"$@\"";
 
-    private static readonly Lazy<string> s_driver = new(ReadDriver);
+    private static readonly Lazy<string> s_driver = new(() => EmbeddedScript.Read("driver.py"));
     private static readonly Regex s_sign = new(@"\s*(,?)\s*([<>=!~]+)\s*", RegexOptions.Compiled);
     private static readonly Regex s_gap = new(@"[,\s]+(?![<>=!~])", RegexOptions.Compiled);
 
@@ -123,13 +123,6 @@ internal sealed class PythonHome
     [
         .. s_gap.Split(s_sign.Replace(text, "$1$2")).Where(wish => wish.Length > 0),
     ];
-
-    private static string ReadDriver()
-    {
-        using Stream stream = typeof(PythonHome).Assembly.GetManifestResourceStream("driver.py")!;
-        using StreamReader reader = new(stream);
-        return reader.ReadToEnd();
-    }
 
     private string? Option(string name) =>
         _context.Spec.Options.TryGetValue(name, out string? value) && value.Length > 0 ? value : null;

@@ -1,4 +1,4 @@
-"""The only Python of Swarm. It looks for packages, and lets Dask's workers run programs.
+"""Checks for packages, and runs the elements of a map on the workers of Dask or Parsl.
 
     require NAME[>=VERSION] ...      says what is missing, and ends with 3
     map JOB.json                     runs each command of the job on the cluster of DASK_SCHEDULER_ADDRESS
@@ -77,6 +77,13 @@ def run(index, command, job):
     return index, attempt, code, round((time.perf_counter() - start) * 1e6), "" if code == 0 else said
 
 
+def note(journal, index, tries, code, micros, message):
+    """Appends the result of one element to the journal."""
+    message = " | ".join(line.strip() for line in message.splitlines() if line.strip()).replace("\t", " ")
+    journal.write(f"{index}\t{tries}\t{code}\t{micros}\t{message}\n")
+    journal.flush()
+
+
 def run_all(path):
     from distributed import Client, as_completed
 
@@ -89,10 +96,7 @@ def run_all(path):
         shared = client.scatter(job, broadcast=True)
         futures = client.map(run, list(elements), list(elements.values()), job=shared, pure=False)
         for _, ended in as_completed(futures, with_results=True):
-            index, tries, code, micros, said = ended
-            said = " | ".join(line.strip() for line in said.splitlines() if line.strip()).replace("\t", " ")
-            journal.write(f"{index}\t{tries}\t{code}\t{micros}\t{said}\n")
-            journal.flush()
+            note(journal, *ended)
     return 0
 
 
@@ -104,4 +108,5 @@ def port(address):
     return 0
 
 
-sys.exit({"require": require, "map": run_all, "port": port}[sys.argv[1]](*sys.argv[2:]))
+if __name__ == "__main__":
+    sys.exit({"require": require, "map": run_all, "port": port}[sys.argv[1]](*sys.argv[2:]))

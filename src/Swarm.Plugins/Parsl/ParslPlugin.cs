@@ -1,0 +1,138 @@
+using System.Globalization;
+using Swarm.Model;
+using Swarm.Plugins.Map;
+using Swarm.Plugins.Python;
+using Swarm.Plugins.Shell;
+
+namespace Swarm.Plugins.Parsl;
+
+/// <summary>
+/// Runs a Python script with a Parsl configuration for the activity's cores, or the elements of a map on Parsl's
+/// workers. The interchange and the workers are children of the script and end with it: see swarm_parsl.py.
+/// </summary>
+internal sealed class ParslPlugin : IActivityPlugin
+{
+    private const string Package = "parsl";
+    private const string WorkerProgram = "process_worker_pool.py";
+    private const string WorkersVariable = "SWARM_PARSL_WORKERS";
+    private const string Launcher =
+        "import sys; sys.path.insert(0, sys.argv.pop(1)); import swarm_parsl; swarm_parsl.main()";
+
+    private static readonly TimeSpan s_progressInterval = TimeSpan.FromSeconds(1);
+
+    private PluginSite? _site;
+    private EarlierElements? _earlier;
+
+    /// <inheritdoc/>
+    public string Name => "parsl";
+
+    /// <inheritdoc/>
+    public string Description =>
+        "runs a Python script with Parsl workers, or a map on them; options: each=TABLE or count=N, tries=N, and "
+        + "those of python";
+
+    /// <inheritdoc/>
+    public void Begin(PluginSite site)
+    {
+        _site = site;
+        _earlier = new EarlierElements(site);
+    }
+
+    /// <summary>Starts no Python unless Parsl's programs are on PATH, so other agents start without delay.</summary>
+    public async ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken)
+    {
+        const string Ask = "from importlib.metadata import version; print(version('parsl'))";
+        if (FindPython() is not { } python)
+        {
+            return new PluginReport(
+                false,
+                "",
+                [$"Parsl's {WorkerProgram} is not on PATH; run 'pip install parsl', or add its bin folder to PATH"]);
+        }
+
+        return await ToolLook.AskAsync(_site, python, ["-c", Ask], cancellationToken) is { } version
+            ? new PluginReport(true, $"parsl {version}", [$"of {python}"])
+            : new PluginReport(false, "", [$"{python} has no package 'parsl'; install it with 'pip install parsl'"]);
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<string> Check(ActivitySpec activity) =>
+    [
+        .. ElementTable.IsIn(activity)
+            ? MapPlugin.CheckMap(activity, PythonHome.Options) : PythonHome.Check(activity, MapPlugin.Options),
+        .. activity.Arguments.Count == 0 ? ["it names no script or command; give one"] : Array.Empty<string>(),
+    ];
+
+    /// <inheritdoc/>
+    public async ValueTask<PluginOutcome> PrepareAsync(ActivityContext context, CancellationToken cancellationToken) =>
+        ElementTable.IsIn(context.Spec) && EarlierElements.CheckInputs(context) is { IsDone: false } refusal
+            ? refusal : await PythonOf(context).RequireAsync(Package, cancellationToken);
+
+    /// <inheritdoc/>
+    public StreamFeatures StreamsOf(ActivitySpec activity) =>
+        ElementTable.IsIn(activity) ? StreamFeatures.None : StreamFeatures.All;
+
+    /// <inheritdoc/>
+    public bool SharesInputs(ActivitySpec activity) => true;
+
+    /// <summary>One, because each core has a worker of its own.</summary>
+    public int ThreadsPerProgram(ActivitySpec activity) => 1;
+
+    /// <inheritdoc/>
+    public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
+    {
+        using ElementJournal? journal = ElementTable.IsIn(context.Spec)
+            ? _earlier!.Open(context, ElementTable.Read(context.Spec, []).Count) : null;
+        using ParslFolder folder = new(context.WorkingDirectory);
+        Task<ProcessResult> work =
+            context.Processes.RunAsync(ProcessOf(context, folder, journal), cancellationToken).AsTask();
+        while (!work.IsCompleted)
+        {
+            await ((Task)work.WaitAsync(s_progressInterval, context.Time, CancellationToken.None))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            journal?.Read();
+            if ((journal?.Progress ?? folder.ReadProgress()) is { } progress)
+            {
+                context.Progress.Report(progress);
+            }
+        }
+
+        PluginOutcome outcome = ProgramEnd.Describe(await work, context.Spec.TimeLimit);
+        if (!outcome.IsDone)
+        {
+            // Parsl's logs stay in the workspace.
+            return outcome;
+        }
+
+        folder.Delete();
+        journal?.Read();
+        return journal is null ? outcome : _earlier!.Close(context, journal.Judge());
+    }
+
+    private ProcessSpec ProcessOf(ActivityContext context, ParslFolder folder, ElementJournal? journal)
+    {
+        string[] work = journal is null ? ["script", .. context.Arguments]
+            : ["map", MapJob.Write(context, journal, Path.Combine(folder.FullName, "map.json"))];
+        ProcessSpec process = PythonOf(context).Run(["-c", Launcher, folder.FullName, .. work]);
+        int workers = Math.Max(1, (int)context.Spec.Resources.Cores);
+        process = process with
+        {
+            Environment = new Dictionary<string, string>(process.Environment)
+            {
+                [WorkersVariable] = workers.ToString(CultureInfo.InvariantCulture),
+            },
+            TimeLimit = context.Spec.TimeLimit,
+        };
+        return journal is null ? context.WithStreams(process) : process;
+    }
+
+    // An image has its own Python.
+    private PythonHome PythonOf(ActivityContext context) => new(
+        context,
+        (context.Spec.Options.ContainsKey(CommonOptions.Container) ? null : FindPython()) ?? PythonHome.Usual);
+
+    // Virtual and conda environments have their Python beside Parsl's programs; 'pip install --user' does not.
+    private string? FindPython() => ToolLook.Find(_site, WorkerProgram) is not { } program ? null
+        : Path.Combine(Path.GetDirectoryName(program)!, PythonHome.Usual) is var beside && File.Exists(beside) ? beside
+        : PythonHome.Usual;
+}
