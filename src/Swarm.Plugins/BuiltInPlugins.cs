@@ -12,6 +12,7 @@ public static class BuiltInPlugins
         new Map.MapPlugin(),
         new Python.PythonPlugin(),
         new Dask.DaskPlugin(),
+        new Parsl.ParslPlugin(),
         new Function.FunctionPlugin(),
         Engines.EnginePlugin.Snakemake(),
         Engines.EnginePlugin.CwlTool(),
