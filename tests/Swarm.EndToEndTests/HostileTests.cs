@@ -42,8 +42,12 @@ public sealed class HostileTests(TestPrograms programs, ITestOutputHelper output
             Assert.True(dropped > Messages / 20, $"{name} counted {dropped} dropped messages");
             Assert.Contains(swarm[name].Log, line => line.Contains("evil", StringComparison.Ordinal)
                 && line.Contains("signature does not hold", StringComparison.Ordinal));
-            Assert.DoesNotContain(swarm[name].Log, line => line.Contains("Unhandled", StringComparison.Ordinal)
-                || line.Contains("failed unexpectedly", StringComparison.Ordinal));
+            string[] faults =
+            [
+                .. swarm[name].Log.SkipWhile(line => !line.Contains("Unhandled", StringComparison.Ordinal)
+                    && !line.Contains("failed unexpectedly", StringComparison.Ordinal)).Take(10),
+            ];
+            Assert.True(faults.Length == 0, string.Join('\n', faults));
         }
 
         foreach ((string answer, long count) in evil.Answers)
