@@ -45,8 +45,8 @@ public sealed class CoreReading
     /// <summary>The swarm's active protocol version.</summary>
     public int Protocol => _fold.Views.Protocol;
 
-    /// <summary>The highest protocol version that a known agent supports.</summary>
-    public int ProtocolOf(AgentId agent) => _fold.Views.Roster.ProtocolOf(agent);
+    /// <summary>The highest protocol version that an agent supports; 0 until the log shows it joining.</summary>
+    public int ProtocolOf(AgentId agent) => Knows(agent) ? _fold.Views.Roster.ProtocolOf(agent) : 0;
 
     /// <summary>The sequence of the last entry read.</summary>
     public ulong Folded => _fold.Folded;

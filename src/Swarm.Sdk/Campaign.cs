@@ -114,7 +114,7 @@ public sealed class Campaign
     /// </summary>
     /// <param name="name">Its name, unique in the campaign.</param>
     /// <param name="engine">
-    /// The plugin that runs it: <c>dask</c>, <c>snakemake</c>, <c>cwltool</c> or a site's own.
+    /// The plugin that runs it: <c>dask</c>, <c>parsl</c>, <c>snakemake</c>, <c>cwltool</c> or a site's own.
     /// </param>
     /// <param name="file">The script or workflow, fetched into the working directory.</param>
     /// <param name="arguments">Its arguments, as they are.</param>
@@ -150,7 +150,7 @@ public sealed class Campaign
     /// </param>
     /// <param name="script">A program or script that is fetched into the working directory under its base name.</param>
     /// <param name="engine">
-    /// The plugin that runs it: <c>map</c> itself, <c>dask</c>, or another that takes maps.
+    /// The plugin that runs it: <c>map</c> itself, <c>dask</c>, <c>parsl</c>, or another that takes maps.
     /// </param>
     public Activity Map(string name, string line, Input? script = null, string engine = "map") =>
         Add(new ActivityDraft(name, engine) { Line = line }, script);

@@ -24,7 +24,7 @@ public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper ou
         await RefusedAsync(swarm, Usage, "'twice'|a name of its own", "--noop", "twice", "--noop", "twice");
         await RefusedAsync(swarm, Usage, "'negative'|needs are positive", "--noop", "negative", "--cores", "-1");
         await RefusedAsync(
-            swarm, Usage, "'piped'|a matter for a shell|shell: \"/bin/bash\"", "--line", "piped", "cat a | sort");
+            swarm, Usage, "'piped'|a matter for a shell|campaign.Bash(", "--line", "piped", "cat a | sort");
         await RefusedAsync(
             swarm, Usage, "'missing.txt'|put it there", "--bash", "reader", "true", "--reads", "missing.txt");
         await RefusedAsync(swarm, Usage, "10485760 bytes|put it in a file", "--big", "big", "10485760");

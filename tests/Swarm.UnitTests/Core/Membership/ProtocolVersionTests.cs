@@ -124,6 +124,7 @@ public sealed class ProtocolVersionTests
         Assert.True(stop.IsError);
         Assert.Contains("uses protocol 5 and this agent supports only 4", stop.Reason, StringComparison.Ordinal);
         Assert.Equal(1UL, core.Reading.Folded);
+        Assert.Equal(0, core.Reading.ProtocolOf(AgentId.Parse("z")));
         Assert.Empty(outbox.Effects.OfType<Effect.Append>());
     }
 
