@@ -1,3 +1,5 @@
+using Swarm.Core.Authorisation;
+
 namespace Swarm.Core;
 
 /// <summary>All that is needed to run an attempt.</summary>
@@ -16,6 +18,9 @@ public sealed record RunOrder(
 
     /// <summary>The earlier result to check and adopt. An attempt that has one never starts a program.</summary>
     public ReuseCandidate? Reuse { get; init; }
+
+    /// <summary>The campaign's owner, who decides which of the agent's credentials the attempt may use.</summary>
+    public CampaignOwner Owner { get; init; } = CampaignOwner.Nobody;
 
     /// <summary>The checkpoint to continue from, or null.</summary>
     public SavedCheckpoint? Checkpoint { get; init; }

@@ -1,3 +1,5 @@
+using System.Text.RegularExpressions;
+
 namespace Swarm.Model;
 
 /// <summary>
@@ -15,6 +17,7 @@ public abstract record DataRef
     public const string ActivityScheme = "activity";
 
     private const string DigestMark = "#sha256=";
+    private const string HiddenQuery = "?***";
 
     private static readonly string[] s_reservedSchemes =
         ["file", "local", "globus", "rsync", "sftp", "http", "https", "git", "s3", "cas", ActivityScheme];
@@ -28,6 +31,10 @@ public abstract record DataRef
 
     /// <summary>The digest that its file must have; null when its author told none.</summary>
     public Digest? Digest { get; init; }
+
+    /// <summary>Its text for messages, logs and listings: a URL's query string, often a secret, is hidden.</summary>
+    public string Redacted => this is Uri { IsWeb: true } web && web.Rest.IndexOf('?') is >= 0 and var query
+        ? $"{web.Scheme}://{web.Rest[..query]}{HiddenQuery}{Told}" : ToString();
 
     private string Told => Digest is { } told ? $"{DigestMark}{told}" : "";
 
@@ -63,7 +70,18 @@ public abstract record DataRef
     public sealed record Uri(string Scheme, string Rest) : DataRef
     {
         /// <inheritdoc/>
-        public override string BaseName => RefPath.BaseName(Rest.Split('?', '#')[0]);
+        /// <remarks>That of a web address is percent-decoded, if the result is a plain file name.</remarks>
+        public override string BaseName
+        {
+            get
+            {
+                string name = RefPath.BaseName(Rest.Split('?', '#')[0]);
+                return IsWeb && System.Uri.UnescapeDataString(name) is var decoded
+                    && !decoded.Contains('/', StringComparison.Ordinal) && RefPath.IsPlain(decoded) ? decoded : name;
+            }
+        }
+
+        internal bool IsWeb => Scheme is "http" or "https";
 
         /// <inheritdoc/>
         public override string ToString() => $"{Scheme}://{Rest}{Told}";
@@ -97,9 +115,18 @@ public abstract record DataRef
     public static bool IsReservedScheme(string word) =>
         s_reservedSchemes.Contains(word, StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>A text with the query strings of all web addresses in it hidden.</summary>
+    public static string Redact(string text) => text.Contains('?', StringComparison.Ordinal)
+        ? Regex.Replace(
+            text,
+            @"(https?://[^\s?""]+)\?[^\s'""]+(?:'+[^\s'"":;,.)][^\s'""]*)*",
+            "$1" + HiddenQuery,
+            RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)
+        : text;
+
     /// <summary>Why a content is not what it names; null when it is, or when no digest was told.</summary>
     public string? WhyNot(Digest found) => Digest is not { } told || told == found ? null
-        : $"'{Printable.Of((this with { Digest = null }).ToString())}' has the digest {found}, not {told}: it changed, "
+        : $"'{Printable.Of((this with { Digest = null }).Redacted)}' has the digest {found}, not {told}: it changed, "
             + "or the campaign names another file";
 
     /// <summary>Reads a reference.</summary>
@@ -111,7 +138,8 @@ public abstract record DataRef
             : Model.Digest.TryParse(text![(mark + DigestMark.Length)..], out Digest told)
                 ? ParsePlace(text[..mark]) with { Digest = told }
             : throw new FormatException(
-                $"'{Printable.Of(text, 200)}' ends in no digest: write 64 hexadecimal digits behind '{DigestMark}'");
+                $"'{Printable.Of(Redact(text), 200)}' ends in no digest: write 64 hexadecimal digits behind "
+                + $"'{DigestMark}'");
     }
 
     private static DataRef ParsePlace(string? text)
@@ -173,7 +201,7 @@ public abstract record DataRef
 
     private static Uri ParseRegistered(string text, string scheme, string rest)
     {
-        RefPath.RefuseControls(rest, text);
+        RefPath.RefuseControls(rest, Redact(text));
         if (scheme is "file" or "local")
         {
             return rest.StartsWith('/')

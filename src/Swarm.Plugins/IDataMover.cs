@@ -34,6 +34,12 @@ public interface IDataMover
     TimeSpan CostOf(int files);
 
     /// <summary>
+    /// The mover that acts for a campaign's owner. Return another object if it uses credentials that not every owner
+    /// may use: the agent then shares its transfers and cached files with no other owner.
+    /// </summary>
+    IDataMover ForOwner(DataOwner owner) => this;
+
+    /// <summary>
     /// The files at a place, in any order: one with an empty path when the place is a file, else all of its folder.
     /// </summary>
     /// <exception cref="SwarmException">There is nothing, or the place does not answer.</exception>

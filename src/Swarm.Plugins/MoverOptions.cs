@@ -14,11 +14,17 @@ public sealed record MoverOptions
 
     /// <summary>
     /// Programs of the site that move data, and assemblies with an <see cref="IDataMover"/>, by their absolute paths.
-    /// Default none. Each makes an agent reach the places of its schemes, such as <c>s3://</c>; a program is started
+    /// Default none. Each makes an agent reach the places of its schemes, such as <c>git://</c>; a program is started
     /// for every transfer.
     /// </summary>
     public IReadOnlyList<string> Programs { get; init; } = [];
 
     /// <summary>Its access to Globus, for <c>globus://</c>.</summary>
     public GlobusOptions Globus { get; init; } = new();
+
+    /// <summary>Its proxy, and its credentials for <c>https://</c> and <c>http://</c>.</summary>
+    public HttpOptions Http { get; init; } = new();
+
+    /// <summary>Its S3 endpoints, for <c>s3://</c>. Default none.</summary>
+    public IReadOnlyList<S3Options> S3 { get; init; } = [];
 }

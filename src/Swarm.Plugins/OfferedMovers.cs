@@ -6,24 +6,33 @@ namespace Swarm.Plugins;
 /// <summary>The movers of an agent: those that its site brings, and those that are built in.</summary>
 public static class OfferedMovers
 {
-    /// <summary>One of each. A program that does not say what it moves is there, is asked for nothing, and says why.
+    /// <summary>
+    /// One of each, as a <see cref="GuardedMover"/>. A program that does not describe itself is listed with the reason
+    /// and never used. A site's own mover for <c>s3://</c> replaces the built-in one.
     /// </summary>
     /// <exception cref="SwarmException">An assembly that is named has none; the message says why.</exception>
     public static async ValueTask<IReadOnlyList<IDataMover>> OfAsync(
         MoverOptions options, MoverTools tools, CancellationToken cancellationToken)
     {
         IDataMover[] loaded =
-            [.. options.Programs.Where(PluginFile.IsAssembly).SelectMany(PluginFile.LoadAssembly<IDataMover>)];
-        ProgramMover[] programs =
+        [
+            .. options.Programs.Where(PluginFile.IsAssembly).SelectMany(PluginFile.LoadAssembly<IDataMover>)
+                .Select(Guard),
+        ];
+        IDataMover[] programs =
         [
             .. options.Programs.Where(path => !PluginFile.IsAssembly(path))
-                .Select(path => new ProgramMover(path, tools)),
+                .Select(path => Guard(new ProgramMover(path, tools))),
         ];
-        foreach (ProgramMover program in programs)
+        foreach (IDataMover program in programs)
         {
             await program.ReportAsync(cancellationToken);
         }
 
-        return [.. loaded, .. programs, .. BuiltInMovers.All(options, tools)];
+        IDataMover[] own = [.. loaded, .. programs];
+        bool hasS3 = own.Any(mover => mover.Name == "s3" || mover.Schemes.Contains("s3"));
+        return [.. own, .. BuiltInMovers.All(options, tools).Where(one => !hasS3 || one is not S3Mover).Select(Guard)];
+
+        IDataMover Guard(IDataMover mover) => GuardedMover.Of(mover, tools.Time);
     }
 }

@@ -1,13 +1,10 @@
-using Swarm.Agent.Fabric;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution;
 
-/// <summary>The plugin boundary: whatever a plugin throws ends here, as a value.</summary>
+/// <summary>Calls a <see cref="GuardedPlugin"/> for an attempt, and enforces the time limits.</summary>
 internal static class PluginCall
 {
-    private const int MaxMessageLength = 500;
-
     private static readonly TimeSpan s_beyond = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_longest = TimeSpan.FromDays(40);
     private static readonly TimeSpan s_deaf = TimeSpan.FromMinutes(5);
@@ -17,7 +14,7 @@ internal static class PluginCall
     internal static ValueTask<PluginOutcome> PrepareAsync(
         IActivityPlugin plugin, ActivityContext context, CancellationToken cancellationToken)
     {
-        return GuardAsync(plugin, context, CheckAndPrepareAsync, cancellationToken)!;
+        return CallAsync(context, CheckAndPrepareAsync, cancellationToken)!;
 
         async ValueTask<PluginOutcome?> CheckAndPrepareAsync(CancellationToken token)
         {
@@ -43,7 +40,7 @@ internal static class PluginCall
     {
         if (context.Spec.TimeLimit is not { } limit || limit > s_longest)
         {
-            return await GuardAsync(plugin, context, RunAsync, cancellationToken);
+            return await CallAsync(context, RunAsync, cancellationToken);
         }
 
         using CancellationTokenSource late = new(Timeout.InfiniteTimeSpan, context.Time);
@@ -54,7 +51,7 @@ internal static class PluginCall
         progress.WhenBegun(() => late.CancelAfter(plugin.WaitsElsewhere ? limit : limit + s_beyond));
         try
         {
-            return await GuardAsync(plugin, context, RunAsync, either.Token);
+            return await CallAsync(context, RunAsync, either.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -80,9 +77,9 @@ internal static class PluginCall
             await plugin.AbandonAsync(handle, late.Token);
             return null;
         }
-        catch (Exception failure)
+        catch (SwarmException failure)
         {
-            return Describe(plugin, failure);
+            return failure.Message;
         }
     }
 
@@ -103,46 +100,16 @@ internal static class PluginCall
         }
     }
 
-    private static async ValueTask<PluginOutcome?> GuardAsync(
-        IActivityPlugin plugin,
+    private static async ValueTask<PluginOutcome?> CallAsync(
         ActivityContext context,
         Func<CancellationToken, ValueTask<PluginOutcome?>> call,
         CancellationToken cancellationToken)
     {
-        try
-        {
-            ValueTask<PluginOutcome?> running = call(cancellationToken);
-            return running.IsCompleted
-                ? await running : await HeedAsync(running.AsTask(), context, cancellationToken);
-        }
-        catch (IOException full) when (DiskFailure.IsFull(full))
-        {
-            SwarmException told = DiskFailure.Of(full, context.WorkingDirectory);
-            return new PluginOutcome(told.Code, told.Message);
-        }
-        catch (Exception failure) when (!IsOurCancel(failure, cancellationToken))
-        {
-            return new PluginOutcome(ErrorCode.PluginFailed, Describe(plugin, failure));
-        }
+        ValueTask<PluginOutcome?> running = call(cancellationToken);
+        return running.IsCompleted ? await running : await HeedAsync(running.AsTask(), context, cancellationToken);
     }
 
     /// <summary>Lets a plugin say what it found on this machine.</summary>
-    internal static async ValueTask<PluginReport> ReportAsync(
-        IActivityPlugin plugin, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await plugin.ReportAsync(cancellationToken);
-        }
-        catch (Exception failure) when (!IsOurCancel(failure, cancellationToken))
-        {
-            return new PluginReport(false, "", [Describe(plugin, failure)]);
-        }
-    }
-
-    private static bool IsOurCancel(Exception failure, CancellationToken cancellationToken) =>
-        failure is OperationCanceledException && cancellationToken.IsCancellationRequested;
-
-    private static string Describe(IActivityPlugin plugin, Exception failure) =>
-        $"plugin '{plugin.Name}' failed: {failure.GetType().Name}: {Printable.Of(failure.Message, MaxMessageLength)}";
+    internal static ValueTask<PluginReport> ReportAsync(IActivityPlugin plugin, CancellationToken cancellationToken) =>
+        plugin.ReportAsync(cancellationToken);
 }

@@ -2,7 +2,7 @@ using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution;
 
-/// <summary>The plugins of this agent, by name.</summary>
+/// <summary>The plugins of this agent, by name, each behind its boundary.</summary>
 internal sealed class PluginCatalog : IAsyncDisposable
 {
     private readonly SortedDictionary<string, IActivityPlugin> _plugins = new(StringComparer.Ordinal);
@@ -11,7 +11,7 @@ internal sealed class PluginCatalog : IAsyncDisposable
     /// <exception cref="SwarmException">Two plugins have one name.</exception>
     internal PluginCatalog(IEnumerable<IActivityPlugin> plugins)
     {
-        foreach (IActivityPlugin plugin in plugins)
+        foreach (IActivityPlugin plugin in plugins.Select(GuardedPlugin.Of))
         {
             if (!_plugins.TryAdd(plugin.Name, plugin))
             {
@@ -54,7 +54,7 @@ internal sealed class PluginCatalog : IAsyncDisposable
         Dictionary<string, PluginReport> reports = new(StringComparer.Ordinal);
         foreach ((string name, IActivityPlugin plugin) in _plugins)
         {
-            reports[name] = await PluginCall.ReportAsync(plugin, cancellationToken);
+            reports[name] = await plugin.ReportAsync(cancellationToken);
         }
 
         return reports;

@@ -316,6 +316,12 @@ internal sealed class DataFabric : IAsyncDisposable
     {
         if (need.Digest is { } digest)
         {
+            // A need without a size or a producer comes from a digest in a reference, which any owner can write.
+            if (need is { SizeBytes: 0, MadeBy: null } && !_remote.Protected.Allows(digest, ProtectedContent.Public))
+            {
+                return null;
+            }
+
             using Stream? content = _store.TryOpen(digest) ?? _outside.TryOpen(digest);
             return content is null
                 ? null : Offer(digest, content.Length) with { Executable = _store.IsRunnable(digest) };

@@ -136,7 +136,7 @@ internal sealed class InputPlacer(
         {
             throw StagingEndedException.Failed(
                 ErrorCode.BadReference,
-                $"'{Printable.Of(input.Ref.ToString(), 200)}' is a folder and has no digest; take '#sha256=…' out");
+                $"'{Printable.Of(input.Ref.Redacted, 200)}' is a folder and has no digest; take '#sha256=…' out");
         }
 
         Digest found = file.Digest

@@ -34,7 +34,8 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
             case DataRef.Folder folder:
                 return Here(FindInCampaign(folder) ?? throw NotHere(folder), input);
             case DataRef.Uri uri:
-                return await new RemoteInputs(facts, tools, _campaign).PlanAsync(uri, input, cancellationToken);
+                return await new RemoteInputs(facts, tools, _campaign, MoverCatalog.OwnerOf(order))
+                    .PlanAsync(uri, input, cancellationToken);
             default:
                 throw Invariant.Unreachable(input.Ref);
         }

@@ -4,7 +4,7 @@ namespace Swarm.Agent.Fabric;
 
 /// <summary>
 /// Brings files from places outside the swarm into the content store, with the cheapest mover that works on both sides.
-/// Runs that need the same place share one transfer.
+/// Runs that need the same place share one transfer, unless it uses the credentials of one owner.
 /// </summary>
 internal sealed class RemoteFetcher(
     DiskContentStore store, FabricPorts ports, TrafficBook traffic, CancellationToken stopping)
@@ -15,31 +15,43 @@ internal sealed class RemoteFetcher(
     private readonly SharedWork<string, RemoteOutcome> _flights = new();
     private readonly RemoteVersions _versions = new();
 
-    /// <summary>Fetches a file or a folder.</summary>
-    internal Task<RemoteOutcome> FetchAsync(DataRef.Uri place, string campaign, CancellationToken cancellationToken) =>
-        _flights.GetAsync(place.ToString(), () => FlyAsync(place, campaign), cancellationToken);
+    /// <summary>The contents that were downloaded with an owner's credentials.</summary>
+    internal ProtectedContent Protected { get; } = new(store);
+
+    /// <summary>Fetches a file or a folder for a campaign's owner.</summary>
+    /// <exception cref="SwarmException">A mover cannot act for this owner.</exception>
+    internal Task<RemoteOutcome> FetchAsync(
+        DataRef.Uri place, string campaign, DataOwner owner, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<IDataMover> shared = ports.Movers.Fetching(place, UsualFiles);
+        IDataMover[] movers = [.. shared.Select(mover => mover.ForOwner(owner))];
+        string scope = movers.SequenceEqual(shared) ? ProtectedContent.Public : ProtectedContent.ScopeOf(owner);
+        return _flights.GetAsync(scope + place, () => FlyAsync(place, campaign, movers, scope), cancellationToken);
+    }
 
     /// <summary>Waits until all transfers have ended; what came of them stays for the next process.</summary>
     internal Task WhenAllAsync() => _flights.WhenAllAsync();
 
-    private async Task<RemoteOutcome> FlyAsync(DataRef.Uri place, string campaign)
+    private async Task<RemoteOutcome> FlyAsync(DataRef.Uri place, string campaign, IDataMover[] movers, string scope)
     {
         using TrafficBook.Flow flow = await traffic.BeginAsync(place, isSent: false, campaign, stopping);
         List<string> reasons = [];
-        foreach (IDataMover mover in ports.Movers.Fetching(place, UsualFiles))
+        foreach (IDataMover mover in movers)
         {
             try
             {
                 RemoteTransfer transfer = new(mover, place, store, _versions, ports)
                 {
                     Flow = flow,
+                    Scope = scope,
+                    Protected = Protected,
                     MaxBytesPerSecond = traffic.ShareBytesPerSecond,
                 };
                 return await transfer.RunAsync(stopping);
             }
             catch (SwarmException failure)
             {
-                Log.RemoteFailed(ports.Logger, place.ToString(), mover.Name, failure.Message);
+                Log.RemoteFailed(ports.Logger, place.Redacted, mover.Name, failure.Message);
                 reasons.Add(failure.Message);
                 if (failure.Code != ErrorCode.CannotStart)
                 {

@@ -1,10 +1,12 @@
+using Swarm.Plugins;
+
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
 /// Brings inputs from places outside the swarm. One whose digest the author told is taken from whoever in the swarm has
 /// it, before its place is asked.
 /// </summary>
-internal sealed class RemoteInputs(AgentFacts facts, FabricTools tools, string campaign)
+internal sealed class RemoteInputs(AgentFacts facts, FabricTools tools, string campaign, DataOwner owner)
 {
     /// <summary>The files of an input; all of them are in the store.</summary>
     /// <exception cref="StagingEndedException">They cannot be had.</exception>
@@ -12,14 +14,15 @@ internal sealed class RemoteInputs(AgentFacts facts, FabricTools tools, string c
         DataRef.Uri reference, ActivityInput input, CancellationToken cancellationToken)
     {
         RequireMover(reference);
-        if (reference.Digest is { } digest && await FindAsync(digest, input, cancellationToken) is { } found)
+        if (reference.Digest is { } digest && tools.Remote.Protected.Allows(digest, ProtectedContent.ScopeOf(owner))
+            && await FindAsync(digest, input, cancellationToken) is { } found)
         {
             return [found];
         }
 
         await tools.Travel.BeginAsync();
         RemoteOutcome outcome = await tools.Remote.FetchAsync(
-            reference with { Digest = null }, campaign, cancellationToken);
+            reference with { Digest = null }, campaign, owner, cancellationToken);
         Settle(outcome);
         return [.. outcome.Files.Select(file => Plan(file, input))];
     }
@@ -40,7 +43,8 @@ internal sealed class RemoteInputs(AgentFacts facts, FabricTools tools, string c
         {
             throw StagingEndedException.Failed(
                 ErrorCode.BadReference,
-                $"no plugin of agent '{facts.Agent}' moves '{Printable.Of(reference.ToString())}'; "
+                $"no plugin of agent '{facts.Agent}' moves '{Printable.Of(reference.Redacted)}'; "
+                + (reference.Scheme == "s3" ? "configure movers.s3, or " : "")
                 + "put the data below an agent's root and write AGENT://path");
         }
     }

@@ -36,7 +36,7 @@ internal sealed class RemoteSender(FabricPorts ports, TrafficBook traffic)
                     Moved = flow.Add,
                     MaxBytesPerSecond = traffic.ShareBytesPerSecond,
                 };
-                await SendByAnyAsync(move, cancellationToken);
+                await SendByAnyAsync(move, MoverCatalog.OwnerOf(workspace.Order), cancellationToken);
             }
         }
     }
@@ -47,14 +47,14 @@ internal sealed class RemoteSender(FabricPorts ports, TrafficBook traffic)
         Executable = item.Executable,
     };
 
-    private async ValueTask SendByAnyAsync(MoveRequest move, CancellationToken cancellationToken)
+    private async ValueTask SendByAnyAsync(MoveRequest move, DataOwner owner, CancellationToken cancellationToken)
     {
         List<string> reasons = [];
         foreach (IDataMover mover in ports.Movers.Sending(move.Remote, move.Files.Count))
         {
             try
             {
-                await mover.SendAsync(move, cancellationToken);
+                await mover.ForOwner(owner).SendAsync(move, cancellationToken);
                 return;
             }
             catch (SwarmException missing) when (missing.Code == ErrorCode.CannotStart)

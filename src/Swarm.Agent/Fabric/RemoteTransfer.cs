@@ -30,6 +30,12 @@ internal sealed class RemoteTransfer(
     /// <summary>The transfer as its link sees it.</summary>
     internal required TrafficBook.Flow Flow { get; init; }
 
+    /// <summary>Whose credentials the mover uses; nothing is shared between scopes.</summary>
+    internal required string Scope { get; init; }
+
+    /// <summary>The contents that were downloaded with an owner's credentials.</summary>
+    internal required ProtectedContent Protected { get; init; }
+
     /// <summary>How many bytes a second may come; 0 for as many as can.</summary>
     internal long MaxBytesPerSecond { get; init; }
 
@@ -42,7 +48,8 @@ internal sealed class RemoteTransfer(
         using ContentPins.Use use = store.Begin();
         foreach (RemoteFile file in files)
         {
-            if (versions.Find(place, file) is { } digest && HeldBytes(use, digest) is { } sizeBytes)
+            if (versions.Find(Scope + place, file) is { } digest && Protected.Allows(digest, Scope)
+                && HeldBytes(use, digest) is { } sizeBytes)
             {
                 _here[file.Path] = new OutputFile(file.Path, sizeBytes, digest, file.Executable);
             }
@@ -76,7 +83,7 @@ internal sealed class RemoteTransfer(
                 ? $"has a file '{Printable.Of(odd.Path, 60)}', whose name cannot be kept here" : null;
         if (wrong is not null)
         {
-            throw new SwarmException(ErrorCode.InputMissing, $"'{Printable.Of(place.ToString())}' {wrong}");
+            throw new SwarmException(ErrorCode.InputMissing, $"'{Printable.Of(place.Redacted)}' {wrong}");
         }
     }
 
@@ -94,6 +101,11 @@ internal sealed class RemoteTransfer(
         {
             throw OutOfRoom(folder) ?? DiskFailure.Of(failure, folder);
         }
+        catch (UnauthorizedAccessException refused)
+        {
+            FolderRemoval.Remove(folder);
+            throw new SwarmException(ErrorCode.TransferFailed, Printable.Of(refused.Message, 300), refused);
+        }
 
         FolderRemoval.Remove(folder);
 
@@ -105,7 +117,7 @@ internal sealed class RemoteTransfer(
             }
             catch (SwarmException broken) when (IsWorthRepeating(broken))
             {
-                Log.RemoteFailed(ports.Logger, place.ToString(), mover.Name, broken.Message);
+                Log.RemoteFailed(ports.Logger, place.Redacted, mover.Name, broken.Message);
                 if (_here.Count < files.Count)
                 {
                     throw;
@@ -170,7 +182,7 @@ internal sealed class RemoteTransfer(
         MoveRequest move, RemoteFile file, ContentPins.Use use, CancellationToken cancellationToken)
     {
         string path = move.PathOf(file);
-        string shown = Printable.Of(RefPath.Join(place.ToString(), file.Path));
+        string shown = Printable.Of(RefPath.Join(place.Redacted, file.Path));
         if (FileCalls.FactsOf(path, follow: false) is not { IsFile: true } facts
             || (file.SizeBytes >= 0 && facts.SizeBytes != file.SizeBytes))
         {
@@ -181,6 +193,11 @@ internal sealed class RemoteTransfer(
         ushort mode = file.Executable ? FileFacts.Runnable : FileFacts.ReadOnly;
         FileCalls.SetMode(path, (ushort)(mode | FileFacts.OwnerWrites));
         OutputFile taken = await store.TakeAsync(path, use, cancellationToken);
+        if (taken.SizeBytes > 0)
+        {
+            Protected.Add(taken.Digest, Scope);
+        }
+
         if (file.Digest is { } told && told != taken.Digest)
         {
             File.Delete(path);
@@ -189,14 +206,14 @@ internal sealed class RemoteTransfer(
                 $"'{shown}' came with the digest {taken.Digest}, but its source says {told}; it was thrown away");
         }
 
-        versions.Add(place, file, taken.Digest);
+        versions.Add(Scope + place, file, taken.Digest);
         _here[file.Path] = taken with { Path = file.Path, Executable = file.Executable };
     }
 
     // The same place with the same files goes on where it ended; one that changed begins anew beside it.
     private Digest NameOf(IReadOnlyList<RemoteFile> files)
     {
-        StringBuilder all = new(place.ToString());
+        StringBuilder all = new(Scope + place);
         foreach (RemoteFile file in files.OrderBy(file => file.Path, StringComparer.Ordinal))
         {
             all.Append('\n').AppendJoin('\n', file.Path, file.SizeBytes, file.Version);

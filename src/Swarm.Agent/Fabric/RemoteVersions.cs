@@ -14,11 +14,11 @@ internal sealed class RemoteVersions
     private readonly ConcurrentDictionary<(string, RemoteFile), Digest> _seen = new();
 
     /// <summary>The content of a file as its place describes it; null when that is not known.</summary>
-    internal Digest? Find(DataRef.Uri place, RemoteFile file) =>
-        file.Digest ?? (_seen.TryGetValue((place.ToString(), file), out Digest digest) ? digest : null);
+    internal Digest? Find(string source, RemoteFile file) =>
+        file.Digest ?? (_seen.TryGetValue((source, file), out Digest digest) ? digest : null);
 
     /// <summary>Takes note of what came.</summary>
-    internal void Add(DataRef.Uri place, RemoteFile file, Digest digest)
+    internal void Add(string source, RemoteFile file, Digest digest)
     {
         if (file.Version.Length == 0)
         {
@@ -30,6 +30,6 @@ internal sealed class RemoteVersions
             _seen.Clear();
         }
 
-        _seen[(place.ToString(), file)] = digest;
+        _seen[(source, file)] = digest;
     }
 }

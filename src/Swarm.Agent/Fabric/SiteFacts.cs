@@ -17,6 +17,7 @@ internal static class SiteFacts
     {
         ["python"] = "python3",
         ["dask"] = "python3",
+        ["parsl"] = "python3",
         ["function"] = "dotnet",
         ["snakemake"] = "snakemake",
         ["cwltool"] = "cwltool",
@@ -34,10 +35,13 @@ internal static class SiteFacts
             name => name,
             name => spec.Environment.GetValueOrDefault(name) ?? Environment.GetEnvironmentVariable(name) ?? "");
         string program = spec.Options.GetValueOrDefault("shell") ?? (spec.Arguments is [string first, ..] ? first : "");
+        // Parsl's default Python is the one beside its worker program.
+        string[] workers = spec.Plugin == "parsl" ? ["process_worker_pool.py"] : [];
+        string[] tools = [program, ToolOf(spec, variables), .. workers];
         return
         [
             .. s_variables.Select(name => variables[name]),
-            .. new[] { program, ToolOf(spec, variables) }.Select(word => Find(word, variables)).SelectMany(path =>
+            .. tools.Select(word => Find(word, variables)).SelectMany(path =>
                 path is null ? [""] : PackagesOf(path).Prepend(path).Select(FactsOf)),
         ];
     }

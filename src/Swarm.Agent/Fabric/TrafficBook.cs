@@ -44,7 +44,7 @@ internal sealed class TrafficBook(FabricOptions options, TimeProvider time)
     internal static string LinkOf(DataRef.Uri place)
     {
         // Without the user and the port: several logins at one host share its line.
-        string host = place.Rest.Split('/')[0];
+        string host = place.Rest.Split('/', '?', '#')[0];
         return $"{place.Scheme}://{host[(host.LastIndexOf('@') + 1)..].Split(':')[0]}";
     }
 

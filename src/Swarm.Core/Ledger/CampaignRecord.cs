@@ -144,6 +144,7 @@ internal sealed class CampaignRecord
             Adjusted = ReferenceEquals(spec, Graph.Activities[index]) ? null : spec,
             Reuse = Reuse.CheckOf(index)?.Candidate,
             Checkpoint = Checkpoints.Of(index),
+            Owner = Owner,
         };
     }
 

@@ -1,7 +1,5 @@
-using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Polly;
 using Polly.Retry;
@@ -13,21 +11,21 @@ namespace Swarm.Plugins.Movers;
 /// Calls Globus' Transfer API. Renews a token that ended, asks for consents that are missing, and repeats what may go
 /// better another time; every call here may be repeated.
 /// </summary>
-internal sealed class GlobusCalls(GlobusOptions options, MoverTools tools)
+internal sealed class GlobusCalls(GlobusOptions options, HttpTransport transport, MoverTools tools)
 {
     private const int MaxTries = 6;
 
     private static readonly TimeSpan s_firstPause = TimeSpan.FromSeconds(1);
-    private static readonly HttpClient s_http = new() { Timeout = TimeSpan.FromSeconds(60) };
+    private static readonly TimeSpan s_longestPause = TimeSpan.FromMinutes(2);
 
-    private readonly GlobusTokens _tokens = new(options, tools);
+    private readonly GlobusTokens _tokens = new(options, transport, tools);
 
     /// <summary>Calls, and gives the document that comes back.</summary>
     /// <exception cref="SwarmException">It is refused, or does not answer however often it is asked.</exception>
     internal async Task<JsonNode> CallAsync(
         HttpMethod method, string path, JsonObject? body, CancellationToken cancellationToken)
     {
-        int tries = 0;
+        int renewals = 0;
         int pauses = 0;
         ResiliencePipeline<Reply> pipeline = new ResiliencePipelineBuilder<Reply> { TimeProvider = tools.Time }
             .AddRetry(new RetryStrategyOptions<Reply>
@@ -35,47 +33,49 @@ internal sealed class GlobusCalls(GlobusOptions options, MoverTools tools)
                 MaxRetryAttempts = MaxTries - 1,
                 ShouldHandle = attempt => new(attempt.Outcome.Result is { Body: null }),
                 DelayGenerator = attempt => new(
-                    attempt.Outcome.Result is { IsBusy: true } ? s_firstPause * (1 << pauses++) : TimeSpan.Zero),
+                    attempt.Outcome.Result is { IsBusy: true } busy
+                        ? busy.Pause ?? s_firstPause * (1 << pauses++) : TimeSpan.Zero),
             })
             .Build();
         Reply reply = await pipeline.ExecuteAsync(
-            async token => Classify(await TryAsync(method, path, body, token), isFirst: tries++ == 0),
+            async token => Classify(await TryAsync(method, path, body, token), ref renewals),
             cancellationToken);
         return reply.Body ?? throw new SwarmException(
             ErrorCode.PeerUnreachable, $"Globus does not answer, asked {MaxTries} times: {reply.Problem}");
     }
 
     // A reply without a body is retried: at once with a new token, or after a pause when the service is busy.
-    private Reply Classify((HttpStatusCode Status, JsonNode Body) response, bool isFirst)
+    private Reply Classify(GlobusAnswer answer, ref int renewals)
     {
-        (HttpStatusCode status, JsonNode told) = response;
-        string problem = $"{(string?)told["code"]}: {Printable.Of((string?)told["message"], 200)}";
-        if ((int)status is >= 200 and < 300)
+        if (answer is { Status: >= 200 and < 300, Body: { } document })
         {
-            return new Reply(told, problem);
+            return new Reply(document, answer.Problem);
         }
 
-        if (status == HttpStatusCode.Unauthorized && isFirst)
+        if (answer.Status == 401 && renewals++ == 0)
         {
             _tokens.Forget();
-            return new Reply(null, problem);
+            return new Reply(null, answer.Problem);
         }
 
-        if (told["required_scopes"] is JsonArray scopes)
+        if (answer.Body?["required_scopes"] is JsonArray scopes)
         {
-            Widen(scopes, problem);
-            return new Reply(null, problem);
+            Widen(scopes, answer.Problem);
+            return new Reply(null, answer.Problem);
         }
 
-        return (int)status is 0 or 429 or 502 or 503 or 504
-            ? new Reply(null, problem, IsBusy: true)
-            : throw Refused(status, problem);
+        // An ExternalError comes with status 502, but it is the collection's own answer.
+        bool isTransient = answer.Body is null || (answer.Status is 408 or 429 or >= 500
+            && answer.Body.Text("code")?.StartsWith("ExternalError", StringComparison.Ordinal) != true);
+        TimeSpan? pause = answer.RetryAfter is { } after
+            ? TimeSpan.FromTicks(Math.Clamp(after.Ticks, s_firstPause.Ticks, s_longestPause.Ticks)) : null;
+        return isTransient ? new Reply(null, answer.Problem, IsBusy: true, pause) : throw Refused(answer);
     }
 
     // What this application may not have by itself, a person must give it.
     private void Widen(JsonArray scopes, string said)
     {
-        string[] wanted = [.. scopes.Select(scope => (string?)scope ?? "")];
+        string[] wanted = [.. scopes.Select(scope => scope?.ToString() ?? "")];
         if (!_tokens.Widen(wanted))
         {
             throw new SwarmException(
@@ -85,48 +85,41 @@ internal sealed class GlobusCalls(GlobusOptions options, MoverTools tools)
         }
     }
 
-    private static SwarmException Refused(HttpStatusCode status, string said) => status switch
+    private static SwarmException Refused(GlobusAnswer answer) => answer.Status switch
     {
-        HttpStatusCode.NotFound => new SwarmException(ErrorCode.InputMissing, $"Globus finds nothing there ({said})"),
-        HttpStatusCode.Unauthorized => new SwarmException(
-            ErrorCode.PeerRefused, $"Globus takes none of this agent's tokens ({said}); see movers.globus"),
-        HttpStatusCode.Forbidden => new SwarmException(
-            ErrorCode.NotAllowed, $"Globus does not allow it ({said}); ask the collection's owner for permission"),
-        _ => new SwarmException(ErrorCode.TransferFailed, $"Globus refuses with HTTP status {(int)status} ({said})"),
+        404 => new SwarmException(ErrorCode.InputMissing, $"Globus finds nothing there ({answer.Problem})"),
+        401 => new SwarmException(
+            ErrorCode.PeerRefused, $"Globus takes none of this agent's tokens ({answer.Problem}); see movers.globus"),
+        403 => new SwarmException(
+            ErrorCode.NotAllowed,
+            $"Globus does not allow it ({answer.Problem}); ask the collection's owner for permission"),
+        _ when answer.Body.Text("code") == "ExternalError.DirListingFailed.SizeLimit" => new SwarmException(
+            ErrorCode.BadReference,
+            $"a folder is too large for Globus to list ({answer.Problem}); name its files, or pack it"),
+        _ => new SwarmException(ErrorCode.TransferFailed, $"Globus refuses the request ({answer.Problem})"),
     };
 
-    private async Task<(HttpStatusCode Status, JsonNode Told)> TryAsync(
+    private async Task<GlobusAnswer> TryAsync(
         HttpMethod method, string path, JsonObject? body, CancellationToken cancellationToken)
     {
         using HttpRequestMessage request = new(method, $"{options.TransferUrl}/{path}");
-        request.Headers.Authorization =
-            new AuthenticationHeaderValue("Bearer", await _tokens.GetAsync(cancellationToken));
+        try
+        {
+            request.Headers.Authorization =
+                new AuthenticationHeaderValue("Bearer", await _tokens.GetAsync(cancellationToken));
+        }
+        catch (SwarmException away) when (away.Code == ErrorCode.PeerUnreachable)
+        {
+            return new GlobusAnswer(0, null, away.Message);
+        }
+
         if (body is not null)
         {
             request.Content = new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json");
         }
 
-        try
-        {
-            using HttpResponseMessage answer = await s_http.SendAsync(request, cancellationToken);
-            string text = await answer.Content.ReadAsStringAsync(cancellationToken);
-            return (answer.StatusCode, JsonNode.Parse(text) ?? new JsonObject());
-        }
-        catch (JsonException)
-        {
-            return (HttpStatusCode.BadGateway, Says("it does not answer in JSON"));
-        }
-        catch (HttpRequestException away)
-        {
-            return (default, Says(away.Message));
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            return (default, Says("no answer in a minute"));
-        }
+        return await GlobusAnswer.OfAsync(request, transport, tools, cancellationToken);
     }
 
-    private static JsonObject Says(string message) => new() { ["code"] = "NoAnswer", ["message"] = message };
-
-    private sealed record Reply(JsonNode? Body, string Problem, bool IsBusy = false);
+    private sealed record Reply(JsonNode? Body, string Problem, bool IsBusy = false, TimeSpan? Pause = null);
 }

@@ -8,15 +8,16 @@ namespace Swarm.Plugins.Movers;
 /// Has Globus move files between a collection anywhere and the one that shows this machine's disk:
 /// <c>globus://COLLECTION/path</c>.
 /// </summary>
-internal sealed class GlobusMover(GlobusOptions options, MoverTools tools) : IDataMover
+internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport, MoverTools tools) : IDataMover
 {
     private const int MaxFiles = 1_000_000;
+    private const int PageSize = 100_000;
 
     private static readonly Regex s_form = new(
         @"^(?<collection>[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12})(?<path>/.+)$",
         RegexOptions.CultureInvariant);
 
-    private readonly GlobusCalls _calls = new(options, tools);
+    private readonly GlobusCalls _calls = new(options, transport, tools);
 
     /// <inheritdoc/>
     public string Name => "globus";
@@ -48,31 +49,49 @@ internal sealed class GlobusMover(GlobusOptions options, MoverTools tools) : IDa
     {
         (string collection, string root) = PlaceOf(remote);
         string at = $"operation/endpoint/{collection}";
+        DateTimeOffset now = tools.Time.GetUtcNow();
         JsonNode top = await _calls.CallAsync(
             HttpMethod.Get, $"{at}/stat?path={Uri.EscapeDataString(root)}", null, cancellationToken);
-        if ((string?)top["type"] != "dir")
+        if (top.Required("type") != "dir")
         {
-            return [FileOf(top, "")];
+            return [FileOf(top, "", now)];
         }
 
         List<RemoteFile> files = [];
         Stack<string> open = new([""]);
-        while (open.TryPop(out string? below) && files.Count < MaxFiles)
+        int folders = 0;
+        while (open.TryPop(out string? below))
         {
-            string folder = Uri.EscapeDataString(RefPath.Join(root, below));
-            JsonNode listing = await _calls.CallAsync(
-                HttpMethod.Get, $"{at}/ls?show_hidden=1&path={folder}", null, cancellationToken);
-            foreach (JsonNode entry in (listing["DATA"] as JsonArray ?? []).OfType<JsonNode>())
+            string list = $"{at}/ls?show_hidden=1&path={Uri.EscapeDataString(RefPath.Join(root, below))}";
+            bool hasMore = true;
+            for (int offset = 0; hasMore;)
             {
-                string path = RefPath.Join(below, (string)entry["name"]!);
-                if ((string?)entry["type"] == "dir")
+                JsonNode page = await _calls.CallAsync(
+                    HttpMethod.Get, $"{list}&limit={PageSize}&offset={offset}", null, cancellationToken);
+                JsonArray entries = page["DATA"] as JsonArray ?? throw GlobusJson.Lacks("DATA");
+                foreach (JsonNode? entry in entries)
                 {
-                    open.Push(path);
+                    string path = RefPath.Join(below, entry.Required("name"));
+                    if (entry.Required("type") == "dir")
+                    {
+                        open.Push(path);
+                        folders++;
+                    }
+                    else
+                    {
+                        files.Add(FileOf(entry, path, now));
+                    }
                 }
-                else
+
+                if (files.Count > MaxFiles || folders > MaxFiles)
                 {
-                    files.Add(FileOf(entry, path));
+                    throw new SwarmException(
+                        ErrorCode.BadReference, $"'{remote}' has more than {MaxFiles} files; fetch parts of it");
                 }
+
+                offset += entries.Count;
+                hasMore = entries.Count > 0
+                    && (entries.Count >= PageSize || page.IsTrue("has_next_page") || page.Number("total") > offset);
             }
         }
 
@@ -103,11 +122,12 @@ internal sealed class GlobusMover(GlobusOptions options, MoverTools tools) : IDa
             cancellationToken);
     }
 
-    private static RemoteFile FileOf(JsonNode entry, string path) => new(path, (long?)entry["size"] ?? -1)
-    {
-        Version = (string?)entry["last_modified"] ?? "",
-        Executable = (string?)entry["permissions"] is { Length: 4 } mode && (mode[1] & 1) == 1,
-    };
+    private static RemoteFile FileOf(JsonNode? entry, string path, DateTimeOffset now) =>
+        new(path, entry.Number("size") ?? -1)
+        {
+            Version = FileVersion.OfSeconds(entry.Text("last_modified") ?? "", now),
+            Executable = entry.Text("permissions") is { Length: 4 } mode && (mode[1] & 1) == 1,
+        };
 
     private static JsonObject Item(string from, string to, Digest? digest)
     {
@@ -149,7 +169,7 @@ internal sealed class GlobusMover(GlobusOptions options, MoverTools tools) : IDa
         CancellationToken cancellationToken)
     {
         transfer["DATA"] = new JsonArray([.. move.Files.Select(itemOf)]);
-        GlobusTask task = new(_calls, notePath, tools.Time);
+        GlobusTask task = new(_calls, notePath, tools);
         move.Moved(await task.RunAsync(transfer, cancellationToken));
     }
 

@@ -7,11 +7,15 @@ namespace Swarm.Plugins.Movers;
 /// One transfer at Globus, from its submission to its end. With a note of it, its submission id is on disk before it is
 /// submitted, so however often that is tried, also by a later process, it is one transfer.
 /// </summary>
-internal sealed class GlobusTask(GlobusCalls calls, string? notePath, TimeProvider time)
+internal sealed class GlobusTask(GlobusCalls calls, string? notePath, MoverTools tools)
 {
     private static readonly TimeSpan s_firstLook = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_rarestLook = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan s_queueLimit = TimeSpan.FromDays(7);
+    private static readonly string[] s_counters = ["bytes_transferred", "bytes_checksummed", "subtasks_succeeded"];
+
+    private bool _hasEnded;
 
     /// <summary>Submits a transfer, or finds the one that was submitted before, and waits for its end.</summary>
     /// <returns>How many bytes travelled.</returns>
@@ -27,29 +31,29 @@ internal sealed class GlobusTask(GlobusCalls calls, string? notePath, TimeProvid
             Forget();
             return bytes;
         }
-        catch (SwarmException) when (id is not null)
+        catch (Exception failure) when (failure is OperationCanceledException
+            || (failure is SwarmException known
+                && (id is not null || (notePath is null && known.Code == ErrorCode.PeerUnreachable))))
         {
-            // The next try is another transfer; it sends only what is not there.
-            Forget();
-            throw;
-        }
-        catch (OperationCanceledException)
-        {
-            await CancelAsync(id, transfer);
-            Forget();
+            // While the task may still run the note stays, so that the next try finds it and submits no second one.
+            if (_hasEnded || await CancelAsync(id, transfer))
+            {
+                Forget();
+            }
+
             throw;
         }
     }
 
     private async Task<string> NumberAsync(CancellationToken cancellationToken)
     {
-        if (File.Exists(notePath))
+        if (File.Exists(notePath) && await File.ReadAllTextAsync(notePath, cancellationToken) is { Length: > 0 } noted)
         {
-            return await File.ReadAllTextAsync(notePath, cancellationToken);
+            return noted;
         }
 
         JsonNode given = await calls.CallAsync(HttpMethod.Get, "submission_id", null, cancellationToken);
-        string number = (string)given["value"]!;
+        string number = given.Required("value");
         if (notePath is not null)
         {
             await File.WriteAllTextAsync(notePath, number, cancellationToken);
@@ -67,68 +71,103 @@ internal sealed class GlobusTask(GlobusCalls calls, string? notePath, TimeProvid
     }
 
     private async Task<string> SubmitAsync(JsonObject transfer, CancellationToken cancellationToken) =>
-        (string)(await calls.CallAsync(HttpMethod.Post, "transfer", transfer, cancellationToken))["task_id"]!;
+        Uri.EscapeDataString(
+            (await calls.CallAsync(HttpMethod.Post, "transfer", transfer, cancellationToken)).Required("task_id"));
 
     private async Task<long> WaitAsync(string id, CancellationToken cancellationToken)
     {
-        long moved = -1;
-        long lastMoved = time.GetTimestamp();
+        TimeProvider time = tools.Time;
+        double progress = -1;
+        long lastProgress = time.GetTimestamp();
+        long lastActive = lastProgress;
+        long lastAnswer = lastProgress;
         for (TimeSpan pause = s_firstLook; ; pause = pause < s_rarestLook ? pause * 1.5 : s_rarestLook)
         {
-            JsonNode task = await calls.CallAsync(HttpMethod.Get, $"task/{id}", null, cancellationToken);
-            long bytes = (long?)task["bytes_transferred"] ?? 0;
-            switch ((string?)task["status"])
+            bool mayFail = time.GetElapsedTime(lastAnswer) < s_patience;
+            if (await PollAsync(id, mayFail, cancellationToken) is { } task)
             {
-                case "SUCCEEDED":
-                    return bytes;
-                case "FAILED":
-                    throw await ExplainAsync(id, task, cancellationToken);
-                case "INACTIVE":
-                    await CancelAsync(id, null);
-                    throw new SwarmException(
-                        ErrorCode.NotAllowed,
-                        $"Globus' task {id} waits for a person: a login or a consent at one of its collections ended; "
-                        + "renew it in Globus' web application");
-            }
+                lastAnswer = time.GetTimestamp();
+                switch (task.Text("status"))
+                {
+                    case "SUCCEEDED":
+                        return task.Number("bytes_transferred") ?? 0;
+                    case "FAILED":
+                        _hasEnded = true;
+                        throw await ExplainAsync(id, task, cancellationToken);
+                    case "INACTIVE":
+                        throw new SwarmException(
+                            ErrorCode.NotAllowed,
+                            $"Globus' task {id} waits for a person: a login or a consent at one of its collections "
+                            + "ended; renew it in Globus' web application");
+                }
 
-            if (bytes > moved)
-            {
-                (moved, lastMoved) = (bytes, time.GetTimestamp());
-            }
-            else if (time.GetElapsedTime(lastMoved) > s_patience)
-            {
-                SwarmException why = await ExplainAsync(id, task, cancellationToken);
-                await CancelAsync(id, null);
-                throw why;
+                // Globus runs only a few transfers of a user at a time, and an administrator can pause them.
+                double counted = s_counters.Sum(counter => (double)(task.Number(counter) ?? 0));
+                bool isWaiting = task.IsTrue("is_paused") || task.Text("nice_status") is "Queued" or "PAUSED_BY_ADMIN";
+                lastProgress = counted > progress ? lastAnswer : lastProgress;
+                lastActive = counted > progress || isWaiting ? lastAnswer : lastActive;
+                progress = Math.Max(progress, counted);
+                if (time.GetElapsedTime(lastActive) > s_patience || time.GetElapsedTime(lastProgress) > s_queueLimit)
+                {
+                    throw await ExplainAsync(id, task, cancellationToken);
+                }
             }
 
             await Task.Delay(pause, time, cancellationToken);
         }
     }
 
-    // Best effort: Globus ends a task by itself when its deadline is over. One whose id did not come may have been
-    // taken all the same; whoever submits it again hears the id.
-    private async Task CancelAsync(string? id, JsonObject? transfer)
+    // Null if the poll failed: the task itself runs on.
+    private async Task<JsonNode?> PollAsync(string id, bool mayFail, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = new(TimeSpan.FromSeconds(10), time);
         try
         {
-            id ??= await SubmitAsync(transfer!, limit.Token);
+            JsonNode task = await calls.CallAsync(HttpMethod.Get, $"task/{id}", null, cancellationToken);
+            return task.Text("status") is null ? throw GlobusJson.Lacks("status") : task;
+        }
+        catch (SwarmException unknown) when (unknown.Code == ErrorCode.InputMissing)
+        {
+            _hasEnded = true;
+            throw new SwarmException(ErrorCode.TransferFailed, $"Globus no longer knows its task {id}", unknown);
+        }
+        catch (SwarmException failure) when (mayFail && failure.Code != ErrorCode.NotAllowed)
+        {
+            return null;
+        }
+    }
+
+    // A submission without an answer may have been accepted; submitting it again returns its id.
+    private async Task<bool> CancelAsync(string? id, JsonObject transfer)
+    {
+        using CancellationTokenSource limit = new(tools.StallTimeout / 3, tools.Time);
+        try
+        {
+            id ??= await SubmitAsync(transfer, limit.Token);
             await calls.CallAsync(HttpMethod.Post, $"task/{id}/cancel", null, limit.Token);
+            return true;
         }
         catch (Exception left) when (left is SwarmException or OperationCanceledException)
         {
-            // It ended already, or nobody answers.
+            return false;
         }
     }
 
     private async Task<SwarmException> ExplainAsync(string id, JsonNode task, CancellationToken cancellationToken)
     {
-        string why = (string?)task["fatal_error"]?["description"] ?? (string?)task["nice_status"] ?? "no reason told";
-        JsonNode told = await calls.CallAsync(
-            HttpMethod.Get, $"task/{id}/event_list?limit=10", null, cancellationToken);
-        string? fault = (told["DATA"] as JsonArray)?.Where(one => (bool?)one?["is_error"] == true)
-            .Select(one => $"{(string?)one!["code"]}: {(string?)one["details"]}").FirstOrDefault();
+        string why = task["fatal_error"].Text("description") ?? task.Text("nice_status") ?? "no reason given";
+        string? fault;
+        try
+        {
+            JsonNode told = await calls.CallAsync(
+                HttpMethod.Get, $"task/{id}/event_list?limit=10", null, cancellationToken);
+            fault = (told["DATA"] as JsonArray)?.Where(one => one.IsTrue("is_error"))
+                .Select(one => $"{one.Text("code")}: {one.Text("details")}").FirstOrDefault();
+        }
+        catch (SwarmException)
+        {
+            fault = null;
+        }
+
         return new SwarmException(
             ErrorCode.TransferFailed,
             $"Globus' task {id} did not succeed: {Printable.Of(why)}"

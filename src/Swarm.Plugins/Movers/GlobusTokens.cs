@@ -1,6 +1,5 @@
 using System.Net.Http.Headers;
 using System.Text;
-using System.Text.Json.Nodes;
 using Swarm.Model;
 
 namespace Swarm.Plugins.Movers;
@@ -9,19 +8,20 @@ namespace Swarm.Plugins.Movers;
 /// The access tokens of the agent's Globus application: asked for with its secret, kept in memory, and renewed before
 /// they end.
 /// </summary>
-internal sealed class GlobusTokens(GlobusOptions options, MoverTools tools)
+internal sealed class GlobusTokens(GlobusOptions options, HttpTransport transport, MoverTools tools)
 {
     private const string TransferScope = "urn:globus:auth:scope:transfer.api.globus.org:all";
 
     private static readonly TimeSpan s_margin = TimeSpan.FromMinutes(2);
-    private static readonly HttpClient s_http = new() { Timeout = TimeSpan.FromSeconds(60) };
 
     private readonly Lock _gate = new();
     private readonly SortedSet<string> _scopes = new(StringComparer.Ordinal) { TransferScope };
     private Task<(string Text, DateTimeOffset Ends)>? _token;
 
     /// <summary>A token that is good for the scopes asked for so far.</summary>
-    /// <exception cref="SwarmException">Globus gives none.</exception>
+    /// <exception cref="SwarmException">
+    /// Globus gives none; <see cref="ErrorCode.PeerUnreachable"/> if a retry may succeed.
+    /// </exception>
     internal async ValueTask<string> GetAsync(CancellationToken cancellationToken)
     {
         Task<(string Text, DateTimeOffset Ends)> token;
@@ -65,32 +65,25 @@ internal sealed class GlobusTokens(GlobusOptions options, MoverTools tools)
                 ["scope"] = scopes,
             }),
         };
-        string secret = (await File.ReadAllTextAsync(options.SecretFile!)).Trim();
+        string secret = SecretFile.Read(options.SecretFile, "movers.globus.secretFile");
         request.Headers.Authorization = new AuthenticationHeaderValue(
             "Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"{options.ClientId}:{secret}")));
-        using HttpResponseMessage answer = await SendAsync(request);
-        JsonNode? told = JsonNode.Parse(await answer.Content.ReadAsStringAsync());
-        if (!answer.IsSuccessStatusCode || (string?)told?["access_token"] is not { } token)
+        GlobusAnswer answer = await GlobusAnswer.OfAsync(request, transport, tools, CancellationToken.None);
+        if (answer.Status is >= 400 and < 500 and not (408 or 429))
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"Globus gives no token to client {options.ClientId} (HTTP status {(int)answer.StatusCode}); see that "
+                $"Globus gives no token to client {options.ClientId} (HTTP status {answer.Status}); see that "
                 + "movers.globus.clientId and the secret belong together and are not revoked");
         }
 
-        return (token, tools.Time.GetUtcNow() + TimeSpan.FromSeconds((int?)told["expires_in"] ?? 0));
-    }
+        if (answer.Status != 200 || answer.Body.Text("access_token") is not { Length: > 0 } token
+            || token.Any(one => one is <= ' ' or > '~'))
+        {
+            throw new SwarmException(ErrorCode.PeerUnreachable, $"Globus Auth returned no token ({answer.Problem})");
+        }
 
-    private static async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request)
-    {
-        try
-        {
-            return await s_http.SendAsync(request);
-        }
-        catch (HttpRequestException away)
-        {
-            throw new SwarmException(
-                ErrorCode.PeerUnreachable, $"Globus gives out no tokens now: {Printable.Of(away.Message)}", away);
-        }
+        long seconds = Math.Clamp(answer.Body.Number("expires_in") ?? 0, 0, int.MaxValue);
+        return (token, tools.Time.GetUtcNow() + TimeSpan.FromSeconds(seconds));
     }
 }

@@ -1,41 +1,26 @@
-using System.Net;
 using System.Security.Authentication;
 using Swarm.Model;
 
 namespace Swarm.Plugins.Movers;
 
-/// <summary>Asks web servers: follows a few redirects, none to a less safe place, and waits only so long.</summary>
-internal sealed class HttpCalls(MoverTools tools)
+/// <summary>Sends requests with credentials and time limits, follows redirects and honors Retry-After.</summary>
+internal sealed class HttpCalls(
+    HttpTransport transport, HttpBackoff backoff, IReadOnlyList<HttpCredentialOptions> credentials, MoverTools tools)
 {
     private const int MaxRedirects = 5;
+    private const int MaxTries = 6;
 
-    // One for the life of the process, as its makers advise: it looks names up anew from time to time.
-    private static readonly HttpClient s_http = new(new SocketsHttpHandler
-    {
-        AllowAutoRedirect = false,
-        AutomaticDecompression = DecompressionMethods.None,
-        ConnectTimeout = TimeSpan.FromSeconds(20),
-        PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-        UseCookies = false,
-    })
-    {
-        Timeout = Timeout.InfiniteTimeSpan,
-    };
+    private static readonly TimeSpan s_longestWait = TimeSpan.FromMinutes(10);
 
     /// <summary>Asks for a place, and gives the answer's head; its content is still to be read.</summary>
-    /// <exception cref="SwarmException">Nobody answers, or the redirects lead nowhere.</exception>
+    /// <exception cref="SwarmException">The server does not answer, or redirects too often.</exception>
     internal async Task<HttpResponseMessage> AskAsync(
         DataRef.Uri remote, HttpMethod method, Action<HttpRequestMessage> prepare, CancellationToken cancellationToken)
     {
         Uri place = PlaceOf(remote);
         for (int hop = 0; hop <= MaxRedirects; hop++)
         {
-            using HttpRequestMessage request = new(method, place);
-            prepare(request);
-            HttpResponseMessage answer = await InTimeAsync(
-                remote,
-                token => s_http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token),
-                cancellationToken);
+            HttpResponseMessage answer = await SendAsync(remote, place, method, prepare, cancellationToken);
             if ((int)answer.StatusCode is not (301 or 302 or 303 or 307 or 308)
                 || answer.Headers.Location is not { } location)
             {
@@ -47,7 +32,8 @@ internal sealed class HttpCalls(MoverTools tools)
         }
 
         throw new SwarmException(
-            ErrorCode.BadReference, $"'{remote}' is redirected more than {MaxRedirects} times; name the file itself");
+            ErrorCode.BadReference,
+            $"'{remote.Redacted}' is redirected more than {MaxRedirects} times; name the file itself");
     }
 
     /// <summary>Waits for a step of a transfer, as long as one may bring nothing.</summary>
@@ -70,17 +56,24 @@ internal sealed class HttpCalls(MoverTools tools)
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"'{remote}' does not prove who it is; if the site has an authority of its own, start the agent with "
-                + $"SSL_CERT_FILE naming its certificate ({Printable.Of(unproven.Message)})",
+                $"'{remote.Redacted}' has an untrusted certificate; if the site has its own authority, start the "
+                + $"agent with SSL_CERT_FILE naming its certificate ({Printable.Of(unproven.Message)})",
                 failure);
         }
-        catch (HttpRequestException failure) when (failure.StatusCode is null)
+        catch (HttpRequestException failure) when (failure.HttpRequestError == HttpRequestError.ProxyTunnelError)
+        {
+            throw new SwarmException(
+                ErrorCode.PeerRefused,
+                $"'{remote.Redacted}': the proxy refuses the connection (HTTP status {(int?)failure.StatusCode}); "
+                + "check movers.http.proxy");
+        }
+        catch (HttpRequestException failure)
         {
             bool isAway = failure.HttpRequestError
                 is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError;
             throw isAway
                 ? new SwarmException(
-                    ErrorCode.PeerUnreachable, $"'{remote}' does not answer: {Printable.Of(failure.Message)}", failure)
+                    ErrorCode.PeerUnreachable, $"'{remote.Redacted}' does not answer: {Printable.Of(failure.Message)}")
                 : Broken(remote, Printable.Of(failure.Message));
         }
         catch (IOException broken)
@@ -91,7 +84,7 @@ internal sealed class HttpCalls(MoverTools tools)
 
     /// <summary>A transfer that may go better another time.</summary>
     internal static SwarmException Broken(DataRef.Uri remote, string why) =>
-        new(ErrorCode.TransferFailed, $"'{Printable.Of(remote.ToString())}': {why}");
+        new(ErrorCode.TransferFailed, $"'{Printable.Of(remote.Redacted)}': {why}");
 
     /// <summary>Refuses an answer that brings no file.</summary>
     /// <exception cref="SwarmException">It says why it does not.</exception>
@@ -102,22 +95,73 @@ internal sealed class HttpCalls(MoverTools tools)
             return;
         }
 
-        (ErrorCode code, string remedy) = answer.StatusCode switch
+        (ErrorCode code, string remedy) = (int)answer.StatusCode switch
         {
-            HttpStatusCode.NotFound or HttpStatusCode.Gone => (ErrorCode.InputMissing, "there is no such file"),
-            HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden or HttpStatusCode.ProxyAuthenticationRequired =>
-                (ErrorCode.PeerRefused, "the server gives it to nobody without a login; put it where agents may read"),
+            404 or 410 => (ErrorCode.InputMissing, "there is no such file"),
+            401 or 403 => (ErrorCode.NotAllowed, "access is denied; renew the URL if it is signed, or give the "
+                + "campaign's owner credentials in movers.http.credentials"),
+            407 => (ErrorCode.PeerRefused, "the proxy requires a login; check movers.http.proxyUser"),
+            >= 400 and < 500 and not (408 or 409 or 421 or 423 or 425 or 429) =>
+                (ErrorCode.BadReference, "the server rejects the request; check the URL, and renew it if it is signed"),
             _ => (ErrorCode.TransferFailed, "the server cannot give it now"),
         };
         throw new SwarmException(
-            code, $"'{Printable.Of(remote.ToString())}': {remedy} (HTTP status {(int)answer.StatusCode})");
+            code, $"'{Printable.Of(remote.Redacted)}': {remedy} (HTTP status {(int)answer.StatusCode})");
+    }
+
+    private async Task<HttpResponseMessage> SendAsync(
+        DataRef.Uri remote,
+        Uri url,
+        HttpMethod method,
+        Action<HttpRequestMessage> prepare,
+        CancellationToken cancellationToken)
+    {
+        TimeSpan waited = TimeSpan.Zero;
+        for (int tries = 0; ; tries++)
+        {
+            TimeSpan wait = backoff.Remaining(url);
+            if (tries == MaxTries || waited + wait > s_longestWait)
+            {
+                throw new SwarmException(
+                    ErrorCode.PeerUnreachable,
+                    $"'{remote.Redacted}': the server is busy and asks to wait "
+                    + $"{Math.Ceiling(wait.TotalSeconds)} s more; retry the activity later");
+            }
+
+            if (wait > TimeSpan.Zero)
+            {
+                waited += wait;
+                await Task.Delay(wait + TimeSpan.FromMilliseconds(50), tools.Time, cancellationToken);
+            }
+
+            using HttpRequestMessage request = new(method, url);
+            prepare(request);
+            HttpCredentials.Apply(credentials, request);
+            HttpResponseMessage answer = await InTimeAsync(
+                remote,
+                token => transport.Client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token),
+                cancellationToken);
+            TimeSpan? pause = (int)answer.StatusCode switch
+            {
+                429 => HttpTransport.RetryAfter(answer, tools.Time) ?? TimeSpan.FromSeconds(1 << tries),
+                403 or 503 => HttpTransport.RetryAfter(answer, tools.Time),
+                _ => null,
+            };
+            if (pause is null)
+            {
+                return answer;
+            }
+
+            answer.Dispose();
+            backoff.Add(url, pause.Value);
+        }
     }
 
     private static Uri PlaceOf(DataRef.Uri remote)
     {
         if (!Uri.TryCreate(remote.ToString(), UriKind.Absolute, out Uri? place) || place.Host.Length == 0)
         {
-            throw new SwarmException(ErrorCode.BadReference, $"'{Printable.Of(remote.ToString())}' is no web address");
+            throw new SwarmException(ErrorCode.BadReference, $"'{Printable.Of(remote.Redacted)}' is no web address");
         }
 
         return place.UserInfo.Length == 0
@@ -129,13 +173,18 @@ internal sealed class HttpCalls(MoverTools tools)
 
     private static Uri Follow(DataRef.Uri remote, Uri from, Uri location)
     {
-        Uri next = new(from, location);
+        if (!Uri.TryCreate(from, location, out Uri? next))
+        {
+            throw Broken(remote, "the server redirects to an invalid URL");
+        }
+
         bool isWorse = next.Scheme != Uri.UriSchemeHttps
             && (from.Scheme == Uri.UriSchemeHttps || next.Scheme != Uri.UriSchemeHttp);
         return isWorse
             ? throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"'{remote}' is redirected to {next.Scheme}://{next.Host}, which is less safe; name the file itself")
+                $"'{remote.Redacted}' is redirected to {next.Scheme}://{next.Host}, which is less safe; "
+                + "name the file itself")
             : next;
     }
 }

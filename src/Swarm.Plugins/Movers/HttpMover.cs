@@ -8,11 +8,10 @@ namespace Swarm.Plugins.Movers;
 /// Fetches files over HTTP. A transfer that broke off goes on by a range, if the server says that the file is still the
 /// same; a digest that the server tells is checked by the agent.
 /// </summary>
-internal sealed class HttpMover(MoverTools tools) : IDataMover
+internal sealed class HttpMover(HttpOptions options, HttpTransport transport, HttpBackoff backoff, MoverTools tools)
+    : IDataMover
 {
     private const int ChunkSizeBytes = 256 * 1024;
-
-    private readonly HttpCalls _calls = new(tools);
 
     /// <inheritdoc/>
     public string Name => "http";
@@ -26,13 +25,27 @@ internal sealed class HttpMover(MoverTools tools) : IDataMover
     /// <inheritdoc/>
     public bool CanSend => false;
 
+    private IReadOnlyList<HttpCredentialOptions> Credentials { get; init; } = [];
+
+    private HttpCalls Calls => field ??= new(transport, backoff, Credentials, tools);
+
     /// <inheritdoc/>
-    public ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken) =>
-        ValueTask.FromResult(new PluginReport(
-            true,
-            "built in",
-            [Environment.GetEnvironmentVariable("https_proxy") is { Length: > 0 } proxy ? $"by the proxy {proxy}"
-                : "without a proxy"]));
+    public IDataMover ForOwner(DataOwner owner) =>
+        options.Credentials.Where(one => OwnerList.Includes(one.Owners, owner)).ToArray() is { Length: > 0 } own
+            ? new HttpMover(options, transport, backoff, tools) { Credentials = own }
+            : this;
+
+    /// <inheritdoc/>
+    public ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken)
+    {
+        string[] problems =
+        [
+            .. SecretFile.ProblemOf(() => transport.Proxy()),
+            .. options.Credentials.SelectMany(HttpCredentials.ProblemsOf),
+        ];
+        return ValueTask.FromResult(new PluginReport(
+            problems.Length == 0, "built in", problems.Length > 0 ? problems : [transport.Describe()]));
+    }
 
     /// <inheritdoc/>
     public TimeSpan CostOf(int files) => TimeSpan.FromMilliseconds(100) * files;
@@ -41,25 +54,34 @@ internal sealed class HttpMover(MoverTools tools) : IDataMover
     public async ValueTask<IReadOnlyList<RemoteFile>> ListAsync(
         DataRef.Uri remote, CancellationToken cancellationToken)
     {
-        using HttpResponseMessage answer = await _calls.AskAsync(
-            remote,
-            HttpMethod.Head,
-            request => request.Headers.Add("Want-Repr-Digest", "sha-256=9"),
-            cancellationToken);
-        if (answer.StatusCode is HttpStatusCode.MethodNotAllowed or HttpStatusCode.NotImplemented)
+        using HttpResponseMessage head = await Calls.AskAsync(remote, HttpMethod.Head, AskForDigest, cancellationToken);
+        if (head.StatusCode is HttpStatusCode.MethodNotAllowed or HttpStatusCode.NotImplemented)
         {
             return [new RemoteFile("", -1)];
         }
 
-        HttpCalls.RequireSuccess(answer, remote);
-        return
-        [
-            new RemoteFile("", answer.Content.Headers.ContentLength ?? -1)
+        if (head.IsSuccessStatusCode)
+        {
+            return [FileOf(head)];
+        }
+
+        // A URL that is signed for GET refuses HEAD, so only GET tells whether the file can be read.
+        using HttpResponseMessage probe = await Calls.AskAsync(
+            remote,
+            HttpMethod.Get,
+            request =>
             {
-                Version = VersionOf(answer),
-                Digest = HttpDigest.Of(answer),
+                AskForDigest(request);
+                request.Headers.Range = new RangeHeaderValue(0, 0);
             },
-        ];
+            cancellationToken);
+        if (probe.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
+        {
+            return [new RemoteFile("", -1)];
+        }
+
+        HttpCalls.RequireSuccess(probe, remote);
+        return [FileOf(probe)];
     }
 
     /// <inheritdoc/>
@@ -77,7 +99,7 @@ internal sealed class HttpMover(MoverTools tools) : IDataMover
             return;
         }
 
-        using HttpResponseMessage answer = await _calls.AskAsync(
+        using HttpResponseMessage answer = await Calls.AskAsync(
             move.Remote, HttpMethod.Get, request => AskForRest(request, local.Length, file.Version), cancellationToken);
         if (answer.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
         {
@@ -89,17 +111,39 @@ internal sealed class HttpMover(MoverTools tools) : IDataMover
         bool goesOn = answer.StatusCode == HttpStatusCode.PartialContent
             && answer.Content.Headers.ContentRange?.From == local.Length;
         local.SetLength(goesOn ? local.Length : 0);
+        if (!goesOn && answer.StatusCode is not (HttpStatusCode.OK or HttpStatusCode.NonAuthoritativeInformation))
+        {
+            throw HttpCalls.Broken(move.Remote, $"the answer is not the file (HTTP status {(int)answer.StatusCode})");
+        }
+
         local.Position = local.Length;
         await TakeAsync(move, answer, local, cancellationToken);
     }
 
     /// <inheritdoc/>
     public ValueTask SendAsync(MoveRequest move, CancellationToken cancellationToken) =>
-        throw new SwarmException(ErrorCode.BadReference, $"'{move.Remote}': files are only fetched over HTTP");
+        throw new SwarmException(ErrorCode.BadReference, $"'{move.Remote.Redacted}': files are only fetched over HTTP");
 
+    private static void AskForDigest(HttpRequestMessage request) =>
+        request.Headers.Add("Want-Repr-Digest", "sha-256=9");
+
+    // Some servers answer HEAD with a length of 0 for content that they generate.
+    private static RemoteFile FileOf(HttpResponseMessage answer)
+    {
+        long? length = answer.StatusCode == HttpStatusCode.PartialContent
+            ? answer.Content.Headers.ContentRange?.Length : answer.Content.Headers.ContentLength;
+        return new RemoteFile("", length is > 0 ? length.Value : -1)
+        {
+            Version = VersionOf(answer),
+            Digest = HttpDigest.Of(answer),
+        };
+    }
+
+    // A file that was modified in the second of the answer can change again without a new Last-Modified.
     private static string VersionOf(HttpResponseMessage answer) =>
         answer.Headers.ETag is { IsWeak: false } tag ? tag.Tag
-            : answer.Content.Headers.LastModified?.ToString("R") ?? "";
+        : answer.Content.Headers.LastModified is { } modified && modified != answer.Headers.Date
+            ? modified.ToString("R") : "";
 
     private static void AskForRest(HttpRequestMessage request, long haveBytes, string version)
     {
@@ -115,12 +159,18 @@ internal sealed class HttpMover(MoverTools tools) : IDataMover
     {
         byte[] chunk = new byte[ChunkSizeBytes];
         Pace pace = new(move.MaxBytesPerSecond, tools.Time);
-        await using Stream content = await _calls.InTimeAsync(
+        await using Stream content = await Calls.InTimeAsync(
             move.Remote, token => answer.Content.ReadAsStreamAsync(token), cancellationToken);
         int count;
-        while ((count = await _calls.InTimeAsync(
+        while ((count = await Calls.InTimeAsync(
             move.Remote, token => content.ReadAsync(chunk, token).AsTask(), cancellationToken)) > 0)
         {
+            if (move.Files[0].SizeBytes is >= 0 and var size && local.Position + count > size)
+            {
+                local.SetLength(0);
+                throw HttpCalls.Broken(move.Remote, $"the server sends more than the {size} bytes that it announced");
+            }
+
             await local.WriteAsync(chunk.AsMemory(0, count), cancellationToken);
             move.Moved(count);
             await pace.KeepAsync(count, cancellationToken);

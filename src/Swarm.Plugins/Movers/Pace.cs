@@ -7,14 +7,14 @@ internal sealed class Pace(long maxBytesPerSecond, TimeProvider time)
     private long _bytes;
 
     /// <summary>Takes note of bytes that travelled, and waits until more may.</summary>
-    internal async ValueTask KeepAsync(int count, CancellationToken cancellationToken)
+    internal async ValueTask KeepAsync(long count, CancellationToken cancellationToken)
     {
-        _bytes += count;
         if (maxBytesPerSecond <= 0)
         {
             return;
         }
 
+        _bytes += count;
         TimeSpan due = TimeSpan.FromSeconds((double)_bytes / maxBytesPerSecond) - time.GetElapsedTime(_start);
         if (due > TimeSpan.Zero)
         {

@@ -19,6 +19,15 @@ internal sealed record RemoteHost(string User, string Name, int Port, string Pat
     /// <summary>The user and the host as programs take them.</summary>
     internal string Login => User.Length == 0 ? Name : $"{User}@{Name}";
 
+    /// <summary>A listed path relative to the folder that was listed; empty for the root itself.</summary>
+    /// <exception cref="SwarmException">It is not in that folder.</exception>
+    internal static string PathBelow(string root, string path) =>
+        path == root ? ""
+        : root == "." && !path.StartsWith("./", StringComparison.Ordinal) ? path
+        : path.StartsWith($"{root}/", StringComparison.Ordinal) ? path[(root.Length + 1)..]
+        : throw new SwarmException(
+            ErrorCode.TransferFailed, $"the listing of '{Printable.Of(root)}' has the entry '{Printable.Of(path)}'");
+
     /// <summary>Reads a reference.</summary>
     /// <exception cref="SwarmException">It has another form, or asks for many things at once.</exception>
     internal static RemoteHost Of(DataRef.Uri remote)

@@ -8,7 +8,7 @@ namespace Swarm.Plugins.Movers;
 internal static class RsyncListing
 {
     private static readonly Regex s_line = new(
-        @"^(?<kind>.)(?<mode>\S{9,}) +(?<size>\d+) (?<time>\d{4}/\d\d/\d\d \d\d:\d\d:\d\d) (?<name>.+)$",
+        @"^(?<kind>.)(?<mode>\S{9,}) +(?<size>[0-9]{1,18}) (?<time>\d{4}/\d\d/\d\d \d\d:\d\d:\d\d) (?<name>.+)$",
         RegexOptions.CultureInvariant);
 
     // A control character in a name, as rsync shows it.
@@ -16,7 +16,7 @@ internal static class RsyncListing
 
     /// <summary>The files in a listing.</summary>
     /// <exception cref="SwarmException">It has something that cannot be taken along.</exception>
-    internal static IReadOnlyList<RemoteFile> Read(IEnumerable<string> lines)
+    internal static IReadOnlyList<RemoteFile> Read(IEnumerable<string> lines, DateTimeOffset now)
     {
         List<RemoteFile> files = [];
         string? root = null;
@@ -25,6 +25,7 @@ internal static class RsyncListing
             Match match = s_line.Match(line);
             if (!match.Success)
             {
+                // A daemon's greeting precedes the listing.
                 continue;
             }
 
@@ -32,15 +33,23 @@ internal static class RsyncListing
             root ??= name;
             if (match.Groups["kind"].ValueSpan is not "d")
             {
-                files.Add(FileOf(match, name == root ? "" : name[(root.Length + 1)..]));
+                files.Add(FileOf(match, RemoteHost.PathBelow(root, name), now));
             }
         }
 
         return files;
     }
 
-    private static RemoteFile FileOf(Match match, string path)
+    private static RemoteFile FileOf(Match match, string path, DateTimeOffset now)
     {
+        if (match.Groups["kind"].ValueSpan is "l")
+        {
+            throw new SwarmException(
+                ErrorCode.BadReference,
+                $"'{Printable.Of(match.Groups["name"].Value)}' is a symbolic link, which a server restricted by rrsync "
+                + "does not follow; name its target, or replace it by a hard link");
+        }
+
         if (match.Groups["kind"].ValueSpan is not "-" || s_escape.IsMatch(path))
         {
             throw new SwarmException(
@@ -50,7 +59,7 @@ internal static class RsyncListing
 
         return new RemoteFile(path, long.Parse(match.Groups["size"].ValueSpan, CultureInfo.InvariantCulture))
         {
-            Version = match.Groups["time"].Value,
+            Version = FileVersion.OfSeconds(match.Groups["time"].Value, now),
             Executable = match.Groups["mode"].ValueSpan[2] == 'x',
         };
     }

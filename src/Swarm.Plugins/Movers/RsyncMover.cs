@@ -14,7 +14,12 @@ internal sealed class RsyncMover(IRsyncRoute route, MoverTools tools) : IDataMov
     private static readonly Version s_sends = new(3, 2, 3);
     private static readonly Regex s_version = new(@"version (\S+)", RegexOptions.CultureInvariant);
     private static readonly Regex s_travelled = new(
-        @"^Total bytes (?:received|sent): (\d+)", RegexOptions.Multiline | RegexOptions.CultureInvariant);
+        @"^Total bytes (?:received|sent): ([0-9]{1,18})", RegexOptions.Multiline | RegexOptions.CultureInvariant);
+
+    private static readonly TimeSpan s_lockWait = TimeSpan.FromMinutes(30);
+    private static readonly Regex s_restricted = new(
+        @"^\S+(?: error:)? option -[sL] has been disabled on this server",
+        RegexOptions.Multiline | RegexOptions.CultureInvariant);
 
     /// <inheritdoc/>
     public string Name => route.Name;
@@ -63,11 +68,12 @@ internal sealed class RsyncMover(IRsyncRoute route, MoverTools tools) : IDataMov
     {
         RemoteHost host = RemoteHost.Of(remote);
         string said = NewList();
+        DateTimeOffset now = tools.Time.GetUtcNow();
         try
         {
             List<string> words = ["--list-only", "--recursive", "--no-human-readable", "--8-bit-output"];
             await RunAsync(remote, [.. words, route.Address(host)], said, cancellationToken);
-            return File.Exists(said) ? RsyncListing.Read(File.ReadLines(said)) : [];
+            return File.Exists(said) ? RsyncListing.Read(File.ReadLines(said), now) : [];
         }
         finally
         {
@@ -118,8 +124,9 @@ internal sealed class RsyncMover(IRsyncRoute route, MoverTools tools) : IDataMov
         try
         {
             string told = await RunAsync(move.Remote, [.. words, .. ends], null, cancellationToken);
-            move.Moved(s_travelled.Matches(told).Max(
-                match => long.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture)));
+            move.Moved(s_travelled.Matches(told)
+                .Select(match => long.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture))
+                .DefaultIfEmpty().Max());
         }
         finally
         {
@@ -127,29 +134,51 @@ internal sealed class RsyncMover(IRsyncRoute route, MoverTools tools) : IDataMov
         }
     }
 
-    // '-s' is --secluded-args, which rsync has called by this name since 3.2.6 only.
+    // '-s' is --secluded-args, which rsync has called by this name since 3.2.6 only. rrsync refuses it and
+    // --copy-links; it runs no shell, so arguments are safe there without it. By default rrsync also admits only one
+    // transfer at a time.
     private async ValueTask<string> RunAsync(
-        DataRef.Uri remote, string[] words, string? output, CancellationToken cancellationToken)
+        DataRef.Uri remote, string[] arguments, string? output, CancellationToken cancellationToken)
     {
         int stallSeconds = Math.Max(1, (int)tools.StallTimeout.TotalSeconds);
-        ProcessResult result = await tools.Processes.RunAsync(
-            new ProcessSpec
+        string[] unrestricted = ["-s", "--copy-links"];
+        long start = tools.Time.GetTimestamp();
+        for (double pause = 0.5; ; pause = Math.Min(2 * pause, 15))
+        {
+            ProcessResult result = await tools.Processes.RunAsync(
+                new ProcessSpec
+                {
+                    FileName = "rsync",
+                    Arguments =
+                    [
+                        .. unrestricted,
+                        string.Create(CultureInfo.InvariantCulture, $"--timeout={stallSeconds}"),
+                        .. route.Options(RemoteHost.Of(remote)),
+                        .. arguments,
+                    ],
+                    WorkingDirectory = "/",
+                    Environment = ToolSearch.UtcEnvironment(),
+                    OutputPath = output,
+                },
+                cancellationToken);
+            if (result is { End: ProcessEnd.Exited, ExitCode: 0, IsOutputCut: false })
             {
-                FileName = "rsync",
-                Arguments =
-                [
-                    "-s", "--copy-links",
-                    string.Create(CultureInfo.InvariantCulture, $"--timeout={stallSeconds}"),
-                    .. route.Options(RemoteHost.Of(remote)),
-                    .. words,
-                ],
-                WorkingDirectory = "/",
-                Environment = ToolSearch.Environment(),
-                OutputPath = output,
-            },
-            cancellationToken);
-        return result is { End: ProcessEnd.Exited, ExitCode: 0, IsOutputCut: false }
-            ? result.OutputTail
-            : throw ToolFailure.Of(result, Name, remote);
+                return result.OutputTail;
+            }
+
+            if (unrestricted.Length > 0 && s_restricted.IsMatch(result.ErrorTail))
+            {
+                unrestricted = [];
+            }
+            else if (result.ErrorTail.Contains(ToolFailure.RrsyncBusy, StringComparison.Ordinal)
+                && tools.Time.GetElapsedTime(start) < s_lockWait)
+            {
+                await Task.Delay(TimeSpan.FromSeconds(pause), tools.Time, cancellationToken);
+            }
+            else
+            {
+                throw ToolFailure.Of(result, Name, remote);
+            }
+        }
     }
 }

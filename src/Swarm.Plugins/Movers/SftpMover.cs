@@ -50,6 +50,7 @@ internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
         string root = SshRoute.PathOf(RemoteHost.Of(remote));
         List<RemoteFile> files = [];
         string[] folders = [root];
+        DateTimeOffset now = tools.Time.GetUtcNow();
         for (int depth = 0; folders.Length > 0; depth++)
         {
             if (depth == MaxDepth)
@@ -60,7 +61,7 @@ internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
 
             IEnumerable<string> lines =
                 await RunAsync(remote, folders.Select(one => $"ls -lna {Quote(one)}"), null, cancellationToken);
-            folders = [.. Read(lines, root, files)];
+            folders = [.. Read(lines, root, files, now)];
         }
 
         return files;
@@ -116,7 +117,8 @@ internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
     }
 
     /// <summary>Adds the files of a listing, and gives the folders that are to be looked into.</summary>
-    private static IEnumerable<string> Read(IEnumerable<string> lines, string root, List<RemoteFile> files)
+    private static IEnumerable<string> Read(
+        IEnumerable<string> lines, string root, List<RemoteFile> files, DateTimeOffset now)
     {
         foreach (Match match in lines.Select(line => s_line.Match(line)).Where(match => match.Success))
         {
@@ -132,10 +134,10 @@ internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
                 // What a link leads to has a length of its own.
                 bool isLink = match.Groups["kind"].ValueSpan is "l";
                 files.Add(new RemoteFile(
-                    path == root ? "" : path[(root.Length + 1)..],
+                    RemoteHost.PathBelow(root, path),
                     isLink ? -1 : long.Parse(match.Groups["size"].ValueSpan, CultureInfo.InvariantCulture))
                 {
-                    Version = isLink ? "" : match.Groups["time"].Value,
+                    Version = isLink ? "" : FileVersion.OfLongListing(match.Groups["time"].Value, now),
                     Executable = match.Groups["mode"].ValueSpan[2] == 'x',
                 });
             }
@@ -164,7 +166,7 @@ internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
                     FileName = "sftp",
                     Arguments = ["-q", "-b", batch, .. limit, .. login.Words(host), host.Login],
                     WorkingDirectory = "/",
-                    Environment = ToolSearch.Environment(),
+                    Environment = ToolSearch.UtcEnvironment(),
                     OutputPath = move is null ? said : null,
                 },
                 cancellationToken);

@@ -5,6 +5,9 @@ namespace Swarm.Plugins.Movers;
 /// <summary>Turns what ssh, rsync and sftp say when they fail into a code and a remedy.</summary>
 internal static class ToolFailure
 {
+    /// <summary>What rrsync prints while another transfer holds its lock.</summary>
+    internal const string RrsyncBusy = "Another instance of rrsync is already accessing";
+
     private const int MaxSaidLength = 240;
     private const string FullDisk = "the disk that it goes to is full, or takes no more of this user: free some there";
 
@@ -20,6 +23,9 @@ internal static class ToolFailure
         ("Permission denied, please try again", ErrorCode.PeerRefused, "the host wants a password; use a key"),
         ("auth failed on module", ErrorCode.PeerRefused,
             "the rsync daemon wants another password: see movers.rsyncPasswordFile"),
+        (RrsyncBusy, ErrorCode.PeerUnreachable, "another transfer holds rrsync's lock: add -no-lock to its command"),
+        ("-only server is not allowed", ErrorCode.PeerRefused, "the key's rrsync command forbids this direction"),
+        ("has been disabled on this server", ErrorCode.PeerRefused, "the key's rrsync command forbids an option"),
         ("Unknown module", ErrorCode.InputMissing, "the rsync daemon has no such module"),
         ("remote command not found", ErrorCode.CannotStart, "rsync is missing there: install it"),
         ("rsync: command not found", ErrorCode.CannotStart, "rsync is missing there: install it"),

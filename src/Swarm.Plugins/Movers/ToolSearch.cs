@@ -20,6 +20,9 @@ internal static class ToolSearch
         return variables;
     }
 
+    /// <summary>The same for a tool that lists modification times: they are shown in UTC.</summary>
+    internal static Dictionary<string, string> UtcEnvironment() => new(Environment()) { ["TZ"] = "UTC0" };
+
     /// <summary>The path of a program, or null.</summary>
     internal static string? Find(string program) =>
         (System.Environment.GetEnvironmentVariable("PATH") ?? "").Split(':', StringSplitOptions.RemoveEmptyEntries)

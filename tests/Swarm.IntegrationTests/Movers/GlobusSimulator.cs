@@ -48,6 +48,9 @@ internal sealed class GlobusSimulator : IAsyncDisposable
     /// <summary>Hears of each call of the Transfer interface before it is answered.</summary>
     internal Action<string> Heard { get; set; } = _ => { };
 
+    /// <summary>The status and body that replace the answer to a path and query; null for the usual answer.</summary>
+    internal Func<string, (int Status, string Body)?> Override { get; set; } = _ => null;
+
     internal GlobusOptions Options => new()
     {
         ClientId = "client",
@@ -76,6 +79,13 @@ internal sealed class GlobusSimulator : IAsyncDisposable
     private async Task AnswerAsync(HttpContext context)
     {
         string path = context.Request.Path.Value!;
+        if (Override(path + context.Request.QueryString) is { } other)
+        {
+            context.Response.StatusCode = other.Status;
+            await context.Response.WriteAsync(other.Body);
+            return;
+        }
+
         (int status, JsonObject body) = path.StartsWith("/auth", StringComparison.Ordinal)
             ? await GiveTokenAsync(context)
             : WhyNot(context) ?? await DoAsync(path["/v0.10/".Length..], context);

@@ -175,7 +175,7 @@ public sealed class HttpMoverTests
 
     [Theory]
     [InlineData(404, ErrorCode.InputMissing)]
-    [InlineData(403, ErrorCode.PeerRefused)]
+    [InlineData(403, ErrorCode.NotAllowed)]
     [InlineData(503, ErrorCode.TransferFailed)]
     public async Task What_a_server_refuses_with_decides_what_follows(int status, ErrorCode code)
     {

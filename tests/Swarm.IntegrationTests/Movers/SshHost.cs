@@ -64,6 +64,10 @@ internal sealed class SshHost : IAsyncDisposable
     /// <summary>From now on it takes the user's key no more.</summary>
     internal void ForgetUser() => _folder.Write("authorized_keys", "");
 
+    /// <summary>From now on the user's key may only run one command.</summary>
+    internal void Restrict(string command) => _folder.Write(
+        "authorized_keys", $"restrict,command=\"{command}\" {File.ReadAllText(_folder.Below("user_key.pub"))}");
+
     /// <summary>From now on another key is known for it than the one it shows.</summary>
     internal void ChangeKnownKey()
     {

@@ -1,0 +1,97 @@
+using System.Net;
+using System.Reflection;
+using Swarm.Model;
+
+namespace Swarm.Plugins.Movers;
+
+/// <summary>The HTTP client and the proxy that the built-in movers share.</summary>
+internal sealed class HttpTransport(HttpOptions options)
+{
+    private const int MaxBufferedBytes = 256 << 20;
+
+    private static readonly string[] s_variables =
+        ["https_proxy", "HTTPS_PROXY", "http_proxy", "HTTP_PROXY", "all_proxy", "ALL_PROXY"];
+
+    private readonly Lock _gate = new();
+    private HttpClient? _client;
+
+    /// <summary>The client. It follows no redirects, has no time limit, and lives as long as the agent.</summary>
+    /// <exception cref="SwarmException">The proxy settings are unusable.</exception>
+    internal HttpClient Client
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _client ??= NewClient(Proxy());
+            }
+        }
+    }
+
+    /// <summary>The configured proxy; null if the environment decides.</summary>
+    /// <exception cref="SwarmException">The proxy settings are unusable.</exception>
+    internal IWebProxy? Proxy()
+    {
+        if (options.Proxy is not { Length: > 0 } text)
+        {
+            return null;
+        }
+
+        if (!Uri.TryCreate(text, UriKind.Absolute, out Uri? address)
+            || address is not { Scheme: "http" or "https" or "socks5", UserInfo.Length: 0 })
+        {
+            throw new SwarmException(
+                ErrorCode.CannotStart,
+                "movers.http.proxy must have the form http://HOST:PORT; put a login into proxyUser and "
+                + "proxyPasswordFile");
+        }
+
+        return new ConfiguredProxy(address, options.NoProxy)
+        {
+            Credentials = options.ProxyUser is null ? null : new NetworkCredential(
+                options.ProxyUser, SecretFile.Read(options.ProxyPasswordFile, "movers.http.proxyPasswordFile")),
+        };
+    }
+
+    /// <summary>Which proxy is used, without its login.</summary>
+    internal string Describe() =>
+        s_variables.Select(Environment.GetEnvironmentVariable).Prepend(options.Proxy)
+            .FirstOrDefault(one => !string.IsNullOrEmpty(one)) is { } proxy
+            ? $"by the proxy {proxy[(proxy.LastIndexOf('@') + 1)..]}" : "without a proxy";
+
+    /// <summary>The wait that an answer's <c>Retry-After</c> asks for; null if it has none.</summary>
+    internal static TimeSpan? RetryAfter(HttpResponseMessage answer, TimeProvider time) =>
+        answer.Headers.RetryAfter is { } after
+            ? after.Delta ?? after.Date - (answer.Headers.Date ?? time.GetUtcNow()) : null;
+
+    private static HttpClient NewClient(IWebProxy? proxy)
+    {
+        HttpClient client = new(new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            AutomaticDecompression = DecompressionMethods.None,
+            ConnectTimeout = TimeSpan.FromSeconds(20),
+            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+            Proxy = proxy,
+            UseCookies = false,
+        })
+        {
+            MaxResponseContentBufferSize = MaxBufferedBytes,
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
+        string version = typeof(HttpTransport).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!
+            .InformationalVersion.Split('+')[0];
+        client.DefaultRequestHeaders.UserAgent.ParseAdd($"swarm/{version} (workflow agent)");
+        return client;
+    }
+
+    private sealed class ConfiguredProxy(Uri address, IReadOnlyList<string> exceptions) : IWebProxy
+    {
+        public ICredentials? Credentials { get; set; }
+
+        public Uri GetProxy(Uri destination) => address;
+
+        public bool IsBypassed(Uri host) => exceptions.Any(one => one == "*"
+            || $".{host.Host}".EndsWith($".{one.TrimStart('*', '.')}", StringComparison.OrdinalIgnoreCase));
+    }
+}

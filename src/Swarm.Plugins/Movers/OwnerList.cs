@@ -1,0 +1,13 @@
+namespace Swarm.Plugins.Movers;
+
+/// <summary>The <c>owners</c> of a credential: user names, <c>@GROUP</c> and <c>*</c>.</summary>
+internal static class OwnerList
+{
+    /// <summary>The remedy for an empty list.</summary>
+    internal const string Required = "owners is empty: list user names, @GROUP or \"*\"";
+
+    /// <summary>Whether the list includes an owner. An unverified owner is never included.</summary>
+    internal static bool Includes(IReadOnlyList<string> owners, DataOwner owner) =>
+        owner.Name.Length > 0
+        && owners.Any(one => one == "*" || (one is ['@', ..] ? owner.Groups.Contains(one[1..]) : one == owner.Name));
+}

@@ -1,0 +1,137 @@
+using Amazon.S3.Model;
+using Swarm.Model;
+
+namespace Swarm.Plugins.Movers;
+
+/// <summary>Lists and downloads the objects of one <c>s3://</c> reference.</summary>
+internal sealed class S3Reader(S3Session session, MoverTools tools)
+{
+    private const int MaxFiles = 1_000_000;
+    private const int MaxPages = 100_000;
+    private const int ChunkSizeBytes = 128 * 1024;
+
+    /// <summary>The object of the reference's key, or else all objects below that key and a '/'.</summary>
+    internal async Task<IReadOnlyList<RemoteFile>> ListAsync(CancellationToken cancellationToken)
+    {
+        RemoteFile? single = session.Key is "" or [.., '/'] ? null : await FindAsync(cancellationToken);
+        if (single is { SizeBytes: > 0 })
+        {
+            return [single];
+        }
+
+        // Some servers show a prefix as an empty object.
+        try
+        {
+            List<RemoteFile> files = await ListPrefixAsync(cancellationToken);
+            return files.Count > 0 ? files
+                : [single ?? throw session.Failure(ErrorCode.InputMissing, "no such object or prefix")];
+        }
+        catch (SwarmException denied) when (single is not null && denied.Code == ErrorCode.NotAllowed)
+        {
+            return [single];
+        }
+    }
+
+    /// <summary>Downloads a file, or the rest of it, provided that its entity tag is still the listed one.</summary>
+    internal async ValueTask FetchAsync(
+        MoveRequest move, RemoteFile file, Pace pace, CancellationToken cancellationToken)
+    {
+        await using FileStream local = new(move.PathOf(file), FileMode.OpenOrCreate, FileAccess.Write, FileShare.Read);
+        if (file.Version.Length == 0 || local.Length > file.SizeBytes)
+        {
+            local.SetLength(0);
+        }
+
+        if (local.Length == file.SizeBytes)
+        {
+            return;
+        }
+
+        GetObjectRequest request = new() { BucketName = session.Bucket, Key = session.KeyOf(file.Path) };
+        if (file.Version.Length > 0)
+        {
+            request.EtagToMatch = file.Version;
+        }
+
+        if (local.Length > 0)
+        {
+            request.ByteRange = new ByteRange(local.Length, file.SizeBytes - 1);
+        }
+
+        using GetObjectResponse answer =
+            await session.CallAsync(token => session.Client.GetObjectAsync(request, token), cancellationToken);
+        if (answer.ContentRange?.StartsWith($"bytes {local.Length}-", StringComparison.Ordinal) != true)
+        {
+            local.SetLength(0);
+        }
+
+        local.Position = local.Length;
+        byte[] chunk = new byte[Math.Clamp(file.SizeBytes, 1, ChunkSizeBytes)];
+        try
+        {
+            int count;
+            while (local.Position <= file.SizeBytes && (count = await session.CallAsync(
+                token => answer.ResponseStream.ReadAsync(chunk, token).AsTask(), cancellationToken)) > 0)
+            {
+                await local.WriteAsync(chunk.AsMemory(0, count), cancellationToken);
+                move.Moved(count);
+                await pace.KeepAsync(count, cancellationToken);
+            }
+        }
+        catch (SwarmException) when (local.Position == file.SizeBytes)
+        {
+            // The SDK compares the entity tag with the content at the end of the stream.
+            local.SetLength(0);
+            throw;
+        }
+    }
+
+    private async Task<RemoteFile?> FindAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            GetObjectMetadataResponse found = await session.CallAsync(
+                token => session.Client.GetObjectMetadataAsync(session.Bucket, session.Key, token), cancellationToken);
+            return new RemoteFile("", found.ContentLength) { Version = found.ETag ?? "" };
+        }
+        catch (SwarmException absent) when (absent.Code is ErrorCode.InputMissing or ErrorCode.NotAllowed)
+        {
+            // A key that may only read below a prefix is denied the prefix itself.
+            return null;
+        }
+    }
+
+    private async Task<List<RemoteFile>> ListPrefixAsync(CancellationToken cancellationToken)
+    {
+        string prefix = session.Key.Length == 0 ? "" : $"{session.Key.TrimEnd('/')}/";
+        ListObjectsV2Request request = new() { BucketName = session.Bucket, Prefix = prefix, MaxKeys = 1000 };
+        List<RemoteFile> files = [];
+        for (int pages = 0; pages < MaxPages && files.Count <= MaxFiles; pages++)
+        {
+            ListObjectsV2Response page = await session.CallAsync(
+                2 * tools.StallTimeout,
+                (_, token) => session.Client.ListObjectsV2Async(request, token),
+                cancellationToken);
+            List<S3Object> objects = page.S3Objects ?? [];
+            string? next = page.NextContinuationToken;
+            if (page.IsTruncated is not { } hasMore
+                || (hasMore && (string.IsNullOrEmpty(next) || next == request.ContinuationToken))
+                || objects.Any(one => one.Key?.StartsWith(prefix, StringComparison.Ordinal) != true
+                    || one.Size is not >= 0))
+            {
+                throw session.Failure(ErrorCode.TransferFailed, "the answer is not a valid S3 listing");
+            }
+
+            files.AddRange(objects.Where(one => !one.Key.EndsWith('/'))
+                .Select(one => new RemoteFile(one.Key[prefix.Length..], one.Size!.Value) { Version = one.ETag ?? "" }));
+            if (!hasMore)
+            {
+                return files;
+            }
+
+            request.ContinuationToken = next;
+        }
+
+        throw session.Failure(ErrorCode.BadReference, $"the prefix has more than {MaxFiles} objects; read parts of it");
+    }
+}
