@@ -12,15 +12,15 @@ internal sealed class EnginePlugin : IActivityPlugin
 {
     private const int MilliCoresOfOne = 1000;
 
-    private readonly Func<string, string, string[]> _words;
+    private readonly Func<string, string, string[]> _command;
     private readonly string _package;
     private PluginSite? _site;
 
-    private EnginePlugin(string name, string package, Func<string, string, string[]> words)
+    private EnginePlugin(string name, string package, Func<string, string, string[]> command)
     {
         Name = name;
         _package = package;
-        _words = words;
+        _command = command;
     }
 
     /// <inheritdoc/>
@@ -31,11 +31,11 @@ internal sealed class EnginePlugin : IActivityPlugin
 
     /// <summary>Snakemake: the file, then targets and options.</summary>
     internal static EnginePlugin Snakemake() => new(
-        "snakemake", "snakemake", (file, cores) => ["--snakefile", file, "--cores", cores, "--nocolor"]);
+        "snakemake", "snakemake", (file, cores) => ["snakemake", "--snakefile", file, "--cores", cores, "--nocolor"]);
 
     /// <summary>The reference runner of the Common Workflow Language: the file, then its inputs.</summary>
     internal static EnginePlugin CwlTool() => new(
-        "cwltool", "cwltool", (file, _) => ["--outdir", ".", "--parallel", file]);
+        "cwltool", "cwltool", (file, _) => [.. CwlLauncher.Command(), "--outdir", ".", file]);
 
     /// <inheritdoc/>
     public void Begin(PluginSite site) => _site = site;
@@ -64,12 +64,12 @@ internal sealed class EnginePlugin : IActivityPlugin
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
         int cores = Math.Max(1, context.Spec.Resources.MilliCores / MilliCoresOfOne);
-        string[] words = _words(context.Arguments[0], cores.ToString(CultureInfo.InvariantCulture));
+        string[] command = _command(context.Arguments[0], cores.ToString(CultureInfo.InvariantCulture));
         ProcessResult result = await context.Processes.RunAsync(
             context.WithStreams(new ProcessSpec
             {
-                FileName = Name,
-                Arguments = [.. words, .. context.Arguments.Skip(1)],
+                FileName = command[0],
+                Arguments = [.. command.Skip(1), .. context.Arguments.Skip(1)],
                 WorkingDirectory = context.WorkingDirectory,
                 Environment = context.Environment,
                 TimeLimit = context.Spec.TimeLimit,

@@ -258,6 +258,67 @@ public sealed class FlowPluginTests : IAsyncLifetime
         Assert.Equal("beam\n", Made(order, "said"));
     }
 
+    // Each step holds a lock folder for a moment, so a second one beside it would fail.
+    [RequiresTool("cwltool")]
+    public async Task Cwl_steps_share_the_cores_and_the_memory_of_the_activity()
+    {
+        _site.Write("steps.cwl", Scatter(
+            $"mkdir {_site.Root}/lock && sleep 0.3 && rmdir {_site.Root}/lock && echo $0 $1 >> {_site.Root}/seen",
+            "coresMin: $(inputs.cores), ramMin: $(inputs.ram)"));
+
+        await _site.Succeed(Steps(new Resources(1000), "cores: 1, ram: 10"));
+        await _site.Succeed(Steps(new Resources(2000, 1L << 30), "cores: 1, ram: 600"));
+        await _site.Succeed(Steps(new Resources(2000, 1L << 30), "cores: 4096, ram: 1000000"));
+
+        Assert.Equal("1 10\n1 10\n1 600\n1 600\n2 1024\n2 1024\n", _site.Read("seen"));
+    }
+
+    // One step opens a pipe for writing and the other for reading, which takes both at once.
+    [RequiresTool("cwltool")]
+    public async Task Cwl_steps_that_fit_run_in_parallel()
+    {
+        string pipe = Path.Combine(_site.Root, "pipe");
+        _site.Write("steps.cwl", Scatter(
+            $"if mkdir {pipe}.first; then echo met > {pipe}; else cat {pipe} > {_site.Root}/seen; fi", "ramMin: 10"));
+        ToolDaemon.Run("mkfifo", pipe);
+
+        await _site.Succeed(Steps(new Resources(2000), "cores: 1, ram: 10"));
+
+        Assert.Equal("met\n", _site.Read("seen"));
+    }
+
+    private static string Scatter(string line, string resources) => $$"""
+        cwlVersion: v1.2
+        class: Workflow
+        requirements: {ScatterFeatureRequirement: {} }
+        inputs: {items: "int[]", cores: int, ram: int}
+        outputs: []
+        steps:
+          each:
+            scatter: item
+            in: {item: items, cores: cores, ram: ram}
+            out: []
+            run:
+              class: CommandLineTool
+              requirements: {ResourceRequirement: { {{resources}} } }
+              baseCommand: [sh, -c, '{{line}}']
+              arguments: [$(runtime.cores), $(runtime.ram)]
+              inputs: {item: int, cores: int, ram: int}
+              outputs: []
+        """;
+
+    private RunOrder Steps(Resources needs, string inputs)
+    {
+        string job = $"{Guid.NewGuid():n}.yml";
+        _site.Write(job, $"{{items: [1, 2], {inputs}}}");
+        string[] files = ["alpha://steps.cwl", $"alpha://{job}"];
+        return Orders.Single(Spec("cwltool", files, null).Reads(files) with
+        {
+            Resources = needs,
+            TimeLimit = TimeSpan.FromMinutes(2),
+        });
+    }
+
     private string Made(RunOrder order, string path) => _site.Read($"campaigns/{order.Activity.Campaign}/make/{path}");
 
     // The script waits at its end for a line from the pipe that SEEN names.
