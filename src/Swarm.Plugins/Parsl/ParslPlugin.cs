@@ -120,6 +120,9 @@ internal sealed class ParslPlugin : IActivityPlugin
             Environment = new Dictionary<string, string>(process.Environment)
             {
                 [WorkersVariable] = workers.ToString(CultureInfo.InvariantCulture),
+
+                // Parsl sets process titles, which would overwrite the variables by which a restarted agent finds them.
+                ["SPT_NOENV"] = "1",
             },
             TimeLimit = context.Spec.TimeLimit,
         };

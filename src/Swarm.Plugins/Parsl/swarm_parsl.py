@@ -95,6 +95,8 @@ def make_config(**options: Any) -> parsl.Config:
         label="swarm",
         address="127.0.0.1",
         encrypted=True,
+        # The pool also checks for dead workers at this interval, which is 30 s by default.
+        heartbeat_period=3,
         max_workers_per_node=WORKERS,
         provider=ChildProvider(),  # type: ignore[no-untyped-call, unused-ignore]
         interchange_launch_cmd=[sys.executable, "-m", f"{HTEX}.interchange"],
