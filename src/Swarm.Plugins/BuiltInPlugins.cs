@@ -20,5 +20,6 @@ public static class BuiltInPlugins
         new Batch.BatchPlugin(new Batch.Lsf.LsfSystem()),
         new Batch.BatchPlugin(new Batch.Pbs.PbsSystem()),
         new Batch.BatchPlugin(new Batch.Flux.FluxSystem()),
+        new Batch.BatchPlugin(new Batch.HTCondor.HTCondorSystem()),
     ];
 }

@@ -20,9 +20,10 @@ internal sealed class SlurmAccounting(SlurmCluster cluster, string folder, int p
         "add cluster swarm",
         "add qos one-job set MaxSubmitJobsPerUser=1",
         "add qos one-core set MaxTRESPerJob=cpu=1",
+        "add qos two-jobs set MaxSubmitJobsPerUser=2",
         "add qos others",
         "add account lab42 cluster=swarm",
-        $"add user {Environment.UserName} account=lab42 qos=normal,one-job,one-core",
+        $"add user {Environment.UserName} account=lab42 qos=normal,one-job,one-core,two-jobs",
         "quit",
     ];
 

@@ -295,6 +295,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
         File.WriteAllText($"{_folder}/cgroup.conf", "CgroupPlugin=cgroup/v1\nConstrainRAMSpace=yes\n");
         return $"""
             GresTypes=gpu
+            MaxArraySize=4
             PreemptType=preempt/partition_prio
             PreemptMode=CANCEL
             {accounting.Configuration}

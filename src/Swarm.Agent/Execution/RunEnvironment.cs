@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Globalization;
 
 namespace Swarm.Agent.Execution;
@@ -21,11 +22,15 @@ internal sealed class RunEnvironment
         "NUMBA_NUM_THREADS", "RAYON_NUM_THREADS", "JULIA_NUM_THREADS", "POLARS_MAX_THREADS",
     ];
 
-    // By these the commands of batch systems find their cluster.
+    // These tell batch commands the cluster, and the site's default account and queue. Variables that change what a
+    // command prints or waits for, such as SBATCH_WAIT and SQUEUE_STATES, are left out on purpose.
     private static readonly string[] s_clusters =
     [
         "SLURM_CONF", "LSF_ENVDIR", "LSF_BINDIR", "LSF_LIBDIR", "LSF_SERVERDIR", "PBS_CONF_FILE", "PBS_SERVER",
-        "FLUX_URI", "LD_LIBRARY_PATH",
+        "FLUX_URI", "LD_LIBRARY_PATH", "SLURM_CONF_SERVER", "SBATCH_ACCOUNT", "SBATCH_PARTITION", "SBATCH_QOS",
+        "SBATCH_RESERVATION", "SBATCH_CONSTRAINT", "SBATCH_WCKEY", "LSB_DEFAULTPROJECT", "LSB_DEFAULTQUEUE",
+        "LSB_DEFAULT_USERGROUP", "PBS_DEFAULT", "CONDOR_CONFIG", "_CONDOR_SCHEDD_HOST", "_condor_SCHEDD_HOST",
+        "_CONDOR_CREDD_HOST", "_condor_CREDD_HOST",
     ];
 
     private readonly Dictionary<string, string> _passed;
@@ -37,15 +42,23 @@ internal sealed class RunEnvironment
     {
         _agent = agent;
         _passed = Read(options, []);
-        _forTools = Read(options, s_clusters);
+        _forTools = SelectForTools(Environment.GetEnvironmentVariables(), options);
     }
 
     /// <summary>What this process passes on to programs.</summary>
-    internal static Dictionary<string, string> Read(ExecutionOptions options, IEnumerable<string> more)
+    internal static Dictionary<string, string> Read(ExecutionOptions options, IEnumerable<string> more) =>
+        Select(Environment.GetEnvironmentVariables(), options, more);
+
+    /// <summary>Which of an agent's variables the commands of batch systems and other tools get.</summary>
+    internal static Dictionary<string, string> SelectForTools(IDictionary variables, ExecutionOptions options) =>
+        Select(variables, options, s_clusters);
+
+    private static Dictionary<string, string> Select(
+        IDictionary variables, ExecutionOptions options, IEnumerable<string> more)
     {
         Dictionary<string, string> passed = new(StringComparer.Ordinal);
         HashSet<string> allowed = new(s_allowed.Concat(options.PassEnvironment).Concat(more), StringComparer.Ordinal);
-        foreach (System.Collections.DictionaryEntry entry in Environment.GetEnvironmentVariables())
+        foreach (DictionaryEntry entry in variables)
         {
             string name = (string)entry.Key;
             if (allowed.Contains(name) || name.StartsWith("LC_", StringComparison.Ordinal))

@@ -21,8 +21,8 @@ internal static class FleetSetup
 
         if (parts.Plugins.Find(by) is not IPilotHost host)
         {
-            throw Refused($"'{Printable.Of(by, 60)}' is no batch system that this agent offers; write slurm, lsf, pbs "
-                + "or flux, and have it among its plugins");
+            throw Refused($"'{Printable.Of(by, 60)}' is no batch system that this agent offers; write slurm, lsf, "
+                + "pbs, flux or htcondor, and have it among its plugins");
         }
 
         string folder = new AgentFolders(options.Fabric.Root).Pilots;

@@ -7,8 +7,8 @@ namespace Swarm.Agent.Pilots;
 public sealed record PilotOptions
 {
     /// <summary>
-    /// The plugin whose jobs they run in: <c>slurm</c>, <c>lsf</c>, <c>pbs</c> or <c>flux</c>. Default none: it has no
-    /// pilots.
+    /// The plugin whose jobs they run in: <c>slurm</c>, <c>lsf</c>, <c>pbs</c>, <c>flux</c> or <c>htcondor</c>. Default
+    /// none: it has no pilots.
     /// </summary>
     public string? By { get; init; }
 

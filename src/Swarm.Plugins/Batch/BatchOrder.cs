@@ -15,8 +15,6 @@ internal sealed partial class BatchOrder
         "elements", "at-once", "each", "count",
     ];
 
-    private static readonly string[] s_times = ["h\\:mm\\:ss", "d\\.hh\\:mm\\:ss"];
-
     private readonly ActivitySpec _activity;
     private readonly List<string> _objections = [];
     private readonly ElementTable? _table;
@@ -54,6 +52,7 @@ internal sealed partial class BatchOrder
         _objections.AddRange(activity.Environment.Keys
             .Where(name => name.StartsWith(JobScript.OwnVariables, StringComparison.Ordinal))
             .Select(name => $"its variable '{Printable.Of(name)}' is the job's own; name it otherwise"));
+        Prologue = system.Prologue(Needs, Words("launcher"));
         CheckProgram();
         _objections.AddRange(system.WhyNot(Needs));
         _objections.AddRange(activity.Options.Keys.Except(s_known).Select(key =>
@@ -62,6 +61,9 @@ internal sealed partial class BatchOrder
 
     /// <summary>What the job needs.</summary>
     internal JobNeeds Needs { get; }
+
+    /// <summary>The batch system's own lines for the job's script.</summary>
+    internal string Prologue { get; }
 
     /// <summary>The words of an element's command: those of a map with its values in them.</summary>
     internal IReadOnlyList<string> WordsOf(int element, IReadOnlyList<string> arguments) =>
@@ -96,6 +98,10 @@ internal sealed partial class BatchOrder
 
     [GeneratedRegex("^(srun|mpirun|mpiexec)( (-np? [0-9]+|--ntasks=[0-9]+|--mpi=[a-z0-9_]+))*$")]
     private static partial Regex PlainLauncher();
+
+    // Hours may exceed 23, and days end with a hyphen as in Slurm or with a dot as in .NET.
+    [GeneratedRegex(@"^(?:([0-9]{1,4})[-.])?([0-9]{1,5}):([0-5][0-9]):([0-5][0-9])\z")]
+    private static partial Regex Walltime();
 
     private void CheckProgram()
     {
@@ -148,13 +154,16 @@ internal sealed partial class BatchOrder
             return null;
         }
 
-        if (TimeSpan.TryParseExact(text, s_times, CultureInfo.InvariantCulture, out TimeSpan time)
-            && time > TimeSpan.Zero)
+        GroupCollection parts = Walltime().Match(text).Groups;
+        TimeSpan time = new(Part(1), Part(2), Part(3), Part(4));
+        if (time > TimeSpan.Zero)
         {
             return time;
         }
 
-        _objections.Add($"the option {option} is '{Printable.Of(text)}'; write 1:30:00 or 2.00:00:00");
+        _objections.Add($"the option {option} is '{Printable.Of(text)}'; write 1:30:00, 48:00:00 or 2-00:00:00");
         return null;
+
+        int Part(int i) => parts[i].Success ? int.Parse(parts[i].ValueSpan, CultureInfo.InvariantCulture) : 0;
     }
 }

@@ -23,9 +23,14 @@ internal sealed class BatchPilots(IBatchSystem system, BatchQueue queue)
             Needs = new BatchOrder(order.Needs, system).Needs,
         };
         (string? id, string refusal) = await queue.SubmitAsync(
-            job, [], why => onWaiting($"{system.Title} takes no job now: {why}"), cancellationToken);
-        return id
-            ?? throw new SwarmException(ErrorCode.PluginRefused, $"{system.Title} refuses the job: {refusal}");
+            job, [], why => onWaiting($"{system.Title} takes no job now: {why}"), _ => false, cancellationToken);
+        if (id is null)
+        {
+            throw new SwarmException(ErrorCode.PluginRefused, $"{system.Title} refuses the job: {refusal}");
+        }
+
+        queue.Expect(new JobStatus(id, job.Name, JobState.Queued));
+        return id;
     }
 
     internal async ValueTask<IReadOnlyList<PilotJob>?> ListAsync(string prefix, CancellationToken cancellationToken)

@@ -121,10 +121,10 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         }
 
         await EndEarlierAsync(context, cancellationToken);
-        JobScript script = ScriptOf(context, 0);
+        JobScript script = ScriptOf(context, 0, order.Prologue);
         script.Write(NameOf(context), context, order.Command(context.Arguments, context.Enclosure));
         (string? id, string refusal) = await SubmitAsync(
-            context, script, SpecOf(context, script, order), [], cancellationToken);
+            context, script, SpecOf(context, script, order), [], _ => false, cancellationToken);
         if (id is null)
         {
             await context.RememberAsync("", CancellationToken.None);
@@ -149,13 +149,24 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
 
         JobScript[] scripts = [.. ids.Select((_, part) => ScriptOf(context, part))];
         using ElementJournal journal = new(context.WorkingDirectory, elements);
-        if (journal.Open.Except(scripts.SelectMany(script => script.ReadElements())).Any())
+        int[] submitted = [.. scripts.SelectMany(script => script.ReadElements())];
+        int unsubmitted = journal.Open.Except(submitted).Count();
+        await using ArrayParts parts = new(
+            system, Queue, context, journal, submitted.Length + unsubmitted, cancellationToken);
+        try
         {
-            // The agent died while it submitted: what is there is ended, and all begins anew.
-            return null;
-        }
+            Array.ForEach([.. scripts.Zip(ids)], job => parts.Add(job.First, job.Second));
+            PluginOutcome outcome = await parts.WaitAsync();
 
-        return await FollowAsync(context, [.. scripts.Zip(ids)], journal, cancellationToken);
+            // The agent died before all parts were submitted. Those that were have now ended and are in the journal,
+            // so the run that follows a null does only the rest.
+            return unsubmitted > 0 ? null : _earlier!.Close(context, outcome);
+        }
+        catch (OperationCanceledException) when (!context.TryLeaveRunning())
+        {
+            await EndAsync(context, parts.Jobs);
+            throw;
+        }
     }
 
     /// <inheritdoc/>
@@ -173,8 +184,8 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
 
     private static InvalidOperationException Lost() => new("the plugin was not told where it is");
 
-    private static JobScript ScriptOf(ActivityContext context, int part) =>
-        new(Path.Combine(context.Folder, $"job{part}"));
+    private static JobScript ScriptOf(ActivityContext context, int part, string prologue = "") =>
+        new(Path.Combine(context.Folder, $"job{part}")) { Prologue = prologue };
 
     private static string PrefixOf(ActivityId activity) => $"{NamePrefix}{activity.Campaign}-{activity.Index}-";
 
@@ -206,42 +217,72 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
     {
         await EndEarlierAsync(context, cancellationToken);
         using ElementJournal journal = _earlier!.Open(context, order.Elements);
-        List<(JobScript Script, string Id)> jobs = [];
+        int[] open = [.. journal.Open];
+        await using ArrayParts parts = new(system, Queue, context, journal, open.Length, cancellationToken);
+        bool isSubmitted = false;
         try
         {
-            foreach (int[] some in journal.Open.Chunk(system.MaxElements))
+            if (await SubmitPartsAsync(context, order, open, parts, cancellationToken) is { } refusal)
             {
-                JobScript script = ScriptOf(context, jobs.Count);
-                script.Write(
-                    NameOf(context),
-                    context,
-                    [
-                        .. some.Select(element => order.Command(
-                            order.WordsOf(element, context.Arguments), context.Enclosure)),
-                    ],
-                    some,
-                    system.ElementPlace);
-                JobSpec spec = SpecOf(context, script, order) with { Elements = some.Length, AtOnce = order.AtOnce };
-                (string? id, string refusal) = await SubmitAsync(
-                    context, script, spec with { Part = jobs.Count }, [.. jobs.Select(job => job.Id)],
-                    cancellationToken);
-                if (id is null)
-                {
-                    // It has failed already: what its other elements did would be of no use.
-                    await EndAsync(context, jobs);
-                    return Refused(refusal);
-                }
-
-                jobs.Add((script, id));
+                // It has failed already: what its other elements did would be of no use.
+                await EndAsync(context, parts.Jobs);
+                return Refused(refusal);
             }
+
+            isSubmitted = true;
+            return _earlier.Close(context, await parts.WaitAsync());
         }
-        catch
+        catch (Exception failure) when (failure is OperationCanceledException
+            ? parts.Jobs.Count == 0 || !context.TryLeaveRunning() : !isSubmitted)
         {
-            await EndAsync(context, jobs);
+            await EndAsync(context, parts.Jobs);
             throw;
         }
+    }
 
-        return await FollowAsync(context, jobs, journal, cancellationToken);
+    // Submits the elements in arrays as large as the site accepts. Returns why one is refused for good, or null.
+    private async ValueTask<string?> SubmitPartsAsync(
+        ActivityContext context, BatchOrder order, int[] open, ArrayParts parts, CancellationToken cancellationToken)
+    {
+        ArraySizer sizer = new(system.MaxElements);
+        for (int next = 0; next < open.Length;)
+        {
+            // The batch system throttles each array by itself, so two at a time would exceed at-once.
+            if (order.AtOnce > 0 && order.AtOnce < open.Length)
+            {
+                await parts.WaitAsync();
+            }
+
+            int[] some = open[next..Math.Min(open.Length, next + sizer.Size)];
+            JobScript script = ScriptOf(context, parts.Jobs.Count, order.Prologue);
+            script.Write(
+                NameOf(context),
+                context,
+                [.. some.Select(one => order.Command(order.WordsOf(one, context.Arguments), context.Enclosure))],
+                some,
+                system.ElementPlace);
+            bool hasShrunk = false;
+            (string? id, string refusal) = await SubmitAsync(
+                context,
+                script,
+                SpecOf(context, script, order)
+                    with { Elements = some.Length, AtOnce = order.AtOnce, Part = parts.Jobs.Count },
+                [.. parts.Jobs.Select(job => job.Id)],
+                error => hasShrunk = sizer.TryShrink(some.Length, system.LimitIn(error), parts.HasQueued),
+                cancellationToken);
+            if (id is not null)
+            {
+                sizer.OnAccepted(some.Length);
+                parts.Add(script, id);
+                next += some.Length;
+            }
+            else if (!hasShrunk)
+            {
+                return refusal;
+            }
+        }
+
+        return null;
     }
 
     // The name is kept before the job is submitted, the id after: it is found by either if the agent dies in between.
@@ -250,6 +291,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         JobScript script,
         JobSpec job,
         string[] earlier,
+        Func<string, bool> givesWay,
         CancellationToken cancellationToken)
     {
         await context.RememberAsync(string.Join(' ', [job.Name, .. earlier]), cancellationToken);
@@ -259,6 +301,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
                 job,
                 earlier,
                 why => TellWaiting(context, $"{system.Title} takes no job now: {why}"),
+                givesWay,
                 cancellationToken);
             if (id is not null)
             {
@@ -270,7 +313,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         catch
         {
             script.Close();
-            await EndAsync(job.Name, []);
+            await EndAsync(job.Name, [], earlier);
             throw;
         }
     }
@@ -317,42 +360,6 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         }
     }
 
-    private async ValueTask<PluginOutcome> FollowAsync(
-        ActivityContext context,
-        IReadOnlyList<(JobScript Script, string Id)> jobs,
-        ElementJournal journal,
-        CancellationToken cancellationToken)
-    {
-        Lock gate = new();
-        ElementTally tally = new(journal, jobs.Sum(job => job.Script.ReadElements().Count), context.Progress);
-        try
-        {
-            await Task.WhenAll(jobs.Select(job => FollowOneAsync(job.Script, job.Id)));
-            return _earlier!.Close(context, tally.Sum());
-        }
-        catch (OperationCanceledException) when (!context.TryLeaveRunning())
-        {
-            await EndAsync(context, jobs);
-            throw;
-        }
-
-        async Task FollowOneAsync(JobScript script, string id)
-        {
-            IReadOnlyList<int> elements = script.ReadElements();
-            PluginOutcome lost = new(ErrorCode.JobLost, $"{system.Title} does not know job {id} any more");
-            await new JobWatch(system, Queue, context, script, id).RunAsync(
-                elements.Count,
-                (place, outcome) =>
-                {
-                    lock (gate)
-                    {
-                        tally.Add(elements[place], outcome ?? lost);
-                    }
-                },
-                cancellationToken);
-        }
-    }
-
     private async ValueTask EndAsync(ActivityContext context, IReadOnlyList<(JobScript Script, string Id)> jobs)
     {
         Array.ForEach([.. jobs], job => job.Script.Close());
@@ -390,13 +397,13 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
     }
 
     // Whether nothing of it is left, as far as the batch system says.
-    private async ValueTask<bool> EndAsync(string name, string[] ids)
+    private async ValueTask<bool> EndAsync(string name, string[] ids, string[]? spared = null)
     {
         bool isKnown = true;
         using CancellationTokenSource limit = new(s_endLimit);
         try
         {
-            ids = [.. ids.Union(await Queue.FindAsync(name, limit.Token))];
+            ids = [.. ids.Union(await Queue.FindAsync(name, limit.Token)).Except(spared ?? [])];
         }
         catch (OperationCanceledException)
         {

@@ -17,6 +17,10 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
 
     // Jobs that have ended count for a moment longer.
     private const int Doubts = 4;
+
+    // An empty listing, or one that is cut between two lines, looks valid. So a job that vanishes without an end keeps
+    // its last status for this many listings.
+    private const int ToleratedAbsences = 2;
     private const string CutListing =
         "its list of jobs could not be kept whole: free space below fabric.root, or raise execution.maxLogBytes";
 
@@ -28,6 +32,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
     private readonly CancellationTokenSource _ending = new();
     private readonly Lock _gate = new();
     private readonly HashSet<string> _condemned = new(StringComparer.Ordinal);
+    private readonly List<JobStatus> _expected = [];
     private TaskCompletionSource _hurry = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task<JobRound> _next = Task.FromResult(JobRound.None);
     private Task _endingLeft = Task.CompletedTask;
@@ -73,11 +78,17 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
     /// <param name="job">The job.</param>
     /// <param name="known">The ids of others that have its name.</param>
     /// <param name="onRefused">Hears why it has to wait.</param>
+    /// <param name="givesWay">Whether the caller answers this refusal with a smaller job instead of waiting.</param>
     /// <param name="cancellationToken">Gives up; the job may have been taken all the same.</param>
     /// <returns>Its id, or why it is refused for good.</returns>
     internal async ValueTask<(string? Id, string Refusal)> SubmitAsync(
-        JobSpec job, string[] known, Action<string> onRefused, CancellationToken cancellationToken)
+        JobSpec job,
+        string[] known,
+        Action<string> onRefused,
+        Func<string, bool> givesWay,
+        CancellationToken cancellationToken)
     {
+        job = job with { Variables = site.Environment.Keys };
         for (int doubts = 0; ;)
         {
             ProcessResult result = await SubmitOnceAsync(job, cancellationToken);
@@ -90,9 +101,14 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
                 return (id, "");
             }
 
-            // Slurm names the limit in the line before the last.
+            // Slurm names the limit in the line before the last, and HTCondor may do so further up.
             string error = isTaken ? "it tells no id of a job" : LastLines(result, 2);
-            if (!isTaken && result.End != ProcessEnd.TimedOut && !system.IsOfTheMoment(error))
+            string all = $"{result.ErrorTail}\n{result.OutputTail}";
+            bool isTransient = result.End == ProcessEnd.TimedOut || system.IsOfTheMoment(all);
+
+            // A command that was killed, or printed no id, may have submitted the job.
+            bool isUncertain = isTaken || result.End == ProcessEnd.Signaled;
+            if (!isUncertain && (givesWay(all) || !isTransient))
             {
                 return (null, error);
             }
@@ -106,8 +122,8 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
             }
 
             // Who may have no more jobs and has none waits for nothing.
-            doubts = system.IsForOwnJobs(error) && round.Jobs.Values.All(other => other.IsFinal) ? doubts + 1 : 0;
-            if (isTaken || doubts == Doubts)
+            doubts = system.IsForOwnJobs(all) && round.Jobs.Values.All(other => other.IsFinal) ? doubts + 1 : 0;
+            if (isUncertain || doubts == Doubts)
             {
                 return (null, error);
             }
@@ -125,6 +141,15 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         finally
         {
             _submitting.Release();
+        }
+    }
+
+    /// <summary>Counts a job that was just submitted as listed, so that one listing cannot lose it.</summary>
+    internal void Expect(JobStatus job)
+    {
+        lock (_gate)
+        {
+            _expected.Add(job);
         }
     }
 
@@ -291,8 +316,35 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
 
         IReadOnlyList<JobStatus>? jobs = result.End != ProcessEnd.Exited ? null : system.ReadList(
             result.ExitCode, File.Exists(path) ? File.ReadAllText(path) : "", result.ErrorTail);
-        return jobs is not null
-            ? new JobRound(askedAt, null, ById(jobs)) : new JobRound(askedAt, LastLine(result), _last.Jobs);
+        if (jobs is null)
+        {
+            bool isUnreadable = result is { End: ProcessEnd.Exited, ExitCode: 0 };
+            string why = isUnreadable ? "its list of jobs is cut off or unreadable: " : "";
+            return new JobRound(askedAt, why + LastLine(result), _last.Jobs);
+        }
+
+        if (jobs.Where(job => job.NeedsCancel).Select(job => job.ElementId ?? job.Id).Take(system.MaxElements).ToArray()
+            is { Length: > 0 } stopped)
+        {
+            await RunAsync(system.CancelCommand(stopped, jobs), token);
+        }
+
+        return new JobRound(askedAt, null, ById([.. Unconfirmed(), .. jobs]));
+    }
+
+    // The unfinished jobs that were known before this listing, in case it lacks them.
+    private JobStatus[] Unconfirmed()
+    {
+        lock (_gate)
+        {
+            JobStatus[] known = [.. _last.Jobs.Values, .. _expected];
+            _expected.Clear();
+            return
+            [
+                .. known.Where(job => !job.IsFinal && job.Absences < ToleratedAbsences)
+                    .Select(job => job with { Absences = job.Absences + 1, IsHopeless = false }),
+            ];
+        }
     }
 
     private string[] Condemned()
@@ -306,6 +358,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
     private void Learn(JobRound round, string[] condemned)
     {
         bool hasChanged = round.Jobs.Count != _last.Jobs.Count
+            || (round.Silence is null && round.Jobs.Values.Any(job => job.Absences > 0))
             || round.Jobs.Any(job => _last.Jobs.GetValueOrDefault(job.Key)?.State != job.Value.State);
         _pause = hasChanged ? s_shortest : TimeSpan.FromTicks(Math.Min(s_longest.Ticks, _pause.Ticks * 3 / 2));
         _last = round;

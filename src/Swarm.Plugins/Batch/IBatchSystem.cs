@@ -24,8 +24,14 @@ internal interface IBatchSystem
     /// <summary>What a shell expands to an element's place in its array, from 0.</summary>
     string ElementPlace { get; }
 
-    /// <summary>How many elements an array may have.</summary>
+    /// <summary>How many elements an array has at most. One that the site refuses as too large is split.</summary>
     int MaxElements => 1000;
+
+    /// <summary>The limit on arrays that a refusal names.</summary>
+    ArrayLimit LimitIn(string error) => ArrayLimit.None;
+
+    /// <summary>Shell lines for the job's script, before the activity's variables are set.</summary>
+    string Prologue(JobNeeds needs, IReadOnlyList<string> launcher) => "";
 
     /// <summary>What a job asks for that this system has no word for, one sentence each.</summary>
     IReadOnlyList<string> WhyNot(JobNeeds needs);
@@ -52,7 +58,7 @@ internal interface IBatchSystem
     /// </summary>
     IReadOnlyList<string> ListCommand { get; }
 
-    /// <summary>What the listing says; lines that make no sense are left out. Null when it is no answer.</summary>
+    /// <summary>What the listing says; null when the command failed, or its output is cut off or unreadable.</summary>
     IReadOnlyList<JobStatus>? ReadList(int exitCode, string output, string error);
 
     /// <summary>The command that cancels jobs. It minds neither ended nor unknown ones.</summary>

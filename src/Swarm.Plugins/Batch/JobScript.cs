@@ -46,6 +46,9 @@ internal sealed class JobScript(string folder)
     private static readonly string[] s_ofShells =
         ["BASHOPTS", "BASH_VERSINFO", "EUID", "PPID", "SHELLOPTS", "UID", "IFS"];
 
+    /// <summary>The batch system's own lines, which come before the activity's variables.</summary>
+    internal string Prologue { get; init; } = "";
+
     /// <summary>The script's path.</summary>
     internal string Path => Below("script");
 
@@ -127,6 +130,7 @@ internal sealed class JobScript(string folder)
         script.Append("{ code=$(tail -n 1 \"$swarm_ended\"); [ \"$code\" -ge 0 ]; } 2>/dev/null && exit \"$code\"; ");
         script.Append("echo 'this job began before, or is no longer wanted' >&2; ");
         script.Append(CultureInfo.InvariantCulture, $"exit {InVain}; }}\n");
+        script.Append(Prologue);
         foreach ((string name, string value) in context.Environment.Where(variable => IsName(variable.Key)))
         {
             script.Append(CultureInfo.InvariantCulture, $"export {name}={Quote(value)}\n");

@@ -27,6 +27,9 @@ internal sealed record JobSpec
     /// <summary>How many elements may run at once; 0 for as many as there is room for.</summary>
     internal int AtOnce { get; init; }
 
-    /// <summary>The same as Slurm, LSF and PBS write it behind the range of an array.</summary>
+    /// <summary>The names of the submitting command's variables, for a system that passes on none by default.</summary>
+    internal IEnumerable<string> Variables { get; init; } = [];
+
+    /// <summary><see cref="AtOnce"/> as Slurm, LSF and PBS write it behind the range of an array.</summary>
     internal string Throttle => AtOnce > 0 ? $"%{AtOnce}" : "";
 }

@@ -11,7 +11,7 @@ internal sealed record JobStatus(string Id, string Name, JobState State)
     /// <summary>The element of an array; null for a job that is none.</summary>
     internal int? Element { get; init; }
 
-    /// <summary>The id of an element where the batch system has none for its array; else null.</summary>
+    /// <summary>The id by which this job or element alone is canceled, where that is needed; else null.</summary>
     internal string? ElementId { get; init; }
 
     /// <summary>Why it waits, where it runs, or why it ended, in the batch system's own words; may be empty.</summary>
@@ -25,6 +25,12 @@ internal sealed record JobStatus(string Id, string Name, JobState State)
 
     /// <summary>Whether it waits for what will never come, as the batch system says.</summary>
     internal bool IsHopeless { get; init; }
+
+    /// <summary>Whether it has failed but stays in the queue until it is canceled.</summary>
+    internal bool NeedsCancel { get; init; }
+
+    /// <summary>How many listings in a row have lacked it; its status is then the last known one.</summary>
+    internal int Absences { get; init; }
 
     /// <summary>Whether it has ended.</summary>
     internal bool IsFinal => State >= JobState.Completed;

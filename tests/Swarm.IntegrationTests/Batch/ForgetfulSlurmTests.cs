@@ -124,7 +124,7 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_job_that_does_not_end_in_time_is_canceled_until_it_has_ended()
     {
-        TestSite site = SiteWith(Silent, Running, "touch last");
+        TestSite site = SiteWith(Silent, Running, "touch last; echo '7|CANCELLED|None|0|v1|n;'");
         IPilotHost slurm = (IPilotHost)site.Plugin("slurm");
 
         Assert.False(await slurm.EndPilotsAsync(["7"], TimeSpan.Zero));

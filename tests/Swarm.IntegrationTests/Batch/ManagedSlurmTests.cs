@@ -117,6 +117,21 @@ public sealed class ManagedSlurmTests(ManagedSlurmFixture slurm)
             report.Offers);
     }
 
+    // MaxArraySize is 4 here.
+    [RequiresTool("slurmctld", "slurmd", "slurmdbd", "mariadbd", AsRoot = true)]
+    public async Task Arrays_above_the_largest_size_or_the_submit_limit_run_each_element_once()
+    {
+        await Task.WhenAll(RunAsync("normal", 6), RunAsync("two-jobs", 4));
+
+        async Task RunAsync(string qos, int count)
+        {
+            string ran = _site.WriteOutside(qos, "");
+            await _site.Succeed(Orders.Single(
+                Job($"echo $SWARM_ELEMENT >> {ran}", ("qos", qos), ("elements", $"{count}"))));
+            Assert.Equal(Enumerable.Range(0, count), File.ReadAllLines(ran).Select(int.Parse).Order());
+        }
+    }
+
     // The first of two jobs goes on until the second one says why it waits; then both run.
     private async Task WaitsFor(string reason, (string, string) option)
     {

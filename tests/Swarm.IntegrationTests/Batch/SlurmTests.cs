@@ -1,7 +1,9 @@
 using Swarm.Agent.Execution;
 using Swarm.Core;
+using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
+using Swarm.Plugins;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Batch;
@@ -45,6 +47,62 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
         Assert.Equal(ends.Select(end => end.Code), failed.Select(end => end.Code));
         Assert.All(ends.Zip(failed), pair =>
             Assert.Contains(pair.First.Says, pair.Second.Message, StringComparison.Ordinal));
+    }
+
+    [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task Each_task_of_srun_has_its_share_of_the_cores()
+    {
+        // The task's variable is inherited from the job, so the step itself is asked.
+        RunOrder order = Orders.Single(Job(
+            "[ $SLURM_PROCID != 0 ] || scontrol show step $SLURM_JOB_ID.$SLURM_STEP_ID > x",
+            ("tasks-per-node", "2"),
+            ("launcher", "srun")) with
+        {
+            Outputs = [DataRef.Parse("x")],
+            Resources = new Resources(4000),
+        });
+        await _site.Succeed(order);
+
+        Assert.Contains("CPUs=4 Tasks=2", _site.Read($"campaigns/{order.Activity.Campaign}/job/x"));
+    }
+
+    // Slurm hides nothing from root, so the commands run as another user.
+    [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "setpriv", AsRoot = true)]
+    public async Task A_job_in_a_hidden_partition_is_listed_and_canceled()
+    {
+        using TempFolder tools = new();
+        foreach (string tool in (string[])["sbatch", "squeue", "scancel"])
+        {
+            tools.Write(
+                tool,
+                "#!/bin/sh\nexec setpriv --reuid=65534 --regid=65534 --clear-groups "
+                + $"{RequiresToolAttribute.Find(tool)} \"$@\"\n",
+                executable: true);
+        }
+
+        // The job is held: its user could not write a log into the cluster's folder.
+        await Cluster.AskAsync("scontrol", "create", "partitionname=secret", "nodes=ALL", "hidden=yes");
+        try
+        {
+            string script = Path.Combine(Path.GetDirectoryName(Cluster.Configuration)!, "hidden.sh");
+            await File.WriteAllTextAsync(script, "#!/bin/sh\n");
+            _net.Variables["PATH"] = $"{tools.Below("")}:{Environment.GetEnvironmentVariable("PATH")}";
+            IPilotHost host = (IPilotHost)_net.Add("beta").Plugin("slurm");
+            string id = await host.SubmitPilotAsync(
+                new PilotOrder("hidden", script, Job("true", ("partition", "secret"), ("flags", "--hold"))),
+                _ => { },
+                default);
+
+            Assert.Equal("", await Cluster.AskAsync(tools.Below("squeue"), "--me", "--noheader"));
+            Assert.Equal([new PilotJob(id, "hidden", false, "JobHeldUser")], await host.PilotsAsync("hidden", default));
+            Assert.True(await host.EndPilotsAsync([id], TimeSpan.FromMinutes(1)));
+            Assert.DoesNotContain(id, await Cluster.JobsAsync());
+        }
+        finally
+        {
+            await Cluster.AskAsync("scancel", "--partition=secret");
+            await Cluster.AskAsync("scontrol", "delete", "partitionname=secret");
+        }
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]

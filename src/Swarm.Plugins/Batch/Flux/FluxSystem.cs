@@ -4,7 +4,7 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Batch.Flux;
 
-/// <summary>Flux, as its manual pages describe it: nobody of us has run this on a real one.</summary>
+/// <summary>Flux, as its manual pages and source describe it; tested against a stand-in only.</summary>
 /// <remarks>
 /// Flux has no arrays, but submits many copies of a job at once. They are called <c>NAME+PART[PLACE]</c>, and
 /// <c>NAME+PART</c> is the id of them all.
@@ -74,15 +74,14 @@ internal sealed partial class FluxSystem : IBatchSystem
     /// <inheritdoc/>
     public string? ReadId(JobSpec job, string output)
     {
-        string last = output.TrimEnd().Split('\n')[^1].Trim();
-        bool isId = last.Length > 1 && last[0] is 'ƒ' or 'f' && !last.Contains(' ', StringComparison.Ordinal);
+        string last = BatchText.LastCompleteLine(output);
+        bool isId = JobId().IsMatch(last);
         return !isId ? null : job.Elements > 0 ? ArrayOf(job) : Plain(last);
     }
 
     /// <inheritdoc/>
-    public bool IsOfTheMoment(string error) =>
-        error.Contains("Unable to connect", StringComparison.OrdinalIgnoreCase)
-        || error.Contains("Connection refused", StringComparison.OrdinalIgnoreCase);
+    public bool IsOfTheMoment(string error) => BatchText.ContainsAny(
+        error, "Unable to connect", "Connection refused", "Connection reset", "timed out", "temporarily");
 
     /// <inheritdoc/>
     public IReadOnlyList<string> ListCommand { get; } =
@@ -93,7 +92,7 @@ internal sealed partial class FluxSystem : IBatchSystem
 
     /// <inheritdoc/>
     public IReadOnlyList<JobStatus>? ReadList(int exitCode, string output, string error) =>
-        exitCode == 0 ? [.. output.Split('\n').Select(ReadLine).OfType<JobStatus>()] : null;
+        exitCode == 0 ? BatchText.ReadLines(output, ReadLine) : null;
 
     /// <inheritdoc/>
     public IReadOnlyList<string> CancelCommand(IReadOnlyList<string> ids, IEnumerable<JobStatus> listed) =>
@@ -113,7 +112,7 @@ internal sealed partial class FluxSystem : IBatchSystem
     private static JobStatus? ReadLine(string line)
     {
         string[] cells = line.Split('|', Columns);
-        if (cells.Length < Columns)
+        if (cells.Length < Columns || !JobId().IsMatch(cells[0].Trim()))
         {
             return null;
         }
@@ -143,11 +142,20 @@ internal sealed partial class FluxSystem : IBatchSystem
         "COMPLETED" => job with { State = JobState.Completed },
         "CANCELED" => job with { State = JobState.Canceled, Code = ErrorCode.Canceled },
         "TIMEOUT" => job with { State = JobState.Failed, Code = ErrorCode.TimedOut },
-        _ => job.Note != "node-failure"
-            && int.TryParse(waitStatus, NumberStyles.None, CultureInfo.InvariantCulture, out int status)
+        "FAILED" => int.TryParse(waitStatus, NumberStyles.None, CultureInfo.InvariantCulture, out int status)
+            && !IsNodeFailure(job.Note, status)
             ? (job with { State = JobState.Failed }).EndedWith(status)
             : job with { State = JobState.Failed, Code = ErrorCode.JobLost },
+        _ => job,
     };
+
+    // The loss of a critical rank, as that of every job on one machine, raises "exec" with a made-up status. A program
+    // that cannot be started raises it too, with the exit code 126 or 127.
+    private static bool IsNodeFailure(string exception, int waitStatus) =>
+        exception == "node-failure" || (exception == "exec" && waitStatus >> 8 is not (126 or 127));
+
+    [GeneratedRegex("^[ƒf][0-9A-Za-z]{1,16}$")]
+    private static partial Regex JobId();
 
     [GeneratedRegex(@"^(?<array>(?<name>.+)\+[0-9]+)\[(?<place>[0-9]{1,9})\]$")]
     private static partial Regex Copy();

@@ -4,13 +4,16 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Batch.Lsf;
 
-/// <summary>IBM Spectrum LSF, as its manual describes it: nobody of us has run this on a real one.</summary>
+/// <summary>IBM Spectrum LSF, as its manual describes it; tested against a stand-in only.</summary>
 internal sealed partial class LsfSystem : IBatchSystem
 {
     private const int Columns = 8;
 
     private static readonly string[] s_moments =
-        ["LSF is down", "Please wait", "cannot connect", "limit has been reached", "threshold reached", "query limit"];
+    [
+        "LSF is down", "Please wait", "cannot connect", "limit has been reached", "threshold reached", "query limit",
+        "not responding", "timed out",
+    ];
 
     /// <inheritdoc/>
     public string Name => "lsf";
@@ -47,7 +50,10 @@ internal sealed partial class LsfSystem : IBatchSystem
             "-n", $"{needs.Nodes * slots}", "-R", $"span[ptile={slots}]",
             .. BatchFlags.Of(
                 ("-W {0}", needs.WalltimeMinutes),
-                ("-M {0}MB", needs.MemoryMib),
+
+                // A site enforces -M for a process, for a host or for the whole job. Only the job's total is safe with
+                // all three; -hl keeps cgroup enforcement from multiplying it by the slots on a host.
+                ("-M {0}MB -hl", needs.MemoryMib * needs.Nodes),
                 ("-gpu num={0}", needs.GpusPerNode),
                 ("-q {0}", needs.Queue),
                 ("-P {0}", needs.Account),
@@ -64,8 +70,13 @@ internal sealed partial class LsfSystem : IBatchSystem
         ? found.Groups[1].Value : null;
 
     /// <inheritdoc/>
-    public bool IsOfTheMoment(string error) =>
-        s_moments.Any(words => error.Contains(words, StringComparison.OrdinalIgnoreCase));
+    public bool IsOfTheMoment(string error) => BatchText.ContainsAny(error, s_moments);
+
+    /// <inheritdoc/>
+    public ArrayLimit LimitIn(string error) =>
+        BatchText.ContainsAny(error, "array index too large", "array index error") ? ArrayLimit.Size
+        : BatchText.ContainsAny(error, "limit has been reached", "threshold reached") ? ArrayLimit.QueuedJobs
+        : ArrayLimit.None;
 
     /// <inheritdoc/>
     public IReadOnlyList<string> ListCommand { get; } =
@@ -76,8 +87,8 @@ internal sealed partial class LsfSystem : IBatchSystem
 
     /// <inheritdoc/>
     public IReadOnlyList<JobStatus>? ReadList(int exitCode, string output, string error) =>
-        exitCode == 0 || error.Contains("No job found", StringComparison.OrdinalIgnoreCase)
-            ? [.. output.Split('\n').Select(ReadLine).OfType<JobStatus>()] : null;
+        output.Trim() == "No job found" ? []
+        : exitCode == 0 || BatchText.ContainsAny(error, "No job found") ? BatchText.ReadLines(output, ReadLine) : null;
 
     /// <inheritdoc/>
     public IReadOnlyList<string> CancelCommand(IReadOnlyList<string> ids, IEnumerable<JobStatus> listed) =>
@@ -91,7 +102,8 @@ internal sealed partial class LsfSystem : IBatchSystem
     private static JobStatus? ReadLine(string line)
     {
         string[] cells = [.. line.TrimEnd('\r').Split('|', Columns).Select(cell => cell == "-" ? "" : cell)];
-        if (cells is not [{ } id, { } index, { } state, { } exit, { } whyEnded, { } whyPending, { } hosts, { } name])
+        if (cells is not [{ } id, { } index, { } state, { } exit, { } whyEnded, { } whyPending, { } hosts, { } name]
+            || NumberIn(id) == 0)
         {
             return null;
         }

@@ -4,7 +4,7 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Batch.Pbs;
 
-/// <summary>PBS Professional, as its manual describes it: nobody of us has run this on a real one.</summary>
+/// <summary>PBS Professional, as its manual describes it; tested against a stand-in only.</summary>
 internal sealed partial class PbsSystem : IBatchSystem
 {
     // Without names qstat tells of everybody's jobs, and of those that ended weeks ago. A server that keeps no history
@@ -19,6 +19,7 @@ internal sealed partial class PbsSystem : IBatchSystem
     private static readonly string[] s_moments =
     [
         "cannot connect", "Connection refused", "would exceed", "Maximum number of jobs", "Premature end of message",
+        "Communication failure", "End of File", "timed out",
     ];
 
     /// <inheritdoc/>
@@ -72,13 +73,18 @@ internal sealed partial class PbsSystem : IBatchSystem
     /// <inheritdoc/>
     public string? ReadId(JobSpec job, string output)
     {
-        string last = output.TrimEnd().Split('\n')[^1].Trim();
-        return last.Length > 0 && char.IsAsciiDigit(last[0]) ? last : null;
+        string last = BatchText.LastCompleteLine(output);
+        return JobId().IsMatch(last) ? last : null;
     }
 
     /// <inheritdoc/>
-    public bool IsOfTheMoment(string error) =>
-        s_moments.Any(words => error.Contains(words, StringComparison.OrdinalIgnoreCase));
+    public bool IsOfTheMoment(string error) => BatchText.ContainsAny(error, s_moments);
+
+    /// <inheritdoc/>
+    public ArrayLimit LimitIn(string error) =>
+        BatchText.ContainsAny(error, "Array job exceeds") ? ArrayLimit.Size
+        : BatchText.ContainsAny(error, "would exceed", "Maximum number of jobs") ? ArrayLimit.QueuedJobs
+        : ArrayLimit.None;
 
     /// <inheritdoc/>
     public IReadOnlyList<string> ListCommand { get; } = ["sh", "-c", ListOwn];
@@ -89,7 +95,12 @@ internal sealed partial class PbsSystem : IBatchSystem
         // One that was forgotten since it was selected makes the command fail although it tells of the others.
         bool isAnswer = exitCode == 0 || error.Contains("Unknown Job Id", StringComparison.OrdinalIgnoreCase)
             || error.Contains("Job has finished", StringComparison.OrdinalIgnoreCase);
-        return isAnswer ? [.. Blocks(output, "Job Id").Select(job => Read(job.Name, job.Attributes))] : null;
+        JobStatus[] jobs = [.. Blocks(output, "Job Id").Select(job => Read(job.Name, job.Attributes))];
+
+        // An empty line ends each job. A finished one that is cut before its Exit_status would read as canceled.
+        bool isWhole = string.IsNullOrWhiteSpace(output)
+            || (jobs.Length > 0 && output.EndsWith("\n\n", StringComparison.Ordinal));
+        return isAnswer && isWhole ? jobs : null;
     }
 
     /// <inheritdoc/>
@@ -159,4 +170,7 @@ internal sealed partial class PbsSystem : IBatchSystem
 
     [GeneratedRegex(@"(?<=\[)[0-9]{1,9}(?=\])")]
     private static partial Regex Index();
+
+    [GeneratedRegex(@"^[0-9]+(\[\])?(\.\S+)?$")]
+    private static partial Regex JobId();
 }

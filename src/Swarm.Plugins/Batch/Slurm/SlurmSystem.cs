@@ -1,17 +1,21 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Swarm.Model;
 
 namespace Swarm.Plugins.Batch.Slurm;
 
 /// <summary>Slurm, by its commands: they change less from release to release than its REST paths.</summary>
-internal sealed class SlurmSystem : IBatchSystem
+internal sealed partial class SlurmSystem : IBatchSystem
 {
     private const int Columns = 6;
+    private const string Elsewhere = "another cluster of the federation";
 
     private static readonly string[] s_moments =
     [
         "Unable to contact", "Socket timed out", "Connection refused", "Connection reset", "Communication connection",
         "temporarily", "MaxSubmit", "GrpSubmit", "Zero Bytes were transmitted", "Message receive failure",
+        "Message send failure", "Rate limit exceeded", "standby mode", "try again", "Communication shutdown failure",
+        "Connection timed out", "Transport endpoint is not connected",
     ];
 
     // What waits for these waits for ever, unless somebody changes the site. Limits of one job, or of its part on one
@@ -42,6 +46,24 @@ internal sealed class SlurmSystem : IBatchSystem
 
     /// <inheritdoc/>
     public IReadOnlyList<string> WhyNot(JobNeeds needs) => [];
+
+    /// <inheritdoc/>
+    public ArrayLimit LimitIn(string error) =>
+        BatchText.ContainsAny(error, "Invalid job array specification") ? ArrayLimit.Size
+        : BatchText.ContainsAny(error, "MaxSubmit", "GrpSubmit") ? ArrayLimit.QueuedJobs : ArrayLimit.None;
+
+    /// <summary>
+    /// In 22.05 and 23.02 srun does not inherit <c>--cpus-per-task</c>. It is left so where the number of tasks is not
+    /// the job's own: more tasks with that many cores each would not fit.
+    /// </summary>
+    public string Prologue(JobNeeds needs, IReadOnlyList<string> launcher)
+    {
+        int tasks = needs.Nodes * needs.TasksPerNode;
+        bool usesOwnTasks = TaskCount().Match(string.Join(' ', launcher)) is { Success: true } count
+            ? int.Parse(count.Groups[1].ValueSpan, CultureInfo.InvariantCulture) <= tasks
+            : launcher.Count > 0 || needs.TasksPerNode > 1;
+        return usesOwnTasks ? "export SRUN_CPUS_PER_TASK=\"${SLURM_CPUS_PER_TASK:-1}\"\n" : "";
+    }
 
     /// <inheritdoc/>
     public IReadOnlyList<string> SubmitCommand(JobSpec job)
@@ -81,13 +103,12 @@ internal sealed class SlurmSystem : IBatchSystem
     public string? ReadId(JobSpec job, string output)
     {
         // ID, or ID;CLUSTER; what the site's plugins say may stand above it.
-        string id = output.TrimEnd().Split('\n')[^1].Split(';')[0].Trim();
+        string id = BatchText.LastCompleteLine(output).Split(';')[0].Trim();
         return id.Length > 0 && id.All(char.IsAsciiDigit) ? id : null;
     }
 
     /// <inheritdoc/>
-    public bool IsOfTheMoment(string error) =>
-        s_moments.Any(words => error.Contains(words, StringComparison.OrdinalIgnoreCase));
+    public bool IsOfTheMoment(string error) => BatchText.ContainsAny(error, s_moments);
 
     /// <inheritdoc/>
     public bool IsForOwnJobs(string error) =>
@@ -97,13 +118,16 @@ internal sealed class SlurmSystem : IBatchSystem
     /// <inheritdoc/>
     public IReadOnlyList<string> ListCommand { get; } =
     [
-        "squeue", "--noheader", "--me", "--states=all", "--array",
+        // Without --all, only a privileged user sees jobs in hidden partitions.
+        "squeue", "--noheader", "--me", "--all", "--states=all", "--array",
         "--Format=JobArrayID:|,State:|,Reason:|,exit_code:|,NodeList:|,Name:;",
     ];
 
     /// <inheritdoc/>
     public IReadOnlyList<JobStatus>? ReadList(int exitCode, string output, string error) =>
-        exitCode == 0 ? [.. output.Split('\n').Select(ReadLine).OfType<JobStatus>()] : null;
+        // The last line of a job counts, and a revoked copy says less than the one that runs.
+        exitCode == 0 && BatchText.ReadLines(output, ReadLine) is { } jobs
+            ? [.. jobs.OrderBy(job => job.Note != Elsewhere)] : null;
 
     /// <inheritdoc/>
     public IReadOnlyList<string> CancelCommand(IReadOnlyList<string> ids, IEnumerable<JobStatus> listed) =>
@@ -122,7 +146,7 @@ internal sealed class SlurmSystem : IBatchSystem
     private static JobStatus? ReadLine(string line)
     {
         string[] cells = line.Split('|', Columns);
-        if (cells.Length < Columns)
+        if (cells.Length < Columns || cells[0] is not [>= '0' and <= '9', ..])
         {
             return null;
         }
@@ -131,15 +155,24 @@ internal sealed class SlurmSystem : IBatchSystem
         string[] id = cells[0].Split('_');
         bool isElement = id.Length == 2
             && int.TryParse(id[1], NumberStyles.None, CultureInfo.InvariantCulture, out int _);
-        _ = int.TryParse(cells[3], NumberStyles.Integer, CultureInfo.InvariantCulture, out int waitStatus);
         string reason = cells[2] is "None" or "(null)" ? "" : cells[2];
         JobStatus job = new(id[0], cells[5].TrimEnd().TrimEnd(';'), JobState.Active)
         {
             Element = isElement ? int.Parse(id[1], CultureInfo.InvariantCulture) : null,
         };
-        return Judge(job, cells[1].Trim(), reason, waitStatus) is { } judged
-            ? judged with { Note = judged.State == JobState.Active ? cells[4] : judged.Note } : null;
+        return Judge(job with { Note = cells[4] }, cells[1].Trim(), reason, WaitStatusIn(cells[3]));
     }
+
+    // Up to 22.05 squeue prints the raw wait status, since 23.02 CODE:SIGNAL.
+    private static int WaitStatusIn(string cell) => cell.Split(':').Select(NumberIn).ToArray() switch
+    {
+        [int code, int signal] => ((code & 0xff) << 8) | (signal & 0x7f),
+        [int status] => status,
+        _ => 0,
+    };
+
+    private static int NumberIn(string text) =>
+        int.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out int number) ? number : 0;
 
     // The states are those of 'man squeue'; one that a later release adds counts as active until it goes.
     private static JobStatus? Judge(JobStatus job, string state, string reason, int waitStatus) => state switch
@@ -152,15 +185,21 @@ internal sealed class SlurmSystem : IBatchSystem
                 Note = reason,
                 IsHopeless = s_hopeless.Any(word => reason.Contains(word, StringComparison.Ordinal)),
             },
-        "COMPLETED" => job with { State = JobState.Completed },
+        "COMPLETED" => job with { State = JobState.Completed, Note = "" },
         "FAILED" => (job with { State = JobState.Failed, Note = reason }).EndedWith(waitStatus),
         "TIMEOUT" or "DEADLINE" => Failed(job, ErrorCode.TimedOut, state),
         "OUT_OF_MEMORY" => Failed(job, ErrorCode.OutOfMemory, state),
-        "NODE_FAIL" or "BOOT_FAIL" or "PREEMPTED" or "REVOKED" => Failed(job, ErrorCode.JobLost, state),
+        "NODE_FAIL" or "BOOT_FAIL" or "PREEMPTED" => Failed(job, ErrorCode.JobLost, state),
+
+        // A sibling cluster has started it; the marks of its script tell how it ends.
+        "REVOKED" => job with { Note = Elsewhere },
         "CANCELLED" => job with { State = JobState.Canceled, Code = ErrorCode.Canceled, Note = reason },
         _ => job,
     };
 
     private static JobStatus Failed(JobStatus job, ErrorCode code, string state) =>
         job with { State = JobState.Failed, Code = code, Note = state };
+
+    [GeneratedRegex("(?:^| )(?:-np? ?|--ntasks[= ])([0-9]{1,9})")]
+    private static partial Regex TaskCount();
 }

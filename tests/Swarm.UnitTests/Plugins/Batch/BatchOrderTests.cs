@@ -96,6 +96,31 @@ public sealed class BatchOrderTests
             new SlurmSystem()).ReachesOut);
     }
 
+    [Theory]
+    [InlineData("48:00:00", 48 * 60)]
+    [InlineData("2-00:30:00", (48 * 60) + 30)]
+    [InlineData("2.00:00:00", 48 * 60)]
+    [InlineData("0:00:00", null)]
+    [InlineData("1:60:00", null)]
+    public void A_walltime_is_read_as_batch_users_write_it(string text, int? minutes)
+    {
+        BatchOrder order = new(Activity(("walltime", text)), new SlurmSystem());
+
+        Assert.Equal((minutes, minutes is null ? 1 : 0), (order.Needs.WalltimeMinutes, order.Objections.Count));
+    }
+
+    [Theory]
+    [InlineData("srun", "2", true)]
+    [InlineData("srun -n 2", "2", true)]
+    [InlineData("", "2", true)]
+    [InlineData("srun -n 4", "1", false)]
+    [InlineData("", "1", false)]
+    public void Srun_gets_the_cores_per_task_unless_it_starts_other_tasks(string launcher, string tasks, bool isSet) =>
+        Assert.Equal(
+            isSet,
+            new BatchOrder(Activity(("launcher", launcher), ("tasks-per-node", tasks)), new SlurmSystem())
+                .Prologue.Contains("SRUN_CPUS_PER_TASK", StringComparison.Ordinal));
+
     private static ActivitySpec Activity(params (string Name, string Value)[] options) => new()
     {
         Name = "job",

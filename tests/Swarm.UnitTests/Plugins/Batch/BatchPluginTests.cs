@@ -186,6 +186,45 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
         Assert.Equal(1002, File.ReadAllLines(Path.Combine(_folder, ElementJournal.FileName)).Length);
     }
 
+    [Fact]
+    public async Task An_array_above_the_submit_limit_runs_in_parts_that_wait_for_room()
+    {
+        _slurm.SubmitLimit = 400;
+        _slurm.WhileListing = _slurm.EndAll;
+
+        Assert.Equal(PluginOutcome.Done, await ExecuteAsync(Elements(600)));
+        Assert.Equal([300, 300], _slurm.Sizes);
+        Assert.Equal(601, File.ReadAllLines(Path.Combine(_folder, ElementJournal.FileName)).Length);
+    }
+
+    [Fact]
+    public async Task At_once_holds_across_the_parts_of_an_array()
+    {
+        List<int> submitted = [];
+        _slurm.WhileListing = () =>
+        {
+            submitted.Add(_slurm.Sizes.Length);
+            _slurm.EndAll();
+        };
+
+        Assert.Equal(PluginOutcome.Done, await ExecuteAsync(Elements(1001, atOnce: "50")));
+        Assert.Equal([1, 1, 2], submitted.Take(3));
+    }
+
+    [Fact]
+    public async Task After_a_restart_the_submitted_part_is_kept_and_only_the_rest_is_left_to_run()
+    {
+        _slurm.SubmitLimit = 1000;
+
+        Assert.Null(await DieAndAttachAsync());
+        Assert.DoesNotContain(_slurm.Calls, call => call.StartsWith("scancel", StringComparison.Ordinal));
+        using ElementJournal journal = new(_folder, 1001);
+        Assert.Equal([1000], journal.Open);
+    }
+
+    private static ActivitySpec Elements(int count, string atOnce = "") =>
+        s_job with { Options = new Dictionary<string, string> { ["elements"] = $"{count}", ["at-once"] = atOnce } };
+
     // The agent dies while the array waits; it has ended when the next process comes.
     private async Task<PluginOutcome?> DieAndAttachAsync()
     {

@@ -8,7 +8,8 @@ using Xunit;
 namespace Swarm.UnitTests.Plugins.Batch;
 
 /// <summary>
-/// What batch systems print. Slurm's lines were printed by Slurm 22.05.8. Of the others, a line with a source has the
+/// What batch systems print. Slurm's lines were printed by Slurm 22.05.8, except those with CODE:SIGNAL, which
+/// follow the source of 23.02. Of the others, a line with a source has the
 /// values that a real installation printed there (OWNER/REPOSITORY#ISSUE at GitHub), in the columns that we ask for;
 /// the rest follow their manuals.
 /// </summary>
@@ -46,6 +47,10 @@ public sealed class BatchSystemTests
     [InlineData("8|NODE_FAIL|NodeDown|0|v1|x;", "8", null, "Failed", "JobLost", 0, "NODE_FAIL")]
     [InlineData("8|PREEMPTED|None|0|v1|x;", "8", null, "Failed", "JobLost", 0, "PREEMPTED")]
     [InlineData("8|OUT_OF_MEMORY|OutOfMemory|125|v1|x;", "8", null, "Failed", "OutOfMemory", 0, "OUT_OF_MEMORY")]
+    [InlineData("1|FAILED|NonZeroExitCode|143:0|v1|a;", "1", null, "Failed", "ExitCode", 143, "NonZeroExitCode")]
+    [InlineData("1|FAILED|NonZeroExitCode|75:0|v1|a;", "1", null, "Failed", "ExitCode", 75, "NonZeroExitCode")]
+    [InlineData("2|FAILED|RaisedSignal|0:9|v1|b;", "2", null, "Failed", "Signal", 9, "RaisedSignal")]
+    [InlineData("8|REVOKED|None|0:0||x;", "8", null, "Active", "None", 0, "another cluster of the federation")]
     [InlineData("8|SOMETHING_NEW|None|0|v1|x;", "8", null, "Active", "None", 0, "v1")]
     public void Slurm(string line, string id, int? element, string state, string code, int exit, string note)
     {
@@ -113,6 +118,8 @@ public sealed class BatchSystemTests
         "fdFmCpYwQZ5|INACTIVE|FAILED|9|node-failure|elcap8767|a", "Failed", "JobLost", 0, "node-failure")]
     [InlineData( // flux-framework/flux-core#4496
         "ƒ5R5zqyP9aw|INACTIVE|FAILED|32512|exec|corona[293-294]|a", "Failed", "ExitCode", 127, "exec")]
+    [InlineData("f1|INACTIVE|FAILED|256|exec|n7|a", "Failed", "JobLost", 0, "exec")]
+    [InlineData("f1|INACTIVE|FAILED|256||n7|a", "Failed", "ExitCode", 1, "")]
     [InlineData("ƒ2oMwWJ|SCHED||||||a", "Queued", "None", 0, "")]
     [InlineData("ƒ2oMwWJ|RUN||||n[0-1]|a", "Active", "None", 0, "n[0-1]")]
     [InlineData("ƒ2oMwWJ|INACTIVE|COMPLETED|0||n0|a", "Completed", "None", 0, "")]
@@ -150,7 +157,7 @@ public sealed class BatchSystemTests
             + "--gpus-per-node=4 --partition=main --account=lab --exclusive --mine /r/job/script",
             string.Join(' ', new SlurmSystem().SubmitCommand(s_job)));
         Assert.Equal(
-            "bsub -rn -J swarm-c-0-1 -cwd /r/view/100% -o /r/job/%words -n 24 -R span[ptile=12] -W 91 -M 512MB "
+            "bsub -rn -J swarm-c-0-1 -cwd /r/view/100% -o /r/job/%words -n 24 -R span[ptile=12] -W 91 -M 1024MB -hl "
             + "-gpu num=4 -q main -P lab -x --mine /r/job/script",
             string.Join(' ', new LsfSystem().SubmitCommand(s_job)));
         Assert.Equal(
@@ -186,6 +193,7 @@ public sealed class BatchSystemTests
             ƒA|RUN||||h|swarm-c-0-1+0[1]
             ƒB|INACTIVE|COMPLETED|0||h|swarm-c-0-1+1[0]
             ƒC|SCHED|||||swarm-c-0-1+1[1]
+
             """,
             "")!;
 
@@ -199,6 +207,32 @@ public sealed class BatchSystemTests
     [InlineData("rhel7: No such queue. Job not submitted.", false)] // equinor/ert#8774
     public void Lsf_tells_what_passes_from_what_does_not(string error, bool passes) =>
         Assert.Equal(passes, new LsfSystem().IsOfTheMoment(error));
+
+    [Theory]
+    [InlineData("Rate limit exceeded, please retry later", true)]
+    [InlineData("Slurm backup controller in standby mode", true)]
+    [InlineData("Message send failure", true)]
+    [InlineData("Unable to create job record, try again", true)]
+    [InlineData("Invalid account or account/partition combination specified", false)]
+    public void Slurm_tells_transient_errors_from_final_ones(string error, bool isTransient) => Assert.Equal(
+        isTransient, new SlurmSystem().IsOfTheMoment($"sbatch: error: Batch job submission failed: {error}"));
+
+    [Fact]
+    public void A_revoked_copy_does_not_hide_the_job_of_a_sibling_cluster() => Assert.Equal(
+        JobState.Completed,
+        new SlurmSystem().ReadList(0, "8|COMPLETED|None|0:0|v1|x;\n8|REVOKED|None|0:0||x;\n", "")![^1].State);
+
+    [Theory]
+    [InlineData("slurm", "sbatch: error: Batch job submission failed: Invalid job array specification", "Size")]
+    [InlineData("slurm", "sbatch: error: MaxSubmitJobsPerAccount", "QueuedJobs")]
+    [InlineData("slurm", "sbatch: error: AssocGrpSubmitJobsLimit", "QueuedJobs")]
+    [InlineData("slurm", "sbatch: error: QOSMaxCpuPerJobLimit", "None")]
+    [InlineData("pbs", "qsub: Array job exceeds server or queue size limit", "Size")]
+    [InlineData("pbs", "qsub: would exceed queue generic's per-user limit", "QueuedJobs")]
+    [InlineData("lsf", "Job array index too large. Job not submitted.", "Size")]
+    [InlineData("htcondor", "Number of submitted jobs would exceed MAX_JOBS_PER_OWNER", "QueuedJobs")]
+    public void A_refusal_names_its_array_limit(string system, string error, string limit) =>
+        Assert.Equal(limit, BadAnswerTests.SystemOf(system).LimitIn(error).ToString());
 
     private static void Check(JobStatus job, string state, string code, int exit, string note) => Assert.Equal(
         (state, code, exit, note), (job.State.ToString(), job.Code.ToString(), job.ExitCode, job.Note));

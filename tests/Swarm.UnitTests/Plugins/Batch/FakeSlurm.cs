@@ -19,6 +19,21 @@ internal sealed class FakeSlurm : IProcessRunner
     /// <summary>The submission that is refused for good.</summary>
     internal int Refused { get; set; }
 
+    /// <summary>How many unfinished jobs and elements the user may have.</summary>
+    internal int SubmitLimit { get; set; } = int.MaxValue;
+
+    /// <summary>The sizes of the arrays that were accepted.</summary>
+    internal int[] Sizes
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _jobs.Values.Select(job => job.Elements)];
+            }
+        }
+    }
+
     /// <summary>Whether it tells no ids of new jobs.</summary>
     internal bool IsQuiet { get; set; }
 
@@ -80,8 +95,13 @@ internal sealed class FakeSlurm : IProcessRunner
             return Failed($"sbatch: error: {limit}\nsbatch: error: Batch job submission failed: Job violates policy");
         }
 
-        string array = Option(words, "--array=0-");
+        string array = Option(words, "--array=0-").Split('%')[0];
         int elements = array.Length == 0 ? 0 : int.Parse(array, CultureInfo.InvariantCulture) + 1;
+        if (elements + _jobs.Values.Where(job => job.State == "PENDING").Sum(job => job.Elements) > SubmitLimit)
+        {
+            return Failed("sbatch: error: QOSMaxSubmitJobPerUserLimit\nsbatch: error: Batch job submission failed");
+        }
+
         int id = _jobs.Keys.LastOrDefault() + 1;
         _jobs[id] = new Job(Option(words, "--job-name="), State, elements);
         return Well(IsQuiet ? "" : $"{id}\n");
