@@ -1,0 +1,19 @@
+using Xunit;
+
+namespace Swarm.IntegrationTests.Batch;
+
+/// <summary>One pool for all tests of a class, where HTCondor is installed.</summary>
+public sealed class HTCondorFixture : IAsyncLifetime
+{
+    internal HTCondorPool? Pool { get; private set; }
+
+    public async Task InitializeAsync()
+    {
+        if (RequiresToolAttribute.WhyNot("condor_master", "condor_submit") is null)
+        {
+            Pool = await HTCondorPool.StartAsync();
+        }
+    }
+
+    public async Task DisposeAsync() => await (Pool?.DisposeAsync() ?? ValueTask.CompletedTask);
+}
