@@ -17,7 +17,7 @@ declare -A PROOF=(
   [imagemagick]=convert [parallel]=parallel [snakemake]=snakemake
   [python3-distributed]=py:distributed [etcd-server]=etcd [faketime]=faketime [time]=/usr/bin/time
   [podman]=podman [runc]=runc [bubblewrap]=bwrap [cwltool]=cwltool
-  [environment-modules]=/etc/profile.d/modules.sh [shellcheck]=shellcheck [git]=git
+  [environment-modules]=/etc/profile.d/modules.sh [shellcheck]=shellcheck [git]=git [debootstrap]=debootstrap
   [slurmctld]=slurmctld [slurmd]=slurmd [slurm-client]=sbatch [munge]=munged
   [slurm-wlm-basic-plugins]=/usr/share/doc/slurm-wlm-basic-plugins
   [slurmdbd]=slurmdbd [mariadb-server-core]=mariadbd
@@ -28,7 +28,7 @@ ACCOUNTS="slurmdbd mariadb-server-core"
 CAMPAIGNS="bowtie2 bowtie2-examples samtools bcftools imagemagick"
 FLOWS="podman runc bubblewrap python3-distributed snakemake cwltool environment-modules"
 TEST="$RUN openssh-server $CAMPAIGNS $SLURM $ACCOUNTS $FLOWS strace iptables iproute2 gcc time xfsprogs"
-TEST="$TEST python3-grpcio python3-grpc-tools shellcheck git"
+TEST="$TEST python3-grpcio python3-grpc-tools shellcheck git debootstrap"
 FAULTS="$RUN strace iptables iproute2 faketime"
 BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemake python3-distributed etcd-server"
 
@@ -60,7 +60,7 @@ done
 # Debian 12 lacks these tools. With micromamba they are installed from conda-forge below the build's output; without
 # it their tests are skipped.
 forge=artifacts/tools/conda-forge
-FORGE="apptainer conda grpcurl htcondor mypy parsl ruff seaweedfs"
+FORGE="apptainer conda grpcurl mypy parsl ruff seaweedfs"
 if [ "$list" = no ] && [ "$tests" = yes ] && [ "$(cat $forge/complete 2>/dev/null)" != "$FORGE" ] && command -v micromamba >/dev/null; then
   echo "Installing $FORGE from conda-forge (log: artifacts/conda-forge.log)" >&2
   mkdir -p artifacts
@@ -70,12 +70,20 @@ if [ "$list" = no ] && [ "$tests" = yes ] && [ "$(cat $forge/complete 2>/dev/nul
     || { tail -n 5 artifacts/conda-forge.log >&2; echo "install.sh: they are not there, and their tests find none" >&2; }
 fi
 
+# HTCondor's daemons are neither in Debian 12 nor in conda-forge. Only root can unpack them from Debian 13.
+htcondor() {
+  [ "$tests" = yes ] && [ "$(id -u)" = 0 ] || return 0
+  mkdir -p artifacts
+  scripts/install-htcondor.sh >artifacts/htcondor.log 2>&1 \
+    || { tail -n 5 artifacts/htcondor.log >&2; echo "install.sh: HTCondor was not installed; see artifacts/htcondor.log" >&2; }
+}
+
 missing=()
 for package in $(printf '%s\n' "${words[@]}" | sort -u); do
   has "$package" || missing+=("$package")
 done
 if [ "$list" = yes ]; then [ ${#missing[@]} -eq 0 ] || printf '%s\n' "${missing[@]}"; exit 0; fi
-[ ${#missing[@]} -gt 0 ] || exit 0
+[ ${#missing[@]} -gt 0 ] || { htcondor; exit 0; }
 
 as_root=()
 if [ "$(id -u)" != 0 ]; then as_root=(sudo -n); fi
@@ -107,3 +115,4 @@ apt install --no-install-recommends "${missing[@]}" \
 for package in "${missing[@]}"; do
   has "$package" || { echo "install.sh: $package was installed, but ${PROOF[$package]} is not there; see $log" >&2; exit 1; }
 done
+htcondor

@@ -112,7 +112,7 @@ internal sealed class ActivityCheck(ActivitySpec activity, ProblemList problems)
             }
             else if (input.Name.Length == 0 && !whole)
             {
-                Add($"its input '{Printable.Of(input.Ref.ToString())}' has no name", "name a file or folder");
+                Add($"its input '{Printable.Of(input.Ref.Redacted)}' has no name", "name a file or folder");
             }
             else if (input.Name.Length > 0 && !names.Add(input.Name))
             {
@@ -156,7 +156,7 @@ internal sealed class ActivityCheck(ActivitySpec activity, ProblemList problems)
             if (output is DataRef.Output || (output is DataRef.Uri uri && !s_written.Contains(uri.Scheme)))
             {
                 Add(
-                    $"it writes '{Printable.Of(output.ToString())}'",
+                    $"it writes '{Printable.Of(output.Redacted)}'",
                     $"write to a folder of the agent, to AGENT://path, or to {string.Join(", ", s_written)}://");
             }
             else if (output.Digest is not null)

@@ -166,8 +166,8 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
             Summary = Summaries.Of(campaign, index, parts.Watch),
             Progress = campaign.Activity(index).Note,
         };
-        reply.Command.AddRange(spec.Arguments);
-        reply.Inputs.AddRange(spec.Inputs.Select(input => input.Ref.ToString()));
+        reply.Command.AddRange(spec.Arguments.Select(DataRef.Redact));
+        reply.Inputs.AddRange(spec.Inputs.Select(input => input.Ref.Redacted));
         reply.DeclaredOutputs.AddRange(spec.Outputs.Select(output => output.ToString()));
         reply.DeclaredOutputs.AddRange(spec.OutputPatterns.Select(pattern => pattern.Glob));
         reply.History.AddRange(parts.Watch.HistoryOf(new ActivityId(campaign.Graph.Id, index))

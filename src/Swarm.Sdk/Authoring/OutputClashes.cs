@@ -18,7 +18,7 @@ internal static class OutputClashes
         Dictionary<string, string> origins = new(StringComparer.Ordinal);
         foreach (ActivityInput named in reader.Inputs.Where(input => input.Name.Length > 0))
         {
-            origins.TryAdd(named.Name, named.Ref.ToString());
+            origins.TryAdd(named.Name, named.Ref.Redacted);
         }
 
         IEnumerable<DataRef.Output> whole = reader.Inputs.Where(input => input.Name.Length == 0)
