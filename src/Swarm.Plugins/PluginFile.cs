@@ -42,9 +42,7 @@ public static class PluginFile
         {
             return Make<T>(file);
         }
-        catch (Exception failure) when (failure is BadImageFormatException or FileLoadException
-            or FileNotFoundException or TypeLoadException or MissingMethodException or ReflectionTypeLoadException
-            or TargetInvocationException)
+        catch (Exception failure) when (failure is not SwarmException)
         {
             Exception cause = failure.InnerException ?? (failure as ReflectionTypeLoadException)?.LoaderExceptions[0]
                 ?? failure;

@@ -54,7 +54,9 @@ public sealed class PluginBoundaryTests
             boundary.GetInterfaceMap(contract).TargetMethods, one => Assert.NotEqual(contract, one.DeclaringType));
 
     /// <summary>A plugin with one member that throws. Disposing of it always throws.</summary>
+#pragma warning disable CA1852 // DispatchProxy derives from it at run time
     internal class Broken : DispatchProxy
+#pragma warning restore CA1852
     {
         private string _member = "";
 
