@@ -52,9 +52,9 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     public async Task Each_task_of_srun_has_its_share_of_the_cores()
     {
-        // The task's variable is inherited from the job, so the step itself is asked.
+        // This cluster binds no tasks to cores, so the test reads what srun was told and that the step fits.
         RunOrder order = Orders.Single(Job(
-            "[ $SLURM_PROCID != 0 ] || scontrol show step $SLURM_JOB_ID.$SLURM_STEP_ID > x",
+            "[ $SLURM_PROCID != 0 ] || { echo $SRUN_CPUS_PER_TASK; scontrol show step $SLURM_JOB_ID.0; } > x",
             ("tasks-per-node", "2"),
             ("launcher", "srun")) with
         {
@@ -63,7 +63,9 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
         });
         await _site.Succeed(order);
 
-        Assert.Contains("CPUs=4 Tasks=2", _site.Read($"campaigns/{order.Activity.Campaign}/job/x"));
+        string shown = _site.Read($"campaigns/{order.Activity.Campaign}/job/x");
+        Assert.StartsWith("2\n", shown, StringComparison.Ordinal);
+        Assert.Contains("CPUs=4 Tasks=2", shown, StringComparison.Ordinal);
     }
 
     // Slurm hides nothing from root, so the commands run as another user.
