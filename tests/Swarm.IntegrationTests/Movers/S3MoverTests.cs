@@ -22,7 +22,8 @@ public sealed class S3MoverTests : TestWithPrograms
     public async Task Objects_and_prefixes_go_to_a_real_server_and_come_back()
     {
         int port = LoopbackPort.Reserve();
-        await using ToolDaemon weed = await StartWeedAsync(port);
+        using WeedPorts ports = new();
+        await using ToolDaemon weed = await StartWeedAsync(port, ports);
         using AmazonS3Client client = new(
             new BasicAWSCredentials("key", "s3cret"),
             new AmazonS3Config
@@ -169,7 +170,7 @@ public sealed class S3MoverTests : TestWithPrograms
         ],
     };
 
-    private Task<ToolDaemon> StartWeedAsync(int port)
+    private Task<ToolDaemon> StartWeedAsync(int port, WeedPorts ports)
     {
         string identities = _files.Write(
             "weed/s3.json",
@@ -177,7 +178,6 @@ public sealed class S3MoverTests : TestWithPrograms
             {"identities":[{"name":"test","credentials":[{"accessKey":"key","secretKey":"s3cret"}],
               "actions":["Admin","Read","Write","List"]}]}
             """);
-        string[] ports = ["master.port", "volume.port", "filer.port"];
         return ToolDaemon.StartAsync(
             "weed",
             port,
@@ -187,9 +187,28 @@ public sealed class S3MoverTests : TestWithPrograms
                 "-master.telemetry=false", "-master.volumeSizeLimitMB=64", "-master.peers=none", "-volume.max=20",
                 "-volume.minFreeSpace=0", "-s3", $"-s3.port={port}", $"-s3.config={identities}", "-s3.port.iceberg=0",
                 $"-s3.localSocket={_files.Below("s3.sock")}", $"-filer.localSocket={_files.Below("filer.sock")}",
-                .. ports.Concat(ports.Append("s3.port").Select(name => $"{name}.grpc"))
-                    .Select(name => $"-{name}={LoopbackPort.Reserve()}"),
+                .. ports.Arguments,
             ]);
+    }
+
+    /// <summary>The server's internal ports. For each gRPC port it leaves a socket file, which is removed.</summary>
+    private sealed class WeedPorts : IDisposable
+    {
+        private static readonly string[] s_services = ["master", "volume", "filer", "s3"];
+
+        private readonly Dictionary<string, int> _grpc =
+            s_services.ToDictionary(one => one, _ => LoopbackPort.Reserve());
+
+        internal IEnumerable<string> Arguments => _grpc.Select(one => $"-{one.Key}.port.grpc={one.Value}")
+            .Concat(s_services.Where(one => one != "s3").Select(one => $"-{one}.port={LoopbackPort.Reserve()}"));
+
+        public void Dispose()
+        {
+            foreach ((string service, int port) in _grpc)
+            {
+                File.Delete($"/tmp/seaweedfs-{service}-grpc-{port}.sock");
+            }
+        }
     }
 
     private sealed class RecordingContext : AssemblyLoadContext
