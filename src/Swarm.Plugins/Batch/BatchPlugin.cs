@@ -266,7 +266,8 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
                 context,
                 script,
                 SpecOf(context, script, order)
-                    with { Elements = some.Length, AtOnce = order.AtOnce, Part = parts.Jobs.Count },
+                    with
+                { Elements = some.Length, AtOnce = order.AtOnce, Part = parts.Jobs.Count },
                 [.. parts.Jobs.Select(job => job.Id)],
                 error => hasShrunk = sizer.TryShrink(some.Length, system.LimitIn(error), parts.HasQueued),
                 cancellationToken);

@@ -184,7 +184,8 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         string? wrong = change.State switch
         {
             ActivityState.Queued => OnQueued(activity, story, change),
-            ActivityState.Assigned when IsCheck(entry, activity, story, change) => OnCheck(entry, activity, story, change),
+            ActivityState.Assigned when IsCheck(entry, activity, story, change) =>
+                OnCheck(entry, activity, story, change),
             ActivityState.Created when story.IsCheck && story.State.IsOpen() => OnCheckClosed(entry, activity, story),
             ActivityState.Assigned => OnAssigned(entry, activity, story, change),
             ActivityState.StagingIn or ActivityState.Running => OnRunning(entry, activity, change),
@@ -323,7 +324,8 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
             bool isReopened = entry.Event is PoolEvent.Finished && change.State == ActivityState.Created
                 && story.State is ActivityState.Completed or ActivityState.Queued;
             bool isGivenUp = entry.Event is PoolEvent.Finished && story.State == ActivityState.Completed;
-            return isReopened || isGivenUp || IsDemanded(activity, story) ? null : $"it was {story.State} and is closed";
+            return isReopened || isGivenUp || IsDemanded(activity, story) ? null
+                : $"it was {story.State} and is closed";
         }
 
         ActivityOutcome? result = ResultOf(entry, activity, change.Attempt);

@@ -18,7 +18,8 @@ internal sealed class SimResume(SimWorld world, Rng rng)
     {
         ActivitySpec spec = graph.Activities[index];
         IEnumerable<string> inputs = spec.Inputs.Select(
-            input => graph.TryFind(((DataRef.Output)input.Ref).Activity, out int producer) ? $"{outputOf(producer)}" : "");
+            input => graph.TryFind(((DataRef.Output)input.Ref).Activity, out int producer) ? $"{outputOf(producer)}"
+                : "");
         return Digest.Of(Encoding.UTF8.GetBytes(string.Join(' ', [spec.Name, .. spec.Arguments, .. inputs])));
     }
 
@@ -51,7 +52,8 @@ internal sealed class SimResume(SimWorld world, Rng rng)
 
     /// <summary>The answer of an agent to a reuse check.</summary>
     internal ActivityOutcome Check(ReuseCandidate candidate) => rng.Below(10) > 0
-        && (!candidate.NeedsOutputs || world.Agents.Any(agent => agent.IsUp && agent.Holds.Contains(candidate.Activity)))
+        && (!candidate.NeedsOutputs
+            || world.Agents.Any(agent => agent.IsUp && agent.Holds.Contains(candidate.Activity)))
             ? new ActivityOutcome.Succeeded(candidate.Outputs, RunFigures.None)
             : new ActivityOutcome.Released(ErrorCode.InputMissing, "an outside input changed, or the outputs are gone");
 
@@ -78,7 +80,8 @@ internal sealed class SimResume(SimWorld world, Rng rng)
 
     private static SavedCheckpoint Save(RunOrder order) => new(
         OutputManifest.Of(
-            [new OutputFile("state", 1, Digest.Of(Encoding.UTF8.GetBytes($"{order.Activity} {order.Attempt}")), false)]),
+            [new OutputFile(
+                "state", 1, Digest.Of(Encoding.UTF8.GetBytes($"{order.Activity} {order.Attempt}")), false)]),
         Digest.Of([]));
 
     private ActivitySpec AddControls(ActivitySpec spec) => spec with

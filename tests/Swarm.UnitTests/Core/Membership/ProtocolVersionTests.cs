@@ -29,7 +29,8 @@ public sealed class ProtocolVersionTests
         long before = _log.Fold.WorkMicros;
 
         _log.Fold.Apply(
-            new AgentInput.PoolEntry(2, AgentId.Parse("a"), _log.Fold.BrokerMicros + 60_000_000, new PoolEvent.Present(0)),
+            new AgentInput.PoolEntry(
+                2, AgentId.Parse("a"), _log.Fold.BrokerMicros + 60_000_000, new PoolEvent.Present(0)),
             _log.News);
 
         Assert.Equal(expected, _log.Fold.WorkMicros - before);
