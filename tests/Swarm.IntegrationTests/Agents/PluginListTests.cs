@@ -20,6 +20,7 @@ public sealed class PluginListTests
                 "rsync-ssh: fetches and sends sftp://, costs 1 s, for 1,000 files 1.1 s",
                 "sftp: fetches and sends sftp://, costs 1.5 s, for 1,000 files 6.5 s",
                 "globus: fetches and sends globus://, costs 10 s, for 1,000 files 11 s",
+                "s3: costs 0.1 s, for 1,000 files 20.1 s", // It reaches no place until it is configured.
             ],
             movers.Select(one => $"{one.Name}: {string.Join(", ", one.Offers)}"));
     }

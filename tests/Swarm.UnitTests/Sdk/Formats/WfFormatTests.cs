@@ -35,7 +35,8 @@ public sealed class WfFormatTests
     [Fact]
     public void An_empty_argument_is_written_as_the_schema_allows()
     {
-        WfInstance instance = new() { Name = "n", Tasks = [new() { Id = "a", Name = "a", Arguments = ["%s", ""] }] };
+        WfTask task = new() { Id = "a", Name = "a", RuntimeSeconds = 1, Arguments = ["%s", ""] };
+        WfInstance instance = new() { Name = "n", MakespanSeconds = 1, Tasks = [task] };
 
         Assert.Equal(["%s", "''"], RoundTrip(instance, WfVersion.V15).Tasks[0].Arguments);
     }
