@@ -12,6 +12,8 @@ internal sealed class ActivityPicture(string name)
 
     internal string Name { get; } = name;
 
+    internal string Series { get; } = NameSeries.Of(name);
+
     internal ActivityState State { get; private set; } = ActivityState.Created;
 
     internal string Agent { get; private set; } = "";

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -7,7 +6,7 @@ using Swarm.Sdk.Views;
 namespace Swarm.Cli.Campaign;
 
 /// <summary>A campaign for people: its activities, its failures, its outputs, and what to do next.</summary>
-internal sealed partial class CampaignOverview(SwarmClient client, CommandContext context)
+internal sealed class CampaignOverview(SwarmClient client, CommandContext context)
 {
     private const int MaxRows = 40;
     private const int MaxGroups = 15;
@@ -76,7 +75,7 @@ internal sealed partial class CampaignOverview(SwarmClient client, CommandContex
     /// <summary>One row for each series of names, such as <c>align-*</c>.</summary>
     internal static Grid Groups(IReadOnlyList<ActivitySummary> activities)
     {
-        IGrouping<string, ActivitySummary>[] groups = [.. activities.GroupBy(one => Suffix().Replace(one.Name, "*"))];
+        IGrouping<string, ActivitySummary>[] groups = [.. activities.GroupBy(one => NameSeries.Of(one.Name))];
         string[] shown =
             [.. groups.OrderByDescending(group => group.Count()).Take(MaxGroups).Select(group => group.Key)];
         return Grid.Of(
@@ -122,7 +121,4 @@ internal sealed partial class CampaignOverview(SwarmClient client, CommandContex
             return [];
         }
     }
-
-    [GeneratedRegex(@"(?<=.[-_. :]).+$|(?<=[^-_. :\d])\d.*$")]
-    private static partial Regex Suffix();
 }

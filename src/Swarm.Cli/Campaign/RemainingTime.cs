@@ -8,37 +8,32 @@ internal static class RemainingTime
     private static readonly TimeSpan s_longest = TimeSpan.FromDays(365);
 
     /// <summary>
-    /// The remaining work, at the mean duration of the completed activities, divided by the number that run now. Null
-    /// until one has completed, while none runs, and once only overdue ones remain.
+    /// The remaining work divided by the number of running activities. Each activity is expected to take the mean of
+    /// the completed ones of its series, or else of all. Null until a series that is running has a completed activity.
     /// </summary>
     internal static TimeSpan? Of(CampaignPicture picture, DateTimeOffset now)
     {
-        (double completedSeconds, int completed, int ended) = (0, 0, 0);
-        List<double> running = [];
-        foreach (ActivityPicture activity in picture.Activities)
-        {
-            if (activity.State == ActivityState.Completed && !activity.Cost.IsReused)
-            {
-                completedSeconds += (activity.Cost.RunMicros + activity.Cost.StagingMicros) / 1e6;
-                completed++;
-            }
-            else if (activity.State is ActivityState.Running or ActivityState.StagingIn)
-            {
-                running.Add(activity.RanAt(now).TotalSeconds);
-            }
-
-            ended += activity.State.IsFinal() ? 1 : 0;
-        }
-
-        if (completed == 0 || running.Count == 0)
+        ActivityPicture[] measured =
+            [.. picture.Activities.Where(one => one is { State: ActivityState.Completed, Cost.IsReused: false })];
+        ActivityPicture[] running =
+            [.. picture.Activities.Where(one => one.State is ActivityState.Running or ActivityState.StagingIn)];
+        Dictionary<string, double> means = measured.GroupBy(one => one.Series)
+            .ToDictionary(series => series.Key, series => series.Average(SecondsOf));
+        if (!running.Any(one => means.ContainsKey(one.Series)))
         {
             return null;
         }
 
-        double mean = completedSeconds / completed;
-        double[] left = [.. running.Select(ran => Math.Max(0, mean - ran))];
-        double work = left.Sum() + (mean * (picture.Total - ended - running.Count));
-        double seconds = Math.Max(left.Max(), work / running.Count);
+        double mean = measured.Average(SecondsOf);
+        double Left(ActivityPicture one) =>
+            Math.Max(0, means.GetValueOrDefault(one.Series, mean) - one.RanAt(now).TotalSeconds);
+
+        double work = picture.Activities.Where(one => !one.State.IsFinal()).Sum(Left)
+            + (mean * (picture.Total - picture.Activities.Count));
+        double seconds = Math.Max(running.Max(Left), work / running.Length);
         return seconds >= 1 && seconds < s_longest.TotalSeconds ? TimeSpan.FromSeconds(Math.Round(seconds)) : null;
     }
+
+    private static double SecondsOf(ActivityPicture activity) =>
+        (activity.Cost.RunMicros + activity.Cost.StagingMicros) / 1e6;
 }

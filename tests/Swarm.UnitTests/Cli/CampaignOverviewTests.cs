@@ -79,11 +79,12 @@ public sealed class CampaignOverviewTests
     {
         CampaignPicture picture = new(new CampaignReport(
             new CampaignSummary("c1", "c", ActivityState.Running, 9, 0, 0, 0, 0, 0, s_start, null, 0), [], "", []));
-        picture.Apply(Change("b", ActivityState.Running, RunFigures.None));
-        picture.Apply(Change("c", ActivityState.Running, RunFigures.None));
+        picture.Apply(Change("fit-b", ActivityState.Running, RunFigures.None));
+        picture.Apply(Change("fit-c", ActivityState.Running, RunFigures.None));
         picture.Apply(Change("reused", ActivityState.Completed, new RunFigures { IsReused = true }));
+        picture.Apply(Change("prepare", ActivityState.Completed, new RunFigures(RunMicros: 2_000_000)));
         Assert.Null(RemainingTime.Of(picture, s_start));
-        picture.Apply(Change("a", ActivityState.Completed, new RunFigures(RunMicros: 10_000_000)));
+        picture.Apply(Change("fit-a", ActivityState.Completed, new RunFigures(RunMicros: 10_000_000)));
         picture.Apply(
             Change("bad", ActivityState.Failed, RunFigures.None) with { Message = "exit code 3; stderr ends:\nx" });
         using StringWriter output = new();
@@ -92,10 +93,10 @@ public sealed class CampaignOverviewTests
 
         terminal.Console.Write(ProgressBoard.Draw(picture, s_start.AddSeconds(4), 40));
 
-        // Two have 6 s left and four wait with 10 s each, on two slots.
-        Assert.Equal(TimeSpan.FromSeconds(26), RemainingTime.Of(picture, s_start.AddSeconds(4)));
+        // Two have 6 s left, and three that have not appeared yet take the mean of 6 s, on two slots.
+        Assert.Equal(TimeSpan.FromSeconds(15), RemainingTime.Of(picture, s_start.AddSeconds(4)));
         Assert.Contains(
-            $"about {Units.Span(TimeSpan.FromSeconds(26))} left", output.ToString(), StringComparison.Ordinal);
+            $"about {Units.Span(TimeSpan.FromSeconds(15))} left", output.ToString(), StringComparison.Ordinal);
         Assert.Matches("bad .*Failed.* exit code 3", output.ToString());
         Assert.Contains("Completed (reused)", output.ToString(), StringComparison.Ordinal);
     }
