@@ -144,8 +144,8 @@ internal static class AgentHost
             : throw new HostUnfitException(
                 $"The folder of the recording '{recording}' is not there. Make it, or name another with --record.");
 
-    // A port of its own choosing is kept: peers that remember this agent find it there after a restart.
-    private static int KeepFreePort(string state, IPAddress address)
+    /// <summary>Chooses a port and stores it, so that peers find this agent there after a restart.</summary>
+    internal static int KeepFreePort(string state, IPAddress address)
     {
         string file = Path.Combine(state, KeptPort);
         if (File.Exists(file) && int.TryParse(File.ReadAllText(file), out int kept)
@@ -154,9 +154,17 @@ internal static class AgentHost
             return kept;
         }
 
-        using Socket probe = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        probe.Bind(new IPEndPoint(address, 0));
-        int port = ((IPEndPoint)probe.LocalEndPoint!).Port;
+        // The server binds the port seconds later. Until then any outgoing connection could take an ephemeral port, so
+        // this range lies below those, and below the broker's.
+        int port = Enumerable.Range(0, 100).Select(_ => Random.Shared.Next(12_000, 20_000))
+            .FirstOrDefault(candidate => WhyNotFree(address, candidate) is null);
+        if (port == 0)
+        {
+            using Socket probe = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            probe.Bind(new IPEndPoint(address, 0));
+            port = ((IPEndPoint)probe.LocalEndPoint!).Port;
+        }
+
         File.WriteAllText(file, port.ToString());
         return port;
     }
