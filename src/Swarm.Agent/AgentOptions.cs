@@ -132,7 +132,7 @@ public sealed record AgentOptions
     /// <summary>Where the job pool is.</summary>
     public PoolOptions Pool { get; init; } = new();
 
-    /// <summary>The broker it runs when nobody else does.</summary>
+    /// <summary>The broker that it runs if the swarm has no other.</summary>
     public BrokerOptions Broker { get; init; } = new();
 
     /// <summary>How data is kept and moved.</summary>

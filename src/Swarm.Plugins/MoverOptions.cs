@@ -7,8 +7,8 @@ public sealed record MoverOptions
     public SshOptions Ssh { get; init; } = new();
 
     /// <summary>
-    /// A file, readable by its owner only, with the password for rsync daemons that want one. Default none. Whoever may
-    /// run campaigns here can use it, but not read it.
+    /// A file, readable by its owner only, with the password for rsync daemons that want one. Default none. Users who
+    /// may run campaigns here can use it, but not read it.
     /// </summary>
     public string? RsyncPasswordFile { get; init; }
 

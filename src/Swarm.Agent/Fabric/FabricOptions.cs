@@ -11,7 +11,7 @@ public sealed record FabricOptions
 
     /// <summary>
     /// Whether <c>AGENT:///path</c> may name any file that the agent's user can read. Default no. It spares copying
-    /// data below the root; everybody in the swarm can then read those files.
+    /// data below the root; every user of the swarm can then read those files.
     /// </summary>
     public bool AllowAbsolute { get; init; }
 
@@ -30,8 +30,8 @@ public sealed record FabricOptions
     public long? ContentMaxBytes { get; init; }
 
     /// <summary>
-    /// When kept content is hashed again before an activity reads it: <c>changed</c>, if its time of writing shows that
-    /// somebody wrote to it, or <c>always</c>. Default <c>changed</c>. <c>always</c> also finds bits that flipped on
+    /// When kept content is hashed again before an activity reads it: <c>changed</c>, if its modification time
+    /// has changed, or <c>always</c>. Default <c>changed</c>. <c>always</c> also finds bits that flipped on
     /// the disk by themselves, and costs each use a read of the whole file: seconds for some GiB.
     /// </summary>
     public VerifyContent Verify { get; init; } = VerifyContent.Changed;
@@ -57,7 +57,7 @@ public sealed record FabricOptions
 
     /// <summary>
     /// How long a need waits for the swarm's offers. Default 30 s, above the time in which a silent agent is left out.
-    /// Shorter fails sooner when nobody has the data; too short fails while an agent is only slow.
+    /// Shorter fails sooner when no agent has the data; too short fails while an agent is only slow.
     /// </summary>
     public TimeSpan OfferTimeout { get; init; } = TimeSpan.FromSeconds(30);
 

@@ -11,8 +11,8 @@ public sealed record PoolOptions
     public string? Url { get; init; }
 
     /// <summary>
-    /// Whether <see cref="Url"/> may name a broker on another host without TLS. Default no: whoever is on the way would
-    /// read every campaign and the token, and could write to the log as any agent.
+    /// Whether <see cref="Url"/> may name a broker on another host without TLS. Default no: a network attacker could
+    /// read every campaign and the token, and write to the log as any agent.
     /// </summary>
     public bool AllowPlaintext { get; init; }
 
