@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Broker;
 using Swarm.Agent.Identity;
@@ -7,155 +8,145 @@ using Swarm.Agent.Lab;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Pool;
 
-namespace Swarm.Agent;
+namespace Swarm.Agent.Hosting;
 
 /// <summary>
-/// Finds the swarm's log: at a broker that was given, at the one a member tells of, or at a child of this agent.
+/// Connects to the swarm's log: at the broker that <c>pool.url</c> names, at the one that a member reports, or at a
+/// child process that this agent starts as the founder.
 /// </summary>
-internal sealed class AgentArrival(AgentOptions options, AgentParts parts, ILoggerFactory loggers, TimeProvider time)
+internal sealed class EventLogService(
+    AgentOptions options,
+    PeerIdentity identity,
+    GrpcPeerTransport peers,
+    AgentLifetime lifetime,
+    ILoggerFactory loggers,
+    TimeProvider time,
+    LabNetwork? lab = null) : IHostedService, IAsyncDisposable
 {
-    private const string KeyName = "agent.key";
     private const int MarkBytes = 8;
 
-    private static readonly TimeSpan s_slowDisk = TimeSpan.FromMilliseconds(250);
-
     private readonly SeedFile _seeds = new(options.State);
+    private NatsJobPool? _eventLog;
+    private PoolPlace? _place;
+    private LabRelay? _labRelay;
 
-    /// <summary>Connects to the pool and makes ready to talk to peers.</summary>
-    /// <exception cref="SwarmException">There is no way into a swarm; the message names the remedy.</exception>
-    internal async Task<AgentIntroduction> ArriveAsync(CancellationToken cancellationToken)
+    /// <summary>The client of the log.</summary>
+    internal NatsJobPool EventLog => _eventLog ?? throw AgentServices.NotStarted(this);
+
+    /// <summary>The broker and the name of the log.</summary>
+    internal PoolPlace Place => _place ?? throw AgentServices.NotStarted(this);
+
+    /// <summary>Whether this agent founds the swarm if the log is empty.</summary>
+    internal bool MayFound { get; private set; }
+
+    /// <summary>The child broker, or null if another agent or the operator runs the broker.</summary>
+    internal BrokerProcess? Broker { get; private set; }
+
+    /// <inheritdoc/>
+    public async Task StartAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<string> seeds = options.Join.Count > 0 ? options.Join : _seeds.Read();
-        bool founds = seeds.Count == 0 && options.Pool.Url is null;
-        TryDisk();
-        parts.Lab = options.Lab.Latencies is null
-            ? null : new LabNetwork(options.Lab, options.Name, loggers.CreateLogger<LabNetwork>(), time);
-        parts.Key = AgentKey.LoadOrCreate(Path.Combine(options.State, KeyName), loggers.CreateLogger<AgentKey>());
-        PeerIdentity identity = await new IdentityArrival(options, loggers, time).ArriveAsync(seeds, cancellationToken);
-        parts.Identity = identity;
-        parts.Owners = new OwnerBook(identity.Credentials, loggers.CreateLogger<OwnerBook>(), time);
-        parts.LogTrust = new LogTrust(loggers.CreateLogger<LogTrust>(), time);
-        parts.Peers = new GrpcPeerTransport(
-            options.Peers, identity, parts.Mailbox, loggers.CreateLogger<GrpcPeerTransport>(), time);
-        PoolPlace place = founds ? PlaceAt(await StartBrokerAsync(identity.Credentials, cancellationToken), identity)
-            : options.Pool.Url is { } url ? PlaceAt(Given(url, identity.Credentials), identity)
+        bool isFounder = seeds.Count == 0 && options.Pool.Url is null;
+        PoolPlace place = isFounder ? PlaceAt(await StartBrokerAsync(cancellationToken))
+            : options.Pool.Url is { } url ? PlaceAt(Given(url))
             : await AskAsync(seeds, cancellationToken);
-        parts.Pool = new NatsJobPool(options.Pool, FromFarAway(place), loggers, time);
-        bool mayFound = founds || options.Pool.Url is not null;
+        _place = place;
+        _eventLog = new NatsJobPool(options.Pool, WithLabLatency(place), loggers, time);
+        MayFound = isFounder || options.Pool.Url is not null;
         await SeedRound.AskAsync(
             [place.Broker.Address],
             async _ =>
             {
-                await parts.Pool.StartAsync(mayFound, cancellationToken);
+                await _eventLog.StartAsync(MayFound, cancellationToken);
                 return place;
             },
             time,
             cancellationToken);
-        parts.Serving = new PeerService(
-            identity,
-            new PeerServing
-            {
-                Hear = word => parts.Gate.Hear(word),
-                Welcome = () => parts.Known is { } known ? Welcome(place, known) : null,
-                AdmitAsync = (caller, token) => parts.Broker?.AdmitAsync(caller, token) ?? Task.CompletedTask,
-                OpenBlob = (digest, offset) => parts.Fabric.ServeBlob(digest, offset),
-                OpenSmall = digests => parts.Fabric.ServeSmall(digests),
-                KeepBlob = (digest, sizeBytes, token) => parts.Fabric.KeepCopyAsync(digest, sizeBytes, token),
-                OpenLogs = (query, token) => parts.Activities.Pieces(query, token),
-            },
-            loggers.CreateLogger<PeerService>(),
-            time);
-        return new AgentIntroduction(place, mayFound);
-    }
-
-    // Hardly anything waits for this disk later on, so nothing else would say why whatever writes there is slow.
-    private void TryDisk()
-    {
-        string path = Path.Combine(options.State, "disk.try");
-        long began = time.GetTimestamp();
-        try
+        Log.PoolFound(loggers.CreateLogger<EventLogService>(), place.Broker.Address, place.Broker.Durability.Text);
+        if (Broker is not null)
         {
-            DurableFile.Replace(path, "");
-            File.Delete(path);
-        }
-        catch (SwarmException)
-        {
-            // Whatever has to be kept there says so.
-            return;
-        }
-
-        TimeSpan taken = time.GetElapsedTime(began);
-        if (taken >= s_slowDisk)
-        {
-            Log.DiskSlow(loggers.CreateLogger<AgentArrival>(), options.State, taken.TotalSeconds);
+            lifetime.Supervise(Broker.Watching);
         }
     }
 
-    private PoolPlace FromFarAway(PoolPlace place)
+    /// <summary>Stops the child broker, unless other agents use it and the stop request does not include it.</summary>
+    public Task StopAsync(CancellationToken cancellationToken) =>
+        Broker?.StopAsync(lifetime.Request?.WithBroker ?? false, cancellationToken) ?? Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
     {
-        if (parts.Lab is not { } lab || place.Broker.Host is not { } host || host == options.Id
+        await (_eventLog?.DisposeAsync() ?? default);
+        await (Interlocked.Exchange(ref _labRelay, null)?.DisposeAsync() ?? default);
+        await (Broker?.DisposeAsync() ?? default);
+    }
+
+    /// <summary>The reply that tells a joiner where the log and the members are.</summary>
+    internal PeerWelcome Welcome(KnownSwarm known) =>
+        new(options.Id, known.Swarm, Place.Broker.Url, Place.Broker.Token, Place.Swarm, known.Members)
+        {
+            BrokerHost = Place.Broker.Host,
+        };
+
+    private PoolPlace WithLabLatency(PoolPlace place)
+    {
+        if (lab is null || place.Broker.Host is not { } host || host == options.Id
             || lab.With(host.Text) is null)
         {
             return place;
         }
 
-        parts.BrokerWay = new LabRelay(lab, host.Text, new Uri(place.Broker.Url), time);
-        return place with { Broker = place.Broker with { Url = parts.BrokerWay.Url } };
+        _labRelay = new LabRelay(lab, host.Text, new Uri(place.Broker.Url), time);
+        return place with { Broker = place.Broker with { Url = _labRelay.Url } };
     }
 
-    private PeerWelcome Welcome(PoolPlace place, KnownSwarm known) =>
-        new(options.Id, known.Swarm, place.Broker.Url, place.Broker.Token, place.Swarm, known.Members)
-        {
-            BrokerHost = place.Broker.Host,
-        };
-
-    private PoolPlace PlaceAt(BrokerAccess access, PeerIdentity identity) =>
+    private PoolPlace PlaceAt(BrokerAccess access) =>
         new(access, options.Pool.Name, options.Id)
         {
             Mark = Convert.ToHexStringLower(
                 Digest.Of(Encoding.UTF8.GetBytes(identity.Credentials.Trust.Bundle.Swarm)).ToArray()[..MarkBytes]),
         };
 
-    private async Task<BrokerAccess> StartBrokerAsync(AgentIdentity identity, CancellationToken cancellationToken)
+    private async Task<BrokerAccess> StartBrokerAsync(CancellationToken cancellationToken)
     {
         BrokerOptions broker = options.Broker with { AcceptDataLoss = options.AcceptDataLoss };
-        string host = Own[..Own.LastIndexOf(':')];
-        BrokerDoor door = new(identity, IPAddress.Parse(options.Listen), host, options.Pool.Name);
-        parts.Broker = new BrokerProcess(broker, options.State, door, loggers.CreateLogger<BrokerProcess>(), time);
-        return await parts.Broker.StartAsync(cancellationToken);
+        string host = options.Endpoint[..options.Endpoint.LastIndexOf(':')];
+        BrokerDoor door = new(identity.Credentials, IPAddress.Parse(options.Listen), host, options.Pool.Name);
+        Broker = new BrokerProcess(broker, options.State, door, loggers.CreateLogger<BrokerProcess>(), time);
+        return await Broker.StartAsync(cancellationToken);
     }
 
-    private BrokerAccess Given(string url, AgentIdentity identity)
+    private BrokerAccess Given(string url)
     {
         BrokerDurability durability = BrokerDurability.OfGiven(url, options.Pool.Durable, options.AcceptDataLoss);
         return new BrokerAccess(url, TokenFile.Read(options.Pool.TokenFile), durability)
         {
-            Secure = BrokerTls.Secure(identity, host: null),
+            Secure = BrokerTls.Secure(identity.Credentials, host: null),
         };
     }
 
-    // Whoever answers first tells where the broker is; all it names are asked after a restart.
+    // The first seed that answers reports the broker. The members that it lists are the seeds after a restart.
     private Task<PoolPlace> AskAsync(IReadOnlyList<string> seeds, CancellationToken cancellationToken) =>
         SeedRound.AskAsync(
             seeds,
             async seed =>
             {
-                PeerWelcome welcome = await parts.Peers.JoinAsync(seed, cancellationToken);
+                PeerWelcome welcome = await peers.JoinAsync(seed, cancellationToken);
                 await EnterAtBrokerAsync(welcome, cancellationToken);
                 _seeds.Write(
-                    [.. welcome.Members.Select(member => member.Endpoint).Where(one => one != Own).Append(seed)]);
+                    [.. welcome.Members.Select(member => member.Endpoint).Where(one => one != options.Endpoint).Append(seed)]);
                 BrokerAccess access = new(
                     welcome.BrokerUrl, welcome.BrokerToken, BrokerDurability.ReportedBy(welcome.Host))
                 {
                     Host = welcome.BrokerHost,
-                    Secure = BrokerTls.Secure(parts.Identity.Credentials, welcome.BrokerHost),
+                    Secure = BrokerTls.Secure(identity.Credentials, welcome.BrokerHost),
                 };
                 return new PoolPlace(access, welcome.Log, options.Id);
             },
             time,
             cancellationToken);
 
-    // Whoever runs the broker lets those use it who have shown their certificate to it.
+    // The agent that runs the broker admits only agents that have presented their certificate to it.
     private async Task EnterAtBrokerAsync(PeerWelcome welcome, CancellationToken cancellationToken)
     {
         if (welcome.BrokerHost is not { } host || host == welcome.Host)
@@ -168,8 +159,6 @@ internal sealed class AgentArrival(AgentOptions options, AgentParts parts, ILogg
                 ErrorCode.PeerUnreachable,
                 $"agent {host} runs the broker and is not in the swarm now, so that it can let nobody new in: start "
                     + "it");
-        await parts.Peers.JoinAsync(known.Endpoint, cancellationToken);
+        await peers.JoinAsync(known.Endpoint, cancellationToken);
     }
-
-    private string Own => options.Advertise ?? $"{options.Listen}:{options.Port}";
 }

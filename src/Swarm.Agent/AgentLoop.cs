@@ -1,5 +1,5 @@
-using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Runtime;
 using Swarm.Core;
 
 namespace Swarm.Agent;
@@ -11,7 +11,6 @@ namespace Swarm.Agent;
 internal sealed class AgentLoop : IAsyncDisposable
 {
     private const int MaxBurst = 256;
-    private const int MaxQuestions = 1024;
 
     private static readonly TimeSpan s_restTick = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan s_busyTick = TimeSpan.FromMilliseconds(5);
@@ -19,28 +18,30 @@ internal sealed class AgentLoop : IAsyncDisposable
     private readonly AgentCore _core;
     private readonly AgentMailbox _mailbox;
     private readonly EffectRunner _effects;
-    private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Outbox _outbox = new();
     private readonly InputHistory _history = new();
     private readonly InputRecorder? _recorder;
     private readonly CancellationTokenSource _ending = new();
-    private readonly Channel<Action> _questions = Channel.CreateBounded<Action>(MaxQuestions);
-    private readonly long _started;
+    private readonly CoreQueryQueue _queries;
     private readonly ITimer _ticker;
     private TimeSpan _tick = s_restTick;
     private Instant _tickedAt;
     private Task _running = Task.CompletedTask;
 
-    internal AgentLoop(
-        DecidingCore deciding, AgentMailbox mailbox, EffectRunner effects, TimeProvider time, ILogger logger)
+    public AgentLoop(
+        DecidingCore deciding,
+        AgentMailbox mailbox,
+        CoreQueryQueue queries,
+        EffectRunner effects,
+        TimeProvider time,
+        ILogger<AgentLoop> logger)
     {
         (_core, _recorder) = deciding;
         _mailbox = mailbox;
         _effects = effects;
-        _time = time;
         _logger = logger;
-        _started = time.GetTimestamp();
+        _queries = queries;
         _ticker = time.CreateTimer(
             _ => _mailbox.PostTick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
@@ -48,41 +49,22 @@ internal sealed class AgentLoop : IAsyncDisposable
     /// <summary>Completes when the loop ends, with the failure it ended by.</summary>
     internal Task Running => _running;
 
-    /// <summary>The moment on the core's clock.</summary>
-    internal Instant Now => new((long)_time.GetElapsedTime(_started).TotalMicroseconds);
-
     /// <summary>Begins to decide.</summary>
     internal void Start()
     {
+        _queries.Start();
         _running = RunAsync(_ending.Token);
         _ticker.Change(s_restTick, s_restTick);
-    }
-
-    /// <summary>Asks what the core believes; answered between two steps.</summary>
-    internal async Task<T> AskAsync<T>(Func<AgentCore, Instant, T> question, CancellationToken cancellationToken)
-    {
-        TaskCompletionSource<T> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        await _questions.Writer.WriteAsync(
-            () =>
-            {
-                try
-                {
-                    answer.SetResult(question(_core, Now));
-                }
-                catch (Exception failure) when (failure is not InvariantViolationException)
-                {
-                    // It changed nothing: whoever asked gets to know, and the agent decides on.
-                    answer.SetException(failure);
-                }
-            },
-            cancellationToken);
-        await _mailbox.PostAsync(AgentInput.Pause.Instance, cancellationToken);
-        return await answer.Task.WaitAsync(cancellationToken);
     }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        if (_ending.IsCancellationRequested)
+        {
+            return;
+        }
+
         await _ticker.DisposeAsync();
         _mailbox.Close();
         await _ending.CancelAsync();
@@ -104,11 +86,7 @@ internal sealed class AgentLoop : IAsyncDisposable
                 }
 
                 Step(AgentInput.Pause.Instance);
-                while (_questions.Reader.TryRead(out Action? question))
-                {
-                    question();
-                }
-
+                _queries.RunPending(_core);
                 Pace();
             }
         }
@@ -126,7 +104,7 @@ internal sealed class AgentLoop : IAsyncDisposable
 
     private void Step(AgentInput input)
     {
-        Instant now = Now;
+        Instant now = _queries.Now;
         _tickedAt = input is AgentInput.Tick ? now : _tickedAt;
         _history.Add(input);
         _recorder?.Add(input, now);
@@ -148,7 +126,7 @@ internal sealed class AgentLoop : IAsyncDisposable
         if (wanted != _tick)
         {
             _tick = wanted;
-            TimeSpan left = s_restTick - TimeSpan.FromMicroseconds(Now.Since(_tickedAt));
+            TimeSpan left = s_restTick - TimeSpan.FromMicroseconds(_queries.Now.Since(_tickedAt));
             TimeSpan due = left < wanted ? left : wanted;
             _ticker.Change(due > TimeSpan.Zero ? due : TimeSpan.Zero, wanted);
         }

@@ -155,6 +155,9 @@ public sealed record AgentOptions
 
     internal AgentId Id => AgentId.Parse(Name);
 
+    /// <summary>The address that peers are told, as <c>host:port</c>.</summary>
+    internal string Endpoint => Advertise ?? $"{Listen}:{Port}";
+
     internal IEnumerable<RelayedAgent> Relayed => Relays.Select(RelayedAgent.Read).OfType<RelayedAgent>();
 
     internal Capabilities Offer(IReadOnlyList<string> plugins, DateTimeOffset now) => new(

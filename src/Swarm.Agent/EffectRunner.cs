@@ -1,10 +1,22 @@
 using Swarm.Agent.Execution;
+using Swarm.Agent.Fabric;
+using Swarm.Agent.Identity;
+using Swarm.Agent.Ports;
+using Swarm.Agent.Telemetry;
 using Swarm.Core;
+using Swarm.Core.Overlay;
 
 namespace Swarm.Agent;
 
 /// <summary>Does what the core wants, in order. Nothing here decides, and nothing here waits.</summary>
-internal sealed class EffectRunner(EffectHands hands) : IAsyncDisposable
+internal sealed class EffectRunner(
+    IJobPool eventLog,
+    IPeerTransport peers,
+    VoteSigner signer,
+    ActivityRunner runner,
+    DataFabric fabric,
+    AgentEventObserver observer,
+    AgentMailbox mailbox) : IAsyncDisposable
 {
     private readonly TaskSet _tasks = new();
     private readonly CancellationTokenSource _ending = new();
@@ -22,7 +34,7 @@ internal sealed class EffectRunner(EffectHands hands) : IAsyncDisposable
         switch (effect)
         {
             case Effect.Send send:
-                hands.Peers.Send(send.To, send.Message);
+                peers.Send(send.To, send.Message);
                 break;
             case Effect.Sign sign:
                 Sign(sign);
@@ -31,31 +43,31 @@ internal sealed class EffectRunner(EffectHands hands) : IAsyncDisposable
                 _tasks.Start(() => AppendAsync(append));
                 break;
             case Effect.Run run:
-                hands.Runner.Start(run.Order);
+                runner.Start(run.Order);
                 break;
             case Effect.Cancel cancel:
-                hands.Runner.Cancel(cancel.Activity, cancel.Attempt, cancel.Reason, cancel.LeavesJobs);
+                runner.Cancel(cancel.Activity, cancel.Attempt, cancel.Reason, cancel.LeavesJobs);
                 break;
             case Effect.Preempt preempt:
-                hands.Runner.Preempt(preempt.Activity, preempt.Attempt);
+                runner.Preempt(preempt.Activity, preempt.Attempt);
                 break;
             case Effect.Publish publish:
-                hands.Runner.Publish(publish.Activity, publish.Attempt);
+                runner.Publish(publish.Activity, publish.Attempt);
                 break;
             case Effect.Discard discard:
-                hands.Runner.Discard(discard.Activity, discard.Attempt);
+                runner.Discard(discard.Activity, discard.Attempt);
                 break;
             case Effect.Look look:
-                hands.Fabric.Look(look.Peer, look.Need);
+                fabric.Look(look.Peer, look.Need);
                 break;
             case Effect.Fetch fetch:
-                hands.Fabric.OnFetch(fetch);
+                fabric.OnFetch(fetch);
                 break;
             case Effect.Arrange arrange:
                 _tasks.Start(() => ArrangeAsync(arrange));
                 break;
             case Effect.Observe observe:
-                hands.Observer.OnEvent(observe.Event);
+                observer.OnEvent(observe.Event);
                 break;
             case Effect.Stop { IsError: true } stop:
                 _stopped.TrySetException(new SwarmException(ErrorCode.PeerRefused, stop.Reason));
@@ -71,6 +83,11 @@ internal sealed class EffectRunner(EffectHands hands) : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        if (_ending.IsCancellationRequested)
+        {
+            return;
+        }
+
         await _ending.CancelAsync();
         await _tasks.WhenAllAsync();
         _ending.Dispose();
@@ -79,19 +96,19 @@ internal sealed class EffectRunner(EffectHands hands) : IAsyncDisposable
     // At once: a signature takes less than handing it to another thread and back.
     private void Sign(Effect.Sign sign)
     {
-        AgentInput.Signed signed = hands.Signer.Sign(sign);
-        if (!hands.Mailbox.TryPost(signed))
+        AgentInput.Signed signed = signer.Sign(sign);
+        if (!mailbox.TryPost(signed))
         {
-            _tasks.Start(async () => await hands.Mailbox.PostAsync(signed, _ending.Token));
+            _tasks.Start(async () => await mailbox.PostAsync(signed, _ending.Token));
         }
     }
 
     private async Task ArrangeAsync(Effect.Arrange arrange) =>
-        await hands.Mailbox.PostAsync(new AgentInput.RingsArranged(arrange.Task.Finish()), _ending.Token);
+        await mailbox.PostAsync(new AgentInput.RingsArranged(RingSolver.Solve(arrange.Task)), _ending.Token);
 
     private async Task AppendAsync(Effect.Append append)
     {
-        AppendOutcome outcome = await hands.Pool.AppendAsync(append.Event, _ending.Token);
-        await hands.Mailbox.PostAsync(new AgentInput.AppendAnswered(append.Number, outcome), _ending.Token);
+        AppendOutcome outcome = await eventLog.AppendAsync(append.Event, _ending.Token);
+        await mailbox.PostAsync(new AgentInput.AppendAnswered(append.Number, outcome), _ending.Token);
     }
 }

@@ -1,34 +1,47 @@
 using System.Net;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Identity;
 using Swarm.Agent.Peers;
 
-namespace Swarm.Agent;
+namespace Swarm.Agent.Hosting;
 
 /// <summary>
-/// Finds out who this agent is: by the certificate that its operator enrolled it with; else, on one host and for a try,
-/// by an authority that the founder makes for itself and that enrols whoever knows the swarm's secret.
+/// Loads the agent's certificate. An agent without one enrols first: on a single host the founder creates a throwaway
+/// CA, which enrols every agent that knows the swarm's secret.
 /// </summary>
-internal sealed class IdentityArrival(AgentOptions options, ILoggerFactory loggers, TimeProvider time)
+internal sealed class IdentityService(AgentOptions options, ILoggerFactory loggers, TimeProvider time)
+    : IHostedService, IDisposable
 {
     private const string SecretName = "swarm.secret";
-    private const string AuthorityName = "authority";
 
     private readonly IdentityFolder _folder = IdentityFolder.OfAgent(options.State);
     private readonly ILogger _log = loggers.CreateLogger<AgentIdentity>();
+    private PeerIdentity? _identity;
+
+    /// <summary>The agent's name and credentials.</summary>
+    internal PeerIdentity Identity => _identity ?? throw AgentServices.NotStarted(this);
 
     private string SecretFile => options.SecretFile ?? Path.Combine(options.State, SecretName);
 
-    private string AuthorityPath => AuthorityOf(options.State);
+    private string AuthorityPath => AuthorityFolder.OfAgent(options.State);
 
-    /// <summary>Where an agent keeps the authority that it made for itself, if it did.</summary>
-    internal static string AuthorityOf(string stateFolder) => Path.Combine(stateFolder, AuthorityName);
+    /// <inheritdoc/>
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        _ = PeerAddress.Of(options.Endpoint);
+        SlowDiskCheck.Run(options.State, time, loggers.CreateLogger<IdentityService>());
+        IReadOnlyList<string> seeds = options.Join.Count > 0 ? options.Join : new SeedFile(options.State).Read();
+        _identity = await LoadAsync(seeds, cancellationToken);
+    }
 
-    /// <summary>Reads who this agent is, after it was enrolled if it has to be.</summary>
-    /// <param name="seeds">Agents of the swarm to join; none when it is to be founded.</param>
-    /// <param name="cancellationToken">Ends the wait for somebody to enrol it.</param>
-    /// <exception cref="SwarmException">It is nobody here; the message names the remedy.</exception>
-    internal async Task<PeerIdentity> ArriveAsync(IReadOnlyList<string> seeds, CancellationToken cancellationToken)
+    /// <inheritdoc/>
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public void Dispose() => _identity?.Credentials.Dispose();
+
+    private async Task<PeerIdentity> LoadAsync(IReadOnlyList<string> seeds, CancellationToken cancellationToken)
     {
         bool isOwnFounder = AuthorityFolder.Exists(AuthorityPath) || (!_folder.Exists && seeds.Count == 0);
         AuthorityFolder? authority = isOwnFounder ? OpenAuthority() : null;
@@ -66,7 +79,7 @@ internal sealed class IdentityArrival(AgentOptions options, ILoggerFactory logge
         keys.Keep(enrolled, TrustBundle.FingerprintOf(authority.Bundle.Roots[^1]));
     }
 
-    // Whoever knows the secret and is enrolled by the founder can enrol others in turn.
+    // An agent that enrols with the secret gets a delegation, so that it can enrol others.
     private async Task EnrolAsync(IReadOnlyList<string> seeds, CancellationToken cancellationToken)
     {
         SwarmSecret secret = SwarmSecret.Load(SecretFile);
@@ -84,7 +97,7 @@ internal sealed class IdentityArrival(AgentOptions options, ILoggerFactory logge
         keys.Keep(enrolled, EnrolmentCheck.AuthorityOf(enrolled));
     }
 
-    // A throw-away certificate that ran out while nobody could renew it is made anew, as it was made at first.
+    // A throwaway certificate that expired before it could be renewed is replaced by enrolling again.
     private bool IsStale()
     {
         TrustStore trust = TrustStore.Load(_folder.TrustFile, _log, time);

@@ -69,11 +69,14 @@ public sealed class AgentCore
         _heartbeats = new Heartbeats(settings, _detector, _overlay.Survey);
         _signs = new LifeSigns(settings, _fold, _appends);
         _upgrader = new ProtocolUpgrader(settings, _fold, _appends);
-        Reading = new CoreReading(new CoreParts(_fold, _detector, _runs, _consensus, costs, _market, permit));
+        Reading = new CoreReading(_fold, _detector, _runs, _consensus, costs, _market, permit);
     }
 
     /// <summary>What it believes, for those who ask. Only to be read between two steps.</summary>
     public CoreReading Reading { get; }
+
+    /// <summary>The number of messages about a future view that were dropped instead of buffered.</summary>
+    public long EarlyMessagesDropped => _early.Dropped;
 
     /// <summary>Which process of its agent it is; default until it has read its own entry.</summary>
     public MemberKey Self => _own.Key;

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
-using Swarm.Core.Authorisation;
 using Swarm.Core.Membership;
 
 namespace Swarm.Core;
@@ -47,35 +46,9 @@ internal sealed class CanonicalBytes
         return this;
     }
 
-    internal CanonicalBytes Add(Capabilities offered)
-    {
-        Add(offered.Resources.MilliCores).Add(offered.Resources.MemoryBytes).Add(offered.Resources.Gpus);
-        Add(offered.SpeedPermille).Add(offered.Plugins).Add(offered.Tags).Add(offered.Aliases);
-        Add(offered.Allow.Rules.Count);
-        foreach (AllowRule rule in offered.Allow.Rules)
-        {
-            Add(rule.Owners).Add(rule.Plugins).Add(rule.Executables).Add(rule.Data);
-            Add(rule.MilliCores).Add(rule.MemoryBytes).Add(rule.MaxMicros).Add(rule.KeptBytes);
-        }
-
-        // Views of agents without either have the digests that they had before there was such a thing.
-        if (offered.EndsMicros > 0)
-        {
-            Add("ends").Add(offered.EndsMicros);
-        }
-
-        if (offered.Pilots is { } pilots)
-        {
-            Add("pilots").Add(pilots.Plugins).Add(pilots.LastsMicros);
-            Add(pilots.Resources.MilliCores).Add(pilots.Resources.MemoryBytes).Add(pilots.Resources.Gpus);
-        }
-
-        return this;
-    }
-
     internal Digest Digest() => Model.Digest.Of(_bytes.WrittenSpan);
 
-    private CanonicalBytes Add(IReadOnlyList<string> words)
+    internal CanonicalBytes Add(IReadOnlyList<string> words)
     {
         Add(words.Count);
         foreach (string word in words)

@@ -19,15 +19,22 @@ public sealed class CoreReading
     private readonly Marketplace _market;
     private readonly WorkPermit _permit;
 
-    internal CoreReading(CoreParts parts)
+    internal CoreReading(
+        LogFold fold,
+        FailureDetector detector,
+        RunBook runs,
+        ConsensusReplica consensus,
+        CostModel costs,
+        Marketplace market,
+        WorkPermit permit)
     {
-        _fold = parts.Fold;
-        _detector = parts.Detector;
-        _runs = parts.Runs;
-        _consensus = parts.Consensus;
-        _costs = parts.Costs;
-        _market = parts.Market;
-        _permit = parts.Permit;
+        _fold = fold;
+        _detector = detector;
+        _runs = runs;
+        _consensus = consensus;
+        _costs = costs;
+        _market = market;
+        _permit = permit;
     }
 
     /// <summary>The name of the swarm; zero before it was founded.</summary>

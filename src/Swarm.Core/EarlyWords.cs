@@ -12,6 +12,9 @@ internal sealed class EarlyWords
 
     private readonly Queue<AgentInput.Peer> _words = new();
 
+    /// <summary>The number of messages that did not fit or were too far ahead.</summary>
+    internal long Dropped { get; private set; }
+
     /// <summary>The epoch that a word between members is about.</summary>
     internal static long EpochOf(PeerMessage message) => message switch
     {
@@ -33,6 +36,10 @@ internal sealed class EarlyWords
         if (_words.Count < Capacity && EpochOf(word.Message) <= epoch + MostEpochs)
         {
             _words.Enqueue(word);
+        }
+        else
+        {
+            Dropped++;
         }
     }
 

@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
+using Swarm.Agent.Fabric;
 using Swarm.Agent.Peers;
+using Swarm.Agent.Runtime;
 using Swarm.Agent.Wire;
 using Swarm.Core;
 using Swarm.Core.Authorisation;
@@ -8,34 +10,40 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control;
 
 /// <summary>Answers what is asked about one activity.</summary>
-internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
+internal sealed class ActivityCalls(
+    AgentFacts facts,
+    ICoreReader reader,
+    CampaignWatch watch,
+    DiskContentStore store,
+    ActivityLogs logs,
+    OutputPages outputPages,
+    TimeProvider time,
+    RemoteLogs remote)
 {
     private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(200);
-
-    private readonly OutputPages _outputs = new(parts);
 
     internal async Task<V1.ActivityReply> ShowAsync(
         V1.ActivityRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        (V1.ActivityReply reply, OutputPage page) = await parts.Loop.AskAsync(
+        (V1.ActivityReply reply, OutputPage page) = await reader.QueryAsync(
             (core, _) => Show(core.Reading, request, caller), cancellationToken);
         (IReadOnlyList<V1.PublishedOutput> files, reply.NextOutputs) =
-            await _outputs.ReadAsync(page, cancellationToken);
+            await outputPages.ReadAsync(page, cancellationToken);
         reply.Outputs.AddRange(files);
         return reply;
     }
 
     internal Task<V1.ExplainReply> ExplainAsync(
         V1.ActivityRequest request, CampaignOwner caller, CancellationToken cancellationToken) =>
-        parts.Loop.AskAsync(
+        reader.QueryAsync(
             (core, now) =>
             {
                 (CampaignReading campaign, int index) = Find(core.Reading, request.Campaign, request.Activity);
                 V1.ExplainReply reply = new();
-                AgentId? draining = core.IsDraining ? parts.Facts.Agent : null;
+                AgentId? draining = core.IsDraining ? facts.Agent : null;
                 reply.Reasons.AddRange(core.Reading.Explain(campaign.Graph.Id, index, now, draining));
                 if (campaign.Activity(index).State.IsFinal() && Right.Has(caller, campaign)
-                    && parts.Watch.LastOf(new ActivityId(campaign.Graph.Id, index)) is { Message.Length: > 0 } last)
+                    && watch.LastOf(new ActivityId(campaign.Graph.Id, index)) is { Message.Length: > 0 } last)
                 {
                     reply.Reasons.Add($"attempt {last.Attempt} ended so: {last.Message}");
                 }
@@ -47,7 +55,7 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
 
                 reply.Reasons.AddRange(Damaged(campaign, index));
                 reply.Candidates.AddRange(
-                    core.Reading.Candidacies(campaign.Graph, index, campaign.Owner, parts.Facts.Agent, now)
+                    core.Reading.Candidacies(campaign.Graph, index, campaign.Owner, facts.Agent, now)
                         .Select(Summaries.Of));
                 return reply;
             },
@@ -55,7 +63,7 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
 
     private IEnumerable<string> Reuse(CampaignGraph graph, int index)
     {
-        IReadOnlyList<CampaignChange> history = parts.Watch.HistoryOf(new ActivityId(graph.Id, index));
+        IReadOnlyList<CampaignChange> history = watch.HistoryOf(new ActivityId(graph.Id, index));
         if (history is [.., { Figures.IsReused: true }])
         {
             yield return "it did not run: an earlier result was reused, because nothing that it depends on has changed";
@@ -70,13 +78,13 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
     // What an activity reads or made, and this agent found damaged on its disk.
     private IEnumerable<string> Damaged(CampaignReading campaign, int index)
     {
-        ILookup<Digest, DateTimeOffset> found = parts.Store.Quarantined.ToLookup(one => one.Digest, one => one.Found);
+        ILookup<Digest, DateTimeOffset> found = store.Quarantined.ToLookup(one => one.Digest, one => one.Found);
         int[] activities = [.. campaign.Graph.Parents(index), index];
         return found.Count == 0 ? [] : activities
             .SelectMany(one => campaign.Activity(one).Outputs?.Files ?? [])
             .Where(file => found.Contains(file.Digest))
             .Select(file => $"'{Printable.Of(file.Path)}' (content {file.Digest.Short}) was damaged on the disk of "
-                + $"{parts.Facts.Agent}, found at {found[file.Digest].Last():yyyy-MM-dd HH:mm:ss} UTC: it lies in "
+                + $"{facts.Agent}, found at {found[file.Digest].Last():yyyy-MM-dd HH:mm:ss} UTC: it lies in "
                 + "quarantine there, and another copy is used");
     }
 
@@ -85,7 +93,7 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
         CampaignOwner caller,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        (ActivityId id, Attempt attempt) = await parts.Loop.AskAsync(
+        (ActivityId id, Attempt attempt) = await reader.QueryAsync(
             (core, _) =>
             {
                 (CampaignReading campaign, int index) = Find(core.Reading, request.Campaign, request.Activity);
@@ -100,9 +108,9 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
             await WhenGivenAsync(id, attempt, cancellationToken);
         }
 
-        AgentId? holder = parts.Watch.HolderOf(id, attempt) ?? await parts.Loop.AskAsync(
+        AgentId? holder = watch.HolderOf(id, attempt) ?? await reader.QueryAsync(
             (core, _) => core.Reading.Find(id.Campaign)?.Activity(id.Index).Agent, cancellationToken);
-        bool here = holder is null || holder == parts.Facts.Agent || request.LocalOnly || parts.Logs.Has(id, attempt);
+        bool here = holder is null || holder == facts.Agent || request.LocalOnly || logs.Has(id, attempt);
         IAsyncEnumerable<V1.LogChunk> chunks = here
             ? LocalAsync(id, attempt, request.Follow, request.TailLines, cancellationToken)
             : remote.ReadAsync(holder!.Value, id, attempt, request, cancellationToken);
@@ -115,7 +123,7 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
     /// <summary>What an attempt said here; also what peers are answered.</summary>
     internal IAsyncEnumerable<V1.LogChunk> LocalAsync(
         ActivityId id, Attempt attempt, bool follow, int tailLines, CancellationToken cancellationToken) =>
-        parts.Logs.ReadAsync(
+        logs.ReadAsync(
             id,
             attempt,
             tailLines,
@@ -140,17 +148,17 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
     // Where the words of an attempt will be is known when an agent has it.
     private async Task WhenGivenAsync(ActivityId id, Attempt attempt, CancellationToken cancellationToken)
     {
-        while (await parts.Loop.AskAsync(
+        while (await reader.QueryAsync(
             (core, _) => core.Reading.Find(id.Campaign)?.Activity(id.Index) is
             { State: ActivityState.Created or ActivityState.Queued } waiting && waiting.Attempt == attempt,
             cancellationToken))
         {
-            await Task.Delay(s_look, parts.Time, cancellationToken);
+            await Task.Delay(s_look, time, cancellationToken);
         }
     }
 
     private Task<bool> GoesOnAsync(ActivityId id, Attempt attempt, CancellationToken cancellationToken) =>
-        parts.Loop.AskAsync(
+        reader.QueryAsync(
             (core, _) => core.Reading.Find(id.Campaign)?.Activity(id.Index) is { } activity
                 && activity.Attempt == attempt && !activity.State.IsFinal(),
             cancellationToken);
@@ -163,14 +171,14 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
         ActivitySpec spec = campaign.Graph.Activities[index];
         V1.ActivityReply reply = new()
         {
-            Summary = Summaries.Of(campaign, index, parts.Watch),
+            Summary = Summaries.Of(campaign, index, watch),
             Progress = campaign.Activity(index).Note,
         };
         reply.Command.AddRange(spec.Arguments.Select(DataRef.Redact));
         reply.Inputs.AddRange(spec.Inputs.Select(input => input.Ref.Redacted));
         reply.DeclaredOutputs.AddRange(spec.Outputs.Select(output => output.ToString()));
         reply.DeclaredOutputs.AddRange(spec.OutputPatterns.Select(pattern => pattern.Glob));
-        reply.History.AddRange(parts.Watch.HistoryOf(new ActivityId(campaign.Graph.Id, index))
+        reply.History.AddRange(watch.HistoryOf(new ActivityId(campaign.Graph.Id, index))
             .Select(change => ControlMapping.Write(change, campaign.Graph)));
         return (reply, OutputPages.Choose(campaign, [index], request.SkipOutputs));
     }

@@ -1,4 +1,5 @@
 using System.IO.Enumeration;
+using Swarm.Agent.Runtime;
 using Swarm.Core;
 using Swarm.Core.Authorisation;
 using Swarm.Protocol;
@@ -7,7 +8,7 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control;
 
 /// <summary>Lists the activities of a campaign that match a filter.</summary>
-internal sealed class ActivityListing(ControlParts parts)
+internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
 {
     private const int PageSize = 1000;
     private const int MaxPatternLength = 256;
@@ -26,7 +27,7 @@ internal sealed class ActivityListing(ControlParts parts)
         }
 
         HashSet<ActivityState> states = [.. request.States.Select(ModelCodec.Decode)];
-        return parts.Loop.AskAsync(
+        return reader.QueryAsync(
             (core, _) => Page(CampaignSelector.Campaign(core.Reading, request.Campaign), request, states, caller),
             cancellationToken);
     }
@@ -52,7 +53,7 @@ internal sealed class ActivityListing(ControlParts parts)
                     request.NamePattern, campaign.Graph.Activities[index].Name, ignoreCase: false))
                 && HasOutputs(campaign.Graph, index, activity, request.Outputs))
             {
-                V1.ActivitySummary summary = Summaries.Of(campaign, index, parts.Watch);
+                V1.ActivitySummary summary = Summaries.Of(campaign, index, watch);
                 summary.Message = mayReadMessages ? summary.Message : "";
                 reply.Activities.Add(summary);
             }

@@ -3,6 +3,9 @@ using System.Globalization;
 using System.Reflection;
 using Grpc.Core;
 using Swarm.Agent.Execution;
+using Swarm.Agent.Fabric;
+using Swarm.Agent.Ports;
+using Swarm.Agent.Runtime;
 using Swarm.Core;
 using Swarm.Plugins;
 using Swarm.Protocol;
@@ -11,7 +14,15 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control;
 
 /// <summary>Answers what is asked about agents, and does what their operators want.</summary>
-internal sealed class AgentCalls(ControlParts parts, AgentState state)
+internal sealed class AgentCalls(
+    AgentFacts facts,
+    ICoreReader reader,
+    IJobPool eventLog,
+    DataFabric fabric,
+    DiskContentStore store,
+    PluginCatalog plugins,
+    TimeProvider time,
+    AgentState state)
 {
     private const int MaxRuns = 1000;
 
@@ -34,27 +45,28 @@ internal sealed class AgentCalls(ControlParts parts, AgentState state)
     /// <summary>Why the agent cannot accept campaigns now; null when it can. A draining agent still does.</summary>
     internal async Task<string?> WhyNotServingAsync(CancellationToken cancellationToken) =>
         state.IsStopping ? "the agent is stopping"
-        : !parts.Pool.IsConnected ? "the broker is unreachable"
-        : await parts.Loop.AskAsync((core, _) => IsMember(core), cancellationToken) ? null
+        : !eventLog.IsConnected ? "the broker is unreachable"
+        : await reader.QueryAsync((core, _) => IsMember(core), cancellationToken) ? null
         : "the agent has not joined its swarm";
 
     internal async Task<V1.AgentStatusReply> StatusAsync(CancellationToken cancellationToken)
     {
-        V1.AgentStatusReply reply = await parts.Loop.AskAsync(Describe, cancellationToken);
+        V1.AgentStatusReply reply = await reader.QueryAsync(Describe, cancellationToken);
         using Process process = Process.GetCurrentProcess();
         reply.Version = Version;
         reply.Features.AddRange(Feature.All.Select(feature => feature.Name));
         reply.ProcessId = Environment.ProcessId;
         reply.MemoryBytes = process.WorkingSet64;
-        reply.UptimeMicros = (long)parts.Time.GetElapsedTime(state.StartedAt).TotalMicroseconds;
+        reply.UptimeMicros = (long)time.GetElapsedTime(state.StartedAt).TotalMicroseconds;
         reply.Socket = state.Socket;
         reply.Broker = state.BrokerUrl;
         reply.OwnsBroker = state.OwnsBroker;
         reply.Durability = state.Durability;
         reply.Lab = state.Lab;
-        reply.Quarantined = parts.Store.Quarantined.Count;
-        reply.BrokerConnected = parts.Pool.IsConnected;
-        foreach ((string reason, long count) in state.PeerMessagesDropped().Where(one => one.Count > 0))
+        reply.Quarantined = store.Quarantined.Count;
+        reply.BrokerConnected = eventLog.IsConnected;
+        long early = await reader.QueryAsync((core, _) => core.EarlyMessagesDropped, cancellationToken);
+        foreach ((string reason, long count) in state.PeerMessagesDropped(early).Where(one => one.Count > 0))
         {
             reply.Dropped.Add(new V1.DroppedMessages { Reason = reason, Count = (ulong)count });
             reply.PeerMessagesDropped += (ulong)count;
@@ -73,11 +85,11 @@ internal sealed class AgentCalls(ControlParts parts, AgentState state)
     }
 
     internal Task<V1.ListAgentsReply> ListAsync(V1.ListAgentsRequest request, CancellationToken cancellationToken) =>
-        parts.Loop.AskAsync(
+        reader.QueryAsync(
             (core, now) =>
             {
                 V1.ListAgentsReply reply = new() { Epoch = core.Reading.View.Epoch };
-                reply.Agents.AddRange(new AgentEntries(core.Reading, parts.Facts.Agent, now).List(request.All));
+                reply.Agents.AddRange(new AgentEntries(core.Reading, facts.Agent, now).List(request.All));
                 return reply;
             },
             cancellationToken);
@@ -87,7 +99,7 @@ internal sealed class AgentCalls(ControlParts parts, AgentState state)
         OperatorCommand command = request.Resume ? OperatorCommand.Resume : OperatorCommand.Drain;
         await state.Mailbox.PostAsync(new AgentInput.Operator(command), cancellationToken);
         int running =
-            await parts.Loop.AskAsync((core, _) => core.Reading.Running + core.Reading.Queued, cancellationToken);
+            await reader.QueryAsync((core, _) => core.Reading.Running + core.Reading.Queued, cancellationToken);
         return new V1.DrainReply { Running = running };
     }
 
@@ -107,13 +119,13 @@ internal sealed class AgentCalls(ControlParts parts, AgentState state)
     {
         V1.ListPluginsReply reply = new();
         bool IsAsked(string name) => request.Name.Length == 0 || name == request.Name;
-        foreach (IActivityPlugin plugin in parts.Plugins.Plugins.Where(one => IsAsked(one.Name)))
+        foreach (IActivityPlugin plugin in plugins.Plugins.Where(one => IsAsked(one.Name)))
         {
             PluginReport report = await PluginCall.ReportAsync(plugin, cancellationToken);
             reply.Plugins.Add(EntryOf(plugin.Name, plugin.Description, report));
         }
 
-        foreach (IDataMover mover in parts.Fabric.Movers.Where(one => IsAsked(one.Name)))
+        foreach (IDataMover mover in fabric.Movers.Where(one => IsAsked(one.Name)))
         {
             PluginReport report = await mover.ReportAsync(cancellationToken);
             string does = mover.CanSend ? "fetches and sends" : "fetches";
@@ -129,7 +141,7 @@ internal sealed class AgentCalls(ControlParts parts, AgentState state)
             ? reply
             : throw new SwarmException(
                 ErrorCode.PluginRefused,
-                $"agent {parts.Facts.Agent} has no plugin '{Printable.Of(request.Name, 60)}'; "
+                $"agent {facts.Agent} has no plugin '{Printable.Of(request.Name, 60)}'; "
                 + "'swarm plugin list' shows them");
     }
 
@@ -159,18 +171,18 @@ internal sealed class AgentCalls(ControlParts parts, AgentState state)
         bool isMember = IsMember(core);
         V1.AgentStatusReply reply = new()
         {
-            Agent = parts.Facts.Agent.Text,
+            Agent = facts.Agent.Text,
             SwarmId = reading.Swarm == default ? "" : reading.Swarm.ToString(),
             Incarnation = core.Self.Incarnation.Sequence,
             Epoch = reading.View.Epoch,
             State = state.IsStopping ? "stopping" : core.IsDraining ? "draining" : isMember ? "ready" : "starting",
-            Endpoint = parts.Facts.Endpoint,
+            Endpoint = facts.Endpoint,
             Folded = reading.Folded,
             Protocol = reading.Protocol,
-            MaxProtocol = reading.ProtocolOf(parts.Facts.Agent),
+            MaxProtocol = reading.ProtocolOf(facts.Agent),
             Running = reading.Running,
             Queued = reading.Queued,
-            Offered = ModelCodec.Encode(parts.Facts.Capabilities.Resources),
+            Offered = ModelCodec.Encode(facts.Capabilities.Resources),
             Used = ModelCodec.Encode(reading.Used),
             Decisions = (ulong)reading.Decisions,
             RoundTimeouts = (ulong)reading.RoundTimeouts,

@@ -30,7 +30,7 @@ internal sealed class AgentState
     internal required AgentMailbox Mailbox { get; init; }
 
     /// <summary>How many messages of peers were dropped, for each reason that control.proto names.</summary>
-    internal required Func<(string Reason, long Count)[]> PeerMessagesDropped { get; init; }
+    internal required Func<long, (string Reason, long Count)[]> PeerMessagesDropped { get; init; }
 
     /// <summary>How many entries did not stand.</summary>
     internal required Func<long> EntriesIgnored { get; init; }

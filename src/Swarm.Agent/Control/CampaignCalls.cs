@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
+using Swarm.Agent.Fabric;
 using Swarm.Agent.Ports;
+using Swarm.Agent.Runtime;
 using Swarm.Agent.Wire;
 using Swarm.Core;
 using Swarm.Core.Authorisation;
@@ -8,12 +10,11 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control;
 
 /// <summary>Answers what is asked about campaigns.</summary>
-internal sealed class CampaignCalls(ControlParts parts, CampaignDoor door)
+internal sealed class CampaignCalls(
+    AgentFacts facts, ICoreReader reader, CampaignWatch watch, OutputPages outputPages, CampaignDoor door)
 {
     private const int DefaultPage = 1000;
     private const int DefaultList = 100;
-
-    private readonly OutputPages _outputs = new(parts);
 
     internal Task<V1.SubmitReply> SubmitAsync(
         V1.SubmitRequest request, CampaignOwner caller, CancellationToken cancellationToken) =>
@@ -24,12 +25,12 @@ internal sealed class CampaignCalls(ControlParts parts, CampaignDoor door)
     {
         CampaignDocument document = await door.ReadAsync(request, cancellationToken);
         return await CampaignPlan.MakeAsync(
-            document.Graph, caller, parts.Facts.Agent, parts.Loop, cancellationToken);
+            document.Graph, caller, facts.Agent, reader, cancellationToken);
     }
 
     internal Task<V1.ListCampaignsReply> ListAsync(
         V1.ListCampaignsRequest request, CampaignOwner caller, CancellationToken cancellationToken) =>
-        parts.Loop.AskAsync(
+        reader.QueryAsync(
             (core, _) =>
             {
                 V1.ListCampaignsReply reply = new();
@@ -38,7 +39,7 @@ internal sealed class CampaignCalls(ControlParts parts, CampaignDoor door)
                     .Where(campaign => request.OwnName.Length == 0
                         || (campaign.Graph.Name == request.OwnName && campaign.Owner.Name == caller.Name))
                     .Take(request.Limit > 0 ? request.Limit : DefaultList)
-                    .Select(campaign => Summaries.Of(campaign, parts.Watch)));
+                    .Select(campaign => Summaries.Of(campaign, watch)));
                 return reply;
             },
             cancellationToken);
@@ -46,12 +47,12 @@ internal sealed class CampaignCalls(ControlParts parts, CampaignDoor door)
     internal async Task<V1.ShowCampaignReply> ShowAsync(
         V1.ShowCampaignRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        (V1.ShowCampaignReply reply, OutputPage? page) = await parts.Loop.AskAsync(
+        (V1.ShowCampaignReply reply, OutputPage? page) = await reader.QueryAsync(
             (core, _) => Show(core.Reading, request, caller), cancellationToken);
         if (page is not null)
         {
             (IReadOnlyList<V1.PublishedOutput> files, reply.NextPublished) =
-                await _outputs.ReadAsync(page, cancellationToken);
+                await outputPages.ReadAsync(page, cancellationToken);
             reply.Published.AddRange(files);
         }
 
@@ -63,14 +64,14 @@ internal sealed class CampaignCalls(ControlParts parts, CampaignDoor door)
         CampaignOwner caller,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        (CampaignGraph graph, bool isOwn) = await parts.Loop.AskAsync(
+        (CampaignGraph graph, bool isOwn) = await reader.QueryAsync(
             (core, _) =>
             {
                 CampaignReading found = CampaignSelector.Campaign(core.Reading, request.Campaign);
                 return (found.Graph, Right.Has(caller, found));
             },
             cancellationToken);
-        await foreach (CampaignChange change in parts.Watch.ReadAsync(graph.Id, request.After, cancellationToken))
+        await foreach (CampaignChange change in watch.ReadAsync(graph.Id, request.After, cancellationToken))
         {
             V1.CampaignChange wire = ControlMapping.Write(change, graph);
             wire.Message = isOwn ? wire.Message : "";
@@ -81,7 +82,7 @@ internal sealed class CampaignCalls(ControlParts parts, CampaignDoor door)
     internal async Task<V1.CancelCampaignReply> CancelAsync(
         V1.CancelCampaignRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        (CampaignId id, bool isFinal) = await parts.Loop.AskAsync(
+        (CampaignId id, bool isFinal) = await reader.QueryAsync(
             (core, _) =>
             {
                 CampaignReading found = CampaignSelector.Campaign(core.Reading, request.Campaign);
@@ -103,7 +104,7 @@ internal sealed class CampaignCalls(ControlParts parts, CampaignDoor door)
     internal async Task<V1.CancelActivitiesReply> CancelActivitiesAsync(
         V1.CancelActivitiesRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        (CampaignId id, int[] open, long lastChange) = await parts.Loop.AskAsync(
+        (CampaignId id, int[] open, long lastChange) = await reader.QueryAsync(
             (core, _) =>
             {
                 CampaignReading found = CampaignSelector.Campaign(core.Reading, request.Campaign);
@@ -130,7 +131,7 @@ internal sealed class CampaignCalls(ControlParts parts, CampaignDoor door)
     internal async Task<V1.RetryCampaignReply> RetryAsync(
         V1.RetryCampaignRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        (CampaignId id, int[] chosen, int bad, long lastChange) = await parts.Loop.AskAsync(
+        (CampaignId id, int[] chosen, int bad, long lastChange) = await reader.QueryAsync(
             (core, _) =>
             {
                 CampaignReading found = CampaignSelector.Campaign(core.Reading, request.Campaign);
@@ -152,13 +153,13 @@ internal sealed class CampaignCalls(ControlParts parts, CampaignDoor door)
         CoreReading reading, V1.ShowCampaignRequest request, CampaignOwner caller)
     {
         CampaignReading campaign = CampaignSelector.Campaign(reading, request.Campaign);
-        V1.ShowCampaignReply reply = new() { Summary = Summaries.Of(campaign, parts.Watch) };
+        V1.ShowCampaignReply reply = new() { Summary = Summaries.Of(campaign, watch) };
         int limit = request.Limit > 0 ? request.Limit : DefaultPage;
         reply.Activities.AddRange(Enumerable.Range(0, campaign.Graph.Activities.Count)
             .Where(
                 index => !request.OnlyUnfinishedOrFailed || campaign.Activity(index).State != ActivityState.Completed)
             .Skip(request.Skip).Take(limit)
-            .Select(index => Summaries.Of(campaign, index, parts.Watch)));
+            .Select(index => Summaries.Of(campaign, index, watch)));
         if (!Right.Has(caller, campaign))
         {
             // The last words of programs are theirs who own them.

@@ -1,7 +1,9 @@
 using Polly;
 using Polly.Retry;
 using Swarm.Agent.Fabric;
+using Swarm.Agent.Identity;
 using Swarm.Agent.Ports;
+using Swarm.Agent.Runtime;
 using Swarm.Agent.Telemetry;
 using Swarm.Agent.Wire;
 using Swarm.Core;
@@ -16,7 +18,17 @@ namespace Swarm.Agent.Control;
 /// Where campaigns come in: checked again, because this is the border; durable before anybody is told that they were
 /// accepted; the same one twice is the same answer.
 /// </summary>
-internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
+internal sealed class CampaignDoor(
+    AgentFacts facts,
+    ICoreReader reader,
+    IJobPool eventLog,
+    CampaignWatch watch,
+    DataFabric fabric,
+    DiskContentStore store,
+    OwnerBook users,
+    LogTrust logTrust,
+    TimeProvider time,
+    SecondCopies copies)
 {
     private const int MaxProblems = 20;
 
@@ -33,10 +45,10 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
         {
             Digest digest = ModelCodec.Decode(wire);
             // The agent where it was put may have been lost since: others have it, or the broker.
-            FetchOutcome? fetched = parts.Store.SizeOf(digest) is null
-                ? await parts.Fabric.FetchAsync(digest, 0, cancellationToken) : null;
-            CampaignLimits.RequireEncodedSize(parts.Store.SizeOf(digest) ?? 0);
-            await using Stream content = parts.Store.TryOpen(digest)
+            FetchOutcome? fetched = store.SizeOf(digest) is null
+                ? await fabric.FetchAsync(digest, 0, cancellationToken) : null;
+            CampaignLimits.RequireEncodedSize(store.SizeOf(digest) ?? 0);
+            await using Stream content = store.TryOpen(digest)
                 ?? throw new SwarmException(
                     ErrorCode.InputMissing, $"campaign {digest.Short} was not put before: {fetched?.Why}");
             byte[] whole = new byte[content.Length];
@@ -44,7 +56,7 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
             bytes = whole;
         }
 
-        UnknownFields.RequireNone(bytes, $"agent {parts.Facts.Agent} (version {AgentCalls.Version})");
+        UnknownFields.RequireNone(bytes, $"agent {facts.Agent} (version {AgentCalls.Version})");
         return new CampaignDocument(bytes, Digest.Of(bytes.Span), CampaignCodec.Decode(bytes));
     }
 
@@ -52,7 +64,7 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
     internal async Task<V1.SubmitReply> SubmitAsync(
         V1.SubmitRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = new(s_limit, parts.Time);
+        using CancellationTokenSource limit = new(s_limit, time);
         CampaignDocument document = await ReadAsync(request, cancellationToken);
         document = document with { Owner = OwnerOf(request, caller, document.Digest) };
         CampaignId id = document.Graph.Id;
@@ -64,9 +76,9 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
             await RequireReadyAsync(document, request.AllowUnplaceable, cancellationToken);
             warnings = await copies.EnsureAsync(document.Graph, cancellationToken);
             await AppendAsync(
-                () => parts.Pool.SubmitAsync(document, cancellationToken), limit.Token, cancellationToken);
+                () => eventLog.SubmitAsync(document, cancellationToken), limit.Token, cancellationToken);
             await WhenReadAsync(
-                end => parts.Watch.WhenBegunAsync(id, end),
+                end => watch.WhenBegunAsync(id, end),
                 $"campaign {id} is in the log, which this agent has not read as far: send it again, the id makes that "
                 + "safe",
                 limit.Token,
@@ -96,10 +108,10 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
         V1.SignedOrder? signed,
         CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = new(s_limit, parts.Time);
+        using CancellationTokenSource limit = new(s_limit, time);
         await AppendAsync(order, signed, cancellationToken);
         await WhenReadAsync(
-            end => parts.Watch.WhenPastAsync(campaign, lastChange, end),
+            end => watch.WhenPastAsync(campaign, lastChange, end),
             $"the order for {campaign} is in the log, which this agent has not read as far: "
             + $"'swarm campaign show {campaign}' shows when it has",
             limit.Token,
@@ -123,9 +135,9 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
     /// <summary>Appends an entry that somebody asked for, trying again while the broker is away.</summary>
     internal async Task AppendAsync(PoolEvent entry, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = new(s_limit, parts.Time);
+        using CancellationTokenSource limit = new(s_limit, time);
         await AppendAsync(
-            () => parts.Pool.AppendAsync(entry, cancellationToken), limit.Token, cancellationToken);
+            () => eventLog.AppendAsync(entry, cancellationToken), limit.Token, cancellationToken);
     }
 
     /// <summary>Appends what a user ordered, with the signature by which all others know who it was.</summary>
@@ -135,8 +147,8 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
         Asker said = new(
             CampaignOwner.Nobody with { Proof = signed?.Proof is { } proof ? OwnerCodec.Read(proof) : null },
             signed?.AtMicros ?? 0);
-        long now = (parts.Time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
-        Asker asker = parts.LogTrust.Judge(order.Wish, said, now);
+        long now = (time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
+        Asker asker = logTrust.Judge(order.Wish, said, now);
         return asker.Who.Doubt is { } doubt
             ? throw new SwarmException(ErrorCode.NotAllowed, $"the others would not believe who asks: {doubt}")
             : AppendAsync(order with { Asker = asker }, cancellationToken);
@@ -148,7 +160,7 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
         // The pause matters: some answers come at once, such as that of a server that is just coming up.
         ResiliencePipeline<AppendOutcome> untilKnown = new ResiliencePipelineBuilder<AppendOutcome>
         {
-            TimeProvider = parts.Time,
+            TimeProvider = time,
         }.AddRetry(new RetryStrategyOptions<AppendOutcome>
         {
             ShouldHandle = attempt =>
@@ -170,25 +182,25 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
     private CampaignOwner OwnerOf(V1.SubmitRequest request, CampaignOwner caller, Digest campaign)
     {
         CampaignOwner owner = request.Proof is { } proof
-            ? parts.Owners.Judge(OwnerCodec.Read(proof), campaign)
+            ? users.Judge(OwnerCodec.Read(proof), campaign)
             : CampaignOwner.Nobody with
             {
                 Doubt = "nobody signed it: get a certificate with 'swarm ca user', and submit with that",
             };
         return owner.Doubt is null ? owner
-            : parts.Owners.IsLocal && caller == CampaignOwner.Local ? parts.Owners.Sign(campaign)
+            : users.IsLocal && caller == CampaignOwner.Local ? users.Sign(campaign)
             : throw new SwarmException(ErrorCode.NotAllowed, $"the campaign is not accepted: {owner.Doubt}");
     }
 
     private Task<(Digest Body, string Owner)?> KnownBodyAsync(CampaignId id, CancellationToken cancellationToken) =>
-        parts.Loop.AskAsync(
+        reader.QueryAsync(
             (core, _) => core.Reading.Find(id) is { } found
                 ? (found.Body, found.Owner.Name) : ((Digest Body, string Owner)?)null,
             cancellationToken);
 
     private Task<bool> RequireReadyAsync(
         CampaignDocument document, bool allowUnplaceable, CancellationToken cancellationToken) =>
-        parts.Loop.AskAsync(
+        reader.QueryAsync(
             (core, _) =>
             {
                 IReadOnlyList<Member> members = core.Reading.View.Members;

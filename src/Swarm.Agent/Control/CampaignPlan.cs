@@ -1,3 +1,4 @@
+using Swarm.Agent.Runtime;
 using Swarm.Core;
 using Swarm.Core.Authorisation;
 using V1 = Swarm.Protocol.V1;
@@ -17,10 +18,10 @@ internal static class CampaignPlan
     private const int MaxPricesAtOnce = 1_000;
 
     internal static async Task<V1.PlanReply> MakeAsync(
-        CampaignGraph graph, CampaignOwner owner, AgentId self, AgentLoop loop, CancellationToken cancellationToken)
+        CampaignGraph graph, CampaignOwner owner, AgentId self, ICoreReader reader, CancellationToken cancellationToken)
     {
         V1.PlanReply reply = new();
-        int members = await loop.AskAsync(
+        int members = await reader.QueryAsync(
             (core, _) =>
             {
                 reply.Problems.AddRange(CampaignDoor.Unplaceable(graph, owner, core.Reading));
@@ -30,7 +31,7 @@ internal static class CampaignPlan
         int[] waves = Waves(graph);
         foreach (int[] some in Portions(waves, members))
         {
-            IReadOnlyList<CandidateReading>[] candidates = await loop.AskAsync(
+            IReadOnlyList<CandidateReading>[] candidates = await reader.QueryAsync(
                 (core, now) =>
                     some.Select(index => core.Reading.Candidacies(graph, index, owner, self, now)).ToArray(),
                 cancellationToken);

@@ -11,12 +11,21 @@ namespace Swarm.Agent.Control;
 /// <summary>
 /// The control API (proto/swarm/v1/control.proto). Each method identifies the caller and delegates to one of the calls.
 /// </summary>
-internal sealed class ControlService(ControlCalls calls, Callers callers) : V1.Control.ControlBase
+internal sealed class ControlService(
+    CampaignCalls campaigns,
+    ActivityCalls activities,
+    DataCalls data,
+    AgentCalls agents,
+    MemberCalls members,
+    OverlayCalls overlay,
+    ActivityListing listing,
+    ReadBarrier barrier,
+    Callers callers) : V1.Control.ControlBase
 {
     /// <summary>Maps the control API, and reflection and health for the same callers.</summary>
     internal void Map(IEndpointRouteBuilder endpoints)
     {
-        endpoints.MapGrpcService<ControlService>().RequireCaller(callers.Judge, calls.Agents.Count);
+        endpoints.MapGrpcService<ControlService>().RequireCaller(callers.Judge, agents.Count);
         endpoints.MapGrpcHealthChecksService().RequireCaller(callers.Judge);
 
         // A group, because reflection is two services (v1 and v1alpha) and the result covers only one of them.
@@ -27,24 +36,24 @@ internal sealed class ControlService(ControlCalls calls, Callers callers) : V1.C
 
     /// <summary>Why the agent cannot accept campaigns now; null when it can.</summary>
     internal Task<string?> WhyNotServingAsync(CancellationToken cancellationToken) =>
-        calls.Agents.WhyNotServingAsync(cancellationToken);
+        agents.WhyNotServingAsync(cancellationToken);
 
     public override Task<V1.PutReply> Put(IAsyncStreamReader<V1.PutChunk> requestStream, ServerCallContext context) =>
-        AnswerAsync(context, (caller, token) => calls.Data.PutAsync(requestStream.ReadAllAsync(token), caller, token));
+        AnswerAsync(context, (caller, token) => data.PutAsync(requestStream.ReadAllAsync(token), caller, token));
 
     public override Task<V1.SubmitReply> Submit(V1.SubmitRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (caller, token) => calls.Campaigns.SubmitAsync(request, caller, token));
+        AnswerAsync(context, (caller, token) => campaigns.SubmitAsync(request, caller, token));
 
     public override Task<V1.PlanReply> Plan(V1.SubmitRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (caller, token) => calls.Campaigns.PlanAsync(request, caller, token));
+        AnswerAsync(context, (caller, token) => campaigns.PlanAsync(request, caller, token));
 
     public override Task<V1.ListCampaignsReply> ListCampaigns(
         V1.ListCampaignsRequest request, ServerCallContext context) =>
-        AnswerAsync(context, "", (caller, token) => calls.Campaigns.ListAsync(request, caller, token));
+        AnswerAsync(context, "", (caller, token) => campaigns.ListAsync(request, caller, token));
 
     public override Task<V1.ShowCampaignReply> ShowCampaign(
         V1.ShowCampaignRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request.Campaign, (caller, token) => calls.Campaigns.ShowAsync(request, caller, token));
+        AnswerAsync(context, request.Campaign, (caller, token) => campaigns.ShowAsync(request, caller, token));
 
     public override Task WatchCampaign(
         V1.WatchCampaignRequest request,
@@ -52,75 +61,75 @@ internal sealed class ControlService(ControlCalls calls, Callers callers) : V1.C
         ServerCallContext context) =>
         StreamAsync(
             context, request.Campaign, responseStream, (caller, token) =>
-                calls.Campaigns.WatchAsync(request, caller, token));
+                campaigns.WatchAsync(request, caller, token));
 
     public override Task<V1.CancelCampaignReply> CancelCampaign(
         V1.CancelCampaignRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request.Campaign, (caller, token) => calls.Campaigns.CancelAsync(request, caller, token));
+        AnswerAsync(context, request.Campaign, (caller, token) => campaigns.CancelAsync(request, caller, token));
 
     public override Task<V1.CancelActivitiesReply> CancelActivities(
         V1.CancelActivitiesRequest request, ServerCallContext context) =>
         AnswerAsync(
             context, request.Campaign, (caller, token) =>
-                calls.Campaigns.CancelActivitiesAsync(request, caller, token));
+                campaigns.CancelActivitiesAsync(request, caller, token));
 
     public override Task<V1.RetryCampaignReply> RetryCampaign(
         V1.RetryCampaignRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request.Campaign, (caller, token) => calls.Campaigns.RetryAsync(request, caller, token));
+        AnswerAsync(context, request.Campaign, (caller, token) => campaigns.RetryAsync(request, caller, token));
 
     public override Task<V1.ListActivitiesReply> ListActivities(
         V1.ListActivitiesRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request.Campaign, (caller, token) => calls.Listing.ListAsync(request, caller, token));
+        AnswerAsync(context, request.Campaign, (caller, token) => listing.ListAsync(request, caller, token));
 
     public override Task<V1.ActivityReply> ShowActivity(V1.ActivityRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request.Campaign, (caller, token) => calls.Activities.ShowAsync(request, caller, token));
+        AnswerAsync(context, request.Campaign, (caller, token) => activities.ShowAsync(request, caller, token));
 
     public override Task<V1.ExplainReply> ExplainActivity(V1.ActivityRequest request, ServerCallContext context) =>
         AnswerAsync(
-            context, request.Campaign, (caller, token) => calls.Activities.ExplainAsync(request, caller, token));
+            context, request.Campaign, (caller, token) => activities.ExplainAsync(request, caller, token));
 
     public override Task ActivityLogs(
         V1.LogsRequest request, IServerStreamWriter<V1.LogChunk> responseStream, ServerCallContext context) =>
         StreamAsync(
             context, request.Campaign, responseStream, (caller, token) =>
-                calls.Activities.LogsAsync(request, caller, token));
+                activities.LogsAsync(request, caller, token));
 
     public override Task Fetch(
         V1.FetchRequest request, IServerStreamWriter<V1.FetchChunk> responseStream, ServerCallContext context) =>
         StreamAsync(
             context, CampaignOf(request.Reference), responseStream, (caller, token) =>
-                calls.Data.FetchAsync(request, caller, token));
+                data.FetchAsync(request, caller, token));
 
     public override Task<V1.LocateReply> Locate(V1.LocateRequest request, ServerCallContext context) =>
         AnswerAsync(
-            context, CampaignOf(request.Reference), (caller, token) => calls.Data.LocateAsync(request, caller, token));
+            context, CampaignOf(request.Reference), (caller, token) => data.LocateAsync(request, caller, token));
 
     public override Task<V1.TransfersReply> Transfers(V1.TransfersRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request.Campaign, (_, token) => calls.Data.TransfersAsync(request, token));
+        AnswerAsync(context, request.Campaign, (_, token) => data.TransfersAsync(request, token));
 
     public override Task<V1.AgentStatusReply> AgentStatus(V1.AgentStatusRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (_, token) => calls.Agents.StatusAsync(token));
+        AnswerAsync(context, (_, token) => agents.StatusAsync(token));
 
     public override Task<V1.ListAgentsReply> ListAgents(V1.ListAgentsRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (_, token) => calls.Agents.ListAsync(request, token));
+        AnswerAsync(context, (_, token) => agents.ListAsync(request, token));
 
     public override Task<V1.ShowOverlayReply> ShowOverlay(V1.ShowOverlayRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (_, token) => calls.Overlay.ShowAsync(request, token));
+        AnswerAsync(context, (_, token) => overlay.ShowAsync(request, token));
 
     public override Task<V1.DrainReply> Drain(V1.DrainRequest request, ServerCallContext context) =>
-        OperateAsync(context, isOfSwarm: false, token => calls.Agents.DrainAsync(request, token));
+        OperateAsync(context, isOfSwarm: false, token => agents.DrainAsync(request, token));
 
     public override Task<V1.StopReply> Stop(V1.StopRequest request, ServerCallContext context) =>
-        OperateAsync(context, isOfSwarm: false, token => calls.Agents.StopAsync(request, token));
+        OperateAsync(context, isOfSwarm: false, token => agents.StopAsync(request, token));
 
     public override Task<V1.EvictReply> Evict(V1.EvictRequest request, ServerCallContext context) =>
-        OperateAsync(context, isOfSwarm: true, token => calls.Members.EvictAsync(request, token));
+        OperateAsync(context, isOfSwarm: true, token => members.EvictAsync(request, token));
 
     public override Task<V1.PardonReply> Pardon(V1.PardonRequest request, ServerCallContext context) =>
-        OperateAsync(context, isOfSwarm: true, token => calls.Members.PardonAsync(request, token));
+        OperateAsync(context, isOfSwarm: true, token => members.PardonAsync(request, token));
 
     public override Task<V1.ListPluginsReply> ListPlugins(V1.ListPluginsRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (_, token) => calls.Agents.PluginsAsync(request, token));
+        AnswerAsync(context, (_, token) => agents.PluginsAsync(request, token));
 
     // For operators only: changes the agent itself, or the swarm.
     private Task<T> OperateAsync<T>(
@@ -149,7 +158,7 @@ internal sealed class ControlService(ControlCalls calls, Callers callers) : V1.C
         {
             if (campaign is not null)
             {
-                await calls.Barrier.WaitAsync(campaign, token);
+                await barrier.WaitAsync(campaign, token);
             }
 
             return await answer(caller, token);

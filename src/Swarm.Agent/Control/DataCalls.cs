@@ -1,6 +1,8 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Swarm.Agent.Fabric;
+using Swarm.Agent.Ports;
+using Swarm.Agent.Runtime;
 using Swarm.Core;
 using Swarm.Core.Authorisation;
 using Swarm.Protocol;
@@ -9,20 +11,25 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control;
 
 /// <summary>Takes data in and gives it out.</summary>
-internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
+internal sealed class DataCalls(
+    AgentFacts facts,
+    ICoreReader reader,
+    IJobPool eventLog,
+    DataFabric fabric,
+    DiskContentStore store,
+    OutputPages outputPages,
+    SecondCopies copies)
 {
     private const int MaxNamed = 10;
     private const int ChunkBytes = 256 * 1024;
 
-    private readonly OutputPages _outputs = new(parts);
-
     internal async Task<V1.PutReply> PutAsync(
         IAsyncEnumerable<V1.PutChunk> chunks, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        long mostBytes = await parts.Loop.AskAsync(
+        long mostBytes = await reader.QueryAsync(
             (core, _) => Right.BytesToPut(caller, core.Reading.View), cancellationToken);
-        Directory.CreateDirectory(parts.Fabric.Folders.Partial);
-        string path = Path.Combine(parts.Fabric.Folders.Partial, $"put-{Guid.CreateVersion7():N}");
+        Directory.CreateDirectory(fabric.Folders.Partial);
+        string path = Path.Combine(fabric.Folders.Partial, $"put-{Guid.CreateVersion7():N}");
         try
         {
             await using (FileStream file = new(path, FileMode.CreateNew, FileAccess.Write))
@@ -40,8 +47,8 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
                 }
             }
 
-            using ContentPins.Use use = parts.Store.Begin();
-            OutputFile taken = await parts.Store.TakeAsync(path, use, cancellationToken);
+            using ContentPins.Use use = store.Begin();
+            OutputFile taken = await store.TakeAsync(path, use, cancellationToken);
             return new V1.PutReply
             {
                 Digest = ModelCodec.Encode(taken.Digest),
@@ -65,7 +72,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         OutputFile file = await ResolveAsync(request.Reference, caller, cancellationToken);
-        await using Stream content = parts.Fabric.OpenBlob(file.Digest, (long)request.Offset)
+        await using Stream content = fabric.OpenBlob(file.Digest, (long)request.Offset)
             ?? throw new SwarmException(ErrorCode.InputMissing, $"'{Printable.Of(request.Reference)}' is gone");
         yield return new V1.FetchChunk { File = ModelCodec.Encode(file) };
         byte[] buffer = new byte[ChunkBytes];
@@ -91,7 +98,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
                 reply.Files.Add(ModelCodec.Encode(one));
                 if (folder is null || SizeHere(one.Digest) is not null)
                 {
-                    reply.Locations.Add(Location(parts.Facts.Agent, one.Digest, one.SizeBytes));
+                    reply.Locations.Add(Location(facts.Agent, one.Digest, one.SizeBytes));
                 }
             }
 
@@ -109,9 +116,9 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
                 reply.Locations.Add(Location(made, file.Digest, file.SizeBytes));
             }
 
-            if (agent != parts.Facts.Agent && parts.Store.SizeOf(file.Digest) is not null)
+            if (agent != facts.Agent && store.SizeOf(file.Digest) is not null)
             {
-                reply.Locations.Add(Location(parts.Facts.Agent, file.Digest, file.SizeBytes));
+                reply.Locations.Add(Location(facts.Agent, file.Digest, file.SizeBytes));
             }
         }
 
@@ -121,10 +128,10 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
     internal async Task<V1.TransfersReply> TransfersAsync(
         V1.TransfersRequest request, CancellationToken cancellationToken)
     {
-        string campaign = request.Campaign.Length == 0 ? "" : await parts.Loop.AskAsync(
+        string campaign = request.Campaign.Length == 0 ? "" : await reader.QueryAsync(
             (core, _) => CampaignSelector.Campaign(core.Reading, request.Campaign).Graph.Id.Text, cancellationToken);
         V1.TransfersReply reply = new();
-        reply.Links.AddRange(parts.Fabric.Traffic.Rows
+        reply.Links.AddRange(fabric.Traffic.Rows
             .Where(row => campaign.Length == 0 || row.Campaign == campaign)
             .Select(row => new V1.LinkTraffic
             {
@@ -149,7 +156,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
         string reference, OutputFile content, CancellationToken cancellationToken)
     {
         await using Stream? list =
-            reference.Contains("://", StringComparison.Ordinal) ? parts.Store.TryOpen(content.Digest) : null;
+            reference.Contains("://", StringComparison.Ordinal) ? store.TryOpen(content.Digest) : null;
         try
         {
             return list is not null && await FolderList.ReadAsync(list, cancellationToken) is { } files
@@ -167,7 +174,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
     // Also of a file that this agent offers in place, outside its store.
     private long? SizeHere(Digest digest)
     {
-        using Stream? content = parts.Store.TryOpen(digest) ?? parts.Fabric.Outside.TryOpen(digest);
+        using Stream? content = store.TryOpen(digest) ?? fabric.Outside.TryOpen(digest);
         return content?.Length;
     }
 
@@ -175,14 +182,14 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
     {
         if (sizeBytes > ContentNeeds.MaxInBrokerBytes)
         {
-            parts.Store.MarkUpload(digest);
+            store.MarkUpload(digest);
             return await copies.EnsureAsync(digest, sizeBytes, cancellationToken);
         }
 
-        await using Stream content = parts.Store.TryOpen(digest)
+        await using Stream content = store.TryOpen(digest)
             ?? throw new SwarmException(
                 ErrorCode.InputMissing, $"content {digest.Short} was removed while it was kept");
-        await parts.Pool.PutAsync(digest, content, cancellationToken);
+        await eventLog.PutAsync(digest, content, cancellationToken);
         return "";
     }
 
@@ -199,7 +206,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
         {
             DataRef.At at = Parse(reference);
             await RequireReadableAsync(at, caller, cancellationToken);
-            FetchOutcome found = await parts.Fabric.FetchAsync(at, cancellationToken);
+            FetchOutcome found = await fabric.FetchAsync(at, cancellationToken);
             if (!found.IsHere)
             {
                 throw new SwarmException(found.Code, found.Why);
@@ -207,7 +214,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
 
             return at.WhyNot(found.Digest) is { } why
                 ? throw new SwarmException(ErrorCode.ChecksumMismatch, why)
-                : new OutputFile(at.BaseName, parts.Store.SizeOf(found.Digest) ?? found.Bytes, found.Digest, false);
+                : new OutputFile(at.BaseName, store.SizeOf(found.Digest) ?? found.Bytes, found.Digest, false);
         }
 
         (_, IReadOnlyList<OutputFile> files) = await FindOutputAsync(reference, caller, cancellationToken);
@@ -224,8 +231,8 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
     private async Task RequireReadableAsync(
         DataRef.At at, CampaignOwner caller, CancellationToken cancellationToken)
     {
-        string? refusal = await parts.Loop.AskAsync(
-            (core, _) => core.Reading.WhyNotRead(parts.Facts.Agent, parts.Facts.Capabilities, at, caller),
+        string? refusal = await reader.QueryAsync(
+            (core, _) => core.Reading.WhyNotRead(facts.Agent, facts.Capabilities, at, caller),
             cancellationToken);
         if (refusal is not null)
         {
@@ -250,7 +257,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
     {
         if (SizeHere(file.Digest) is null)
         {
-            FetchOutcome fetched = await parts.Fabric.FetchAsync(file.Digest, file.SizeBytes, cancellationToken);
+            FetchOutcome fetched = await fabric.FetchAsync(file.Digest, file.SizeBytes, cancellationToken);
             if (!fetched.IsHere)
             {
                 throw new SwarmException(fetched.Code, $"'{Printable.Of(reference)}': {fetched.Why}");
@@ -272,7 +279,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
                 + "write a digest, AGENT://path, or CAMPAIGN/ACTIVITY/path");
         }
 
-        (string name, ActivityReading activity) = await parts.Loop.AskAsync(
+        (string name, ActivityReading activity) = await reader.QueryAsync(
             (core, _) =>
             {
                 CampaignReading campaign = CampaignSelector.Campaign(core.Reading, words[0]);
@@ -282,7 +289,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
             },
             cancellationToken);
         string path = words.Length > 2 ? words[2].TrimEnd('/') : "";
-        IReadOnlyList<OutputFile> all = await _outputs.FilesAsync(activity.Outputs, cancellationToken);
+        IReadOnlyList<OutputFile> all = await outputPages.FilesAsync(activity.Outputs, cancellationToken);
         IReadOnlyList<OutputFile> files = RefPath.Meant(all, file => file.Path, path);
         return files.Count > 0
             ? (activity.Agent, files)

@@ -1,10 +1,12 @@
+using Swarm.Agent.Fabric;
+using Swarm.Agent.Runtime;
 using Swarm.Core;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
 /// <summary>Does what the operator at this agent wants with other agents: entries that every agent folds.</summary>
-internal sealed class MemberCalls(ControlParts parts, CampaignDoor door)
+internal sealed class MemberCalls(AgentFacts facts, ICoreReader reader, TimeProvider time, CampaignDoor door)
 {
     private const int MaxReason = 500;
 
@@ -14,7 +16,7 @@ internal sealed class MemberCalls(ControlParts parts, CampaignDoor door)
     internal async Task<V1.EvictReply> EvictAsync(V1.EvictRequest request, CancellationToken cancellationToken)
     {
         AgentId agent = await FindAsync(request.Agent, cancellationToken);
-        if (agent == parts.Facts.Agent)
+        if (agent == facts.Agent)
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused, $"agent {agent} does not evict itself: use 'swarm agent stop'");
@@ -30,7 +32,7 @@ internal sealed class MemberCalls(ControlParts parts, CampaignDoor door)
     internal async Task<V1.PardonReply> PardonAsync(V1.PardonRequest request, CancellationToken cancellationToken)
     {
         AgentId agent = await FindAsync(request.Agent, cancellationToken);
-        bool needed = await parts.Loop.AskAsync((core, _) => IsShut(core.Reading, agent), cancellationToken);
+        bool needed = await reader.QueryAsync((core, _) => IsShut(core.Reading, agent), cancellationToken);
         if (!needed)
         {
             throw new SwarmException(ErrorCode.PeerRefused, $"agent {agent} is neither barred nor evicted");
@@ -47,7 +49,7 @@ internal sealed class MemberCalls(ControlParts parts, CampaignDoor door)
     private async Task<AgentId> FindAsync(string name, CancellationToken cancellationToken)
     {
         bool known = AgentId.TryParse(name, out AgentId agent)
-            && await parts.Loop.AskAsync((core, _) => core.Reading.Knows(agent), cancellationToken);
+            && await reader.QueryAsync((core, _) => core.Reading.Knows(agent), cancellationToken);
         return known
             ? agent
             : throw new SwarmException(
@@ -59,18 +61,18 @@ internal sealed class MemberCalls(ControlParts parts, CampaignDoor door)
     private async Task WhenAsync(
         Func<CoreReading, bool> condition, string otherwise, CancellationToken cancellationToken)
     {
-        long began = parts.Time.GetTimestamp();
-        while (!await parts.Loop.AskAsync((core, _) => condition(core.Reading), cancellationToken))
+        long began = time.GetTimestamp();
+        while (!await reader.QueryAsync((core, _) => condition(core.Reading), cancellationToken))
         {
-            if (parts.Time.GetElapsedTime(began) > s_limit)
+            if (time.GetElapsedTime(began) > s_limit)
             {
                 throw new SwarmException(
                     ErrorCode.PeerRefused,
-                    $"{otherwise}: the others do not take it from agent {parts.Facts.Agent}, which is barred or no "
+                    $"{otherwise}: the others do not take it from agent {facts.Agent}, which is barred or no "
                     + "member; ask another agent");
             }
 
-            await Task.Delay(s_pause, parts.Time, cancellationToken);
+            await Task.Delay(s_pause, time, cancellationToken);
         }
     }
 }

@@ -1,4 +1,5 @@
 using Swarm.Agent.Execution;
+using Swarm.Agent.Fabric;
 using Swarm.Core;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
@@ -9,7 +10,7 @@ namespace Swarm.Agent.Control;
 /// Shows what activities left behind and where, so many files at a time. A long list of files is not in the log, but a
 /// content of its own, which is fetched first.
 /// </summary>
-internal sealed class OutputPages(ControlParts parts)
+internal sealed class OutputPages(AgentFacts facts, DataFabric fabric, DiskContentStore store, TimeProvider time)
 {
     private const int PageSize = 1000;
     private const int MaxListBytes = 256 << 20;
@@ -62,7 +63,7 @@ internal sealed class OutputPages(ControlParts parts)
     internal async Task<(IReadOnlyList<V1.PublishedOutput> Files, int Next)> ReadAsync(
         OutputPage page, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = new(s_patience, parts.Time);
+        using CancellationTokenSource limit = new(s_patience, time);
         using CancellationTokenSource either =
             CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         List<V1.PublishedOutput> shown = [];
@@ -98,7 +99,7 @@ internal sealed class OutputPages(ControlParts parts)
         }
 
         await BringAsync(outputs, cancellationToken);
-        await using Stream? content = parts.Store.TryOpen(outputs.Digest);
+        await using Stream? content = store.TryOpen(outputs.Digest);
         if (content is not { Length: <= MaxListBytes })
         {
             throw new SwarmException(ErrorCode.InputMissing, "the list of its files is gone or unusable");
@@ -118,8 +119,8 @@ internal sealed class OutputPages(ControlParts parts)
 
     private async Task BringAsync(OutputManifest outputs, CancellationToken cancellationToken)
     {
-        if (outputs.Files is null && parts.Store.SizeOf(outputs.Digest) is null
-            && await parts.Fabric.FetchAsync(outputs.Digest, 0, cancellationToken) is { IsHere: false } missing)
+        if (outputs.Files is null && store.SizeOf(outputs.Digest) is null
+            && await fabric.FetchAsync(outputs.Digest, 0, cancellationToken) is { IsHere: false } missing)
         {
             throw new SwarmException(missing.Code, $"the list of its files: {missing.Why}");
         }
@@ -137,8 +138,8 @@ internal sealed class OutputPages(ControlParts parts)
             Activity = left.Spec.Name,
             Agent = left.Activity.Agent?.Text ?? "",
             Reference = RefPath.Join(declared.ToString(), below),
-            Path = left.Activity.Agent == parts.Facts.Agent
-                ? Path.Combine(parts.Fabric.Folders.Root, place, below).TrimEnd('/') : RefPath.Join(place, below),
+            Path = left.Activity.Agent == facts.Agent
+                ? Path.Combine(fabric.Folders.Root, place, below).TrimEnd('/') : RefPath.Join(place, below),
             File = ModelCodec.Encode(file),
         };
     }

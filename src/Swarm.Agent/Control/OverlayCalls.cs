@@ -1,4 +1,5 @@
 using Swarm.Agent.Overlay;
+using Swarm.Agent.Runtime;
 using Swarm.Core.Overlay;
 using V1 = Swarm.Protocol.V1;
 
@@ -6,12 +7,12 @@ namespace Swarm.Agent.Control;
 
 /// <summary>Shows the rings. What they are the loop tells; all that is worked out about them is worked out here.
 /// </summary>
-internal sealed class OverlayCalls(ControlParts parts)
+internal sealed class OverlayCalls(ICoreReader reader)
 {
     internal async Task<V1.ShowOverlayReply> ShowAsync(
         V1.ShowOverlayRequest request, CancellationToken cancellationToken)
     {
-        RingMap? rings = await parts.Loop.AskAsync(
+        RingMap? rings = await reader.QueryAsync(
             (core, _) => core.Reading.View.Members.Count > 0 ? core.Reading.Rings : null, cancellationToken);
         return rings is null
             ? throw new SwarmException(

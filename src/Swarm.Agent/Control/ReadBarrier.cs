@@ -1,12 +1,13 @@
+using Swarm.Agent.Runtime;
+
 namespace Swarm.Agent.Control;
 
 /// <summary>
 /// Lets an agent catch up with the log before it resolves a campaign's name. Without it, an agent that lags would not
 /// know a campaign that another agent has just accepted, or would take an older one for <c>last</c>.
 /// </summary>
-/// <param name="parts">The event loop, the known campaigns and the clock.</param>
-/// <param name="endOfLog">Asks the broker for the log's last sequence number; 0 if it does not answer.</param>
-internal sealed class ReadBarrier(ControlParts parts, Func<CancellationToken, Task<ulong>> endOfLog)
+internal sealed class ReadBarrier(
+    ICoreReader reader, CampaignWatch watch, TimeProvider time, Func<CancellationToken, Task<ulong>> endOfLog)
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(10);
@@ -17,20 +18,20 @@ internal sealed class ReadBarrier(ControlParts parts, Func<CancellationToken, Ta
     /// </summary>
     internal async Task WaitAsync(string selector, CancellationToken cancellationToken)
     {
-        if (CampaignId.TryParse(selector, out CampaignId id) && parts.Watch.GraphOf(id) is not null)
+        if (CampaignId.TryParse(selector, out CampaignId id) && watch.GraphOf(id) is not null)
         {
             return;
         }
 
-        using CancellationTokenSource limit = new(s_limit, parts.Time);
+        using CancellationTokenSource limit = new(s_limit, time);
         using CancellationTokenSource either =
             CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
             ulong end = await endOfLog(either.Token);
-            while (await parts.Loop.AskAsync((core, _) => core.Reading.Folded, either.Token) < end)
+            while (await reader.QueryAsync((core, _) => core.Reading.Folded, either.Token) < end)
             {
-                await Task.Delay(s_poll, parts.Time, either.Token);
+                await Task.Delay(s_poll, time, either.Token);
             }
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)

@@ -1,13 +1,14 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Swarm.Agent.Peers;
+using Swarm.Agent.Runtime;
 using Swarm.Core.Membership;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
 /// <summary>What an attempt said at another agent, asked from there.</summary>
-internal sealed class RemoteLogs(AgentLoop loop, GrpcPeerTransport peers)
+internal sealed class RemoteLogs(ICoreReader reader, GrpcPeerTransport peers)
 {
     internal async IAsyncEnumerable<V1.LogChunk> ReadAsync(
         AgentId holder,
@@ -16,7 +17,7 @@ internal sealed class RemoteLogs(AgentLoop loop, GrpcPeerTransport peers)
         V1.LogsRequest request,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        Member? member = await loop.AskAsync((core, _) => core.Reading.View.Find(holder), cancellationToken);
+        Member? member = await reader.QueryAsync((core, _) => core.Reading.View.Find(holder), cancellationToken);
         if (member is null)
         {
             throw new SwarmException(

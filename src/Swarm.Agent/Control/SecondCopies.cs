@@ -1,5 +1,6 @@
 using Swarm.Agent.Fabric;
 using Swarm.Agent.Ports;
+using Swarm.Agent.Runtime;
 using Swarm.Core.Membership;
 
 namespace Swarm.Agent.Control;
@@ -8,7 +9,13 @@ namespace Swarm.Agent.Control;
 /// Sees to it that what is too large for the broker lies at a second agent before anybody is told that it is safe.
 /// Which one follows from the digest, so that whoever asks again finds the copy that is there.
 /// </summary>
-internal sealed class SecondCopies(ControlParts parts, IBlobSource peers)
+internal sealed class SecondCopies(
+    AgentFacts facts,
+    ICoreReader reader,
+    DataFabric fabric,
+    DiskContentStore store,
+    TimeProvider time,
+    IBlobSource peers)
 {
     private const int MaxAsked = 3;
 
@@ -43,7 +50,7 @@ internal sealed class SecondCopies(ControlParts parts, IBlobSource peers)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using ITimer timer =
-            parts.Time.CreateTimer(_ => limit.Cancel(), null, s_submitLimit, Timeout.InfiniteTimeSpan);
+            time.CreateTimer(_ => limit.Cancel(), null, s_submitLimit, Timeout.InfiniteTimeSpan);
         List<string> warnings = [];
         foreach (CarriedFile file in graph.Files.Where(IsLarge).DistinctBy(file => file.Digest))
         {
@@ -70,7 +77,7 @@ internal sealed class SecondCopies(ControlParts parts, IBlobSource peers)
 
     private async Task<string> EnsureAsync(CarriedFile file, CancellationToken cancellationToken)
     {
-        if (parts.Store.SizeOf(file.Digest) is not null)
+        if (store.SizeOf(file.Digest) is not null)
         {
             return await EnsureAsync(file.Digest, file.SizeBytes, cancellationToken);
         }
@@ -78,7 +85,7 @@ internal sealed class SecondCopies(ControlParts parts, IBlobSource peers)
         // It was put at another agent, which was lost to the client since or is only slow: the copy is made here.
         try
         {
-            await parts.Fabric.KeepCopyAsync(file.Digest, file.SizeBytes, cancellationToken);
+            await fabric.KeepCopyAsync(file.Digest, file.SizeBytes, cancellationToken);
             return "";
         }
         catch (SwarmException missing) when (missing.Code == ErrorCode.InputMissing)
@@ -98,9 +105,9 @@ internal sealed class SecondCopies(ControlParts parts, IBlobSource peers)
     // Members that are heard, in an order of their own for each content, so that copies are spread.
     private async Task<IReadOnlyList<Member>> OthersAsync(Digest digest, CancellationToken cancellationToken)
     {
-        Member[] others = await parts.Loop.AskAsync(
+        Member[] others = await reader.QueryAsync(
             (core, now) => core.Reading.Candidates
-                .Where(one => one.Agent != parts.Facts.Agent && core.Reading.View.Has(one.Key)
+                .Where(one => one.Agent != facts.Agent && core.Reading.View.Has(one.Key)
                     && !core.Reading.IsSuspected(one.Agent, now))
                 .ToArray(),
             cancellationToken);
@@ -111,6 +118,6 @@ internal sealed class SecondCopies(ControlParts parts, IBlobSource peers)
         Digest.Of([.. digest.ToArray(), .. System.Text.Encoding.UTF8.GetBytes(agent.Text)]);
 
     private string Warning(long sizeBytes, string why) =>
-        $"a file of {sizeBytes >> 20} MiB lies on {parts.Facts.Agent} only{(why.Length > 0 ? $" ({why})" : "")}: "
+        $"a file of {sizeBytes >> 20} MiB lies on {facts.Agent} only{(why.Length > 0 ? $" ({why})" : "")}: "
         + "if that agent is lost before it was read elsewhere, the campaign waits for it";
 }

@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Execution.Enclosures;
 using Swarm.Agent.Fabric;
 using Swarm.Core;
 using Swarm.Core.Membership;
@@ -18,7 +20,12 @@ internal sealed class ActivityRunner : IAsyncDisposable
     private static readonly TimeSpan s_signalsApart = TimeSpan.FromSeconds(1);
 
     private readonly DataFabric _fabric;
-    private readonly ExecutionTools _tools;
+    private readonly AgentId _agent;
+    private readonly PluginCatalog _plugins;
+    private readonly ProcessRunner _processes;
+    private readonly ReadOnlyMounts _mounts;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
     private readonly AgentMailbox _mailbox;
     private readonly RunEnvironment _environment;
     private readonly KeptWorkspaces _kept;
@@ -31,17 +38,29 @@ internal sealed class ActivityRunner : IAsyncDisposable
     private int _stopped;
 
     internal ActivityRunner(
-        ExecutionOptions options, ExecutionTools tools, DataFabric fabric, AgentMailbox mailbox)
+        ExecutionOptions options,
+        AgentId agent,
+        PluginCatalog plugins,
+        ProcessRunner processes,
+        DataFabric fabric,
+        AgentMailbox mailbox,
+        TimeProvider time,
+        ILogger logger)
     {
         _stopToken = _stopping.Token;
-        _tools = tools;
+        _agent = agent;
+        _plugins = plugins;
+        _processes = processes;
+        _mounts = new ReadOnlyMounts(processes);
+        _time = time;
+        _logger = logger;
         _fabric = fabric;
         _mailbox = mailbox;
-        _environment = new RunEnvironment(options, tools.Agent);
-        _kept = new KeptWorkspaces(options, fabric.Folders, tools.Time);
+        _environment = new RunEnvironment(options, agent);
+        _kept = new KeptWorkspaces(options, fabric.Folders, time);
         InputDigests digests = new(fabric.Outside);
         _resume = new ResumeServices(
-            digests, new ReuseChecker(fabric, digests, tools), (order, token) => CheckpointPeers(order, token));
+            digests, new ReuseChecker(fabric, digests, agent, time), (order, token) => CheckpointPeers(order, token));
         _earlier = new EarlierJobs(fabric.Folders);
         _earlier.Stale.ForEach(Abandon);
     }
@@ -49,6 +68,18 @@ internal sealed class ActivityRunner : IAsyncDisposable
     /// <summary>Lists the agents that may keep a copy of an attempt's checkpoint, best first.</summary>
     internal Func<RunOrder, CancellationToken, Task<Member[]>> CheckpointPeers { get; init; } =
         (_, _) => Task.FromResult<Member[]>([]);
+
+    /// <summary>Returns why an accepted campaign may no longer run, or null if it may.</summary>
+    internal Func<CampaignId, string?> GetRevocationReason { get; init; } = _ => null;
+
+    /// <summary>
+    /// Canceled when the batch system ends the job in which this agent runs, and with it all programs. It is never
+    /// canceled outside a pilot.
+    /// </summary>
+    internal CancellationToken AllocationEnding { get; init; }
+
+    /// <summary>The agent's socket and the folders of the agent and its user, which sandboxes hide.</summary>
+    internal IReadOnlyList<string> HiddenPaths { get; init; } = [];
 
     /// <summary>How many tasks have not ended: attempts, and the publishing and removing of what they left.</summary>
     internal int Open => _tasks.Count;
@@ -61,7 +92,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
     /// <summary>Starts an attempt; its end comes as <see cref="AgentInput.RunEnded"/>.</summary>
     internal void Start(RunOrder order)
     {
-        Run run = new(order, _fabric, _tools, _environment, _resume);
+        Run run = new(order, _fabric, _agent, _plugins, _processes, _mounts, HiddenPaths, _time, _logger, _environment, _resume);
         RunState state = new(run, _stopToken);
         if (_runs.TryAdd((order.Activity, order.Attempt), state))
         {
@@ -80,7 +111,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
             return;
         }
 
-        Log.RunCanceled(_tools.Logger, activity, attempt, reason);
+        Log.RunCanceled(_logger, activity, attempt, reason);
         if (!state.TryCancel())
         {
             Discard(activity, attempt);
@@ -199,7 +230,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
         {
             bool isPreempted = state.Interruption.IsCancellationRequested && !state.Token.IsCancellationRequested;
             outcome = new ActivityOutcome.Released(
-                ErrorCode.Draining, $"agent '{_tools.Agent}' {(isPreempted ? "is draining" : "was stopped")}");
+                ErrorCode.Draining, $"agent '{_agent}' {(isPreempted ? "is draining" : "was stopped")}");
         }
 
         if (!state.IsCanceled)
@@ -221,7 +252,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
         if (!mayGoOn && (outcome is not ActivityOutcome.Succeeded || !isWanted))
         {
             _runs.TryRemove((order.Activity, order.Attempt), out _);
-            outcome = _kept.WithLocation(workspace, outcome, _tools.Agent);
+            outcome = _kept.WithLocation(workspace, outcome, _agent);
             _kept.Settle(workspace, outcome);
         }
 
@@ -253,15 +284,15 @@ internal sealed class ActivityRunner : IAsyncDisposable
     // fail by itself.
     private async Task ThrowIfJobEndsAsync()
     {
-        if (_tools.JobEnds.CanBeCanceled)
+        if (AllocationEnding.CanBeCanceled)
         {
-            await Task.Delay(s_signalsApart, _tools.Time, _tools.JobEnds);
+            await Task.Delay(s_signalsApart, _time, AllocationEnding);
         }
     }
 
     private async ValueTask<ActivityOutcome> RunToEndAsync(RunOrder order, RunState state)
     {
-        if (_tools.WhyNot(order.Activity.Campaign) is { } refusal)
+        if (GetRevocationReason(order.Activity.Campaign) is { } refusal)
         {
             return new ActivityOutcome.Failed(ErrorCode.NotAllowed, refusal, RunFigures.None);
         }
@@ -333,19 +364,19 @@ internal sealed class ActivityRunner : IAsyncDisposable
     {
         if (!workspace.IsCreated
             || RememberedRun.Read(workspace.Root) is not { } left
-            || _tools.Plugins.Find(left.Plugin) is not { } plugin
-            || await PluginCall.AbandonAsync(plugin, left.Handle, _tools.Time) is not { } why)
+            || _plugins.Find(left.Plugin) is not { } plugin
+            || await PluginCall.AbandonAsync(plugin, left.Handle, _time) is not { } why)
         {
             return true;
         }
 
-        Log.JobAbandoned(_tools.Logger, workspace.Order.Activity, workspace.Order.Attempt, why);
+        Log.JobAbandoned(_logger, workspace.Order.Activity, workspace.Order.Attempt, why);
         return false;
     }
 
     private void EndUseless(CampaignChange change)
     {
-        if (_earlier.TakeUseless(change, _tools.Agent) is { } useless)
+        if (_earlier.TakeUseless(change, _agent) is { } useless)
         {
             Abandon(useless);
         }
@@ -353,11 +384,11 @@ internal sealed class ActivityRunner : IAsyncDisposable
 
     private void Abandon(EarlierJobs.Job job) => _tasks.Start(async () =>
     {
-        IActivityPlugin? plugin = _tools.Plugins.Find(job.Run.Plugin);
+        IActivityPlugin? plugin = _plugins.Find(job.Run.Plugin);
         string? why = plugin is null
             ? $"there is no plugin '{job.Run.Plugin}' any more"
-            : await PluginCall.AbandonAsync(plugin, job.Run.Handle, _tools.Time);
-        Log.JobAbandoned(_tools.Logger, job.Activity, job.Attempt, why ?? "done");
+            : await PluginCall.AbandonAsync(plugin, job.Run.Handle, _time);
+        Log.JobAbandoned(_logger, job.Activity, job.Attempt, why ?? "done");
 
         // What could not be ended is found once more when the agent comes back.
         if ((plugin is null || why is null) && !PublishItem.IsIn(job.Folder))
@@ -388,7 +419,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
         }
         catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
         {
-            Log.NotPublished(_tools.Logger, activity, attempt, failure.Message);
+            Log.NotPublished(_logger, activity, attempt, failure.Message);
         }
     }
 

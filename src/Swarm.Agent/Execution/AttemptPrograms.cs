@@ -9,7 +9,8 @@ namespace Swarm.Agent.Execution;
 /// Starts the programs of one attempt within what the attempt may use, in a sandbox or container if that is wanted, and
 /// adds up what they used. When it is disposed, nobody of them is left, whatever they did to stay.
 /// </summary>
-internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace, IReadOnlyList<string> hidden)
+internal sealed class AttemptPrograms(
+    ProcessRunner runner, ReadOnlyMounts mounts, Workspace workspace, IReadOnlyList<string> hidden)
     : IProcessRunner, IAsyncDisposable
 {
     private const string ImageFile = "image";
@@ -208,7 +209,7 @@ internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace,
         ProcessResult result = IsElsewhere ? await Run(process)
             : _container is { } container ? await container.RunAsync(process, Run)
             : IsSandboxed ? await Run(Sandbox.Wrap(process, hidden, workspace, Options, _network))
-            : await Run(runner.Mounts.Wrap(process, workspace));
+            : await Run(mounts.Wrap(process, workspace));
         lock (_gate)
         {
             Usage = Usage.Plus(result.Usage);

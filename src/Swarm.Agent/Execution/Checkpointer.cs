@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Swarm.Agent.Fabric;
 using Swarm.Core;
 
@@ -6,12 +7,8 @@ namespace Swarm.Agent.Execution;
 /// <summary>
 /// Restores the checkpoint of one attempt, and saves new ones periodically and when it is interrupted.
 /// </summary>
-/// <param name="order">The attempt.</param>
-/// <param name="inputs">The digest of its inputs.</param>
-/// <param name="replicator">Copies checkpoints to a second agent.</param>
-/// <param name="tools">The time and the logger.</param>
 internal sealed class Checkpointer(
-    RunOrder order, Digest inputs, CheckpointReplicator replicator, ExecutionTools tools)
+    RunOrder order, Digest inputs, CheckpointReplicator replicator, TimeProvider time, ILogger logger)
 {
     private const int MaxTries = 3;
 
@@ -58,7 +55,7 @@ internal sealed class Checkpointer(
             problem = "no agent holds the checkpoint";
         }
 
-        Log.CheckpointNotRestored(tools.Logger, order.Activity, order.Attempt, problem);
+        Log.CheckpointNotRestored(logger, order.Activity, order.Attempt, problem);
         return $"starts from the beginning: {problem}";
     }
 
@@ -67,7 +64,7 @@ internal sealed class Checkpointer(
     {
         while (true)
         {
-            await Task.Delay(order.Spec.Checkpoint!.Interval ?? s_defaultInterval, tools.Time, cancellationToken);
+            await Task.Delay(order.Spec.Checkpoint!.Interval ?? s_defaultInterval, time, cancellationToken);
             SavedCheckpoint? before = Latest;
             await SaveAsync(files, isLast: false, s_replicationLimit, cancellationToken);
             if (!ReferenceEquals(before, Latest))
@@ -88,7 +85,7 @@ internal sealed class Checkpointer(
         string problem = "";
         for (int i = 0; i < (isLast ? 1 : MaxTries); i++)
         {
-            await (i > 0 ? Task.Delay(s_pause, tools.Time, cancellationToken) : Task.CompletedTask);
+            await (i > 0 ? Task.Delay(s_pause, time, cancellationToken) : Task.CompletedTask);
             try
             {
                 if (await files.SnapshotAsync(isLast, cancellationToken) is not { } saved)
@@ -113,7 +110,7 @@ internal sealed class Checkpointer(
             }
         }
 
-        Log.CheckpointNotSaved(tools.Logger, order.Activity, order.Attempt, problem);
+        Log.CheckpointNotSaved(logger, order.Activity, order.Attempt, problem);
         return problem;
     }
 
@@ -124,7 +121,7 @@ internal sealed class Checkpointer(
             return;
         }
 
-        using CancellationTokenSource late = new(limit, tools.Time);
+        using CancellationTokenSource late = new(limit, time);
         using CancellationTokenSource either =
             CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
         string? problem;
@@ -144,7 +141,7 @@ internal sealed class Checkpointer(
         }
         else
         {
-            Log.CheckpointNotReplicated(tools.Logger, order.Activity, order.Attempt, problem);
+            Log.CheckpointNotReplicated(logger, order.Activity, order.Attempt, problem);
         }
     }
 }

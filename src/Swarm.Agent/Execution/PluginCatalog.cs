@@ -6,6 +6,7 @@ namespace Swarm.Agent.Execution;
 internal sealed class PluginCatalog : IAsyncDisposable
 {
     private readonly SortedDictionary<string, IActivityPlugin> _plugins = new(StringComparer.Ordinal);
+    private bool _isDisposed;
 
     /// <summary>Takes plugins; of two with one name the later is refused.</summary>
     /// <exception cref="SwarmException">Two plugins have one name.</exception>
@@ -33,6 +34,12 @@ internal sealed class PluginCatalog : IAsyncDisposable
     /// <summary>Ends the plugins that keep something open.</summary>
     public async ValueTask DisposeAsync()
     {
+        if (_isDisposed)
+        {
+            return;
+        }
+
+        _isDisposed = true;
         foreach (IAsyncDisposable plugin in _plugins.Values.OfType<IAsyncDisposable>())
         {
             await plugin.DisposeAsync();

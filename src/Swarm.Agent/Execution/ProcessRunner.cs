@@ -1,5 +1,4 @@
 using Microsoft.Win32.SafeHandles;
-using Swarm.Agent.Execution.Enclosures;
 using Swarm.Agent.Execution.Limits;
 using Swarm.Plugins;
 
@@ -22,7 +21,6 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
 
     private readonly ChildWatcher _watcher = new();
     private readonly Spawner _spawner = new();
-    private ReadOnlyMounts? _mounts;
 
     /// <summary>How activities are run here.</summary>
     internal ExecutionOptions Options => options;
@@ -35,9 +33,6 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
 
     /// <summary>The agent's GPUs.</summary>
     internal GpuPool Gpus { get; init; } = GpuPool.OfHost(0);
-
-    /// <summary>Read-only mounts for programs without a sandbox or container.</summary>
-    internal ReadOnlyMounts Mounts => LazyInitializer.EnsureInitialized(ref _mounts, () => new ReadOnlyMounts(this));
 
     /// <inheritdoc/>
     public void Dispose()

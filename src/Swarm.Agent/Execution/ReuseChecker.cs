@@ -7,7 +7,8 @@ namespace Swarm.Agent.Execution;
 /// Checks what the log cannot know about an earlier result: that the outside inputs are unchanged and that the outputs
 /// still exist. If so, the attempt adopts the outputs. No input is copied and no program is started.
 /// </summary>
-internal sealed class ReuseChecker(DataFabric fabric, InputDigests digests, ExecutionTools tools) : IDisposable
+internal sealed class ReuseChecker(
+    DataFabric fabric, InputDigests digests, AgentId agent, TimeProvider time) : IDisposable
 {
     private const int MaxConcurrent = 16;
 
@@ -21,8 +22,8 @@ internal sealed class ReuseChecker(DataFabric fabric, InputDigests digests, Exec
         Workspace workspace, ReuseCandidate candidate, Func<ValueTask> announce, CancellationToken cancellationToken)
     {
         await _slots.WaitAsync(cancellationToken);
-        long start = tools.Time.GetTimestamp();
-        FabricTools transfers = fabric.ToolsFor(workspace, new Travel(announce));
+        long start = time.GetTimestamp();
+        Travel transfers = new(announce);
         string? reason;
         try
         {
@@ -45,21 +46,21 @@ internal sealed class ReuseChecker(DataFabric fabric, InputDigests digests, Exec
             workspace.InUse.Dispose();
         }
 
-        long micros = (long)tools.Time.GetElapsedTime(start).TotalMicroseconds;
+        long micros = (long)time.GetElapsedTime(start).TotalMicroseconds;
         return reason is null
             ? new ActivityOutcome.Succeeded(
-                candidate.Outputs, new RunFigures(transfers.Travel.Bytes, micros) { IsReused = true })
+                candidate.Outputs, new RunFigures(transfers.Bytes, micros) { IsReused = true })
             : new ActivityOutcome.Released(ErrorCode.InputMissing, Printable.Of(reason, 500));
     }
 
     private string? WhyNotHere(ActivitySpec spec, ReuseCandidate candidate) =>
         candidate.Doubt is { } doubt ? $"the owner of {candidate.Activity.Campaign} is not trusted: {doubt}"
         : candidate.ChecksHost && InputDigests.HostOf(spec) != candidate.Provenance.Host
-            ? $"its program or environment on {tools.Agent} changed"
+            ? $"its program or environment on {agent} changed"
         : null;
 
     private async Task<string?> FindChangedInputAsync(
-        Workspace workspace, ReuseCandidate candidate, FabricTools transfers, CancellationToken cancellationToken)
+        Workspace workspace, ReuseCandidate candidate, Travel transfers, CancellationToken cancellationToken)
     {
         ActivitySpec spec = workspace.Order.Spec;
         ActivityInput[] inputs = [.. spec.Inputs.Where(Provenance.IsOutside)];
@@ -73,7 +74,7 @@ internal sealed class ReuseChecker(DataFabric fabric, InputDigests digests, Exec
             }
             catch (StagingEndedException)
             {
-                return $"the input '{input.Name}' could not be read on {tools.Agent}";
+                return $"the input '{input.Name}' could not be read on {agent}";
             }
         }
 
@@ -91,12 +92,12 @@ internal sealed class ReuseChecker(DataFabric fabric, InputDigests digests, Exec
     }
 
     private async Task<string?> AdoptAsync(
-        Workspace workspace, ReuseCandidate candidate, FabricTools transfers, CancellationToken cancellationToken)
+        Workspace workspace, ReuseCandidate candidate, Travel transfers, CancellationToken cancellationToken)
     {
         RunOrder order = workspace.Order;
         if (candidate.NeedsOutputs && candidate.Outputs.Count > 0)
         {
-            ManifestFetcher fetcher = new(transfers, order.Activity.Campaign, candidate.Activity);
+            ManifestFetcher fetcher = fabric.ManifestFetcherFor(workspace, transfers, candidate.Activity);
             IReadOnlyList<OutputFile> files;
             try
             {
@@ -109,7 +110,7 @@ internal sealed class ReuseChecker(DataFabric fabric, InputDigests digests, Exec
 
             workspace.Create();
             await fabric.AdoptAsync(files, workspace, cancellationToken);
-            await UploadAsync(workspace, files, transfers.Store, cancellationToken);
+            await UploadAsync(workspace, files, fabric.Store, cancellationToken);
         }
 
         // The logs of the run that made the outputs, if it ran here.

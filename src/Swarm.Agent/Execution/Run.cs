@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Execution.Enclosures;
 using Swarm.Agent.Fabric;
 using Swarm.Agent.Telemetry;
 using Swarm.Core;
@@ -10,7 +12,17 @@ namespace Swarm.Agent.Execution;
 /// it can go ends in an outcome.
 /// </summary>
 internal sealed class Run(
-    RunOrder order, DataFabric fabric, ExecutionTools tools, RunEnvironment environment, ResumeServices resume)
+    RunOrder order,
+    DataFabric fabric,
+    AgentId agent,
+    PluginCatalog plugins,
+    ProcessRunner processes,
+    ReadOnlyMounts mounts,
+    IReadOnlyList<string> hiddenPaths,
+    TimeProvider time,
+    ILogger logger,
+    RunEnvironment environment,
+    ResumeServices resume)
 {
     private const int MaxReasonLength = 300;
 
@@ -69,12 +81,12 @@ internal sealed class Run(
                 Workspace, candidate, () => advance(ActivityState.StagingIn, ""), cancellationToken);
         }
 
-        if (tools.Plugins.Find(order.Spec.Plugin) is not { } plugin)
+        if (plugins.Find(order.Spec.Plugin) is not { } plugin)
         {
-            return Failed(ErrorCode.PluginRefused, $"agent '{tools.Agent}' has no plugin '{order.Spec.Plugin}'");
+            return Failed(ErrorCode.PluginRefused, $"agent '{agent}' has no plugin '{order.Spec.Plugin}'");
         }
 
-        _progress = new RunProgress(advance, plugin.WaitsElsewhere, tools.Time, cancellationToken);
+        _progress = new RunProgress(advance, plugin.WaitsElsewhere, time, cancellationToken);
         try
         {
             (bool isAttached, ActivityOutcome? ended) = Earlier is null
@@ -133,18 +145,16 @@ internal sealed class Run(
         };
     }
 
-    private CheckpointFiles CheckpointFilesOf(Workspace workspace, Travel? travel = null) => new(
-        workspace,
-        order.Spec.Checkpoint!.Paths,
-        fabric.ToolsFor(workspace, travel ?? new Travel(() => ValueTask.CompletedTask)));
+    private CheckpointFiles CheckpointFilesOf(Workspace workspace, Travel? travel = null) =>
+        fabric.CheckpointFilesFor(
+            workspace, order.Spec.Checkpoint!.Paths, travel ?? new Travel(() => ValueTask.CompletedTask));
 
     private void UseDigests(StagedDigests digests)
     {
         _digests = digests;
         if (order.Spec.Checkpoint is not null && digests.AllInputs is { } inputs)
         {
-            FabricTools transfers = fabric.ToolsFor(Workspace, new Travel(() => ValueTask.CompletedTask));
-            _checkpointer = new Checkpointer(order, inputs, new CheckpointReplicator(transfers, resume.Peers), tools);
+            _checkpointer = new Checkpointer(order, inputs, fabric.ReplicatorFor(resume.Peers), time, logger);
             fabric.CollectGarbage();
         }
     }
@@ -205,8 +215,8 @@ internal sealed class Run(
             || spec.Checkpoint is not null)
         {
             Workspace.Create();
-            Workspace.Sharing = await tools.Processes.Mounts.SharingOfAsync(plugin, spec, cancellationToken);
-            long start = tools.Time.GetTimestamp();
+            Workspace.Sharing = await mounts.SharingOfAsync(plugin, spec, cancellationToken);
+            long start = time.GetTimestamp();
             _staging = await fabric.MaterialiseAsync(
                 Workspace, () => advance(ActivityState.StagingIn, ""), cancellationToken);
             _figures = _figures with { StagedBytes = _staging.StagedBytes, StagingMicros = MicrosSince(start) };
@@ -219,7 +229,7 @@ internal sealed class Run(
         UseDigests(await StagedDigests.OfAsync(spec, _staging.Plans, resume.Digests, cancellationToken));
         if (_checkpointer is not null)
         {
-            long start = tools.Time.GetTimestamp();
+            long start = time.GetTimestamp();
             Travel travel = new(() => advance(ActivityState.StagingIn, ""));
             _startNote = await _checkpointer.RestoreAsync(CheckpointFilesOf(Workspace, travel), cancellationToken);
             _figures = _figures with
@@ -291,7 +301,7 @@ internal sealed class Run(
 
         if (outcome is null)
         {
-            if (await PluginCall.AbandonAsync(plugin, earlier.Run.Handle, tools.Time) is { } why)
+            if (await PluginCall.AbandonAsync(plugin, earlier.Run.Handle, time) is { } why)
             {
                 IsEarlierLeft = true;
                 return (true, Failed(
@@ -316,7 +326,7 @@ internal sealed class Run(
     }
 
     private AttemptPrograms ProgramsOf(Workspace workspace, IActivityPlugin plugin) =>
-        new(tools.Processes, workspace, [.. tools.Private, fabric.Folders.Root])
+        new(processes, mounts, workspace, [.. hiddenPaths, fabric.Folders.Root])
         {
             IsElsewhere = plugin.WaitsElsewhere,
             IsEnclosedElsewhere = plugin.EnclosesElsewhere,
@@ -325,14 +335,14 @@ internal sealed class Run(
         };
 
     private LogCap? CapOf(Workspace workspace, IActivityPlugin plugin) => plugin.WaitsElsewhere
-        ? new LogCap(tools.Processes.Options.MaxLogBytes, tools.Time, workspace.OutputLog, workspace.ErrorLog) : null;
+        ? new LogCap(processes.Options.MaxLogBytes, time, workspace.OutputLog, workspace.ErrorLog) : null;
 
     private ActivityContext ContextOf(
         Workspace workspace, IReadOnlyList<StagedInput> inputs, AttemptPrograms programs)
     {
         ArgumentExpansion expansion = new(workspace, inputs);
         (Enclosure? enclosure, IReadOnlyDictionary<string, string> variables) =
-            programs.EncloseElsewhere(environment.Of(workspace, programs));
+            programs.EncloseElsewhere(environment.Of(workspace, programs.Threads, programs.GpuVariables));
         return new ActivityContext
         {
             Id = order.Activity,
@@ -351,7 +361,7 @@ internal sealed class Run(
             ErrorLogPath = workspace.ErrorLog,
             Processes = programs,
             HasNetwork = !programs.IsSandboxed,
-            Time = tools.Time,
+            Time = time,
             Progress = _progress,
             RememberAsync = (handle, _) =>
             {
@@ -407,10 +417,10 @@ internal sealed class Run(
 
     private async ValueTask<ActivityOutcome> KeepAsync(CancellationToken cancellationToken)
     {
-        long start = tools.Time.GetTimestamp();
+        long start = time.GetTimestamp();
         OutputManifest manifest = await fabric.KeepAsync(Workspace, cancellationToken);
         _figures = _figures with { KeepMicros = MicrosSince(start) };
-        if (tools.Processes.Limits.WhyTooMuch(manifest.TotalBytes) is { } tooMuch)
+        if (processes.Limits.WhyTooMuch(manifest.TotalBytes) is { } tooMuch)
         {
             return Failed(ErrorCode.OutputRejected, tooMuch);
         }
@@ -420,5 +430,5 @@ internal sealed class Run(
 
     private ActivityOutcome.Failed Failed(ErrorCode code, string message) => new(code, message, _figures);
 
-    private long MicrosSince(long start) => (long)tools.Time.GetElapsedTime(start).TotalMicroseconds;
+    private long MicrosSince(long start) => (long)time.GetElapsedTime(start).TotalMicroseconds;
 }

@@ -74,7 +74,8 @@ internal sealed class RunEnvironment
     internal IReadOnlyDictionary<string, string> ForTools => _forTools;
 
     /// <summary>The variables of one attempt.</summary>
-    internal IReadOnlyDictionary<string, string> Of(Workspace workspace, AttemptPrograms programs)
+    internal IReadOnlyDictionary<string, string> Of(
+        Workspace workspace, int threadCount, IEnumerable<KeyValuePair<string, string>> gpuVariables)
     {
         ActivitySpec spec = workspace.Order.Spec;
         Dictionary<string, string> variables = new(_passed, StringComparer.Ordinal)
@@ -102,14 +103,14 @@ internal sealed class RunEnvironment
         // The libraries' own variables override OMP_NUM_THREADS, so an explicit OMP_NUM_THREADS replaces them all.
         if (spec.Resources != Resources.OneCore && !variables.ContainsKey(s_threads[0]))
         {
-            string threads = programs.Threads.ToString(CultureInfo.InvariantCulture);
+            string threads = threadCount.ToString(CultureInfo.InvariantCulture);
             Array.ForEach(s_threads, name => variables.TryAdd(name, threads));
         }
 
         // One of these restricts the other, so an explicit one replaces both.
         if (!GpuPool.Variables.Any(variables.ContainsKey))
         {
-            foreach ((string name, string value) in programs.GpuVariables)
+            foreach ((string name, string value) in gpuVariables)
             {
                 variables[name] = value;
             }

@@ -4,7 +4,12 @@ using Swarm.Agent.Execution;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>Copies the checkpoint paths of one attempt into the content store, and out of it.</summary>
-internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string> paths, FabricTools tools)
+internal sealed class CheckpointFiles(
+    Workspace workspace,
+    IReadOnlyList<string> paths,
+    DiskContentStore store,
+    ManifestFetcher manifests,
+    TimeProvider time)
 {
     private const string CopyName = "checkpoint-copy";
     private const int MaxAgeSeconds = 10_000_000;
@@ -15,9 +20,8 @@ internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string>
     /// <exception cref="SwarmException">No agent holds them, a transfer failed, or the disk is full.</exception>
     internal async Task RestoreAsync(OutputManifest manifest, CancellationToken cancellationToken)
     {
-        ManifestFetcher fetcher = new(tools, workspace.Order.Activity.Campaign, null);
-        IReadOnlyList<OutputFile> files = await fetcher.FetchAsync(manifest, cancellationToken);
-        DateTime now = tools.Ports.Time.GetUtcNow().UtcDateTime;
+        IReadOnlyList<OutputFile> files = await manifests.FetchAsync(manifest, cancellationToken);
+        DateTime now = time.GetUtcNow().UtcDateTime;
         int lastRank = files.Select(file => file.WriteOrder).DefaultIfEmpty().Max();
         foreach (OutputFile file in files.Where(file => paths.Any(path => RefPath.IsWithin(file.Path, path))))
         {
@@ -30,7 +34,7 @@ internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string>
             }
 
             File.Delete(target);
-            await fetcher.CopyAsync(file, target, cancellationToken);
+            await manifests.CopyAsync(file, target, cancellationToken);
 
             // Programs often pick the newest of several checkpoint files. Some compare whole seconds only.
             double age = Math.Min(lastRank - (double)file.WriteOrder, MaxAgeSeconds);
@@ -46,7 +50,7 @@ internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string>
     /// <returns>The files; null if the program changed them meanwhile.</returns>
     internal async Task<IReadOnlyList<OutputFile>?> SnapshotAsync(bool rereadsAll, CancellationToken cancellationToken)
     {
-        using ContentPins.Use use = tools.Store.Begin();
+        using ContentPins.Use use = store.Begin();
         SortedDictionary<string, FoundFile> found = Find();
         Dictionary<string, (FileFacts Facts, OutputFile File)> stored = [];
         foreach ((string path, FoundFile file) in found)
@@ -64,7 +68,7 @@ internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string>
                 use.Pin(known.Digest);
             }
 
-            stored[path] = (file.Facts, known is not null && tools.Store.SizeOf(known.Digest) is not null
+            stored[path] = (file.Facts, known is not null && store.SizeOf(known.Digest) is not null
                 ? known : await StoreAsync(file, use, cancellationToken) with { Path = path });
         }
 
@@ -76,13 +80,13 @@ internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string>
 
         OutputFile[] files =
             [.. WriteOrder.Ranked([.. found.Select(one => (stored[one.Key].File, one.Value.Facts.WrittenNanos))])];
-        await tools.Store.KeepFolderContentAsync(files, use, cancellationToken);
-        Array.ForEach(files, file => tools.Store.MarkUpload(file.Digest));
+        await store.KeepFolderContentAsync(files, use, cancellationToken);
+        Array.ForEach(files, file => store.MarkUpload(file.Digest));
         if (files.Length > OutputManifest.MaxInline)
         {
             byte[] list = OutputManifest.Encode(files);
-            tools.Store.MarkUpload(Digest.Of(list));
-            await tools.Store.ImportAsync(list, cancellationToken);
+            store.MarkUpload(Digest.Of(list));
+            await store.ImportAsync(list, cancellationToken);
         }
 
         return files;
@@ -141,7 +145,7 @@ internal sealed class CheckpointFiles(Workspace workspace, IReadOnlyList<string>
                 }
             }
 
-            OutputFile taken = await tools.Store.TakeAsync(copy, use, cancellationToken);
+            OutputFile taken = await store.TakeAsync(copy, use, cancellationToken);
             return taken with { Executable = file.Facts.IsExecutable };
         }
         finally

@@ -1,13 +1,12 @@
+using Swarm.Agent.Ports;
 using Swarm.Core;
 using Swarm.Core.Membership;
 
 namespace Swarm.Agent.Fabric;
 
 /// <summary>Has a second agent keep a copy of a checkpoint, so that it survives the loss of this one.</summary>
-/// <param name="tools">The services of the attempt.</param>
-/// <param name="peers">Lists the agents to try for an order, best first.</param>
 internal sealed class CheckpointReplicator(
-    FabricTools tools, Func<RunOrder, CancellationToken, Task<Member[]>> peers)
+    DiskContentStore store, IBlobSource blobs, Func<RunOrder, CancellationToken, Task<Member[]>> peers)
 {
     private const int MaxPeers = 3;
     private const int MaxConcurrent = 8;
@@ -32,7 +31,7 @@ internal sealed class CheckpointReplicator(
     internal async Task<string?> ReplicateAsync(
         RunOrder order, OutputManifest manifest, CancellationToken cancellationToken)
     {
-        Digest[] contents = [.. ContentProtection.NamedBy(manifest, tools.Store.TryOpen).Distinct()];
+        Digest[] contents = [.. ContentProtection.NamedBy(manifest, store.TryOpen).Distinct()];
         ParallelOptions options = new()
         {
             MaxDegreeOfParallelism = MaxConcurrent,
@@ -46,8 +45,8 @@ internal sealed class CheckpointReplicator(
                 await Parallel.ForEachAsync(
                     contents,
                     options,
-                    (digest, token) => tools.Store.SizeOf(digest) is { } sizeBytes
-                        ? tools.Ports.Peers.KeepAsync(peer.Agent, peer.Endpoint, digest, sizeBytes, token)
+                    (digest, token) => store.SizeOf(digest) is { } sizeBytes
+                        ? blobs.KeepAsync(peer.Agent, peer.Endpoint, digest, sizeBytes, token)
                         : ValueTask.CompletedTask);
                 return null;
             }

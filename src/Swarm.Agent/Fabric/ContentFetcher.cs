@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Ports;
 using Swarm.Core;
 using Swarm.Core.Fabric;
 
@@ -8,7 +10,15 @@ namespace Swarm.Agent.Fabric;
 /// first holder that gives the right bytes ends it. Runs that need the same share one transfer.
 /// </summary>
 internal sealed class ContentFetcher(
-    DiskContentStore store, FabricPorts ports, OfferDesk desk, TrafficBook traffic, CancellationToken stopping)
+    DiskContentStore store,
+    IJobPool eventLog,
+    IBlobSource peers,
+    AgentMailbox mailbox,
+    TimeProvider time,
+    ILogger logger,
+    OfferDesk desk,
+    TrafficBook traffic,
+    CancellationToken stopping)
 {
     private readonly SharedWork<string, FetchOutcome> _flights = new();
 
@@ -58,7 +68,7 @@ internal sealed class ContentFetcher(
 
         try
         {
-            await using Stream? content = await ports.Pool.OpenAsync(digest, stopping);
+            await using Stream? content = await eventLog.OpenAsync(digest, stopping);
             if (content is not null)
             {
                 long bytes = content.Length;
@@ -80,7 +90,7 @@ internal sealed class ContentFetcher(
         }
         catch (SwarmException failure)
         {
-            Log.PoolFailed(ports.Logger, digest.ToString(), failure.Message);
+            Log.PoolFailed(logger, digest.ToString(), failure.Message);
         }
 
         return new FetchOutcome(
@@ -101,7 +111,7 @@ internal sealed class ContentFetcher(
 
         try
         {
-            HolderTransfer transfer = new(store, ports, traffic, campaign, stopping);
+            HolderTransfer transfer = new(store, peers, mailbox, time, logger, traffic, campaign, stopping);
             return await traffic.InSlotAsync(isSmall: false, () => transfer.RunAsync(answer.Offers), stopping);
         }
         catch (SwarmException failure)

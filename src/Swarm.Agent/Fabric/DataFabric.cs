@@ -1,4 +1,6 @@
+using Microsoft.Extensions.Logging;
 using Swarm.Agent.Execution;
+using Swarm.Agent.Ports;
 using Swarm.Core;
 using Swarm.Core.Fabric;
 using Swarm.Core.Membership;
@@ -17,7 +19,12 @@ internal sealed class DataFabric : IAsyncDisposable
 
     private readonly AgentFacts _facts;
     private readonly DiskContentStore _store;
-    private readonly FabricPorts _ports;
+    private readonly IBlobSource _peers;
+    private readonly AgentMailbox _mailbox;
+    private readonly MoverCatalog _movers;
+    private readonly ManifestFormat _format;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
     private readonly LocalFiles _local;
     private readonly OfferDesk _desk;
     private readonly ContentFetcher _fetcher;
@@ -33,22 +40,37 @@ internal sealed class DataFabric : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private int _served;
 
-    internal DataFabric(FabricOptions options, AgentFacts facts, DiskContentStore store, FabricPorts ports)
+    public DataFabric(
+        FabricOptions options,
+        AgentFacts facts,
+        DiskContentStore store,
+        IJobPool eventLog,
+        IBlobSource peers,
+        AgentMailbox mailbox,
+        MoverCatalog movers,
+        ManifestFormat format,
+        TimeProvider time,
+        ILogger<DataFabric> logger)
     {
         _facts = facts;
         _store = store;
-        _ports = ports;
+        _peers = peers;
+        _mailbox = mailbox;
+        _movers = movers;
+        _format = format;
+        _time = time;
+        _logger = logger;
         _local = new LocalFiles(options, store.Folders.Root);
-        Traffic = new TrafficBook(options, ports.Time);
-        _desk = new OfferDesk(options, ports);
-        _fetcher = new ContentFetcher(store, ports, _desk, Traffic, _stopping.Token);
-        _small = new SmallContents(store, ports, _desk, Traffic);
-        _keeper = new OutputKeeper(store, ports);
+        Traffic = new TrafficBook(options, time);
+        _desk = new OfferDesk(options, mailbox, time, logger);
+        _fetcher = new ContentFetcher(store, eventLog, peers, mailbox, time, logger, _desk, Traffic, _stopping.Token);
+        _small = new SmallContents(store, peers, logger, _desk, Traffic);
+        _keeper = new OutputKeeper(store, format, time);
         _publisher = new Publisher(store);
-        _remote = new RemoteFetcher(store, ports, Traffic, _stopping.Token);
-        _sender = new RemoteSender(ports, Traffic);
-        _reuse = new ReuseBook(store, _outside, ports.Time);
-        _intermediates = new SpentIntermediates(store, ports, _looks, _stopping.Token);
+        _remote = new RemoteFetcher(store, movers, logger, Traffic, _stopping.Token);
+        _sender = new RemoteSender(movers, logger, Traffic);
+        _reuse = new ReuseBook(store, _outside, time);
+        _intermediates = new SpentIntermediates(store, time, logger, _looks, _stopping.Token);
         // An earlier process may have left some.
         _intermediates.Begin();
     }
@@ -60,7 +82,7 @@ internal sealed class DataFabric : IAsyncDisposable
     internal TrafficBook Traffic { get; }
 
     /// <summary>The movers to places outside the swarm.</summary>
-    internal IReadOnlyList<IDataMover> Movers => _ports.Movers.Movers;
+    internal IReadOnlyList<IDataMover> Movers => _movers.Movers;
 
     /// <summary>Begins a use of content by an attempt.</summary>
     internal ContentPins.Use BeginUse() => _store.Begin();
@@ -76,13 +98,30 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>The digests of files that are read in place.</summary>
     internal OutsideFiles Outside => _outside;
 
-    /// <summary>The services that move content for an attempt.</summary>
-    internal FabricTools ToolsFor(Workspace workspace, Travel travel) =>
-        new(_store, _fetcher, _ports, travel, workspace.InUse) { Remote = _remote, Small = _small };
+    /// <summary>Creates the planner that resolves and fetches the inputs of an attempt.</summary>
+    internal InputPlanner PlannerFor(Workspace workspace, Travel travel)
+    {
+        RunOrder order = workspace.Order;
+        RemoteInputs remote = new(
+            _facts, _store, _fetcher, _remote, _movers, travel, workspace.InUse, order.Activity.Campaign.Text,
+            MoverCatalog.OwnerOf(order));
+        return new InputPlanner(order, _facts, _local, _store, _fetcher, _small, remote, _mailbox, travel, workspace.InUse);
+    }
 
-    /// <summary>Resolves an attempt's inputs to files.</summary>
-    internal InputPlanner PlannerFor(Workspace workspace, FabricTools tools) =>
-        new(workspace.Order, _facts, _local, tools);
+    /// <summary>Creates the fetcher of a manifest and its files for an attempt.</summary>
+    internal ManifestFetcher ManifestFetcherFor(Workspace workspace, Travel travel, ActivityId? producer) =>
+        new(_store, _fetcher, _small, travel, workspace.InUse, workspace.Order.Activity.Campaign, producer);
+
+    /// <summary>Creates the reader and writer of an attempt's checkpoint files.</summary>
+    internal CheckpointFiles CheckpointFilesFor(Workspace workspace, IReadOnlyList<string> paths, Travel travel) =>
+        new(workspace, paths, _store, ManifestFetcherFor(workspace, travel, null), _time);
+
+    /// <summary>Creates the replicator that copies checkpoints to one of the listed peers.</summary>
+    internal CheckpointReplicator ReplicatorFor(Func<RunOrder, CancellationToken, Task<Member[]>> listPeers) =>
+        new(_store, _peers, listPeers);
+
+    /// <summary>The content store.</summary>
+    internal DiskContentStore Store => _store;
 
     /// <summary>Makes stored files the outputs of an attempt that did not run.</summary>
     internal ValueTask<OutputManifest> AdoptAsync(
@@ -105,7 +144,7 @@ internal sealed class DataFabric : IAsyncDisposable
         Workspace workspace, Func<ValueTask> announce, CancellationToken cancellationToken)
     {
         IReadOnlyList<ActivityInput> inputs = workspace.Order.Spec.Inputs;
-        workspace.BeganNanos = workspace.Order.Inputs.Count > 0 ? WriteWindow.Now(_ports.Time) : 0;
+        workspace.BeganNanos = workspace.Order.Inputs.Count > 0 ? WriteWindow.Now(_time) : 0;
         if (inputs.Count == 0)
         {
             workspace.ReuseKey = await _reuse.KeyOfAsync(workspace.Order.Spec, [], cancellationToken);
@@ -119,14 +158,14 @@ internal sealed class DataFabric : IAsyncDisposable
         }
 
         Travel travel = new(announce);
-        InputPlanner planner = PlannerFor(workspace, ToolsFor(workspace, travel));
+        InputPlanner planner = PlannerFor(workspace, travel);
         try
         {
             IReadOnlyList<PlannedFile>[] plans =
                 await Task.WhenAll(inputs.Select(input => planner.PlanAsync(input, cancellationToken)));
             workspace.ReuseKey = await _reuse.KeyOfAsync(workspace.Order.Spec, plans, cancellationToken);
             IReadOnlyList<StagedInput> staged =
-                await new InputPlacer(workspace, _store, plans, _ports.Time).PlaceAsync(cancellationToken);
+                await new InputPlacer(workspace, _store, plans, _time).PlaceAsync(cancellationToken);
             return new Staging(staged, travel.Bytes, null)
             {
                 Key = Staging.KeyOf(plans.SelectMany(files => files)),
@@ -170,7 +209,7 @@ internal sealed class DataFabric : IAsyncDisposable
             return null;
         }
 
-        Log.Reused(_ports.Logger, workspace.Order.Spec.Name, workspace.Order.Activity.Campaign.Text);
+        Log.Reused(_logger, workspace.Order.Spec.Name, workspace.Order.Activity.Campaign.Text);
         return await _keeper.TellAsync(kept, workspace, cancellationToken);
     }
 
@@ -238,7 +277,7 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>Looks whether this agent has what a peer needs, and posts the answer.</summary>
     internal void Look(MemberKey asker, DataNeed need)
     {
-        Log.Asked(_ports.Logger, asker.Agent, need);
+        Log.Asked(_logger, asker.Agent, need);
         _looks.Start(() => LookAsync(asker, need));
     }
 
@@ -264,13 +303,13 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>The same for a peer, by which is measured how fast content leaves this agent.</summary>
     internal Stream? ServeBlob(Digest digest, long offsetBytes)
     {
-        long start = _ports.Time.GetTimestamp();
+        long start = _time.GetTimestamp();
         return OpenBlob(digest, offsetBytes) is not { } content ? null : new ServedStream(content, bytes =>
         {
-            long micros = (long)_ports.Time.GetElapsedTime(start).TotalMicroseconds;
+            long micros = (long)_time.GetElapsedTime(start).TotalMicroseconds;
             if (bytes >= MinServedBytes)
             {
-                _ports.Mailbox.PostOrDrop(new AgentInput.TransferMeasured(_facts.Agent, bytes, micros));
+                _mailbox.PostOrDrop(new AgentInput.TransferMeasured(_facts.Agent, bytes, micros));
             }
         });
     }
@@ -278,6 +317,11 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>Ends transfers and answers.</summary>
     public async ValueTask DisposeAsync()
     {
+        if (_stopping.IsCancellationRequested)
+        {
+            return;
+        }
+
         await _stopping.CancelAsync();
         await _fetcher.WhenAllAsync();
         await _remote.WhenAllAsync();
@@ -295,7 +339,7 @@ internal sealed class DataFabric : IAsyncDisposable
         }
         catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
         {
-            Log.NotOffered(_ports.Logger, need.At?.ToString() ?? need.Digest.ToString()!, failure.Message);
+            Log.NotOffered(_logger, need.At?.ToString() ?? need.Digest.ToString()!, failure.Message);
             if (need.At is not null && !IsDenial(failure))
             {
                 // It may be there: to say no would end for good what needs it.
@@ -305,7 +349,7 @@ internal sealed class DataFabric : IAsyncDisposable
             offer = null;
         }
 
-        await _ports.Mailbox.PostAsync(new AgentInput.DataLooked(asker, need.Number, offer), _stopping.Token);
+        await _mailbox.PostAsync(new AgentInput.DataLooked(asker, need.Number, offer), _stopping.Token);
     }
 
     // All else passes: a disk that is full or fails, a file that changes or vanishes while it is read.
@@ -351,7 +395,7 @@ internal sealed class DataFabric : IAsyncDisposable
     {
         ILookup<bool, FoundFile> found = LocalFiles.WalkWithFolders(path).Files(path).ToLookup(one => one.Facts.IsFile);
         IReadOnlyList<OutputFile> files = await _outside.DescribeAsync([.. found[true]], _stopping.Token);
-        byte[] list = FolderList.Encode(_ports.Readable(
+        byte[] list = FolderList.Encode(_format.ForActiveProtocol(
         [
             .. WriteOrder.Ranked([.. files.Zip(found[true].Select(file => file.Facts.WrittenNanos))]),
             .. found[false].Select(folder => OutputFile.EmptyDirectory(folder.Below)),

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Ports;
 using Swarm.Core;
 using Swarm.Core.Fabric;
 
@@ -8,7 +10,14 @@ namespace Swarm.Agent.Fabric;
 /// and from the next when that one fails.
 /// </summary>
 internal sealed class HolderTransfer(
-    DiskContentStore store, FabricPorts ports, TrafficBook traffic, string campaign, CancellationToken stopping)
+    DiskContentStore store,
+    IBlobSource peers,
+    AgentMailbox mailbox,
+    TimeProvider time,
+    ILogger logger,
+    TrafficBook traffic,
+    string campaign,
+    CancellationToken stopping)
 {
     private const int MaxTransfersOfOneOffer = 3;
     private const int MaxHolders = 4;
@@ -67,7 +76,7 @@ internal sealed class HolderTransfer(
         }
         catch (SwarmException failure) when (failure.Code != ErrorCode.DiskFull)
         {
-            Log.TransferFailed(ports.Logger, offers[0].Digest.ToString(), offers[0].Holder, failure.Message);
+            Log.TransferFailed(logger, offers[0].Digest.ToString(), offers[0].Holder, failure.Message);
             return false;
         }
     }
@@ -94,14 +103,14 @@ internal sealed class HolderTransfer(
         TrafficBook.Flow flow,
         CancellationToken cancellationToken)
     {
-        long start = ports.Time.GetTimestamp();
-        Stream part = await ports.Peers.OpenAsync(offer, offsetBytes, lengthBytes, cancellationToken);
+        long start = time.GetTimestamp();
+        Stream part = await peers.OpenAsync(offer, offsetBytes, lengthBytes, cancellationToken);
         return new MeteredStream(part, flow, () =>
         {
             flow.Dispose();
             _moved.Add(flow.Bytes);
-            long micros = (long)ports.Time.GetElapsedTime(start).TotalMicroseconds;
-            ports.Mailbox.PostOrDrop(new AgentInput.TransferMeasured(offer.Holder, flow.Bytes, micros));
+            long micros = (long)time.GetElapsedTime(start).TotalMicroseconds;
+            mailbox.PostOrDrop(new AgentInput.TransferMeasured(offer.Holder, flow.Bytes, micros));
         });
     }
 
@@ -132,7 +141,7 @@ internal sealed class HolderTransfer(
             }
             catch (SwarmException failure) when (failure.Code != ErrorCode.DiskFull)
             {
-                Log.TransferFailed(ports.Logger, offer.Digest.ToString(), offer.Holder, failure.Message);
+                Log.TransferFailed(logger, offer.Digest.ToString(), offer.Holder, failure.Message);
                 last = failure;
                 if (failure.Code is not (ErrorCode.ChecksumMismatch or ErrorCode.TransferFailed))
                 {

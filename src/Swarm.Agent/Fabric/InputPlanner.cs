@@ -8,13 +8,23 @@ namespace Swarm.Agent.Fabric;
 /// Brings the inputs of one attempt together: finds out which files they are, fetches what is not here, and says where
 /// each belongs. What cannot be had ends it with a <see cref="StagingEndedException"/>.
 /// </summary>
-internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles local, FabricTools tools)
+internal sealed class InputPlanner(
+    RunOrder order,
+    AgentFacts facts,
+    LocalFiles local,
+    DiskContentStore store,
+    ContentFetcher fetcher,
+    SmallContents small,
+    RemoteInputs remoteInputs,
+    AgentMailbox mailbox,
+    Travel travel,
+    ContentPins.Use pins)
 {
     private const int MaxListBytes = 256 << 20;
 
     private readonly CampaignGraph _graph = order.Graph;
     private readonly string _campaign = order.Activity.Campaign.Text;
-    private readonly Travel _travel = tools.Travel;
+    private readonly Travel _travel = travel;
 
     /// <summary>The files of an input; those named by a digest are in the store.</summary>
     internal async Task<IReadOnlyList<PlannedFile>> PlanAsync(ActivityInput input, CancellationToken cancellationToken)
@@ -34,7 +44,7 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
             case DataRef.Folder folder:
                 return Here(FindInCampaign(folder) ?? throw NotHere(folder), input);
             case DataRef.Uri uri:
-                return await new RemoteInputs(facts, tools, _campaign, MoverCatalog.OwnerOf(order))
+                return await remoteInputs
                     .PlanAsync(uri, input, cancellationToken);
             default:
                 throw Invariant.Unreachable(input.Ref);
@@ -67,7 +77,7 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
         string path = folder.Root == NamedFolder.AgentDir
             ? folder.Path
             : RefPath.Join(Slug.Of(order.Spec.Name), folder.Path);
-        return Beneath.Find(tools.Store.Folders.Campaign(order.Activity.Campaign), path);
+        return Beneath.Find(store.Folders.Campaign(order.Activity.Campaign), path);
     }
 
     private async Task<IReadOnlyList<PlannedFile>> Carried(
@@ -112,13 +122,13 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
         file.Digest,
         $"the campaign's file '{Printable.Of(file.Path)}' (content {file.Digest.Short})",
         -1,
-        () => tools.Fetcher.FetchCarriedAsync(file, _campaign, cancellationToken));
+        () => fetcher.FetchCarriedAsync(file, _campaign, cancellationToken));
 
     // Tells whether it had to come.
     private async Task<bool> Ensure(Digest digest, string what, int producer, Func<Task<FetchOutcome>> fetch)
     {
-        tools.InUse.Pin(digest);
-        if (tools.Store.SizeOf(digest) is not null)
+        pins.Pin(digest);
+        if (store.SizeOf(digest) is not null)
         {
             return false;
         }
@@ -141,16 +151,16 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
         IReadOnlyList<OutputFile> all = made.Manifest.Files ?? await Listed(made, producer, cancellationToken);
         bool fetched = made.Manifest.Files is null;
         List<PlannedFile> planned = Chosen(output, input, all, _graph.Activities[producer]);
-        await tools.Store.KeepFolderContentAsync(all, tools.InUse, cancellationToken);
+        await store.KeepFolderContentAsync(all, pins, cancellationToken);
         await BringSmall(
             planned.Select(file => (file.Digest!.Value, file.SizeBytes)),
             order.Activity with { Index = producer },
             cancellationToken);
         fetched |= (await Task.WhenAll(planned.Select(file => EnsureProduced(file, made, producer, cancellationToken))))
             .Any(came => came);
-        if (fetched && all.All(file => tools.Store.SizeOf(file.Digest) is not null))
+        if (fetched && all.All(file => store.SizeOf(file.Digest) is not null))
         {
-            await tools.Ports.Mailbox.PostAsync(
+            await mailbox.PostAsync(
                 new AgentInput.OutputsHeld(order.Activity with { Index = producer }), cancellationToken);
         }
 
@@ -162,7 +172,7 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
     {
         PlannedFile list = new("", made.Manifest.Digest, 0, false);
         await EnsureProduced(list, made, producer, cancellationToken);
-        using Stream content = tools.Store.TryOpen(made.Manifest.Digest)
+        using Stream content = store.TryOpen(made.Manifest.Digest)
             ?? throw new SwarmException(ErrorCode.InputMissing, "a list of files was here and is no more");
         if (content.Length > MaxListBytes)
         {
@@ -226,14 +236,14 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
             $"'{Printable.Of(file.Target)}' of activity '{Printable.Of(_graph.Activities[producer].Name)}' "
             + $"(content {digest.Short}), made by agent '{made.Holder}'",
             producer,
-            () => tools.Fetcher.FetchAsync(need, _campaign, cancellationToken));
+            () => fetcher.FetchAsync(need, _campaign, cancellationToken));
     }
 
     private async Task<IReadOnlyList<PlannedFile>> Elsewhere(
         DataRef.At at, ActivityInput input, CancellationToken cancellationToken)
     {
         await _travel.BeginAsync();
-        FetchOutcome outcome = await tools.Fetcher.FetchAsync(
+        FetchOutcome outcome = await fetcher.FetchAsync(
             new DataNeed(0, null, at, 0), _campaign, cancellationToken);
         if (outcome.IsDenied)
         {
@@ -252,7 +262,7 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
         }
 
         Settle(outcome, $"'{Printable.Of(at.ToString())}'", -1);
-        tools.InUse.Pin(outcome.Digest);
+        pins.Pin(outcome.Digest);
         IReadOnlyList<OutputFile>? folder = await ListedIn(outcome.Digest, at, cancellationToken);
         if (folder is null)
         {
@@ -260,7 +270,7 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
             return [new PlannedFile(input.Name, outcome.Digest, outcome.Bytes, executable)];
         }
 
-        await tools.Store.KeepFolderContentAsync(folder, tools.InUse, cancellationToken);
+        await store.KeepFolderContentAsync(folder, pins, cancellationToken);
         await BringSmall(folder.Select(file => (file.Digest, file.SizeBytes)), null, cancellationToken);
         await Task.WhenAll(folder.Select(file => EnsureElsewhere(file, at, cancellationToken)));
         return [.. folder.Select(file => PlannedFile.Of(file, RefPath.Join(input.Name, file.Path), input))];
@@ -269,7 +279,7 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
     private async Task<IReadOnlyList<OutputFile>?> ListedIn(
         Digest digest, DataRef.At at, CancellationToken cancellationToken)
     {
-        using Stream content = tools.Store.TryOpen(digest)
+        using Stream content = store.TryOpen(digest)
             ?? throw new SwarmException(ErrorCode.InputMissing, $"'{at}' was here and is no more");
         try
         {
@@ -286,14 +296,14 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
         file.Digest,
         $"'{Printable.Of(file.Path)}' of '{Printable.Of(at.ToString())}'",
         -1,
-        () => tools.Fetcher.FetchAsync(file.Digest, file.SizeBytes, _campaign, cancellationToken));
+        () => fetcher.FetchAsync(file.Digest, file.SizeBytes, _campaign, cancellationToken));
 
     private Task BringSmall(
         IEnumerable<(Digest Digest, long SizeBytes)> contents, ActivityId? madeBy, CancellationToken cancellationToken)
     {
         (Digest Digest, long SizeBytes)[] all = [.. contents];
-        Array.ForEach(all, one => tools.InUse.Pin(one.Digest));
-        return tools.Small.FetchAsync(all, madeBy, _travel, _campaign, cancellationToken);
+        Array.ForEach(all, one => pins.Pin(one.Digest));
+        return small.FetchAsync(all, madeBy, _travel, _campaign, cancellationToken);
     }
 
     private void Settle(FetchOutcome outcome, string what, int producer)

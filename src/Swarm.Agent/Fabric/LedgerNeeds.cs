@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Swarm.Agent.Runtime;
 using Swarm.Core;
 
 namespace Swarm.Agent.Fabric;
@@ -7,14 +8,14 @@ namespace Swarm.Agent.Fabric;
 /// Reads what is needed from the ledger, between two steps of the loop. As long as this agent is no member it may not
 /// have read all of the log, and does not know.
 /// </summary>
-internal sealed class LedgerNeeds(AgentId self, Func<AgentLoop?> loop, TimeProvider time) : IContentNeeds
+internal sealed class LedgerNeeds(AgentId self, ICoreReader reader, TimeProvider time) : IContentNeeds
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(10);
 
     /// <inheritdoc/>
     public async ValueTask<ContentNeeds?> AskAsync(CancellationToken cancellationToken)
     {
-        if (loop() is not { } deciding)
+        if (!reader.IsRunning)
         {
             return null;
         }
@@ -23,7 +24,7 @@ internal sealed class LedgerNeeds(AgentId self, Func<AgentLoop?> loop, TimeProvi
         using ITimer timer = time.CreateTimer(_ => limit.Cancel(), null, s_limit, Timeout.InfiniteTimeSpan);
         try
         {
-            return await deciding.AskAsync((core, _) => Read(core), limit.Token);
+            return await reader.QueryAsync((core, _) => Read(core), limit.Token);
         }
         catch (Exception ending) when (ending is ChannelClosedException or OperationCanceledException)
         {

@@ -3,10 +3,14 @@ using Swarm.Core.Fabric;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>Brings all files of a manifest into the content store, and pins them for an attempt.</summary>
-/// <param name="tools">The services of the attempt.</param>
-/// <param name="campaign">The campaign that the transfers are counted for.</param>
-/// <param name="madeBy">The activity that produced the files, if the log knows it.</param>
-internal sealed class ManifestFetcher(FabricTools tools, CampaignId campaign, ActivityId? madeBy)
+internal sealed class ManifestFetcher(
+    DiskContentStore store,
+    ContentFetcher fetcher,
+    SmallContents small,
+    Travel travel,
+    ContentPins.Use pins,
+    CampaignId campaign,
+    ActivityId? madeBy)
 {
     private const int MaxListBytes = 256 << 20;
 
@@ -20,13 +24,13 @@ internal sealed class ManifestFetcher(FabricTools tools, CampaignId campaign, Ac
         IReadOnlyList<OutputFile> files = manifest.Files ?? await ListAsync(manifest.Digest, cancellationToken);
         foreach (OutputFile file in files)
         {
-            tools.InUse.Pin(file.Digest);
+            pins.Pin(file.Digest);
         }
 
-        await tools.Small.FetchAsync(
+        await small.FetchAsync(
             files.Select(file => (file.Digest, file.SizeBytes)),
             madeBy,
-            tools.Travel,
+            travel,
             campaign.Text,
             cancellationToken);
         await Parallel.ForEachAsync(
@@ -50,12 +54,12 @@ internal sealed class ManifestFetcher(FabricTools tools, CampaignId campaign, Ac
         }
     }
 
-    private Stream Open(Digest digest) => tools.Store.TryOpen(digest)
+    private Stream Open(Digest digest) => store.TryOpen(digest)
         ?? throw new SwarmException(ErrorCode.InputMissing, $"content {digest.Short} is no longer in the store");
 
     private async Task<IReadOnlyList<OutputFile>> ListAsync(Digest digest, CancellationToken cancellationToken)
     {
-        tools.InUse.Pin(digest);
+        pins.Pin(digest);
         await EnsureAsync(digest, 0, cancellationToken);
         await using Stream content = Open(digest);
         try
@@ -73,14 +77,14 @@ internal sealed class ManifestFetcher(FabricTools tools, CampaignId campaign, Ac
 
     private async ValueTask EnsureAsync(Digest digest, long sizeBytes, CancellationToken cancellationToken)
     {
-        if (tools.Store.SizeOf(digest) is not null)
+        if (store.SizeOf(digest) is not null)
         {
             return;
         }
 
-        await tools.Travel.BeginAsync();
-        FetchOutcome outcome = await tools.Fetcher.FetchAsync(
+        await travel.BeginAsync();
+        FetchOutcome outcome = await fetcher.FetchAsync(
             new DataNeed(0, digest, null, sizeBytes) { MadeBy = madeBy }, campaign.Text, cancellationToken);
-        tools.Travel.Add(outcome.IsHere ? outcome.Bytes : throw new SwarmException(outcome.Code, outcome.Why));
+        travel.Add(outcome.IsHere ? outcome.Bytes : throw new SwarmException(outcome.Code, outcome.Why));
     }
 }

@@ -1,11 +1,13 @@
 using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
 using Swarm.Core;
 using Swarm.Core.Fabric;
 
 namespace Swarm.Agent.Fabric;
 
 /// <summary>Asks the swarm, through the core, who has something; the core answers with offers, best first.</summary>
-internal sealed class OfferDesk(FabricOptions options, FabricPorts ports) : IDisposable
+internal sealed class OfferDesk(
+    FabricOptions options, AgentMailbox mailbox, TimeProvider time, ILogger logger) : IDisposable
 {
     // Enough offers to keep the slots busy; an activity with many inputs does not ask for all of them at once.
     private const int AsksPerSlot = 4;
@@ -36,12 +38,12 @@ internal sealed class OfferDesk(FabricOptions options, FabricPorts ports) : IDis
         long number = Interlocked.Increment(ref _numbers);
         TaskCompletionSource<Effect.Fetch> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
         _asked[number] = answer;
-        Log.Asking(ports.Logger, need);
+        Log.Asking(logger, need);
         try
         {
-            await ports.Mailbox.PostAsync(
+            await mailbox.PostAsync(
                 new AgentInput.DataWanted(need with { Number = number }), cancellationToken);
-            return await answer.Task.WaitAsync(options.OfferTimeout, ports.Time, cancellationToken);
+            return await answer.Task.WaitAsync(options.OfferTimeout, time, cancellationToken);
         }
         catch (TimeoutException)
         {

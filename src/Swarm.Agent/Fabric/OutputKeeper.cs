@@ -4,7 +4,7 @@ using Swarm.Agent.Execution;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>Takes what an attempt left behind into the content store, and makes its manifest.</summary>
-internal sealed class OutputKeeper(DiskContentStore store, FabricPorts ports)
+internal sealed class OutputKeeper(DiskContentStore store, ManifestFormat format, TimeProvider time)
 {
     // PATH_MAX of Linux, less the zero at the end and the name that stands beside a place while it is made.
     private const int MaxDiskPathBytes = 4095 - 48;
@@ -50,9 +50,9 @@ internal sealed class OutputKeeper(DiskContentStore store, FabricPorts ports)
         // Sealing changed the times. While only this workspace links to the files, they can be put in order again.
         store.WriteOrder.Prepare(
             ranked.Zip(found, (file, one) => new OrderedFile(one.File.Path, file.Digest, 1, 0, file.WriteOrder)),
-            WriteWindow.Since(workspace.BeganNanos, ports.Time),
+            WriteWindow.Since(workspace.BeganNanos, time),
             isInStore: false);
-        return ports.Readable(ranked);
+        return format.ForActiveProtocol(ranked);
     }
 
     /// <summary>Notes where what is kept is to be seen when the result stands, and makes its manifest.</summary>
@@ -60,7 +60,7 @@ internal sealed class OutputKeeper(DiskContentStore store, FabricPorts ports)
     internal async ValueTask<OutputManifest> TellAsync(
         IReadOnlyList<OutputFile> kept, Workspace workspace, CancellationToken cancellationToken)
     {
-        kept = ports.Readable(kept);
+        kept = format.ForActiveProtocol(kept);
         if (kept.Count == 0)
         {
             return OutputManifest.Empty;
@@ -69,7 +69,7 @@ internal sealed class OutputKeeper(DiskContentStore store, FabricPorts ports)
         ActivitySpec spec = workspace.Order.Spec;
         if (!spec.IsIntermediate || spec.Outputs.Any(output => output is DataRef.Uri))
         {
-            WriteWindow window = WriteWindow.Since(workspace.BeganNanos, ports.Time);
+            WriteWindow window = WriteWindow.Since(workspace.BeganNanos, time);
             PublishItem.Write(workspace.Root, [.. kept.Select(file => PublishItem.Of(workspace, file, window))]);
         }
 

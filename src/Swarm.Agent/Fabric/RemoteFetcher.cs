@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Fabric;
@@ -7,7 +8,7 @@ namespace Swarm.Agent.Fabric;
 /// Runs that need the same place share one transfer, unless it uses the credentials of one owner.
 /// </summary>
 internal sealed class RemoteFetcher(
-    DiskContentStore store, FabricPorts ports, TrafficBook traffic, CancellationToken stopping)
+    DiskContentStore store, MoverCatalog catalog, ILogger logger, TrafficBook traffic, CancellationToken stopping)
 {
     // What a place has is known after it was asked; until then it is taken for a folder of this many files.
     private const int UsualFiles = 100;
@@ -23,7 +24,7 @@ internal sealed class RemoteFetcher(
     internal Task<RemoteOutcome> FetchAsync(
         DataRef.Uri place, string campaign, DataOwner owner, CancellationToken cancellationToken)
     {
-        IReadOnlyList<IDataMover> shared = ports.Movers.Fetching(place, UsualFiles);
+        IReadOnlyList<IDataMover> shared = catalog.Fetching(place, UsualFiles);
         IDataMover[] movers = [.. shared.Select(mover => mover.ForOwner(owner))];
         string scope = movers.SequenceEqual(shared) ? ProtectedContent.Public : ProtectedContent.ScopeOf(owner);
         return _flights.GetAsync(scope + place, () => FlyAsync(place, campaign, movers, scope), cancellationToken);
@@ -40,7 +41,7 @@ internal sealed class RemoteFetcher(
         {
             try
             {
-                RemoteTransfer transfer = new(mover, place, store, _versions, ports)
+                RemoteTransfer transfer = new(mover, place, store, _versions, logger)
                 {
                     Flow = flow,
                     Scope = scope,
@@ -51,7 +52,7 @@ internal sealed class RemoteFetcher(
             }
             catch (SwarmException failure)
             {
-                Log.RemoteFailed(ports.Logger, place.Redacted, mover.Name, failure.Message);
+                Log.RemoteFailed(logger, place.Redacted, mover.Name, failure.Message);
                 reasons.Add(failure.Message);
                 if (failure.Code != ErrorCode.CannotStart)
                 {

@@ -6,7 +6,16 @@ namespace Swarm.Agent.Fabric;
 /// Brings inputs from places outside the swarm. One whose digest the author told is taken from whoever in the swarm has
 /// it, before its place is asked.
 /// </summary>
-internal sealed class RemoteInputs(AgentFacts facts, FabricTools tools, string campaign, DataOwner owner)
+internal sealed class RemoteInputs(
+    AgentFacts facts,
+    DiskContentStore store,
+    ContentFetcher fetcher,
+    RemoteFetcher remote,
+    MoverCatalog movers,
+    Travel travel,
+    ContentPins.Use pins,
+    string campaign,
+    DataOwner owner)
 {
     /// <summary>The files of an input; all of them are in the store.</summary>
     /// <exception cref="StagingEndedException">They cannot be had.</exception>
@@ -14,14 +23,14 @@ internal sealed class RemoteInputs(AgentFacts facts, FabricTools tools, string c
         DataRef.Uri reference, ActivityInput input, CancellationToken cancellationToken)
     {
         RequireMover(reference);
-        if (reference.Digest is { } digest && tools.Remote.Protected.Allows(digest, ProtectedContent.ScopeOf(owner))
+        if (reference.Digest is { } digest && remote.Protected.Allows(digest, ProtectedContent.ScopeOf(owner))
             && await FindAsync(digest, input, cancellationToken) is { } found)
         {
             return [found];
         }
 
-        await tools.Travel.BeginAsync();
-        RemoteOutcome outcome = await tools.Remote.FetchAsync(
+        await travel.BeginAsync();
+        RemoteOutcome outcome = await remote.FetchAsync(
             reference with { Digest = null }, campaign, owner, cancellationToken);
         Settle(outcome);
         return [.. outcome.Files.Select(file => Plan(file, input))];
@@ -29,8 +38,8 @@ internal sealed class RemoteInputs(AgentFacts facts, FabricTools tools, string c
 
     private PlannedFile Plan(OutputFile file, ActivityInput input)
     {
-        tools.InUse.Pin(file.Digest);
-        return tools.Store.SizeOf(file.Digest) is not null
+        pins.Pin(file.Digest);
+        return store.SizeOf(file.Digest) is not null
             ? new PlannedFile(
                 RefPath.Join(input.Name, file.Path), file.Digest, file.SizeBytes, input.Executable || file.Executable)
             : throw StagingEndedException.Released(
@@ -39,7 +48,7 @@ internal sealed class RemoteInputs(AgentFacts facts, FabricTools tools, string c
 
     private void RequireMover(DataRef.Uri reference)
     {
-        if (tools.Ports.Movers.Fetching(reference, 1).Count == 0)
+        if (movers.Fetching(reference, 1).Count == 0)
         {
             throw StagingEndedException.Failed(
                 ErrorCode.BadReference,
@@ -53,23 +62,23 @@ internal sealed class RemoteInputs(AgentFacts facts, FabricTools tools, string c
     private async Task<PlannedFile?> FindAsync(
         Digest digest, ActivityInput input, CancellationToken cancellationToken)
     {
-        tools.InUse.Pin(digest);
-        if (tools.Store.SizeOf(digest) is { } sizeBytes)
+        pins.Pin(digest);
+        if (store.SizeOf(digest) is { } sizeBytes)
         {
             return new PlannedFile(
-                input.Name, digest, sizeBytes, input.Executable || tools.Store.IsRunnable(digest));
+                input.Name, digest, sizeBytes, input.Executable || store.IsRunnable(digest));
         }
 
-        await tools.Travel.BeginAsync();
-        FetchOutcome outcome = await tools.Fetcher.FetchAsync(digest, 0, campaign, cancellationToken);
-        tools.Travel.Add(outcome.Moved.Claim());
+        await travel.BeginAsync();
+        FetchOutcome outcome = await fetcher.FetchAsync(digest, 0, campaign, cancellationToken);
+        travel.Add(outcome.Moved.Claim());
         return outcome.IsHere
             ? new PlannedFile(input.Name, digest, outcome.Bytes, input.Executable || outcome.Executable) : null;
     }
 
     private void Settle(RemoteOutcome outcome)
     {
-        tools.Travel.Add(outcome.Moved.Claim());
+        travel.Add(outcome.Moved.Claim());
         switch (outcome.Code)
         {
             case ErrorCode.None:

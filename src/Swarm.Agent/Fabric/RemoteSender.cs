@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Swarm.Agent.Execution;
 using Swarm.Plugins;
 
@@ -7,7 +8,7 @@ namespace Swarm.Agent.Fabric;
 /// Takes outputs that are declared outside the swarm there, after they were kept and before their result is told: a
 /// result that stands means that they arrived.
 /// </summary>
-internal sealed class RemoteSender(FabricPorts ports, TrafficBook traffic)
+internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, TrafficBook traffic)
 {
     /// <summary>Sends all outputs of an attempt that belong elsewhere.</summary>
     /// <exception cref="SwarmException">One did not arrive.</exception>
@@ -50,7 +51,7 @@ internal sealed class RemoteSender(FabricPorts ports, TrafficBook traffic)
     private async ValueTask SendByAnyAsync(MoveRequest move, DataOwner owner, CancellationToken cancellationToken)
     {
         List<string> reasons = [];
-        foreach (IDataMover mover in ports.Movers.Sending(move.Remote, move.Files.Count))
+        foreach (IDataMover mover in movers.Sending(move.Remote, move.Files.Count))
         {
             try
             {
@@ -59,7 +60,7 @@ internal sealed class RemoteSender(FabricPorts ports, TrafficBook traffic)
             }
             catch (SwarmException missing) when (missing.Code == ErrorCode.CannotStart)
             {
-                Log.RemoteFailed(ports.Logger, move.Remote.ToString(), mover.Name, missing.Message);
+                Log.RemoteFailed(logger, move.Remote.ToString(), mover.Name, missing.Message);
                 reasons.Add(missing.Message);
             }
         }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using Microsoft.Extensions.Logging;
 using Polly;
 using Polly.Retry;
 using Swarm.Plugins;
@@ -11,7 +12,7 @@ namespace Swarm.Agent.Fabric;
 /// What came stays there when it breaks off, also for a later process; nothing counts before it was verified.
 /// </summary>
 internal sealed class RemoteTransfer(
-    IDataMover mover, DataRef.Uri place, DiskContentStore store, RemoteVersions versions, FabricPorts ports)
+    IDataMover mover, DataRef.Uri place, DiskContentStore store, RemoteVersions versions, ILogger logger)
 {
     private const int MaxTransfers = 3;
     private const int MaxFiles = 1_000_000;
@@ -117,7 +118,7 @@ internal sealed class RemoteTransfer(
             }
             catch (SwarmException broken) when (IsWorthRepeating(broken))
             {
-                Log.RemoteFailed(ports.Logger, place.Redacted, mover.Name, broken.Message);
+                Log.RemoteFailed(logger, place.Redacted, mover.Name, broken.Message);
                 if (_here.Count < files.Count)
                 {
                     throw;

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Ports;
 using Swarm.Core.Fabric;
 
 namespace Swarm.Agent.Fabric;
@@ -6,7 +8,8 @@ namespace Swarm.Agent.Fabric;
 /// Brings many small contents from one holder at once: asked for one by one, most of the time would go by with asking.
 /// What it does not bring is fetched one by one afterwards.
 /// </summary>
-internal sealed class SmallContents(DiskContentStore store, FabricPorts ports, OfferDesk desk, TrafficBook traffic)
+internal sealed class SmallContents(
+    DiskContentStore store, IBlobSource peers, ILogger logger, OfferDesk desk, TrafficBook traffic)
 {
     /// <summary>The longest content that comes this way.</summary>
     internal const int MaxBytes = 64 * 1024;
@@ -66,7 +69,7 @@ internal sealed class SmallContents(DiskContentStore store, FabricPorts ports, O
         HashSet<Digest> open = [.. wanted];
         try
         {
-            await foreach (ReadOnlyMemory<byte> content in ports.Peers.OpenSmallAsync(offer, wanted, cancellationToken))
+            await foreach (ReadOnlyMemory<byte> content in peers.OpenSmallAsync(offer, wanted, cancellationToken))
             {
                 await flow.PassAsync(content.Length, cancellationToken);
                 Digest digest = Digest.Of(content.Span);
@@ -78,7 +81,7 @@ internal sealed class SmallContents(DiskContentStore store, FabricPorts ports, O
         }
         catch (SwarmException failure) when (failure.Code != ErrorCode.DiskFull)
         {
-            Log.TransferFailed(ports.Logger, $"{wanted[0].Short} and others", offer.Holder, failure.Message);
+            Log.TransferFailed(logger, $"{wanted[0].Short} and others", offer.Holder, failure.Message);
         }
     }
 }

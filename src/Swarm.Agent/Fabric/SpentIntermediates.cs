@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Swarm.Agent.Execution;
 
 namespace Swarm.Agent.Fabric;
@@ -7,7 +8,7 @@ namespace Swarm.Agent.Fabric;
 /// never otherwise.
 /// </summary>
 internal sealed class SpentIntermediates(
-    DiskContentStore store, FabricPorts ports, TaskSet tasks, CancellationToken stopping)
+    DiskContentStore store, TimeProvider time, ILogger logger, TaskSet tasks, CancellationToken stopping)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(30);
 
@@ -27,11 +28,11 @@ internal sealed class SpentIntermediates(
         bool isLeft = true;
         while (isLeft)
         {
-            await Task.Delay(s_pause, ports.Time, stopping);
+            await Task.Delay(s_pause, time, stopping);
             (int files, long bytes, isLeft) = await store.RemoveSpentAsync(stopping);
             if (files > 0)
             {
-                Log.IntermediatesRemoved(ports.Logger, files, bytes);
+                Log.IntermediatesRemoved(logger, files, bytes);
             }
         }
 

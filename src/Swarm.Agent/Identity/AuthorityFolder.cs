@@ -45,6 +45,9 @@ internal sealed class AuthorityFolder : IDisposable
     /// <summary>Whether the key is being changed.</summary>
     internal bool IsRotating => Bundle.Roots.Count > 1;
 
+    /// <summary>The folder in which an agent keeps the throwaway CA that it created.</summary>
+    internal static string OfAgent(string stateFolder) => System.IO.Path.Combine(stateFolder, "authority");
+
     /// <summary>Whether a folder holds an authority.</summary>
     internal static bool Exists(string folder) =>
         File.Exists(Path.Combine(folder, KeyName)) || File.Exists(Path.Combine(folder, NextKeyName));

@@ -80,7 +80,7 @@ public sealed class CertificateDesk
     /// <exception cref="SwarmException">It cannot be read.</exception>
     public static CertificateDesk? OfIssuer(string stateFolder, TimeProvider time) =>
         OfAgent(stateFolder, time)
-        ?? (IdentityArrival.AuthorityOf(stateFolder) is var own && AuthorityFolder.Exists(own)
+        ?? (AuthorityFolder.OfAgent(stateFolder) is var own && AuthorityFolder.Exists(own)
             ? OfAuthority(own, time) : null);
 
     /// <summary>Gives a token.</summary>

@@ -27,7 +27,7 @@ public sealed class OverlayBench(TimeProvider time)
         ArgumentNullException.ThrowIfNull(options);
         LatencyTable read = LatencyFile.Read(matrix, options.Reading);
         int nodes = Checked("nodes", options.Nodes ?? read.Names.Count, 2, LatencyMatrix.MaxCount);
-        int rings = Checked("rings", options.Rings ?? OverlayBuilders.DefaultRings(nodes), 1, MaxRings);
+        int rings = Checked("rings", options.Rings ?? RingSet.DefaultCount(nodes), 1, MaxRings);
         LatencyTable table = LatencyDraw.Resize(read, nodes, new Rng(options.Seed));
         int bound = LatencyBound.Of(table.Latencies, 2 * rings);
         List<OverlayBenchRow> rows = [];

@@ -1,24 +1,25 @@
 using Microsoft.Extensions.Logging;
 using Swarm.Agent.Fabric;
 using Swarm.Agent.Ports;
+using Swarm.Agent.Runtime;
 using Swarm.Core;
 using Swarm.Core.Membership;
 
 namespace Swarm.Agent.Pilots;
 
 /// <summary>Has others keep what this agent made, before it leaves for good and its disk with it.</summary>
-/// <param name="loop">Knows what it made, and who is here.</param>
+/// <param name="reader">Knows what it made, and who is here.</param>
 /// <param name="store">Has it.</param>
 /// <param name="peers">Ask others to keep something.</param>
 /// <param name="log">Where it is said what nobody took.</param>
-internal sealed class HandOver(AgentLoop loop, DiskContentStore store, IBlobSource peers, ILogger log)
+internal sealed class HandOver(ICoreReader reader, DiskContentStore store, IBlobSource peers, ILogger log)
 {
     private const int AtOnce = 8;
 
     /// <summary>Hands over, first to the agent that it works for, else to another one that stays.</summary>
     internal async Task RunAsync(string first, CancellationToken cancellationToken)
     {
-        (OutputManifest[] made, Member[] keepers) = await loop.AskAsync(Read, cancellationToken);
+        (OutputManifest[] made, Member[] keepers) = await reader.QueryAsync(Read, cancellationToken);
         keepers = [.. keepers.OrderByDescending(keeper => keeper.Agent.Text == first)];
         Digest[] contents = [.. made.SelectMany(one => ContentProtection.NamedBy(one, store.TryOpen)).Distinct()];
         int count = 0;

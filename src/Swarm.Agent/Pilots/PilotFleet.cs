@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Runtime;
 using Swarm.Core;
 using Swarm.Core.Membership;
 using Swarm.Core.Pilots;
@@ -19,7 +21,13 @@ internal sealed class PilotFleet : IAsyncDisposable
     private static readonly TimeSpan s_endLimit = TimeSpan.FromSeconds(20);
 
     private readonly PilotOptions _options;
-    private readonly FleetTools _tools;
+    private readonly IPilotHost _host;
+    private readonly IPilotProgram _program;
+    private readonly PilotDesk _enrolment;
+    private readonly Capabilities _expected;
+    private readonly ICoreReader _reader;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
     private readonly string _prefix;
     private readonly FleetPlan _plan;
     private readonly SortedDictionary<AgentId, Pilot> _pilots = [];
@@ -31,13 +39,25 @@ internal sealed class PilotFleet : IAsyncDisposable
     private IReadOnlyList<PilotStatus> _shown = [];
 
     /// <summary>Makes a fleet that has no pilots yet.</summary>
-    /// <param name="options">How large it may be.</param>
-    /// <param name="mark">What tells this agent's jobs from those of others of its name.</param>
-    /// <param name="tools">What it works with.</param>
-    internal PilotFleet(PilotOptions options, string mark, FleetTools tools)
+    internal PilotFleet(
+        PilotOptions options,
+        string mark,
+        IPilotHost host,
+        IPilotProgram program,
+        PilotDesk enrolment,
+        Capabilities expected,
+        ICoreReader reader,
+        TimeProvider time,
+        ILogger logger)
     {
         _options = options;
-        _tools = tools;
+        _host = host;
+        _program = program;
+        _enrolment = enrolment;
+        _expected = expected;
+        _reader = reader;
+        _time = time;
+        _logger = logger;
         _prefix = $"swarm-{mark}-";
         _plan = new FleetPlan(new FleetRules(
             options.Min, options.Max, options.Cores * 1000, (long)options.Idle.TotalMicroseconds));
@@ -63,12 +83,12 @@ internal sealed class PilotFleet : IAsyncDisposable
         }
 
         // One may just have been submitted: the batch system knows it by its name.
-        using CancellationTokenSource limit = new(s_endLimit, _tools.Time);
+        using CancellationTokenSource limit = new(s_endLimit, _time);
         try
         {
-            IReadOnlyList<PilotJob> jobs = await _tools.Host.PilotsAsync(_prefix, limit.Token) ?? [];
+            IReadOnlyList<PilotJob> jobs = await _host.PilotsAsync(_prefix, limit.Token) ?? [];
             string[] ids = [.. jobs.Select(job => job.Id).Union(_pilots.Values.Select(one => one.Job)).Where(IsId)];
-            await _tools.Host.EndPilotsAsync(ids, s_endLimit);
+            await _host.EndPilotsAsync(ids, s_endLimit);
         }
         catch (OperationCanceledException)
         {
@@ -94,7 +114,7 @@ internal sealed class PilotFleet : IAsyncDisposable
             IReadOnlyList<PilotJob>? earlier = null;
             while (earlier is null)
             {
-                earlier = await _tools.Host.PilotsAsync(_prefix, cancellationToken);
+                earlier = await _host.PilotsAsync(_prefix, cancellationToken);
             }
 
             Take(earlier, 0);
@@ -104,7 +124,7 @@ internal sealed class PilotFleet : IAsyncDisposable
                 await LookAsync(cancellationToken);
                 await WorkAsync(cancellationToken);
                 Show();
-                await Task.Delay(s_pace, _tools.Time, cancellationToken);
+                await Task.Delay(s_pace, _time, cancellationToken);
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -131,8 +151,8 @@ internal sealed class PilotFleet : IAsyncDisposable
 
         if (_looking is null && _pilots.Count > 0)
         {
-            _lookedAt = _tools.Time.GetTimestamp();
-            _looking = _tools.Host.PilotsAsync(_prefix, cancellationToken).AsTask();
+            _lookedAt = _time.GetTimestamp();
+            _looking = _host.PilotsAsync(_prefix, cancellationToken).AsTask();
         }
     }
 
@@ -149,7 +169,7 @@ internal sealed class PilotFleet : IAsyncDisposable
             if (!_pilots.TryGetValue(agent, out Pilot? pilot))
             {
                 _pilots[agent] = pilot = new Pilot(name.StartsWith(Stays, StringComparison.Ordinal), 0);
-                Log.PilotFound(_tools.Logger, agent, job.Id);
+                Log.PilotFound(_logger, agent, job.Id);
             }
 
             (pilot.Job, pilot.HasBegun, pilot.Note) = (job.Id, job.HasBegun, job.Note);
@@ -168,30 +188,30 @@ internal sealed class PilotFleet : IAsyncDisposable
 
     private void OnEnded(AgentId agent, Pilot pilot)
     {
-        _plan.OnEnded(pilot.HasWorked, _tools.Now());
+        _plan.OnEnded(pilot.HasWorked, _reader.Now);
         if (pilot.HasWorked)
         {
-            _tools.Desk.Forget(agent);
-            Log.PilotEnded(_tools.Logger, agent);
+            _enrolment.Forget(agent);
+            Log.PilotEnded(_logger, agent);
         }
         else
         {
-            Log.PilotInVain(_tools.Logger, agent, _tools.Desk.WordsOf(agent));
+            Log.PilotInVain(_logger, agent, _enrolment.WordsOf(agent));
         }
     }
 
     private async Task WorkAsync(CancellationToken cancellationToken)
     {
-        long wanted = await _tools.AskAsync(Read, cancellationToken);
+        long wanted = await _reader.QueryAsync((core, _) => Read(core), cancellationToken);
         await SettleAsync();
         FleetStep step = _plan.Next(
-            wanted, [.. _pilots.Select(one => one.Value.ReadingOf(one.Key))], _tools.Now());
+            wanted, [.. _pilots.Select(one => one.Value.ReadingOf(one.Key))], _reader.Now);
         int more = _submission is null ? step.Staying + step.Coming : 0;
         try
         {
             if (more > 0 || _pilots.Values.Any(pilot => !pilot.HasWorked))
             {
-                await _tools.Desk.RenewTokenAsync(more, cancellationToken);
+                await _enrolment.RenewTokenAsync(more, cancellationToken);
             }
 
             bool isFree = true;
@@ -222,13 +242,13 @@ internal sealed class PilotFleet : IAsyncDisposable
         string[] jobs = [.. spare.Where(_pilots.ContainsKey).Select(agent => _pilots[agent].Job).Where(IsId)];
         if (jobs.Length > 0)
         {
-            await _tools.Host.EndPilotsAsync(jobs, s_endLimit);
+            await _host.EndPilotsAsync(jobs, s_endLimit);
         }
 
         foreach (AgentId agent in spare)
         {
             _pilots.Remove(agent);
-            _tools.Desk.Forget(agent);
+            _enrolment.Forget(agent);
         }
     }
 
@@ -237,8 +257,8 @@ internal sealed class PilotFleet : IAsyncDisposable
 
     private void OnRefused(Exception refused)
     {
-        _plan.OnEnded(hasWorked: false, _tools.Now());
-        Log.NoPilot(_tools.Logger, refused.Message);
+        _plan.OnEnded(hasWorked: false, _reader.Now);
+        Log.NoPilot(_logger, refused.Message);
     }
 
     // On the loop's thread: who of them is in the swarm, and how much there is to do for more of them.
@@ -259,7 +279,7 @@ internal sealed class PilotFleet : IAsyncDisposable
         }
 
         // What one of them told is better than what the settings let expect.
-        Capabilities offered = (_seen ?? _tools.Expected) with { EndsMicros = _tools.Expected.EndsMicros };
+        Capabilities offered = (_seen ?? _expected) with { EndsMicros = _expected.EndsMicros };
         return core.Reading.WantedOf(offered, MaxWanted);
     }
 
@@ -267,16 +287,16 @@ internal sealed class PilotFleet : IAsyncDisposable
     // that it took begin and need their token.
     private async Task<bool> SendAsync(bool stays, CancellationToken cancellationToken)
     {
-        AgentId agent = _tools.Desk.NextName();
+        AgentId agent = _enrolment.NextName();
         PilotOrder order = new(
             $"{_prefix}{(stays ? Stays : Comes)}{agent}",
-            _tools.Desk.Write(_tools.Program, agent, stays),
-            _tools.Desk.Needs());
+            _enrolment.Write(_program, agent, stays),
+            _enrolment.Needs());
         Pilot pilot = new(stays, long.MaxValue);
         _pilots[agent] = pilot;
         _submission = new Submission(
-            agent, token => _tools.Host.SubmitPilotAsync(order, why => pilot.Note = why, token), cancellationToken);
-        await _submission.EndsWithinAsync(s_pace, _tools.Time);
+            agent, token => _host.SubmitPilotAsync(order, why => pilot.Note = why, token), cancellationToken);
+        await _submission.EndsWithinAsync(s_pace, _time);
         return await SettleAsync();
     }
 
@@ -293,14 +313,14 @@ internal sealed class PilotFleet : IAsyncDisposable
         {
             Pilot pilot = _pilots[ended.Agent];
             pilot.Job = await ended.Job;
-            pilot.SentAt = _tools.Time.GetTimestamp();
-            Log.PilotSent(_tools.Logger, ended.Agent, pilot.Job, _options.By!);
+            pilot.SentAt = _time.GetTimestamp();
+            Log.PilotSent(_logger, ended.Agent, pilot.Job, _options.By!);
             return true;
         }
         catch (Exception refused) when (IsRefusal(refused) || refused is OperationCanceledException)
         {
             _pilots.Remove(ended.Agent);
-            _tools.Desk.Forget(ended.Agent);
+            _enrolment.Forget(ended.Agent);
             if (IsRefusal(refused))
             {
                 OnRefused(refused);

@@ -1,11 +1,12 @@
 using Swarm.Agent.Fabric;
+using Swarm.Agent.Runtime;
 using Swarm.Core;
 using Swarm.Core.Pilots;
 
 namespace Swarm.Agent.Pilots;
 
 /// <summary>Looks once a second whether this agent has done its part.</summary>
-internal sealed class ShiftWatch(ShiftOptions options, AgentLoop loop, DataFabric fabric, TimeProvider time)
+internal sealed class ShiftWatch(ShiftOptions options, ICoreReader reader, DataFabric fabric, TimeProvider time)
 {
     private static readonly TimeSpan s_pace = TimeSpan.FromSeconds(1);
 
@@ -23,7 +24,7 @@ internal sealed class ShiftWatch(ShiftOptions options, AgentLoop loop, DataFabri
         while (true)
         {
             await Task.Delay(s_pace, time, cancellationToken);
-            string? why = await loop.AskAsync(
+            string? why = await reader.QueryAsync(
                 (core, now) =>
                 {
                     bool isIn = core.Reading.View.Has(core.Self);

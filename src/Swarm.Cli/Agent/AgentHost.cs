@@ -7,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
 using Swarm.Agent;
+using Swarm.Agent.Hosting;
 using Swarm.Cli.Output;
 using Swarm.Model;
 
@@ -51,7 +52,6 @@ internal static class AgentHost
         }
 
         builder.Services.AddSwarmAgent(options, new PilotProgram(configuration));
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.ListenFor(options));
         OwnerOnly.CreateFolder(Path.GetDirectoryName(options.Socket)!);
         File.Delete(options.Socket);
         await using WebApplication app = builder.Build();
@@ -79,41 +79,14 @@ internal static class AgentHost
         }
     }
 
-    private static void RequireSense(AgentOptions options)
+    private static AgentOptions Settle(AgentOptions options)
     {
-        (string Key, string Allowed, bool IsWrong)[] rules =
-        [
-            ("port", "0 to 65535", options.Port is < 0 or > ushort.MaxValue),
-            ("cores", "more than 0, up to 100000", options.Cores is not (> 0 and <= 100_000)),
-            ("memoryMib", "0 or more", options.MemoryMib is < 0 or > long.MaxValue >> 20),
-            ("gpus", "0 or more", options.Gpus < 0),
-            ("speed", "more than 0, up to 1000", options.Speed is not (> 0 and <= 1000)),
-            ("grace", "0 or more", options.Grace < TimeSpan.Zero),
-            ("fabric.transferSlots", "1 or more", options.Fabric.TransferSlots < 1),
-            ("fabric.linkTransfers", "1 or more", options.Fabric.LinkTransfers < 1),
-            ("fabric.linkBytesPerSecond", "65536 or more", options.Fabric.LinkBytesPerSecond < 65_536),
-            ("pool.name", "1 to 32 letters and digits", !options.Pool.HasName),
-            ("pilots.min", "0 up to pilots.max", options.Pilots.Min < 0 || options.Pilots.Min > options.Pilots.Max),
-            ("pilots.cores", "1 to 100000", options.Pilots.Cores is < 1 or > 100_000),
-            ("pilots.memoryMib", "0 to 1 TiB", options.Pilots.MemoryMib is < 0 or > 1 << 20),
-            ("pilots.walltime", "5 minutes or more", options.Pilots.Walltime < TimeSpan.FromMinutes(5)),
-        ];
-        string[] problems =
-        [
-            .. rules.Where(rule => rule.IsWrong)
-                .Select(rule => $"The setting '{rule.Key}' is out of its range; {rule.Allowed} is allowed."),
-            .. options.WhyNotAllow().Concat(options.WhyNotRelay()).Concat(options.Lab.WhyNot(options.Name))
-                .Concat(options.Pool.WhyNot()).Select(problem => $"The setting {problem}."),
-        ];
-        if (problems.Length > 0)
+        // The host validates them too, but the port and the folders are chosen before it exists.
+        if (new AgentOptionsValidator().Validate(null, options).Failures is { } problems)
         {
             throw new HostUnfitException(string.Join('\n', problems));
         }
-    }
 
-    private static AgentOptions Settle(AgentOptions options)
-    {
-        RequireSense(options);
         if (!IPAddress.TryParse(options.Listen, out IPAddress? address))
         {
             throw new HostUnfitException(

@@ -19,7 +19,4 @@ public static class OverlayBuilders
         new LearnedBuilder(PolicyWeights.Parse(LearnedWeights.Text, LearnedWeights.Digest)),
         new SearchBuilder(steps),
     ];
-
-    /// <summary>How many rings a swarm of so many agents has by default.</summary>
-    public static int DefaultRings(int nodes) => Math.Clamp((int)Math.Log2(Math.Max(nodes, 1)), 2, 8);
 }

@@ -48,7 +48,7 @@ internal sealed class RingLog
         RingProposal rings = installed.Rings;
         MemberView view = views.View;
         int nodes = view.Members.Count;
-        string? problem = rings.ShapeProblemFor(view.Epoch, nodes, OverlayBuilders.DefaultRings(nodes))
+        string? problem = rings.ShapeProblemFor(view.Epoch, nodes, RingSet.DefaultCount(nodes))
             ?? (rings.Generation == NextGeneration(view) ? null
                 : $"They are the view's {rings.Generation}th rings; {NextGeneration(view)} is next.")
             ?? ProblemOfVotes(installed, views);

@@ -44,7 +44,7 @@ public sealed class RingMap
     /// <summary>The rings of a fresh view: each in the order of another hash of the names.</summary>
     internal static RingMap OfNames(MemberView view)
     {
-        int rings = OverlayBuilders.DefaultRings(view.Members.Count);
+        int rings = RingSet.DefaultCount(view.Members.Count);
         int[][] orders = [.. Enumerable.Range(0, rings).Select(ring => ByName(view, ring))];
         return new RingMap(view, new RingSet(orders), [.. orders.Select(order => order.Select(_ => 1).ToArray())])
         {
@@ -71,7 +71,7 @@ public sealed class RingMap
 
         LatencyMatrix latencies = Known(places, nodes);
         RingSet followed = RingChange.Follow(Rings, places, latencies);
-        int rings = OverlayBuilders.DefaultRings(nodes);
+        int rings = RingSet.DefaultCount(nodes);
         int[][] orders =
         [
             .. Enumerable.Range(0, rings).Select(

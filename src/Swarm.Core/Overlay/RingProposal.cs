@@ -103,7 +103,7 @@ public sealed record RingProposal(long Epoch, IReadOnlyList<IReadOnlyList<int>> 
     /// </summary>
     internal bool ContradictsItself(long epoch, int nodes)
     {
-        if (ShapeProblemFor(epoch, nodes, OverlayBuilders.DefaultRings(nodes)) is not null)
+        if (ShapeProblemFor(epoch, nodes, RingSet.DefaultCount(nodes)) is not null)
         {
             return true;
         }

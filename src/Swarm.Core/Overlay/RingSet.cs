@@ -73,6 +73,9 @@ public sealed class RingSet
         return bytes.Digest();
     }
 
+    /// <summary>The default number of rings for a swarm of this size.</summary>
+    public static int DefaultCount(int nodes) => Math.Clamp((int)Math.Log2(Math.Max(nodes, 1)), 2, 8);
+
     /// <summary>The graph of all links of all rings.</summary>
     public OverlayGraph ToGraph(LatencyMatrix latencies)
     {

@@ -1,6 +1,8 @@
 using Grpc.Core;
 using Swarm.Agent;
 using Swarm.Agent.Control;
+using Swarm.Agent.Pool;
+using Swarm.Agent.Runtime;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Xunit;
@@ -16,20 +18,12 @@ public sealed class CampaignLookupTests
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         LiveAgent alpha = swarm["alpha"];
-        AgentParts agent = alpha.Agent.Parts;
-        ControlParts parts = new(
-            agent.Facts, agent.Loop, agent.Pool, agent.Watch, agent.Fabric, agent.Store, agent.Plugins,
-            new ActivityLogs(agent.Fabric.Folders, TimeProvider.System), new TimeWithoutLimits())
-        {
-            Owners = agent.Owners,
-            LogTrust = agent.LogTrust,
-        };
         CampaignGraph graph = Orders.Graph([], Orders.Sh("a", "true"));
-        ulong end = await agent.Pool.EndOfLogAsync(CancellationToken.None);
+        ulong end = await alpha.Get<NatsJobPool>().EndOfLogAsync(CancellationToken.None);
         Assert.NotEqual(0UL, end);
 
         // The broker reports entries that this agent has not read: those of the campaign that follows.
-        Task caughtUp = new ReadBarrier(parts, _ => Task.FromResult(end + 3))
+        Task caughtUp = new ReadBarrier(alpha.Get<ICoreReader>(), alpha.Get<CampaignWatch>(), new TimeWithoutLimits(), _ => Task.FromResult(end + 3))
             .WaitAsync(graph.Id.Text, CancellationToken.None);
         await alpha.AskAsync(core => core.Reading.Folded);
         Assert.False(caughtUp.IsCompleted);
@@ -37,7 +31,7 @@ public sealed class CampaignLookupTests
         await alpha.RunAsync(Orders.Graph([], Orders.Sh("b", "true")));
 
         await caughtUp.WaitAsync(TimeSpan.FromMinutes(1));
-        await new ReadBarrier(parts, _ => throw new InvalidOperationException("a known id needs no broker"))
+        await new ReadBarrier(alpha.Get<ICoreReader>(), alpha.Get<CampaignWatch>(), new TimeWithoutLimits(), _ => throw new InvalidOperationException("a known id needs no broker"))
             .WaitAsync(graph.Id.Text, CancellationToken.None);
     }
 

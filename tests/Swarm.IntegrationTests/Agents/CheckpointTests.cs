@@ -1,4 +1,5 @@
 using Swarm.Agent.Fabric;
+using Swarm.Agent.Runtime;
 using Swarm.Core;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Fabric;
@@ -56,7 +57,7 @@ public sealed class CheckpointTests
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
         (CampaignGraph graph, LiveAgent first, LiveAgent other) = await StartAsync(swarm, traps: false);
-        LedgerNeeds needs = new(other.Name, () => other.Agent.Parts.Loop, TimeProvider.System);
+        LedgerNeeds needs = new(other.Name, other.Get<ICoreReader>(), TimeProvider.System);
 
         Assert.True(other.Holds(s_first));
         Assert.Contains(

@@ -1,4 +1,5 @@
 using Swarm.Agent.Fabric;
+using Swarm.Agent.Runtime;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
@@ -120,7 +121,7 @@ public sealed class ContentNeedsTests
 
     private static async Task<IEnumerable<Digest>> NeedsOf(LiveAgent agent)
     {
-        LedgerNeeds ledger = new(agent.Name, () => agent.Agent.Parts.Loop, TimeProvider.System);
+        LedgerNeeds ledger = new(agent.Name, agent.Get<ICoreReader>(), TimeProvider.System);
         ContentNeeds? needed = await ledger.AskAsync(CancellationToken.None);
         Assert.NotNull(needed);
         return needed.Manifests.SelectMany(manifest => manifest.Files!).Select(file => file.Digest);

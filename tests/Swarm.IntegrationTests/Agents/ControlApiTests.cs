@@ -11,6 +11,7 @@ using Grpc.Core;
 using Grpc.Health.V1;
 using Swarm.Agent;
 using Swarm.Agent.Identity;
+using Swarm.Agent.Peers;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
@@ -39,7 +40,7 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
     public async Task Every_method_checks_the_shape_of_a_request_before_parsing_it()
     {
         using HttpClient socket = OverSocket();
-        using HttpClient peer = OverTls(Agent.Agent.Parts.Identity.Credentials.Context);
+        using HttpClient peer = OverTls(Agent.Get<PeerIdentity>().Credentials.Context);
         string[] methods = [.. Agent.Methods];
 
         foreach (string method in methods)
@@ -82,7 +83,7 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
     public async Task Over_the_port_reflection_and_health_need_a_users_certificate()
     {
         using HttpClient user = OverTls(await EnrolUserAsync());
-        using HttpClient peer = OverTls(Agent.Agent.Parts.Identity.Credentials.Context);
+        using HttpClient peer = OverTls(Agent.Get<PeerIdentity>().Credentials.Context);
         string[] methods =
             [Check, .. Agent.Methods.Where(method => method.Contains(".reflection.", StringComparison.Ordinal))];
 
@@ -256,9 +257,9 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
     {
         using CancellationTokenSource limit = new(s_limit);
         string token = await CertificateDesk
-            .OfAuthority(IdentityArrival.AuthorityOf(Agent.Options.State), TimeProvider.System)
+            .OfAuthority(AuthorityFolder.OfAgent(Agent.Options.State), TimeProvider.System)
             .NewTokenAsync(
-                new TokenOrder(PrincipalKind.User, "ann", s_limit, TimeSpan.FromDays(1), Agent.Agent.Endpoint),
+                new TokenOrder(PrincipalKind.User, "ann", s_limit, TimeSpan.FromDays(1), Agent.Options.Endpoint),
                 limit.Token);
         string home = Path.Combine(Agent.Options.State, "ann");
         await Enrolment.JoinAsync(new EnrolmentOrder(token, "ann", home), TimeProvider.System, limit.Token);

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Swarm.Agent.Broker;
+using Swarm.Agent.Fabric;
+using Swarm.Agent.Identity;
 using Swarm.Agent.Pool;
 using Swarm.Core;
 using Swarm.Core.Membership;
@@ -33,8 +35,8 @@ public sealed class HostileMemberTests
 
         AppendOutcome said = await beta.AppendAsync(
             new PoolEvent.Joining(
-                Digest.Of("new"u8), alpha.Agent.Parts.Key.PublicKey, "nowhere at all",
-                alpha.Agent.Parts.Facts.Capabilities),
+                Digest.Of("new"u8), alpha.Get<AgentKey>().PublicKey, "nowhere at all",
+                alpha.Get<AgentFacts>().Capabilities),
             default);
 
         ulong sequence = Assert.IsType<AppendOutcome.Stored>(said).Sequence;
@@ -100,7 +102,7 @@ public sealed class HostileMemberTests
     {
         MemberKey self = await agent.AskAsync(core => core.Self);
         ActivityOutcome.Succeeded outcome = new(made, RunFigures.None);
-        await agent.Agent.Parts.Pool.AppendAsync(
+        await agent.Get<NatsJobPool>().AppendAsync(
             new PoolEvent.Finished(self, [new RunResult(new ActivityId(campaign, 0), new Attempt(1), outcome)]),
             default);
     }

@@ -7,7 +7,10 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Swarm.Agent;
+using Swarm.Agent.Execution;
 using Swarm.Agent.Fabric;
+using Swarm.Agent.Hosting;
+using Swarm.Agent.Runtime;
 using Swarm.Core;
 using Swarm.IntegrationTests.Broker;
 using Swarm.Model;
@@ -33,13 +36,18 @@ internal sealed class LiveAgent : IAsyncDisposable
     {
         _app = app;
         Options = options;
-        Agent = app.Services.GetRequiredService<SwarmAgent>();
         _channel = new AgentChannel(new Uri($"unix:{options.Socket}"), new AgentChannelOptions());
     }
 
     internal AgentOptions Options { get; }
 
-    internal SwarmAgent Agent { get; }
+    /// <summary>Resolves one of the agent's components.</summary>
+    internal T Get<T>()
+        where T : notnull => _app.Services.GetRequiredService<T>();
+
+    /// <summary>Constructs a component with some of its dependencies replaced.</summary>
+    internal T Create<T>(params object[] replacements) =>
+        ActivatorUtilities.CreateInstance<T>(_app.Services, replacements);
 
     /// <summary>Makes calls over its socket.</summary>
     internal CallInvoker Invoker => _channel.Invoker;
@@ -58,7 +66,7 @@ internal sealed class LiveAgent : IAsyncDisposable
 
     internal AgentId Name => AgentId.Parse(Options.Name);
 
-    internal DiskContentStore Store => Agent.Parts.Store;
+    internal DiskContentStore Store => Get<DiskContentStore>();
 
     internal static async Task<LiveAgent> StartAsync(AgentOptions options)
     {
@@ -69,11 +77,8 @@ internal sealed class LiveAgent : IAsyncDisposable
         builder.Logging.ClearProviders().AddProvider(new LogCollector()).AddFilter("Microsoft", LogLevel.Warning);
         builder.Services.AddSwarmAgent(options);
         builder.WebHost.UseKestrelHttpsConfiguration();
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.ListenFor(options));
         WebApplication app = builder.Build();
         LiveAgent live = new(app, options);
-        await live.Agent.StartAsync(CancellationToken.None);
-        app.MapSwarmAgent();
         await app.StartAsync();
         return live;
     }
@@ -87,7 +92,7 @@ internal sealed class LiveAgent : IAsyncDisposable
 
     /// <summary>What its core believes.</summary>
     internal Task<T> AskAsync<T>(Func<AgentCore, T> question) =>
-        Agent.Parts.Loop.AskAsync((core, _) => question(core), CancellationToken.None).WaitAsync(s_patience);
+        Get<ICoreReader>().QueryAsync((core, _) => question(core), CancellationToken.None).WaitAsync(s_patience);
 
     /// <summary>Puts content over its socket.</summary>
     internal async Task<PutReply> PutAsync(byte[] content)
@@ -168,7 +173,7 @@ internal sealed class LiveAgent : IAsyncDisposable
             async () => (reading = await AskAsync(core => core.Reading.Find(campaign)))?.State.IsFinal() == true,
             s_patience,
             $"the end of {campaign}");
-        await Until.HoldsAsync(() => Agent.Parts.Runner.Open == 0, s_patience, "what it leaves is published");
+        await Until.HoldsAsync(() => Get<ActivityRunner>().Open == 0, s_patience, "what it leaves is published");
         return reading!;
     }
 
@@ -192,10 +197,6 @@ internal sealed class LiveAgent : IAsyncDisposable
 
         _isOver = true;
         _channel.Dispose();
-        await Agent.DisposeAsync();
-        using CancellationTokenSource now = new();
-        await now.CancelAsync();
-        await _app.StopAsync(now.Token);
         await _app.DisposeAsync();
     }
 

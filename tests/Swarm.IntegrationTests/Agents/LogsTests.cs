@@ -1,4 +1,5 @@
 using System.Text;
+using Swarm.Agent.Control;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Swarm.Protocol.V1;
@@ -23,7 +24,7 @@ public sealed class LogsTests
         using CancellationTokenSource limit = new(s_patience);
         LogsRequest request = new() { Campaign = graph.Id.Text, Activity = "say", Follow = true };
 
-        Task<string> following = TextOf(alpha.Agent.Parts.Activities.LogsAsync(request, owner, limit.Token));
+        Task<string> following = TextOf(alpha.Get<ActivityCalls>().LogsAsync(request, owner, limit.Token));
 
         // Its loop answers in order: the one who follows was heard when this is.
         await alpha.AskAsync(_ => true);

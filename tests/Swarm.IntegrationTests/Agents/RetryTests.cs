@@ -1,5 +1,6 @@
 using Swarm.Agent;
 using Swarm.Agent.Control;
+using Swarm.Agent.Pool;
 using Swarm.Agent.Ports;
 using Swarm.Core;
 using Swarm.IntegrationTests.Fabric;
@@ -23,26 +24,14 @@ public sealed class RetryTests
         long end = (await alpha.RunAsync(graph)).LastChange;
         RetryCampaignRequest request = new() { Campaign = graph.Id.Text };
 
-        LatePool pool = new(alpha.Agent.Parts.Pool);
+        LatePool pool = new(alpha.Get<NatsJobPool>());
 
-        RetryCampaignReply reply = await CallsOf(alpha.Agent.Parts, pool).RetryAsync(
+        RetryCampaignReply reply = await alpha.Create<CampaignCalls>(alpha.Create<CampaignDoor>(pool)).RetryAsync(
             request, CampaignOwner.Local, CancellationToken.None);
 
         Assert.Equal(1, reply.Reopened);
         Assert.True(await alpha.AskAsync(core => core.Reading.Find(graph.Id)!.LastChange) > end);
         await pool.Appended;
-    }
-
-    private static CampaignCalls CallsOf(AgentParts agent, IJobPool pool)
-    {
-        ControlParts parts = new(
-            agent.Facts, agent.Loop, pool, agent.Watch, agent.Fabric, agent.Store, agent.Plugins,
-            new ActivityLogs(agent.Fabric.Folders, TimeProvider.System), TimeProvider.System)
-        {
-            Owners = agent.Owners,
-            LogTrust = agent.LogTrust,
-        };
-        return new CampaignCalls(parts, new CampaignDoor(parts, new SecondCopies(parts, agent.Peers)));
     }
 
     /// <summary>A log whose entries are read a while after they were stored.</summary>

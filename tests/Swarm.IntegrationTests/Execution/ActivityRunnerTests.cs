@@ -85,14 +85,13 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         Assert.IsType<ActivityOutcome.Succeeded>(await _site.Start(order));
         ActivityRunner later = new(
             new ExecutionOptions(),
-            new ExecutionTools(
-                _site.Agent,
-                new PluginCatalog([]),
-                null!,
-                TimeProvider.System,
-                Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance),
+            _site.Agent,
+            new PluginCatalog([]),
+            null!,
             _site.Fabric,
-            _site.Mailbox);
+            _site.Mailbox,
+            TimeProvider.System,
+            Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance);
 
         later.Publish(order.Activity, order.Attempt);
         await later.DisposeAsync();

@@ -30,7 +30,13 @@ public sealed class SizeQueryTests : IAsyncLifetime
             new FabricOptions { Root = holder.Root },
             new AgentFacts(holder.Agent, "127.0.0.1:1", new Capabilities([], [], [], Resources.OneCore, 1000)),
             holder.Store,
-            new FabricPorts(_net.Pool, _net, mailbox, TimeProvider.System, NullLogger.Instance));
+            _net.Pool,
+            _net,
+            mailbox,
+            MoverCatalog.None,
+            new ManifestFormat(() => ProtocolVersion.Oldest),
+            TimeProvider.System,
+            NullLogger<DataFabric>.Instance);
         DataNeed query = new(1, null, (DataRef.At)DataRef.Parse(path), 0) { IsSizeOnly = true };
 
         fabric.Look(new MemberKey(AgentId.Parse("beta"), default), query);

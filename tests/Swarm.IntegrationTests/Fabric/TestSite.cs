@@ -50,12 +50,13 @@ internal sealed class TestSite : IAsyncDisposable
             fabric,
             new AgentFacts(Agent, "127.0.0.1:1", capabilities),
             Store,
-            new FabricPorts(net.Pool, net, Mailbox, TimeProvider.System, NullLogger.Instance)
-            {
-                Movers = new MoverCatalog(
-                    [.. net.Movers is { } options ? BuiltInMovers.All(options, movers) : [], .. net.OwnMovers]),
-                Protocol = () => net.Protocol,
-            });
+            net.Pool,
+            net,
+            Mailbox,
+            new MoverCatalog([.. net.Movers is { } options ? BuiltInMovers.All(options, movers) : [], .. net.OwnMovers]),
+            new ManifestFormat(() => net.Protocol),
+            TimeProvider.System,
+            NullLogger<DataFabric>.Instance);
         Directory.CreateDirectory(Folders.Plugins);
         _plugins = new([.. BuiltInPlugins.All(), .. net.Plugins]);
         _plugins.Begin(new PluginSite
@@ -69,13 +70,10 @@ internal sealed class TestSite : IAsyncDisposable
             Time = TimeProvider.System,
         });
         Runner = new ActivityRunner(
-            execution,
-            new ExecutionTools(Agent, _plugins, _processes, net.RunTime, NullLogger.Instance)
-            {
-                Private = [Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), .. net.Private],
-            },
-            Fabric,
-            Mailbox);
+            execution, Agent, _plugins, _processes, Fabric, Mailbox, net.RunTime, NullLogger.Instance)
+        {
+            HiddenPaths = [Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), .. net.Private],
+        };
         _pump = PumpAsync();
     }
 

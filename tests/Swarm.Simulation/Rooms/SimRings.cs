@@ -22,7 +22,7 @@ internal sealed class SimRings
             }
         }
 
-        RingFinding finding = task.Finish();
+        RingFinding finding = RingSolver.Solve(task);
         if (task.Proposal is not null)
         {
             _weighed.Enqueue((task, finding));

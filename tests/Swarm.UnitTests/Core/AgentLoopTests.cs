@@ -5,6 +5,7 @@ using Swarm.Agent;
 using Swarm.Agent.Control;
 using Swarm.Agent.Identity;
 using Swarm.Agent.Ports;
+using Swarm.Agent.Runtime;
 using Swarm.Agent.Telemetry;
 using Swarm.Agent.Wire;
 using Swarm.Core;
@@ -43,13 +44,14 @@ public sealed class AgentLoopTests : IDisposable
         AgentEventObserver observer = new(new CampaignWatch(), telemetry, NullLogger<AgentEventObserver>.Instance);
         using AgentKey key = AgentKey.New();
         VoteSigner signer = new(key, new SignatureBook(), _ => { });
-        await using EffectRunner effects = new(new EffectHands(pool, null!, signer, null!, null!, observer, mailbox));
+        await using EffectRunner effects = new(pool, null!, signer, null!, null!, observer, mailbox);
+        CoreQueryQueue queries = new(mailbox, time);
         await using (AgentLoop loop = new(
-            new DecidingCore(core, recorder), mailbox, effects, time, NullLogger.Instance))
+            new DecidingCore(core, recorder), mailbox, queries, effects, time, NullLogger<AgentLoop>.Instance))
         {
             loop.Start();
             await mailbox.PostAsync(new AgentInput.CaughtUp(), _limit.Token);
-            while (!await loop.AskAsync((asked, _) => asked.Reading.View.Epoch == 1, _limit.Token))
+            while (!await queries.QueryAsync((asked, _) => asked.Reading.View.Epoch == 1, _limit.Token))
             {
                 time.Advance(TimeSpan.FromMilliseconds(100));
             }

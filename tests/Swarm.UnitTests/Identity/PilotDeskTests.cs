@@ -1,6 +1,7 @@
 using Swarm.Agent;
 using Swarm.Agent.Execution;
 using Swarm.Agent.Fabric;
+using Swarm.Agent.Identity;
 using Swarm.Agent.Pilots;
 using Swarm.Model;
 using Xunit;
@@ -22,7 +23,7 @@ public sealed class PilotDeskTests : IDisposable
             State = _swarm.Folder,
             Pilots = new PilotOptions { Max = 4 },
         };
-        Directory.Move(_swarm.Ca, IdentityArrival.AuthorityOf(_swarm.Folder));
+        Directory.Move(_swarm.Ca, AuthorityFolder.OfAgent(_swarm.Folder));
         string folder = Path.Combine(_swarm.Folder, "pilots");
         PilotDesk desk = new(options, folder, "127.0.0.1:7411", _swarm.Time);
         List<string> tokens = [];

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Swarm.Agent;
+using Swarm.Agent.Identity;
 using Swarm.Agent.Pilots;
+using Swarm.Agent.Runtime;
 using Swarm.Core;
 using Swarm.Core.Membership;
 using Swarm.Model;
@@ -24,18 +26,19 @@ public sealed class PilotFleetTests : IDisposable
             State = _swarm.Folder,
             Pilots = new PilotOptions { By = "slurm", Min = 2 },
         };
-        Directory.Move(_swarm.Ca, IdentityArrival.AuthorityOf(_swarm.Folder));
+        Directory.Move(_swarm.Ca, AuthorityFolder.OfAgent(_swarm.Folder));
         string folder = Path.Combine(_swarm.Folder, "pilots");
         FullQueue queue = new();
-        FleetTools tools = new(queue, new NoProgram(), new PilotDesk(options, folder, "127.0.0.1:7411", _swarm.Time))
-        {
-            AskAsync = (_, _) => Task.FromResult(0L),
-            Now = () => new Instant(Environment.TickCount64 * 1000),
-            Expected = new Capabilities(["shell"], [], [], new Resources(1000), 1000),
-            Time = TimeProvider.System,
-            Logger = NullLogger.Instance,
-        };
-        await using PilotFleet fleet = new(options.Pilots, "mark", tools);
+        await using PilotFleet fleet = new(
+            options.Pilots,
+            "mark",
+            queue,
+            new NoProgram(),
+            new PilotDesk(options, folder, "127.0.0.1:7411", _swarm.Time),
+            new Capabilities(["shell"], [], [], new Resources(1000), 1000),
+            new IdleCore(),
+            TimeProvider.System,
+            NullLogger.Instance);
         fleet.Start();
         await queue.Full.Task.WaitAsync(TimeSpan.FromSeconds(30));
         string token = await File.ReadAllTextAsync(Path.Combine(folder, "token"));
@@ -97,5 +100,15 @@ public sealed class PilotFleetTests : IDisposable
             Ended = ids;
             return ValueTask.FromResult(true);
         }
+    }
+
+    private sealed class IdleCore : ICoreReader
+    {
+        public bool IsRunning => true;
+
+        public Instant Now => new(Environment.TickCount64 * 1000);
+
+        public Task<T> QueryAsync<T>(Func<AgentCore, Instant, T> query, CancellationToken cancellationToken) =>
+            Task.FromResult(default(T)!);
     }
 }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Swarm.Agent;
 using Swarm.Agent.Fabric;
+using Swarm.Agent.Hosting;
 using Swarm.Agent.Identity;
 using Swarm.Agent.Peers;
 using Swarm.Core;
@@ -48,24 +49,24 @@ public sealed class TrustTellerTests : IDisposable
         Own = identity.Trust;
         AgentId self = AgentId.Parse("a");
         Capabilities capabilities = new([], [], [], Resources.OneCore, 1000);
-        AgentParts parts = new()
+        LogTrust logTrust = new(NullLogger.Instance, _swarm.Time);
+        SwarmDirectory directory = new()
         {
-            Identity = new PeerIdentity(self, identity, null),
-            Facts = new AgentFacts(self, "a:1", capabilities),
-            LogTrust = new LogTrust(NullLogger.Instance, _swarm.Time),
-            Known = new KnownSwarm(default, [new KnownPeer(new MemberKey(self, new Incarnation(1)), "a:1")]),
+            Current = new KnownSwarm(default, [new KnownPeer(new MemberKey(self, new Incarnation(1)), "a:1")]),
         };
-        parts.LogTrust.Check(
+        logTrust.Check(
             new PoolEvent.Founded(default, SwarmRules.Default, StandInSignatures.KeyOf(self), "a:1", capabilities)
             {
                 Trust = _swarm.Authority.TrustText,
             },
             0);
         return new TrustTeller(
-            parts,
+            new PeerIdentity(self, identity, null),
+            logTrust,
+            directory,
             (entry, _) =>
             {
-                _told.Add(parts.LogTrust.Check(entry, 0));
+                _told.Add(logTrust.Check(entry, 0));
                 return ValueTask.FromResult<AppendOutcome>(new AppendOutcome.Stored((ulong)_told.Count));
             },
             _swarm.Time);

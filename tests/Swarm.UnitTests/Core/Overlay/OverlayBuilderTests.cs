@@ -74,7 +74,7 @@ public sealed class OverlayBuilderTests
     [InlineData(1003, 8)]
     [InlineData(100_000, 8)]
     public void The_rings_grow_with_the_logarithm(int nodes, int rings) =>
-        Assert.Equal(rings, OverlayBuilders.DefaultRings(nodes));
+        Assert.Equal(rings, RingSet.DefaultCount(nodes));
 
     private static string Links(OverlayGraph graph) => string.Join(
         ';', Enumerable.Range(0, graph.Count).Select(node => string.Join(',', graph.LinksOf(node).Order())));

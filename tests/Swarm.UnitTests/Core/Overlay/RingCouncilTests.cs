@@ -49,11 +49,11 @@ public sealed class RingCouncilTests
     {
         MemberKey proposer = _log.Gather(7)[0];
         RingProposal proposal = _log.ProposeRings();
-        RingFinding finding = new RingTask(proposer, proposal.Epoch, 1, new LatencyRows(new int[]?[7]))
+        RingFinding finding = RingSolver.Solve(new RingTask(proposer, proposal.Epoch, 1, new LatencyRows(new int[]?[7]))
         {
             Present = new RingSet(proposal.Rings),
             Proposal = proposal with { Rings = [] },
-        }.Finish();
+        });
 
         Assert.Contains("0 rings", finding.Problem, StringComparison.Ordinal);
         Assert.Equal(0, finding.PresentDiameter);

@@ -37,7 +37,7 @@ internal static class RingedLog
     {
         int nodes = log.Fold.View.Members.Count;
         LatencyMatrix latencies = Matrices.Sites(nodes, 1);
-        RingSet rings = RingMix.Draw(latencies, OverlayBuilders.DefaultRings(nodes), 1, new Rng(seed));
+        RingSet rings = RingMix.Draw(latencies, RingSet.DefaultCount(nodes), 1, new Rng(seed));
         return RingProposal.Of(log.Fold.View.Epoch, rings, latencies, 1);
     }
 

@@ -1,0 +1,259 @@
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Control;
+using Swarm.Agent.Execution;
+using Swarm.Agent.Fabric;
+using Swarm.Agent.Identity;
+using Swarm.Agent.Lab;
+using Swarm.Agent.Peers;
+using Swarm.Agent.Pool;
+using Swarm.Agent.Ports;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Telemetry;
+using Swarm.Agent.Wire;
+using Swarm.Core;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Hosting;
+
+/// <summary>Registers the agent's components. Each is a singleton, constructed when a hosted service first needs it.</summary>
+internal static class AgentComponents
+{
+    internal static void AddTo(IServiceCollection services, AgentOptions options)
+    {
+        AddRuntime(services, options);
+        AddSecurity(services, options);
+        AddNetwork(services, options);
+        AddExecution(services, options);
+        AddCore(services, options);
+        AddControl(services, options);
+    }
+
+    private static void AddRuntime(IServiceCollection services, AgentOptions options) => services
+        .AddMetrics()
+        .AddSingleton(provider => new SwarmTelemetry(provider.Get<IMeterFactory>()))
+        .AddSingleton<AgentMailbox>()
+        .AddSingleton<CoreQueryQueue>()
+        .AddAlias<ICoreReader, CoreQueryQueue>()
+        .AddSingleton<SwarmDirectory>()
+        .AddSingleton(new AgentFolders(options.Fabric.Root));
+
+    private static void AddSecurity(IServiceCollection services, AgentOptions options) => services
+        .AddSingleton(provider => provider.Get<IdentityService>().Identity)
+        .AddSingleton(provider =>
+            AgentKey.LoadOrCreate(Path.Combine(options.State, "agent.key"), provider.Logger<AgentKey>()))
+        .AddSingleton<SignatureBook>()
+        .AddSingleton(provider => new OwnerBook(provider.Credentials(), provider.Logger<OwnerBook>(), provider.Time()))
+        .AddSingleton(provider => new LogTrust(provider.Logger<LogTrust>(), provider.Time()))
+        .AddSingleton(provider =>
+            new VoteSigner(provider.Get<AgentKey>(), provider.Get<SignatureBook>(), provider.Get<PeerGate>().Count));
+
+    private static void AddNetwork(IServiceCollection services, AgentOptions options)
+    {
+        if (options.Lab.Latencies is not null)
+        {
+            services.AddSingleton(provider =>
+                new LabNetwork(options.Lab, options.Name, provider.Logger<LabNetwork>(), provider.Time()));
+        }
+
+        services
+            .AddSingleton(provider => provider.Get<EventLogService>().EventLog)
+            .AddAlias<IJobPool, NatsJobPool>()
+            .AddSingleton(provider => new GrpcPeerTransport(
+                options.Peers,
+                provider.Get<PeerIdentity>(),
+                provider.Get<AgentMailbox>(),
+                provider.Logger<GrpcPeerTransport>(),
+                provider.Time()))
+            .AddAlias<IPeerTransport, GrpcPeerTransport>()
+            .AddAlias<IBlobSource, GrpcPeerTransport>()
+            .AddSingleton(CreatePeerVerifier)
+            .AddSingleton(CreatePeerService);
+    }
+
+    private static void AddExecution(IServiceCollection services, AgentOptions options) => services
+        .AddSingleton(provider => provider.Get<PluginService>().Facts)
+        .AddSingleton(provider => provider.Get<PluginService>().Movers)
+        .AddSingleton(provider => new RunRecords(provider.Get<AgentFolders>()))
+        .AddSingleton(provider => new ProcessRunner(options.Execution, provider.Get<RunRecords>(), provider.Time())
+        {
+            Gpus = GpuPool.OfHost(options.Gpus),
+        })
+        .AddSingleton(_ => new PluginCatalog(OfferedPlugins.Of(options.Plugins)))
+        .AddSingleton(provider => new DiskContentStore(
+            options.Fabric,
+            new LedgerNeeds(options.Id, provider.Get<ICoreReader>(), provider.Time()),
+            provider.Time(),
+            provider.Logger<DiskContentStore>()))
+        .AddSingleton(options.Fabric)
+        .AddSingleton(provider =>
+        {
+            ProtocolRange protocols = provider.Get<PeerIdentity>().Protocols;
+            return new ManifestFormat(() => protocols.Active);
+        })
+        .AddSingleton<DataFabric>()
+        .AddSingleton(provider => CreateRunner(provider, options));
+
+    private static void AddCore(IServiceCollection services, AgentOptions options) => services
+        .AddSingleton(provider => CreateCore(provider, options))
+        .AddSingleton<MembershipObserver>()
+        .AddSingleton(provider => new AgentEventObserver(
+            provider.Get<CampaignWatch>(), provider.Get<SwarmTelemetry>(), provider.Logger<AgentEventObserver>())
+        {
+            RosterChanged = provider.Get<MembershipObserver>().OnMembershipChanged,
+            ActivityChanged = provider.Get<ActivityRunner>().OnChange,
+        })
+        .AddSingleton<EffectRunner>()
+        .AddSingleton<AgentLoop>()
+        .AddSingleton<LogFeed>();
+
+    private static void AddControl(IServiceCollection services, AgentOptions options) => services
+        .AddSingleton<CampaignWatch>()
+        .AddSingleton(provider => CreateProcessState(provider, options))
+        .AddSingleton<ActivityLogs>()
+        .AddSingleton<RemoteLogs>()
+        .AddSingleton<OutputPages>()
+        .AddSingleton<SecondCopies>()
+        .AddSingleton<CampaignDoor>()
+        .AddSingleton<CampaignCalls>()
+        .AddSingleton<ActivityCalls>()
+        .AddSingleton<ActivityListing>()
+        .AddSingleton<DataCalls>()
+        .AddSingleton<AgentCalls>()
+        .AddSingleton<MemberCalls>()
+        .AddSingleton<OverlayCalls>()
+        .AddSingleton(provider => new ReadBarrier(
+            provider.Get<ICoreReader>(),
+            provider.Get<CampaignWatch>(),
+            provider.Time(),
+            provider.Get<NatsJobPool>().EndOfLogAsync))
+        .AddSingleton(provider => new Callers(
+            new CallerCheck(provider.Credentials(), provider.Logger<ControlService>()),
+            provider.Get<OwnerBook>(),
+            provider.Logger<ControlService>()))
+        .AddSingleton<ControlService>();
+
+    private static PeerGate CreatePeerVerifier(IServiceProvider provider)
+    {
+        AgentEventObserver observer = provider.Get<AgentEventObserver>();
+        return new PeerGate(
+            provider.Get<SignatureBook>(),
+            provider.Get<AgentMailbox>().PostOrDrop,
+            (peer, reason, count) =>
+                observer.OnEvent(new AgentEvent.PeerMisbehaved(peer, $"{reason} ({count} so far)")));
+    }
+
+    private static PeerService CreatePeerService(IServiceProvider provider)
+    {
+        EventLogService log = provider.Get<EventLogService>();
+        SwarmDirectory directory = provider.Get<SwarmDirectory>();
+        DataFabric fabric = provider.Get<DataFabric>();
+        PeerServing handlers = new()
+        {
+            Hear = provider.Get<PeerGate>().Hear,
+            Welcome = () => directory.Current is { } known ? log.Welcome(known) : null,
+            AdmitAsync = (caller, token) => log.Broker?.AdmitAsync(caller, token) ?? Task.CompletedTask,
+            OpenBlob = fabric.ServeBlob,
+            OpenSmall = fabric.ServeSmall,
+            KeepBlob = (digest, sizeBytes, token) => fabric.KeepCopyAsync(digest, sizeBytes, token),
+            OpenLogs = provider.Get<ActivityCalls>().Pieces,
+        };
+        return new PeerService(provider.Get<PeerIdentity>(), handlers, provider.Logger<PeerService>(), provider.Time());
+    }
+
+    private static ActivityRunner CreateRunner(IServiceProvider provider, AgentOptions options)
+    {
+        ICoreReader reader = provider.Get<ICoreReader>();
+        return new ActivityRunner(
+            options.Execution,
+            options.Id,
+            provider.Get<PluginCatalog>(),
+            provider.Get<ProcessRunner>(),
+            provider.Get<DataFabric>(),
+            provider.Get<AgentMailbox>(),
+            provider.Time(),
+            provider.Logger<ActivityRunner>())
+        {
+            GetRevocationReason = provider.Get<OwnerBook>().WhyNot,
+            AllocationEnding = options.Shift.For is null ? default : provider.Get<AgentLifetime>().Interrupted,
+            HiddenPaths =
+                [Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), options.State, options.Socket],
+            CheckpointPeers = (order, token) =>
+                reader.QueryAsync((core, now) => CheckpointReplicator.PeersFor(core, now, order), token),
+        };
+    }
+
+    private static DecidingCore CreateCore(IServiceProvider provider, AgentOptions options)
+    {
+        CoreSettings settings = new()
+        {
+            Capabilities = provider.Get<AgentFacts>().Capabilities,
+            PublicKey = provider.Get<AgentKey>().PublicKey,
+            Rules = options.Agreement.Rules,
+            Protocol = options.Agreement.Protocol,
+            DeadAfterMicros = options.Agreement.DeadAfterMicros,
+            Endpoint = options.Endpoint,
+            MayFound = provider.Get<EventLogService>().MayFound,
+            Policy = options.Agreement.Policy,
+            Trust = provider.Credentials().Trust is { Bundle.IsThrowaway: false } trust ? trust.Text : "",
+        };
+        ulong seed = BitConverter.ToUInt64(RandomBytes.New(sizeof(ulong)));
+        InputRecorder? recorder = null;
+        if (options.Record is { } path)
+        {
+            ILogger logger = provider.Logger<InputRecorder>();
+            RecordedProcess process = new(options.Id, AgentCalls.Version, seed, settings);
+            recorder = InputRecorder.Begin(path, process, InputRecorder.MaxBytes, logger);
+            Log.Recording(logger, path);
+        }
+
+        return new DecidingCore(new AgentCore(settings, options.Id, seed), recorder);
+    }
+
+    private static AgentState CreateProcessState(IServiceProvider provider, AgentOptions options)
+    {
+        EventLogService log = provider.Get<EventLogService>();
+        AgentLifetime lifetime = provider.Get<AgentLifetime>();
+        AgentEventObserver observer = provider.Get<AgentEventObserver>();
+        PilotService pilots = provider.Get<PilotService>();
+        PeerGate verifier = provider.Get<PeerGate>();
+        PeerService incoming = provider.Get<PeerService>();
+        GrpcPeerTransport outgoing = provider.Get<GrpcPeerTransport>();
+        return new AgentState
+        {
+            StartedAt = lifetime.StartedAt,
+            Socket = options.Socket,
+            BrokerUrl = log.Place.Broker.Address,
+            OwnsBroker = log.Broker is not null,
+            Durability = log.Place.Broker.Durability.Text,
+            Lab = provider.GetService<LabNetwork>()?.Text ?? "",
+            ClockAhead = log.EventLog.ClockAheadAsync,
+            Mailbox = provider.Get<AgentMailbox>(),
+            PeerMessagesDropped = earlyInCore =>
+            [
+                ("forged", verifier.Forged), ("malformed", incoming.Malformed), ("late", verifier.Late),
+                ("early", verifier.TooEarly + earlyInCore), ("unsent", outgoing.Dropped),
+            ],
+            EntriesIgnored = () => observer.EntriesIgnored,
+            WhyNotStop = token => log.Broker?.WhyNotStopAsync(token) ?? Task.FromResult<string?>(null),
+            StopRequested = lifetime.RequestStop,
+            Pilots = () => pilots.Fleet?.Shown ?? [],
+        };
+    }
+
+    private static IServiceCollection AddAlias<TService, TImplementation>(this IServiceCollection services)
+        where TService : class
+        where TImplementation : class, TService =>
+        services.AddSingleton<TService>(provider => provider.Get<TImplementation>());
+
+    private static T Get<T>(this IServiceProvider provider)
+        where T : notnull => provider.GetRequiredService<T>();
+
+    private static ILogger<T> Logger<T>(this IServiceProvider provider) => provider.Get<ILogger<T>>();
+
+    private static TimeProvider Time(this IServiceProvider provider) => provider.Get<TimeProvider>();
+
+    private static AgentIdentity Credentials(this IServiceProvider provider) =>
+        provider.Get<PeerIdentity>().Credentials;
+}

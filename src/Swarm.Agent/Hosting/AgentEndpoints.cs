@@ -1,0 +1,57 @@
+using System.Net;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Swarm.Agent.Control;
+using Swarm.Agent.Identity;
+using Swarm.Agent.Lab;
+using Swarm.Agent.Peers;
+
+namespace Swarm.Agent.Hosting;
+
+/// <summary>
+/// Configures the web server: a TLS port for peers and remote users, and a Unix socket that only the owner can open.
+/// The server is constructed before the other services start, so their objects are resolved on first use.
+/// </summary>
+internal sealed class AgentEndpoints(
+    AgentOptions options, IServiceProvider provider, TimeProvider time, ILogger<AgentEndpoints> logger)
+    : IConfigureOptions<KestrelServerOptions>, IStartupFilter
+{
+    public void Configure(KestrelServerOptions kestrel)
+    {
+        kestrel.AddServerHeader = false;
+        kestrel.Limits.MaxRequestBodySize = null;
+        kestrel.Limits.MinRequestBodyDataRate = null;
+        kestrel.Limits.MinResponseDataRate = null;
+        kestrel.Limits.Http2.MaxStreamsPerConnection = 1024;
+        kestrel.ConfigureEndpointDefaults(listen => listen.Protocols = HttpProtocols.Http2);
+        kestrel.Listen(IPAddress.Parse(options.Listen), options.Port, listen =>
+        {
+            TlsDoor.Secure(
+                listen,
+                () => provider.GetRequiredService<PeerIdentity>().Credentials,
+                logger,
+                (TlsDoor.Link, WithLabLatency(link => provider.GetRequiredService<PeerService>().LinkAsync(link))),
+                (TlsDoor.Relay, WithLabLatency(link => provider.GetRequiredService<RelayService>().ServeAsync(link))));
+            listen.Use(WithLabLatency);
+        });
+        kestrel.ListenUnixSocket(options.Socket);
+    }
+
+    public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app =>
+    {
+        app.UseRouting().UseEndpoints(endpoints =>
+        {
+            provider.GetRequiredService<ControlService>().Map(endpoints);
+            provider.GetRequiredService<PeerService>().Map(endpoints);
+        });
+        next(app);
+    };
+
+    private ConnectionDelegate WithLabLatency(ConnectionDelegate next) =>
+        options.Lab.Latencies is null ? next : LabDoor.Lengthen(next, provider.GetService<LabNetwork>, time);
+}

@@ -1,0 +1,63 @@
+using Swarm.Agent.Control;
+
+namespace Swarm.Agent.Hosting;
+
+/// <summary>Decides when the agent ends: on a signal, on request, or when a supervised task ends.</summary>
+internal sealed class AgentLifetime(TimeProvider time) : IDisposable
+{
+    private const string InterruptedReason = "interrupted";
+
+    private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource _interrupted = new();
+    private StopWish? _request;
+
+    /// <summary>The timestamp at which the agent began to start.</summary>
+    internal long StartedAt { get; } = time.GetTimestamp();
+
+    /// <summary>Completes with the reason for stopping, or faults with the failure that ends the agent.</summary>
+    internal Task<string> Ended => _ended.Task;
+
+    /// <summary>Canceled when the process receives a termination signal.</summary>
+    internal CancellationToken Interrupted => _interrupted.Token;
+
+    /// <summary>The first request from <c>swarm agent stop</c>, or null.</summary>
+    internal StopWish? Request => Volatile.Read(ref _request);
+
+    /// <inheritdoc/>
+    public void Dispose() => _interrupted.Dispose();
+
+    internal void Interrupt()
+    {
+        _interrupted.Cancel();
+        _ended.TrySetResult(InterruptedReason);
+    }
+
+    internal void RequestStop(StopWish request)
+    {
+        Interlocked.CompareExchange(ref _request, request, null);
+        _ended.TrySetResult("requested by 'swarm agent stop'");
+    }
+
+    /// <summary>Ends the agent when a task that should run forever ends.</summary>
+    internal void Supervise(Task task) => _ = EndAfterAsync(task, () => Task.FromResult(InterruptedReason));
+
+    /// <summary>Stops the agent when the task yields a reason.</summary>
+    internal void StopWhen(Task<string> reason) => _ = EndAfterAsync(reason, () => reason);
+
+    /// <summary>Ends the agent as crashed when the task yields an unexpected exception.</summary>
+    internal void CrashWhen(Task<Exception> failure) =>
+        _ = EndAfterAsync(failure, async () => throw new InvariantViolationException((await failure).ToString()));
+
+    private async Task EndAfterAsync(Task task, Func<Task<string>> getReason)
+    {
+        async Task<string> OutcomeAsync()
+        {
+            await task;
+            return await getReason();
+        }
+
+        Task<string> outcome = OutcomeAsync();
+        await ((Task)outcome).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _ended.TrySetFromTask(outcome);
+    }
+}

@@ -1,0 +1,103 @@
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Hosting.Systemd;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Options;
+using Swarm.Agent.Control;
+using Swarm.Agent.Pilots;
+using Swarm.Agent.Rpc;
+
+namespace Swarm.Agent.Hosting;
+
+/// <summary>Adds an agent to a web host, and runs it.</summary>
+public static class AgentServices
+{
+    private static readonly TimeSpan s_connectionDrain = TimeSpan.FromSeconds(2);
+
+    /// <summary>Adds the agent's components, hosted services and endpoints.</summary>
+    /// <param name="services">The services of a web host that uses Kestrel.</param>
+    /// <param name="options">The configuration, which is validated when the host starts.</param>
+    /// <param name="pilots">Builds the command line of a pilot. Without it the agent starts no pilots.</param>
+    public static IServiceCollection AddSwarmAgent(
+        this IServiceCollection services, AgentOptions options, IPilotProgram? pilots = null)
+    {
+        services.AddSingleton<IValidateOptions<AgentOptions>, AgentOptionsValidator>();
+        services.AddSingleton<IOptionsFactory<AgentOptions>>(provider =>
+            new GivenOptionsFactory(options, provider.GetServices<IValidateOptions<AgentOptions>>()));
+        services.AddOptions<AgentOptions>().ValidateOnStart();
+        services.AddSingleton(provider => provider.GetRequiredService<IOptions<AgentOptions>>().Value);
+        services.AddSingleton(TimeProvider.System);
+        services.AddSingleton<AgentLifetime>();
+        services.TryAddSingleton<ISystemdNotifier, SystemdNotifier>();
+        if (pilots is not null)
+        {
+            services.AddSingleton(pilots);
+        }
+
+        AgentComponents.AddTo(services, options);
+
+        // They start in this order, followed by the web server. They stop in reverse, followed by the web server.
+        services.AddDeferred<IdentityService>();
+        services.AddDeferred<EventLogService>();
+        services.AddDeferred<PluginService>();
+        services.AddDeferred<PilotService>();
+        services.AddDeferred<CoreService>();
+        services.AddDeferred<CertificateService>();
+        services.AddDeferred<RelayService>();
+        services.AddDeferred<DepartureService>();
+        services.AddDeferred<ReadinessService>();
+
+        // The caller reports a failed start with its remedy; the host would add a stack trace.
+        services.Configure<LoggerFilterOptions>(log => log.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None));
+        services.Configure<HostOptions>(host => host.ShutdownTimeout = s_connectionDrain);
+        services.Configure<SocketTransportOptions>(sockets => sockets.CreateBoundListenSocket = OwnerSocket.Bind);
+        services.AddSingleton<IConfigureOptions<KestrelServerOptions>, AgentEndpoints>();
+        services.AddSingleton<IStartupFilter, AgentEndpoints>();
+        services.AddGrpcReflection();
+        AgentHealthCheck.AddTo(services);
+        return services.AddGuardedGrpc();
+    }
+
+    /// <summary>
+    /// Starts the agent, waits until it should end and stops it. After a failure nothing is stopped in order: the
+    /// caller disposes the host, and the other members treat the agent as crashed.
+    /// </summary>
+    /// <exception cref="SwarmException">The agent cannot run as configured; the message names the remedy.</exception>
+    public static async Task RunSwarmAgentAsync(this IHost host, CancellationToken cancellationToken)
+    {
+        AgentLifetime lifetime = host.Services.GetRequiredService<AgentLifetime>();
+        await using CancellationTokenRegistration signal = cancellationToken.Register(lifetime.Interrupt);
+        try
+        {
+            await host.StartAsync(cancellationToken);
+        }
+        catch
+        {
+            // A child broker would otherwise keep running with no agent that knows of it.
+            await host.Services.GetServices<IHostedService>().OfType<DeferredService<EventLogService>>().Single()
+                .StoppingAsync(CancellationToken.None);
+            throw;
+        }
+
+        await lifetime.Ended;
+        await host.StopAsync(CancellationToken.None);
+    }
+
+    /// <summary>The error for a component that is resolved before the service that produces it has started.</summary>
+    internal static InvalidOperationException NotStarted(IHostedService service) =>
+        new($"{service.GetType().Name} has not started; check the order of the hosted services.");
+
+    private static void AddDeferred<TService>(this IServiceCollection services)
+        where TService : class, IHostedService =>
+        services.AddSingleton<TService>().AddHostedService<DeferredService<TService>>();
+
+    private sealed class GivenOptionsFactory(AgentOptions given, IEnumerable<IValidateOptions<AgentOptions>> validators)
+        : OptionsFactory<AgentOptions>([], [], validators)
+    {
+        protected override AgentOptions CreateInstance(string name) => given;
+    }
+}

@@ -1,0 +1,107 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Fabric;
+using Swarm.Agent.Pilots;
+using Swarm.Agent.Ports;
+using Swarm.Agent.Runtime;
+using Swarm.Core;
+
+namespace Swarm.Agent.Hosting;
+
+/// <summary>
+/// Leaves the swarm gracefully: cancels the pilots, gives running activities their grace period and announces the
+/// departure. It also stops an agent whose <c>shift</c> is over.
+/// </summary>
+internal sealed class DepartureService(
+    AgentOptions options,
+    CoreService core,
+    PilotService pilots,
+    ICoreReader reader,
+    AgentMailbox mailbox,
+    DataFabric fabric,
+    DiskContentStore store,
+    IBlobSource peers,
+    AgentLifetime lifetime,
+    TimeProvider time,
+    ILogger<DepartureService> logger) : IHostedService, IAsyncDisposable
+{
+    private static readonly TimeSpan s_leaveTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_evacuationTimeout = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(20);
+
+    private readonly CancellationTokenSource _disposing = new();
+    private Task _shift = Task.CompletedTask;
+
+    public Task StartAsync(CancellationToken cancellationToken)
+    {
+        Task<string> shift = new ShiftWatch(options.Shift, reader, fabric, time).OverAsync(_disposing.Token);
+        lifetime.StopWhen(shift);
+        _shift = shift;
+        return Task.CompletedTask;
+    }
+
+    public async Task StopAsync(CancellationToken cancellationToken)
+    {
+        if (!core.IsRunning)
+        {
+            return;
+        }
+
+        await (pilots.Fleet?.EndAsync() ?? Task.CompletedTask);
+        TimeSpan grace = lifetime.Request?.Grace ?? options.Grace;
+        if (options.Shift.For is { } parent)
+        {
+            await EvacuateAsync(parent, grace);
+        }
+
+        await LeaveAsync(grace);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _disposing.CancelAsync();
+        await _shift.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _disposing.Dispose();
+    }
+
+    // A pilot copies the content that others may still need to its parent before it leaves.
+    private async Task EvacuateAsync(string parent, TimeSpan grace)
+    {
+        using CancellationTokenSource timeout = new(s_evacuationTimeout + grace, time);
+        try
+        {
+            await mailbox.PostAsync(new AgentInput.Operator(OperatorCommand.Drain), timeout.Token);
+            await WaitAsync(state => state.Reading.IsIdle, grace, timeout.Token);
+            await new HandOver(reader, store, peers, logger).RunAsync(parent, timeout.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            // Content that was not copied in time is recomputed where it is needed.
+        }
+    }
+
+    private async Task LeaveAsync(TimeSpan grace)
+    {
+        await mailbox.PostAsync(new AgentInput.Operator(OperatorCommand.Leave), CancellationToken.None);
+        using CancellationTokenSource timeout = new(grace + s_leaveTimeout, time);
+        try
+        {
+            await WaitAsync(state => state.Reading.Running + state.Reading.Queued == 0, grace, timeout.Token);
+            await WaitAsync(state => state.HasLeft, s_leaveTimeout, timeout.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            // The runner ends what still runs, and the other members detect the missing heartbeats.
+        }
+    }
+
+    private async Task WaitAsync(Func<AgentCore, bool> condition, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        long start = time.GetTimestamp();
+        while (time.GetElapsedTime(start) < limit
+            && !await reader.QueryAsync((state, _) => condition(state), cancellationToken))
+        {
+            await Task.Delay(s_pollInterval, time, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Execution;
+using Swarm.Agent.Fabric;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Hosting;
+
+/// <summary>
+/// Ends the programs that an earlier process left running, then loads and probes the plugins and movers. The usable
+/// plugins become part of the capabilities with which the agent joins.
+/// </summary>
+internal sealed class PluginService(
+    AgentOptions options,
+    AgentFolders folders,
+    RunRecords records,
+    ProcessRunner processes,
+    PluginCatalog plugins,
+    TimeProvider time,
+    ILogger<PluginService> logger) : IHostedService
+{
+    private AgentFacts? _facts;
+    private MoverCatalog? _movers;
+
+    internal AgentFacts Facts => _facts ?? throw AgentServices.NotStarted(this);
+
+    internal MoverCatalog Movers => _movers ?? throw AgentServices.NotStarted(this);
+
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        await new LeftoverSweep(folders, records, time, logger).RunAsync(cancellationToken);
+        Directory.CreateDirectory(folders.Plugins);
+        plugins.Begin(new PluginSite
+        {
+            Agent = options.Id,
+            Folder = folders.Plugins,
+            Environment = new RunEnvironment(options.Execution, options.Id).ForTools,
+            Processes = processes,
+            Time = time,
+        });
+        string[] usable =
+        [
+            .. (await plugins.ReportAsync(cancellationToken)).Where(one => one.Value.IsUsable).Select(one => one.Key),
+        ];
+        _facts = new AgentFacts(options.Id, options.Endpoint, options.Offer(usable, time.GetUtcNow()));
+        _movers = new MoverCatalog(await OfferedMovers.OfAsync(
+            options.Movers, new MoverTools(processes, options.Fabric.StallTimeout, time), cancellationToken));
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+}

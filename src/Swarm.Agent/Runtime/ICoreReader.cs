@@ -1,0 +1,16 @@
+using Swarm.Core;
+
+namespace Swarm.Agent.Runtime;
+
+/// <summary>Read access to the core from other threads.</summary>
+internal interface ICoreReader
+{
+    /// <summary>Whether the event loop has started. Queries wait until it has.</summary>
+    bool IsRunning { get; }
+
+    /// <summary>The current time on the core's clock, which starts with the event loop.</summary>
+    Instant Now { get; }
+
+    /// <summary>Runs a query on the event loop between two steps. The query must not change the core.</summary>
+    Task<T> QueryAsync<T>(Func<AgentCore, Instant, T> query, CancellationToken cancellationToken);
+}
