@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Swarm.Cli.Help;
 using Swarm.Cli.Local;
 
 namespace Swarm.Cli;
@@ -10,7 +11,7 @@ internal static class SwarmCommands
     internal static RootCommand Create(CommandBinder binder)
     {
         binder.CompleteAgents();
-        return new RootCommand(
+        RootCommand root = new(
             "Swarm: decentralized science workflows. To begin: 'swarm campaign new NAME', then 'swarm campaign run "
             + "NAME/campaign.cs --local'.")
         {
@@ -72,6 +73,7 @@ internal static class SwarmCommands
                 Ca.ListCommand.Create(binder), Ca.RevokeCommand.Create(binder), Ca.RotateCommand.Create(binder)),
             Completion.CompletionCommand.Create(binder),
         };
+        return HelpWithExamples.AddTo(root);
     }
 
     private static Command Noun(string name, string description, params Command[] verbs)
