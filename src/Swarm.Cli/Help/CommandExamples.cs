@@ -19,7 +19,7 @@ internal static class CommandExamples
         "swarm campaign export last --to run.json",
         "swarm agent start --name hpc --detach",
         "swarm agent start --config /etc/swarm/agent.yaml --join login.example.org:7411",
-        "swarm agent stop hpc --grace 10m",
+        "swarm agent stop hpc --grace 600",
         "swarm agent status hpc",
         "swarm agent list --all",
         "swarm agent drain hpc",
