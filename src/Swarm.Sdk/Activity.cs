@@ -5,8 +5,8 @@ using Swarm.Sdk.Authoring;
 namespace Swarm.Sdk;
 
 /// <summary>
-/// One step of a campaign while it is being written. Every verb answers the activity itself; what is wrong is reported
-/// all at once when the campaign is dispatched.
+/// Builds one step of a campaign. The methods return the activity for chaining. Validation errors are reported together
+/// when the campaign is dispatched.
 /// </summary>
 public sealed class Activity
 {
@@ -19,25 +19,25 @@ public sealed class Activity
         Output = new Output(draft.Name);
     }
 
-    /// <summary>Its name, unique in the campaign.</summary>
+    /// <summary>The activity's name, unique in the campaign.</summary>
     public string Name => _draft.Name;
 
-    /// <summary>What it will leave behind: data and dependency in one word.</summary>
+    /// <summary>The activity's output. An activity that reads it depends on this one.</summary>
     public Output Output { get; }
 
     internal Campaign Campaign { get; }
 
     internal ActivityDraft Draft => _draft;
 
-    /// <summary>Names what it reads; each input lies in its working directory before it starts.</summary>
-    /// <param name="inputs">References as text, or outputs of other activities, which it then waits for.</param>
+    /// <summary>Declares inputs. Each is staged into the working directory before the activity starts.</summary>
+    /// <param name="inputs">Data references, or outputs of other activities, which become dependencies.</param>
     public Activity Reads(params Input[] inputs)
     {
         _draft.Inputs.AddRange(inputs.Select(input => new InputDraft(input)));
         return this;
     }
 
-    /// <summary>Names what it leaves behind; one that is missing at the end is a failure.</summary>
+    /// <summary>Declares outputs. The attempt fails if one is missing when the program exits.</summary>
     /// <param name="outputs">
     /// Files or folders: a path in the output directory, <c>@agentdir/…</c>, or <c>AGENT://…</c>.
     /// </param>
@@ -142,31 +142,33 @@ public sealed class Activity
         return this;
     }
 
-    /// <summary>Sets the directory in which relative outputs lie, by default the working directory.</summary>
+    /// <summary>Sets the base directory of relative outputs, by default the working directory.</summary>
     public Activity LeavesIn(string folder)
     {
         _draft.OutputDirectory = folder;
         return this;
     }
 
-    /// <summary>Waits for activities although no data comes from them.</summary>
+    /// <summary>Adds dependencies on activities without reading their outputs.</summary>
     public Activity After(params Activity[] activities)
     {
         _draft.After.AddRange(activities);
         return this;
     }
 
-    /// <summary>Says what it needs while it runs.</summary>
+    /// <summary>Sets the resource request.</summary>
     /// <param name="cores">Processor cores; fractions are allowed.</param>
-    /// <param name="memory">Memory with its unit, such as <c>"2 GiB"</c> or <c>"500 MB"</c>; null for no wish.</param>
-    /// <param name="gpus">Whole accelerators.</param>
+    /// <param name="memory">
+    /// Memory with its unit, such as <c>"2 GiB"</c> or <c>"500 MB"</c>; null for no request.
+    /// </param>
+    /// <param name="gpus">The number of GPUs.</param>
     public Activity Needs(double cores = 1, string? memory = null, int gpus = 0)
     {
         _draft.Needs = new NeedsDraft(cores, memory, gpus);
         return this;
     }
 
-    /// <summary>Says where it runs.</summary>
+    /// <summary>Restricts where the activity runs.</summary>
     /// <param name="place">The name or an alias of an agent, or <c>tag:NAME</c>.</param>
     public Activity On(string place)
     {
@@ -174,16 +176,16 @@ public sealed class Activity
         return this;
     }
 
-    /// <summary>Tries it again after a failure of its own; what the machines do wrong does not count.</summary>
-    /// <param name="times">How often, 0 to 1000.</param>
+    /// <summary>Retries the activity when it fails. Infrastructure failures do not use up retries.</summary>
+    /// <param name="times">The number of retries, 0 to 1000.</param>
     public Activity Retry(int times)
     {
         _draft.Retries = times;
         return this;
     }
 
-    /// <summary>Retries it after a failure of its own, with raised limits or after a delay.</summary>
-    /// <param name="times">How often, 0 to 1000.</param>
+    /// <summary>Retries the activity when it fails, with raised limits or after a delay.</summary>
+    /// <param name="times">The number of retries, 0 to 1000.</param>
     /// <param name="memoryFactor">Multiplies the memory limit each time it runs out of memory; 1 to 100.</param>
     /// <param name="timeFactor">Multiplies the time limit each time it runs out of time; 1 to 100.</param>
     /// <param name="backoff">The wait before the first retry. It doubles with each further failure.</param>
@@ -201,7 +203,9 @@ public sealed class Activity
         return this;
     }
 
-    /// <summary>Says how long it is expected to run on an agent of speed 1: the longest way is started first.</summary>
+    /// <summary>
+    /// Sets the expected runtime on an agent of speed 1. The scheduler starts the critical path first.
+    /// </summary>
     public Activity Takes(TimeSpan expected)
     {
         _draft.ExpectedTime = expected;
@@ -209,9 +213,9 @@ public sealed class Activity
     }
 
     /// <summary>
-    /// Says that the same command with the same inputs leaves the same outputs. An agent that ran it before then uses
-    /// what it left, unless the campaign is run with <c>--no-reuse</c>. Not for what depends on the time, on chance or
-    /// on files that it does not declare.
+    /// Declares that the same command and inputs give the same outputs. An agent that ran it before reuses the cached
+    /// result, unless the campaign is run with <c>--no-reuse</c>. Do not use it for programs that depend on the time,
+    /// on randomness or on undeclared files.
     /// </summary>
     public Activity Repeatable()
     {
@@ -220,8 +224,7 @@ public sealed class Activity
     }
 
     /// <summary>
-    /// Says that its outputs are only for other activities: they are not shown, and are removed when those have ended
-    /// well.
+    /// Marks the outputs as intermediate: they are not published, and are deleted once their readers have succeeded.
     /// </summary>
     public Activity Intermediate()
     {
@@ -229,14 +232,16 @@ public sealed class Activity
         return this;
     }
 
-    /// <summary>Sets a variable of its program's environment.</summary>
+    /// <summary>Sets an environment variable for the program.</summary>
     public Activity Env(string name, string value)
     {
         _draft.Environment[name] = value;
         return this;
     }
 
-    /// <summary>Has another plugin run the same words: <c>slurm</c> runs what <c>shell</c> does, as a job.</summary>
+    /// <summary>
+    /// Runs the same command with another plugin. For example, <c>slurm</c> runs a <c>shell</c> command as a batch job.
+    /// </summary>
     /// <param name="plugin">The plugin's name, as <c>swarm plugin list</c> shows it.</param>
     public Activity By(string plugin)
     {
@@ -244,20 +249,19 @@ public sealed class Activity
         return this;
     }
 
-    /// <summary>Sets an option of its plugin.</summary>
+    /// <summary>Sets a plugin option.</summary>
     public Activity With(string option, string value)
     {
         _draft.Options[option] = value;
         return this;
     }
 
-    /// <summary>
-    /// Gives a map its elements: one for each value. Said more than once, there is one for each combination.
-    /// </summary>
+    /// <summary>Gives a map one element for each value. Repeated calls produce the Cartesian product.</summary>
     /// <param name="names">
-    /// The name by which the command asks for the value; several with blanks between them for values of several words.
+    /// The placeholder's name in the command; several space-separated names if each value has several space-separated
+    /// fields.
     /// </param>
-    /// <param name="values">The values; numbers are written with a decimal point.</param>
+    /// <param name="values">The values; numbers are formatted in the invariant culture.</param>
     public Activity ForEach<T>(string names, IEnumerable<T> values)
     {
         string[] texts = [.. values.Select(value => string.Create(CultureInfo.InvariantCulture, $"{value}"))];
@@ -294,9 +298,9 @@ public sealed class Activity
         return this;
     }
 
-    /// <summary>Gives a map so many elements, which differ by their <c>{index}</c> alone.</summary>
+    /// <summary>Gives a map this many elements, which differ only in <c>{index}</c>.</summary>
     public Activity ForEach(int count) => With("count", count.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>Its name.</summary>
+    /// <summary>The activity's name.</summary>
     public override string ToString() => Name;
 }

@@ -2,7 +2,7 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk;
 
-/// <summary>One activity of a campaign that was dispatched.</summary>
+/// <summary>One activity of a dispatched campaign.</summary>
 public sealed class ActivityHandle
 {
     private readonly SwarmClient _client;
@@ -15,19 +15,19 @@ public sealed class ActivityHandle
         Name = name;
     }
 
-    /// <summary>Its name.</summary>
+    /// <summary>The activity's name.</summary>
     public string Name { get; }
 
-    /// <summary>What it left behind. Nothing travels before somebody asks for it here.</summary>
+    /// <summary>The activity's output. No data is transferred until it is fetched.</summary>
     public DataHandle Output => new(_client, $"{_campaign}/{Name}");
 
-    /// <summary>Everything that is known of it.</summary>
-    /// <exception cref="SwarmException">No agent answers.</exception>
+    /// <summary>Gets the activity's state, attempts and outputs.</summary>
+    /// <exception cref="SwarmException">No agent is reachable.</exception>
     public Task<ActivityReport> ShowAsync(CancellationToken cancellationToken = default) =>
         _client.ShowActivityAsync(_campaign, Name, cancellationToken);
 
-    /// <summary>Why it is not running, or why it runs where it runs.</summary>
-    /// <exception cref="SwarmException">No agent answers.</exception>
+    /// <summary>Explains why the activity is not running, or why it was placed on its agent.</summary>
+    /// <exception cref="SwarmException">No agent is reachable.</exception>
     public Task<Explanation> ExplainAsync(CancellationToken cancellationToken = default) =>
         _client.ExplainActivityAsync(_campaign, Name, cancellationToken);
 }

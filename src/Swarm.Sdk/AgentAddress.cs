@@ -1,19 +1,19 @@
 namespace Swarm.Sdk;
 
-/// <summary>Where an agent can be reached.</summary>
-/// <param name="Text">As people name it: a name, a socket, or <c>host:port</c>.</param>
+/// <summary>The address of an agent.</summary>
+/// <param name="Text">The address as the user wrote it: a name, a socket path, or <c>host:port</c>.</param>
 /// <param name="Uri"><c>unix:/path</c> or <c>https://host:port</c>.</param>
 public sealed record AgentAddress(string Text, Uri Uri)
 {
     private const int MaxSocketPathBytes = 107;
 
     /// <summary>
-    /// The folder with the user's certificate: it is needed over the network, and over a socket it is shown if it is
-    /// there. Null for none.
+    /// The folder with the user's certificate, or null. The certificate is required over the network and optional over
+    /// a socket.
     /// </summary>
     public string? UserFolder { get; init; }
 
-    /// <summary>The path of its socket; null when it is reached by its port.</summary>
+    /// <summary>The socket's path; null for a network address.</summary>
     public string? Socket => Uri.Scheme == "unix" ? Uri.UnescapeDataString(Uri.AbsolutePath) : null;
 
     /// <summary>The address of a socket.</summary>
@@ -31,6 +31,6 @@ public sealed record AgentAddress(string Text, Uri Uri)
                 + "use a shorter folder.");
     }
 
-    /// <summary>As people name it.</summary>
+    /// <summary>The address as the user wrote it.</summary>
     public override string ToString() => Text;
 }

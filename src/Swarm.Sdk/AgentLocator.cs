@@ -8,13 +8,13 @@ namespace Swarm.Sdk;
 /// <param name="variable">Reads an environment variable.</param>
 public sealed class AgentLocator(Func<string, string?> variable)
 {
-    /// <summary>Names the agents to use: one or several, with commas between.</summary>
+    /// <summary>The environment variable with a comma-separated list of the agents to use.</summary>
     public const string AgentVariable = "SWARM_AGENT";
 
     private const string SocketSuffix = ".sock";
     private const string SocketInState = "agent.sock";
 
-    /// <summary>Finds agents by this process's environment.</summary>
+    /// <summary>A locator that reads this process's environment.</summary>
     public static AgentLocator Default { get; } = new(Environment.GetEnvironmentVariable);
 
     /// <summary>The folder below which agents keep their state: <c>$XDG_STATE_HOME/swarm</c>.</summary>
@@ -24,32 +24,30 @@ public sealed class AgentLocator(Func<string, string?> variable)
     /// <summary>The folder of run-time sockets, <c>$XDG_RUNTIME_DIR/swarm</c>; null when the system has none.</summary>
     public string? RuntimeRoot => Set("XDG_RUNTIME_DIR") is { } folder ? Path.Combine(folder, "swarm") : null;
 
-    /// <summary>
-    /// The folder of what the user is to agents that are reached over the network: <c>$XDG_DATA_HOME/swarm/user</c>.
-    /// </summary>
+    /// <summary>The folder with the user's credentials for remote agents: <c>$XDG_DATA_HOME/swarm/user</c>.</summary>
     public string UserFolder => Path.Combine(DataRoot, "user");
 
-    /// <summary>The folder below which the user keeps what is precious: <c>$XDG_DATA_HOME/swarm</c>.</summary>
+    /// <summary>The folder for the user's persistent data: <c>$XDG_DATA_HOME/swarm</c>.</summary>
     public string DataRoot => Path.Combine(
         Set("XDG_DATA_HOME") ?? Path.Combine(Set("HOME") ?? Path.GetTempPath(), ".local", "share"), "swarm");
 
-    /// <summary>The state folder of an agent, unless it was started with another.</summary>
+    /// <summary>The default state folder of an agent.</summary>
     public string StateFolderOf(string name) => Path.Combine(StateRoot, name);
 
-    /// <summary>Where an agent's socket belongs.</summary>
+    /// <summary>The path of an agent's socket.</summary>
     /// <param name="name">The agent's name.</param>
-    /// <param name="stateFolder">Its state folder.</param>
+    /// <param name="stateFolder">The agent's state folder.</param>
     public string SocketOf(string name, string stateFolder) =>
         RuntimeRoot is { } root ? Path.Combine(root, name + SocketSuffix) : Path.Combine(stateFolder, SocketInState);
 
-    /// <summary>The agents to use.</summary>
+    /// <summary>Resolves the agents to use.</summary>
     /// <param name="wanted">
-    /// What somebody asked for: names, sockets or <c>host:port</c> with commas between. Null for what
-    /// <see cref="AgentVariable"/> says, else the first agent of this machine that lives, by name.
+    /// Comma-separated names, sockets or <c>host:port</c>. Null selects <see cref="AgentVariable"/>, or else the first
+    /// running local agent in name order.
     /// </param>
-    /// <param name="note">Takes a sentence for people, when there was a choice.</param>
+    /// <param name="note">Receives a message for the user if there were several local agents to choose from.</param>
     /// <exception cref="SwarmException">
-    /// There is none (<see cref="ErrorCode.PeerUnreachable"/>), or a text is no address.
+    /// There is no agent (<see cref="ErrorCode.PeerUnreachable"/>), or an address is invalid.
     /// </exception>
     public IReadOnlyList<AgentAddress> Locate(string? wanted, Action<string>? note = null)
     {
@@ -78,7 +76,7 @@ public sealed class AgentLocator(Func<string, string?> variable)
         return [local[0]];
     }
 
-    /// <summary>The agents of this machine whose sockets answer, by name.</summary>
+    /// <summary>The local agents whose sockets accept connections, in name order.</summary>
     public IReadOnlyList<AgentAddress> Local() => [.. Sockets()
         .GroupBy(found => found.Name, StringComparer.Ordinal)
         .Select(same => same.First())
@@ -103,7 +101,7 @@ public sealed class AgentLocator(Func<string, string?> variable)
         return AgentId.TryParse(text, out _)
             ? OfSocket(text, SocketByName(text))
             : throw new SwarmException(
-                ErrorCode.BadReference, $"'{Printable.Of(text)}' is no agent: write its name, the path of its socket, "
+                ErrorCode.BadReference, $"'{Printable.Of(text)}' is not an agent address: give the agent's name, the path of its socket, "
                     + "or host:port.");
     }
 
@@ -137,7 +135,7 @@ public sealed class AgentLocator(Func<string, string?> variable)
         }
     }
 
-    /// <summary>A socket file outlives its agent; only somebody who accepts is there.</summary>
+    /// <summary>Whether the socket accepts connections. Its file can outlive the agent.</summary>
     internal static bool Answers(string path)
     {
         try

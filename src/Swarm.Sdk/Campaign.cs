@@ -5,28 +5,31 @@ using Swarm.Sdk.Authoring;
 namespace Swarm.Sdk;
 
 /// <summary>
-/// A campaign while it is being written: activities, what they read and write, and so what depends on what. A campaign
-/// is a C# program; the compiler is its schema, and everything else that is wrong is reported together before anything
-/// is sent.
+/// Builds a campaign: a DAG of activities whose dependencies follow from what they read and write. A campaign is a C#
+/// program, so the compiler checks its structure. All other problems are reported together before anything is sent.
 /// </summary>
 public sealed class Campaign
 {
-    /// <summary>The option by which a shell gets the line whole.</summary>
+    /// <summary>The plugin option that passes the whole command line to a shell.</summary>
     internal const string ShellOption = "shell";
 
-    /// <summary>What <see cref="Bash"/> puts before a script, on its first line so that line numbers stay.</summary>
+    /// <summary>
+    /// The prefix that <see cref="Bash"/> adds to a script. It has no line break, to preserve line numbers.
+    /// </summary>
     internal const string StrictMode = "set -euo pipefail; ";
 
     private readonly List<Activity> _activities = [];
     private string? _resumes;
 
-    /// <summary>Begins a campaign.</summary>
-    /// <param name="name">What people call it.</param>
+    /// <summary>Creates a campaign.</summary>
+    /// <param name="name">The campaign's name.</param>
     /// <param name="id">
-    /// Fixes its id, 1 to 64 of a–z, 0–9, '-' and '_': dispatching the same campaign under the same id twice is one
-    /// run. Null for a new id each time it is dispatched.
+    /// A fixed id of 1 to 64 characters from a–z, 0–9, '-' and '_', which makes dispatch idempotent. Null generates a
+    /// new id for each dispatch.
     /// </param>
-    /// <param name="file">The file it is written in, filled in by the compiler; relative inputs lie beside it.</param>
+    /// <param name="file">
+    /// The source file, supplied by the compiler. Relative inputs are resolved against its folder.
+    /// </param>
     public Campaign(string name, string? id = null, [CallerFilePath] string file = "")
     {
         Name = name;
@@ -35,13 +38,13 @@ public sealed class Campaign
         UncaughtRefusals.Watch();
     }
 
-    /// <summary>What people call it.</summary>
+    /// <summary>The campaign's name.</summary>
     public string Name { get; }
 
-    /// <summary>Its fixed id, or null.</summary>
+    /// <summary>The fixed id, or null.</summary>
     public string? Id { get; }
 
-    /// <summary>Its activities, in the order in which they were added.</summary>
+    /// <summary>The activities, in the order in which they were added.</summary>
     public IReadOnlyList<Activity> Activities => _activities;
 
     /// <summary>
@@ -79,16 +82,16 @@ public sealed class Campaign
         // A campaign file that was saved on Windows has CRLF in its multi-line strings.
         Shell(name, StrictMode + script.Replace("\r\n", "\n", StringComparison.Ordinal), program, "/bin/bash");
 
-    /// <summary>Adds an activity that runs a program by a command line.</summary>
+    /// <summary>Adds an activity that runs a command line.</summary>
     /// <param name="name">Its name, unique in the campaign.</param>
     /// <param name="line">
-    /// The command line, split by the quoting rules of POSIX. No shell sees it, unless <paramref name="shell"/> names
+    /// The command line, split by POSIX quoting rules. No shell interprets it unless <paramref name="shell"/> names
     /// one.
     /// </param>
     /// <param name="script">A program or script that is fetched into the working directory under its base name.</param>
     /// <param name="shell">
-    /// An interpreter that gets the line whole; null for none. A shell ignores a failure unless it is that of the last
-    /// command, so prefer <see cref="Bash"/>.
+    /// An interpreter that receives the whole line; null for none. A shell ignores a failure unless it is that of the
+    /// last command, so prefer <see cref="Bash"/>.
     /// </param>
     public Activity Shell(string name, string line, Input? script = null, string? shell = null)
     {
@@ -99,36 +102,36 @@ public sealed class Campaign
     }
 
     /// <summary>
-    /// Adds an activity that runs a Python script. Which Python, is said by <see cref="Activity.With"/>:
-    /// <c>"venv"</c>, <c>"conda"</c>, <c>"module"</c>, and <c>"requires"</c> for the packages it needs.
+    /// Adds an activity that runs a Python script. Select the environment with <see cref="Activity.With"/>:
+    /// <c>"venv"</c>, <c>"conda"</c>, <c>"module"</c>, and <c>"requires"</c> for required packages.
     /// </summary>
     /// <param name="name">Its name, unique in the campaign.</param>
     /// <param name="script">The script, fetched into the working directory.</param>
-    /// <param name="arguments">Its arguments, as they are.</param>
+    /// <param name="arguments">The script's arguments, passed unchanged.</param>
     public Activity Python(string name, Input script, params string[] arguments) =>
         Add(new ActivityDraft(name, "python") { Arguments = [TextOf(script), .. arguments] }, script);
 
     /// <summary>
-    /// Adds an activity that is a workflow of its own. <c>dask</c> runs a Python script with a cluster of as many
-    /// workers as it needs cores: a <c>Client()</c> without arguments finds it.
+    /// Adds an activity that runs a nested workflow. <c>dask</c> runs a Python script against a cluster with one worker
+    /// per requested core; <c>Client()</c> without arguments connects to it.
     /// </summary>
     /// <param name="name">Its name, unique in the campaign.</param>
     /// <param name="engine">
     /// The plugin that runs it: <c>dask</c>, <c>parsl</c>, <c>snakemake</c>, <c>cwltool</c> or a site's own.
     /// </param>
     /// <param name="file">The script or workflow, fetched into the working directory.</param>
-    /// <param name="arguments">Its arguments, as they are.</param>
+    /// <param name="arguments">The workflow's arguments, passed unchanged.</param>
     public Activity Workflow(string name, string engine, Input file, params string[] arguments) =>
         Add(new ActivityDraft(name, engine) { Arguments = [TextOf(file), .. arguments] }, file);
 
     /// <summary>
-    /// Adds an activity that calls a static C# method in a process of its own. What it returns is in
-    /// <c>result.json</c>, which it may write like any output.
+    /// Adds an activity that calls a static C# method in a separate process. The return value is written to
+    /// <c>result.json</c>, which can be declared as an output.
     /// </summary>
     /// <param name="name">Its name, unique in the campaign.</param>
     /// <param name="program">The folder of a published program, named like the program.</param>
     /// <param name="method">The method with its namespace and type, such as <c>Beam.Scores.Of</c>.</param>
-    /// <param name="arguments">One for each parameter: texts, numbers and truths.</param>
+    /// <param name="arguments">One string, number or Boolean for each parameter.</param>
     public Activity Function(string name, Input program, string method, params object[] arguments)
     {
         string folder = program.Name ?? (Read(program) is { } reference ? ActivityInput.Of(reference).Name : "");
@@ -141,54 +144,53 @@ public sealed class Campaign
     }
 
     /// <summary>
-    /// Adds an activity that runs one command for each element that <c>ForEach</c> gives it, as many at
-    /// a time as it needs cores.
+    /// Adds an activity that runs a command for each element given by <c>ForEach</c>, one at a time per requested core.
     /// </summary>
     /// <param name="name">Its name, unique in the campaign.</param>
     /// <param name="line">
-    /// The command line, split by the quoting rules of POSIX, with <c>{name}</c> for values and <c>{index}</c>.
+    /// The command line, split by POSIX quoting rules, with the placeholders <c>{name}</c> and <c>{index}</c>.
     /// </param>
     /// <param name="script">A program or script that is fetched into the working directory under its base name.</param>
     /// <param name="engine">
-    /// The plugin that runs it: <c>map</c> itself, <c>dask</c>, <c>parsl</c>, or another that takes maps.
+    /// The plugin that runs it: <c>map</c>, <c>dask</c>, <c>parsl</c>, or another that supports maps.
     /// </param>
     public Activity Map(string name, string line, Input? script = null, string engine = "map") =>
         Add(new ActivityDraft(name, engine) { Line = line }, script);
 
-    /// <summary>Adds an activity that runs a program with its arguments as they are.</summary>
+    /// <summary>Adds an activity that runs a program with the given arguments, unchanged.</summary>
     /// <param name="name">Its name, unique in the campaign.</param>
     /// <param name="argv">The program and its arguments.</param>
     public Activity Run(string name, params string[] argv) =>
         Add(new ActivityDraft(name, "shell") { Arguments = argv });
 
-    /// <summary>Adds an activity that puts data in a place.</summary>
+    /// <summary>Adds an activity that copies data to a destination.</summary>
     /// <param name="name">Its name, unique in the campaign.</param>
-    /// <param name="from">What is put there.</param>
-    /// <param name="to">Where: <c>AGENT://path</c>, or <c>@agentdir/path</c>.</param>
+    /// <param name="from">The source.</param>
+    /// <param name="to">The destination: <c>AGENT://path</c> or <c>@agentdir/path</c>.</param>
     public Activity Transfer(string name, Input from, string to) =>
         Add(new ActivityDraft(name, "transfer")).Reads(from).Writes(to);
 
-    /// <summary>Adds an activity that does nothing: to order others, to measure, to test.</summary>
+    /// <summary>Adds an activity that does nothing, for ordering, benchmarks and tests.</summary>
     /// <param name="name">Its name, unique in the campaign.</param>
     public Activity Noop(string name) => Add(new ActivityDraft(name, "noop"));
 
-    /// <summary>Adds an activity for any plugin, its options by <see cref="Activity.With"/>.</summary>
+    /// <summary>Adds an activity for any plugin. Set its options with <see cref="Activity.With"/>.</summary>
     /// <param name="name">Its name, unique in the campaign.</param>
     /// <param name="plugin">The plugin's name, as <c>swarm plugin list</c> shows it.</param>
-    /// <param name="arguments">What the plugin takes in order.</param>
+    /// <param name="arguments">The plugin's positional arguments.</param>
     public Activity Plugin(string name, string plugin, params string[] arguments) =>
         Add(new ActivityDraft(name, plugin) { Arguments = arguments });
 
     /// <summary>
-    /// Sends the campaign and returns once it is durable. The agent is the one that <c>SWARM_AGENT</c> names, else the
-    /// first local one.
+    /// Submits the campaign and returns once it is durable. It uses the agent in <c>SWARM_AGENT</c>, or else the first
+    /// local agent.
     /// </summary>
-    /// <param name="cancellationToken">Gives up waiting for the answer; ask again under the same id.</param>
+    /// <param name="cancellationToken">Stops waiting for the response; it is safe to retry with the same id.</param>
     /// <exception cref="CampaignInvalidException">
-    /// Something is wrong; all problems are listed, nothing was sent.
+    /// The campaign is invalid; all problems are listed and nothing was sent.
     /// </exception>
     /// <exception cref="SwarmException">
-    /// No agent answers, or the agent refused; the message names the remedy.
+    /// No agent is reachable, or the agent refused; the message names the remedy.
     /// </exception>
     public async Task<CampaignRun> DispatchAsync(CancellationToken cancellationToken = default)
     {
@@ -211,14 +213,14 @@ public sealed class Campaign
         return new CampaignRun(client, frozen.Graph.Id, ownsClient: true) { Warnings = warnings };
     }
 
-    /// <summary>Sends the campaign by a client of the caller's and returns once it is durable.</summary>
-    /// <param name="client">The client; it must live as long as the run is watched.</param>
-    /// <param name="cancellationToken">Gives up waiting for the answer; ask again under the same id.</param>
+    /// <summary>Submits the campaign through the given client and returns once it is durable.</summary>
+    /// <param name="client">The client; keep it open while the run is watched.</param>
+    /// <param name="cancellationToken">Stops waiting for the response; it is safe to retry with the same id.</param>
     /// <exception cref="CampaignInvalidException">
-    /// Something is wrong; all problems are listed, nothing was sent.
+    /// The campaign is invalid; all problems are listed and nothing was sent.
     /// </exception>
     /// <exception cref="SwarmException">
-    /// No agent answers, or the agent refused; the message names the remedy.
+    /// No agent is reachable, or the agent refused; the message names the remedy.
     /// </exception>
     public async Task<CampaignRun> DispatchAsync(SwarmClient client, CancellationToken cancellationToken = default)
     {
@@ -246,10 +248,10 @@ public sealed class Campaign
         return warnings;
     }
 
-    // Agents replace the text of a reference as they write it: without the './' that its author may have written.
+    // Agents substitute a reference by its canonical text, which has no leading './'.
     private static string TextOf(Input input) => Read(input)?.ToString() ?? input.Reference;
 
-    // What is wrong with a reference is said with everything else, when the campaign is frozen.
+    // An invalid reference is reported with the other problems when the campaign is frozen.
     internal static DataRef? Read(Input input)
     {
         try

@@ -1,18 +1,18 @@
 namespace Swarm.Sdk;
 
-/// <summary>One change of a campaign, or of one of its activities.</summary>
+/// <summary>A state change of a campaign or of one of its activities.</summary>
 /// <param name="Number">
-/// Its place among the campaign's changes, from 1, without gaps, the same from every agent. Give the last one you saw
-/// to <see cref="CampaignRun.Events"/> to go on from there.
+/// The event's sequence number in the campaign: from 1, without gaps, and the same on every agent. Pass the last one
+/// seen to <see cref="CampaignRun.Events"/> to resume.
 /// </param>
-/// <param name="Time">When, by the broker's clock.</param>
+/// <param name="Time">The broker's timestamp.</param>
 /// <param name="Activity">The activity's name; null for the campaign as a whole.</param>
-/// <param name="State">Where it stands now.</param>
-/// <param name="Attempt">The attempt, from 1; 0 when there was none.</param>
+/// <param name="State">The new state.</param>
+/// <param name="Attempt">The attempt, from 1; 0 if there was none.</param>
 /// <param name="Agent">The agent concerned; empty for none.</param>
-/// <param name="Code">Why, when something failed.</param>
-/// <param name="Message">The same in words.</param>
-/// <param name="Cost">What the attempt cost, when it ended.</param>
+/// <param name="Code">The error code of a failure.</param>
+/// <param name="Message">The error message of a failure.</param>
+/// <param name="Cost">The resource usage of a finished attempt.</param>
 public sealed record CampaignEvent(
     long Number, DateTimeOffset Time, string? Activity, ActivityState State, int Attempt, string Agent,
     ErrorCode Code, string Message, RunFigures Cost)
@@ -20,12 +20,12 @@ public sealed record CampaignEvent(
     /// <summary>Whether this is the end of the campaign.</summary>
     public bool IsCampaignEnd => Activity is null && State.IsFinal();
 
-    /// <summary>One line for people.</summary>
+    /// <summary>A one-line description.</summary>
     public override string ToString()
     {
         string who = Activity is null ? "campaign" : Printable.Of(Activity);
-        // An attempt that an agent could not make puts the activity back to where it began.
-        string what = State == ActivityState.Created && Agent.Length > 0 ? $"handed back by {Agent}"
+        // An attempt that its agent released returns the activity to Created.
+        string what = State == ActivityState.Created && Agent.Length > 0 ? $"released by {Agent}"
             : Agent.Length > 0 ? $"{State} on {Agent}"
             : $"{State}";
         string which = Attempt > 1 ? $" (attempt {Attempt})" : "";

@@ -4,7 +4,7 @@ using Swarm.Sdk.Views;
 namespace Swarm.Sdk;
 
 /// <summary>
-/// A campaign that was dispatched. It goes on whether or not anybody watches; disposing only ends the watching.
+/// A dispatched campaign. It keeps running when no client is connected; disposing only stops watching it.
 /// </summary>
 public sealed class CampaignRun : IDisposable
 {
@@ -24,13 +24,11 @@ public sealed class CampaignRun : IDisposable
     /// <summary>The campaign's id.</summary>
     public string Id { get; }
 
-    /// <summary>
-    /// Sentences that a person should read, such as that a large file lies on one agent only; mostly none.
-    /// </summary>
+    /// <summary>Warnings for the user, such as that a large file has only one replica. Usually empty.</summary>
     public IReadOnlyList<string> Warnings { get; internal init; } = [];
 
     /// <summary>
-    /// How it ends. Watching for the end begins when this is first asked for, and goes on over lost connections.
+    /// Completes when the campaign ends. Watching starts on first access and survives lost connections.
     /// </summary>
     public Task<CampaignResult> Completion
     {
@@ -43,19 +41,19 @@ public sealed class CampaignRun : IDisposable
         }
     }
 
-    /// <summary>What one of its activities is doing and leaves behind.</summary>
+    /// <summary>Gets the handle of an activity.</summary>
     public ActivityHandle this[Activity activity] => new(_client, Id, activity.Name);
 
-    /// <summary>What one of its activities, by name, is doing and leaves behind.</summary>
+    /// <summary>Gets the handle of an activity by name.</summary>
     public ActivityHandle this[string activity] => new(_client, Id, activity);
 
     /// <summary>
-    /// Its changes in order, first those that were and then as they come, until it ends. A lost connection is made
-    /// again, with another agent if <c>SWARM_AGENT</c> names several, and nothing is missed or told twice.
+    /// Streams past and then live events, in order, until the campaign ends. After a lost connection it reconnects, to
+    /// another agent if <c>SWARM_AGENT</c> lists several, without losing or repeating events.
     /// </summary>
-    /// <param name="after">Changes with a higher number than this; 0 for all.</param>
-    /// <param name="cancellationToken">Ends the watching.</param>
-    /// <exception cref="SwarmException">Nobody has answered for two minutes, or the campaign is unknown.</exception>
+    /// <param name="after">Only events with a higher number are returned; 0 for all.</param>
+    /// <param name="cancellationToken">Stops watching.</param>
+    /// <exception cref="SwarmException">No agent has responded for two minutes, or the campaign is unknown.</exception>
     public async IAsyncEnumerable<CampaignEvent> Events(
         long after = 0, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
@@ -69,16 +67,16 @@ public sealed class CampaignRun : IDisposable
         }
     }
 
-    /// <summary>Ends whatever of it is not final. Doing it twice is doing it once.</summary>
-    /// <param name="reason">Why; it is kept with the campaign.</param>
-    /// <param name="cancellationToken">Gives up waiting for the answer.</param>
-    /// <returns>False when it was final already.</returns>
-    /// <exception cref="SwarmException">No agent answers.</exception>
+    /// <summary>Cancels all unfinished activities. The call is idempotent.</summary>
+    /// <param name="reason">The reason, stored with the campaign.</param>
+    /// <param name="cancellationToken">Stops waiting for the response.</param>
+    /// <returns>False if the campaign had already ended.</returns>
+    /// <exception cref="SwarmException">No agent is reachable.</exception>
     public Task<bool> CancelAsync(string reason = "", CancellationToken cancellationToken = default) =>
         _client.CancelCampaignAsync(Id, reason, cancellationToken);
 
-    /// <summary>Where it stands, with its activities.</summary>
-    /// <exception cref="SwarmException">No agent answers.</exception>
+    /// <summary>Gets the state of the campaign and its activities.</summary>
+    /// <exception cref="SwarmException">No agent is reachable.</exception>
     public Task<CampaignReport> ShowAsync(CancellationToken cancellationToken = default) =>
         _client.ShowCampaignAsync(Id, cancellationToken: cancellationToken);
 
@@ -86,7 +84,7 @@ public sealed class CampaignRun : IDisposable
     public Task<IReadOnlyList<string>> SaveResultsAsync(string folder, CancellationToken cancellationToken = default) =>
         _client.SaveResultsAsync(Id, folder, OutputScope.Final, cancellationToken);
 
-    /// <summary>Ends the watching, not the campaign.</summary>
+    /// <summary>Stops watching. The campaign keeps running.</summary>
     public void Dispose()
     {
         if (_ownsClient)
@@ -97,7 +95,7 @@ public sealed class CampaignRun : IDisposable
 
     private async Task<CampaignResult> CompleteAsync(CancellationToken cancellationToken)
     {
-        // One that was retried has old ends among its changes: the last one is where they stop.
+        // A retried campaign has earlier end events, so read until the stream ends.
         await foreach (CampaignEvent _ in Events(Volatile.Read(ref _lastSeen), cancellationToken)
             .ConfigureAwait(false))
         {

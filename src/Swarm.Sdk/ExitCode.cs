@@ -1,42 +1,42 @@
 namespace Swarm.Sdk;
 
-/// <summary>The exit codes of <c>swarm</c> and of campaign programs, and which failure ends with which.</summary>
+/// <summary>The exit codes of <c>swarm</c> and of campaign programs, and their mapping from errors.</summary>
 public static class ExitCode
 {
-    /// <summary>It is done.</summary>
+    /// <summary>Success.</summary>
     public const int Done = 0;
 
-    /// <summary>What was asked for failed.</summary>
+    /// <summary>The requested operation failed.</summary>
     public const int Failed = 1;
 
-    /// <summary>The command line or the campaign is wrong.</summary>
+    /// <summary>The command line or the campaign is invalid.</summary>
     public const int Usage = 2;
 
     /// <summary>No agent can be reached.</summary>
     public const int Unreachable = 3;
 
-    /// <summary>It was not found, or nobody can run it.</summary>
+    /// <summary>The target was not found, or no agent can run it.</summary>
     public const int NotFound = 4;
 
-    /// <summary>It was canceled.</summary>
+    /// <summary>The operation was canceled.</summary>
     public const int Canceled = 5;
 
     /// <summary>A deadline passed.</summary>
     public const int DeadlinePassed = 6;
 
-    /// <summary>A bug of ours.</summary>
+    /// <summary>An internal error in Swarm.</summary>
     public const int Bug = 70;
 
     /// <summary>An input or output error that could lose data.</summary>
     public const int DataAtRisk = 74;
 
-    /// <summary>This user may not do that.</summary>
+    /// <summary>Permission denied.</summary>
     public const int NotAllowed = 77;
 
-    /// <summary>This host cannot run it as configured.</summary>
+    /// <summary>The host cannot run Swarm as configured.</summary>
     public const int HostUnfit = 78;
 
-    /// <summary>Somebody interrupted it.</summary>
+    /// <summary>The command was interrupted.</summary>
     public const int Interrupted = 130;
 
     /// <summary>The exit code of a failure.</summary>

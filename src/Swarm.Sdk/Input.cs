@@ -1,33 +1,33 @@
 namespace Swarm.Sdk;
 
 /// <summary>
-/// Something an activity reads: a reference as text (<c>"data/a.txt"</c>, <c>"B://x"</c>, <c>"rsync://host/x"</c>) or
-/// another activity's <see cref="Output"/>. Both convert to it by themselves.
+/// An activity's input: a data reference (<c>"data/a.txt"</c>, <c>"B://x"</c>, <c>"rsync://host/x"</c>) or another
+/// activity's <see cref="Output"/>. Both convert implicitly.
 /// </summary>
-/// <param name="Reference">The reference as text; it is read when the campaign is dispatched.</param>
-/// <param name="Name">Its path below the working directory; null for its usual name.</param>
+/// <param name="Reference">The reference, which is parsed when the campaign is dispatched.</param>
+/// <param name="Name">The path below the working directory; null for the default name.</param>
 public readonly record struct Input(string Reference, string? Name = null)
 {
     /// <summary>Whether the activity only reads it; see <see cref="ReadOnly"/>.</summary>
     public bool IsReadOnly { get; init; }
 
-    /// <summary>The same, marked as never modified: it is shared instead of copied where that is safe.</summary>
+    /// <summary>Marks the input as never modified, so it is shared instead of copied where that is safe.</summary>
     public Input ReadOnly() => this with { IsReadOnly = true };
 
-    /// <summary>The same under another name.</summary>
+    /// <summary>Stages the input under another name.</summary>
     /// <param name="name">A path below the working directory of the activity that reads it.</param>
     public Input As(string name) => this with { Name = name };
 
-    /// <summary>Takes a reference as text.</summary>
+    /// <summary>Creates an input from a data reference.</summary>
     public static Input FromString(string reference) => new(reference);
 
-    /// <summary>Takes what another activity leaves behind.</summary>
+    /// <summary>Creates an input from another activity's output.</summary>
     public static Input FromOutput(Output output) => new(output.ToString());
 
-    /// <summary>Takes a reference as text.</summary>
+    /// <summary>Creates an input from a data reference.</summary>
     public static implicit operator Input(string reference) => FromString(reference);
 
-    /// <summary>Takes what another activity leaves behind.</summary>
+    /// <summary>Creates an input from another activity's output.</summary>
     public static implicit operator Input(Output output) => FromOutput(output);
 
     /// <summary>The reference.</summary>

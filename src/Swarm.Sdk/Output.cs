@@ -1,8 +1,8 @@
 namespace Swarm.Sdk;
 
 /// <summary>
-/// What an activity will leave behind, before it has run: data and dependency in one word. In a command line its text
-/// stands for the place where the data will lie.
+/// The future output of an activity. Reading it creates a dependency. Interpolated into a command line, it becomes the
+/// path of the staged data.
 /// </summary>
 public sealed class Output
 {
@@ -10,15 +10,15 @@ public sealed class Output
 
     internal Output(string activity, string path = "") => _reference = new DataRef.Output(activity, path);
 
-    /// <summary>One file or folder of it.</summary>
-    /// <param name="path">Its path: the base name of a declared output, and what lies below it.</param>
+    /// <summary>Selects one file or folder.</summary>
+    /// <param name="path">The base name of a declared output, optionally followed by a path below it.</param>
     public Output this[string path] => new(_reference.Activity, RefPath.Join(_reference.Path, path));
 
-    /// <summary>The same under another name where it is read.</summary>
+    /// <summary>Stages the output under another name.</summary>
     /// <param name="name">A path below the working directory of the activity that reads it.</param>
     public Input As(string name) => new(ToString(), name);
 
-    /// <summary>The same, shared instead of copied: see <see cref="Input.ReadOnly"/>.</summary>
+    /// <summary>Shares the output instead of copying it; see <see cref="Input.ReadOnly"/>.</summary>
     public Input ReadOnly() => Input.FromOutput(this).ReadOnly();
 
     /// <summary>

@@ -3,8 +3,8 @@ using System.Text;
 namespace Swarm.Sdk;
 
 /// <summary>
-/// Splits a command line into its words by the quoting rules of POSIX (Shell Command Language, 2.2), and quotes a word
-/// back. Nothing is expanded: what only a shell could do is refused instead of being passed on as a plain character.
+/// Splits a command line into words by POSIX quoting rules (Shell Command Language, 2.2), and quotes words. Nothing is
+/// expanded: syntax that needs a shell is rejected instead of being passed on literally.
 /// </summary>
 public static class ShellWords
 {
@@ -13,11 +13,8 @@ public static class ShellWords
     private const string EscapableInDouble = "$`\"\\\n";
     private const string NeedNoQuotes = "%+,-./:=@_";
 
-    /// <summary>Splits a line.</summary>
-    /// <param name="line">The command line; no shell sees it.</param>
-    /// <exception cref="FormatException">
-    /// It needs a shell, or a quote is not closed; the message says which.
-    /// </exception>
+    /// <summary>Splits a command line into words.</summary>
+    /// <exception cref="FormatException">The line needs a shell, or a quote is not closed.</exception>
     public static IReadOnlyList<string> Split(string line)
     {
         List<string> words = [];
@@ -92,7 +89,7 @@ public static class ShellWords
             throw new FormatException("the line ends with a backslash");
         }
 
-        // A backslash and a newline together are nothing at all: the line goes on.
+        // A backslash followed by a newline is a line continuation.
         char escaped = line[at++];
         if (escaped != '\n')
         {
@@ -169,6 +166,6 @@ public static class ShellWords
     {
         string shown = c == '\n' ? "\\n" : c.ToString();
         return new FormatException(
-            $"'{shown}' is a matter for a shell: quote it, or use campaign.Bash(name, script)");
+            $"'{shown}' needs a shell: quote it, or use campaign.Bash(name, script)");
     }
 }

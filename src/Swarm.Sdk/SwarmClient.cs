@@ -13,11 +13,11 @@ using PluginEntry = Swarm.Sdk.Views.PluginEntry;
 namespace Swarm.Sdk;
 
 /// <summary>
-/// Asks an agent of the swarm; every agent answers alike, for all of them read the same log. Safe for several threads.
+/// A thread-safe client for a swarm's control API. Any agent can serve it, because all agents read the same log.
 /// </summary>
 /// <remarks>
-/// Every method throws <see cref="SwarmException"/> when no agent answers or the agent refuses, with the code it gave
-/// and a sentence that names the remedy.
+/// Every method throws <see cref="SwarmException"/> if no agent is reachable or the agent refuses, with the agent's
+/// error code and a message that names the remedy.
 /// </remarks>
 public sealed class SwarmClient : IDisposable
 {
@@ -29,39 +29,39 @@ public sealed class SwarmClient : IDisposable
         IReadOnlyList<AgentAddress> addresses, TimeProvider time, IReadOnlyList<Feature>? features = null) =>
         _link = new AgentLink(addresses, time, new FeatureCheck(features ?? Feature.All));
 
-    /// <summary>The agent in use, as people name it.</summary>
+    /// <summary>The address of the agent in use, as the user wrote it.</summary>
     public string Agent => _link.Name;
 
-    /// <summary>Makes a client; nothing is sent yet.</summary>
+    /// <summary>Creates a client without connecting yet.</summary>
     /// <param name="agents">
-    /// Names, sockets or <c>host:port</c> with commas between, of agents of one swarm: when one is lost, the next is
-    /// asked. Null for what <c>SWARM_AGENT</c> says, else the first agent of this machine.
+    /// Comma-separated names, sockets or <c>host:port</c> of agents of one swarm; the client fails over between them.
+    /// Null selects <c>SWARM_AGENT</c>, or else the first local agent.
     /// </param>
-    /// <exception cref="SwarmException">There is no agent on this machine, or a text is no address.</exception>
+    /// <exception cref="SwarmException">No agent runs on this machine, or an address is invalid.</exception>
     public static SwarmClient Connect(string? agents = null) =>
         Connect(AgentLocator.Default.Locate(agents, Console.Error.WriteLine));
 
-    /// <summary>Makes a client of agents that were found; nothing is sent yet.</summary>
+    /// <summary>Creates a client for resolved addresses without connecting yet.</summary>
     public static SwarmClient Connect(IReadOnlyList<AgentAddress> agents) => new(agents, TimeProvider.System);
 
-    /// <summary>Puts bytes into the swarm.</summary>
+    /// <summary>Uploads content to the swarm's content store.</summary>
     public async Task<PutReceipt> PutAsync(Stream content, CancellationToken cancellationToken = default)
     {
         await _link.FindLivingAsync(cancellationToken).ConfigureAwait(false);
         return await PutHereAsync(content, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Says what a campaign would do, without running it.</summary>
-    /// <exception cref="CampaignInvalidException">Something is wrong; all problems are listed.</exception>
+    /// <summary>Plans a campaign without running it.</summary>
+    /// <exception cref="CampaignInvalidException">The campaign is invalid; all problems are listed.</exception>
     public async Task<CampaignPlan> PlanAsync(Campaign campaign, CancellationToken cancellationToken = default)
     {
         FrozenCampaign frozen = await campaign.FreezeAsync(cancellationToken).ConfigureAwait(false);
         return await PlanAsync(frozen.Bytes, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>The campaigns this swarm knows, newest first.</summary>
-    /// <param name="limit">At most this many; 0 for 100.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Lists the campaigns, newest first.</summary>
+    /// <param name="limit">The maximum number; 0 for 100.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<IReadOnlyList<CampaignSummary>> ListCampaignsAsync(
         int limit = 0, CancellationToken cancellationToken = default)
     {
@@ -71,10 +71,10 @@ public sealed class SwarmClient : IDisposable
         return [.. reply.Campaigns.Select(CampaignViews.Of)];
     }
 
-    /// <summary>One campaign with all or some of its activities, and the first thousand files it published.</summary>
-    /// <param name="campaign">An id, the beginning of one, a name, or <c>last</c>.</param>
-    /// <param name="page">Which activities; null for the first thousand.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Gets a campaign with a page of its activities and its first 1,000 published files.</summary>
+    /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>
+    /// <param name="page">The page of activities; null for the first 1,000.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<CampaignReport> ShowCampaignAsync(
         string campaign, ActivityPage? page = null, CancellationToken cancellationToken = default) =>
         CampaignViews.Of(await _link.AskAsync(
@@ -85,7 +85,7 @@ public sealed class SwarmClient : IDisposable
         string campaign, ActivityPage? page, CancellationToken cancellationToken) =>
         new PublishedPages(_link).ShowAsync(Ask(campaign, page), cancellationToken);
 
-    /// <summary>The id of a campaign, whatever a user called it.</summary>
+    /// <summary>Resolves a campaign selector to an id.</summary>
     internal async Task<string> IdOfAsync(string campaign, CancellationToken cancellationToken) =>
         (await SummaryOfAsync(campaign, cancellationToken).ConfigureAwait(false)).Id;
 
@@ -107,9 +107,11 @@ public sealed class SwarmClient : IDisposable
         return [.. reply.Campaigns.Select(CampaignViews.Of)];
     }
 
-    /// <summary>The activities of a campaign that match a filter, in the order in which they were added.</summary>
-    /// <param name="campaign">An id, the beginning of one, a name, or <c>last</c>.</param>
-    /// <param name="filter">Which activities; null for all.</param>
+    /// <summary>
+    /// Lists the activities of a campaign that match a filter, in the order in which they were added.
+    /// </summary>
+    /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>
+    /// <param name="filter">The filter; null for all.</param>
     /// <param name="cancellationToken">Ends the listing.</param>
     public async IAsyncEnumerable<Views.ActivitySummary> ListActivitiesAsync(
         string campaign, ActivityFilter? filter = null,
@@ -148,34 +150,34 @@ public sealed class SwarmClient : IDisposable
     }
 
     /// <summary>
-    /// Fetches the results of a campaign, each as <c>FOLDER/ACTIVITY/path</c>. Activities that have not completed are
-    /// left out. Files of the same name are replaced, and others stay.
+    /// Downloads the results of a campaign, each as <c>FOLDER/ACTIVITY/path</c>. Activities that have not completed are
+    /// skipped. Existing files of the same name are replaced; others are kept.
     /// </summary>
-    /// <param name="campaign">An id, the beginning of one, a name, or <c>last</c>.</param>
+    /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>
     /// <param name="folder">The folder to write to; it is created if necessary.</param>
     /// <param name="scope">Which outputs are results.</param>
-    /// <param name="cancellationToken">Stops fetching; no partial file stays.</param>
-    /// <returns>The full paths of the files that were written.</returns>
+    /// <param name="cancellationToken">Cancels the download and removes partial files.</param>
+    /// <returns>The full paths of the files written.</returns>
     /// <exception cref="IOException">The folder cannot be written.</exception>
     public Task<IReadOnlyList<string>> SaveResultsAsync(
         string campaign, string folder, OutputScope scope = OutputScope.Final,
         CancellationToken cancellationToken = default) =>
         new ResultDownload(this, folder).SaveAsync(campaign, scope, cancellationToken);
 
-    /// <summary>The changes of a campaign after a number, and then as they come, until it ends.</summary>
-    /// <param name="campaign">Its id.</param>
-    /// <param name="after">Changes with a higher number than this; 0 for all.</param>
-    /// <param name="cancellationToken">Ends the watching.</param>
+    /// <summary>Streams a campaign's past and then live events until it ends.</summary>
+    /// <param name="campaign">The campaign's id.</param>
+    /// <param name="after">Only events with a higher number are returned; 0 for all.</param>
+    /// <param name="cancellationToken">Stops watching.</param>
     public IAsyncEnumerable<CampaignEvent> WatchAsync(
         string campaign, long after = 0, CancellationToken cancellationToken = default) =>
         WatchAsync(campaign, after, 0, cancellationToken);
 
-    /// <summary>The same for who was told so many changes before: an agent that knows fewer lags behind.</summary>
+    /// <summary>Also takes the highest event number seen before, to detect an agent that lags behind.</summary>
     internal IAsyncEnumerable<CampaignEvent> WatchAsync(
         string campaign, long after, long told, CancellationToken cancellationToken) =>
         new ResumingWatch(_link, campaign, after, told).ReadAsync(cancellationToken);
 
-    /// <summary>Ends whatever of a campaign is not final; false when it was final already.</summary>
+    /// <summary>Cancels all unfinished activities of a campaign. Returns false if it had already ended.</summary>
     public async Task<bool> CancelCampaignAsync(
         string campaign, string reason = "", CancellationToken cancellationToken = default)
     {
@@ -190,11 +192,11 @@ public sealed class SwarmClient : IDisposable
             .ConfigureAwait(false)).Canceled;
     }
 
-    /// <summary>Cancels activities and skips those that depend on them; the rest of the campaign continues.</summary>
-    /// <param name="campaign">An id, the beginning of one, a name, or <c>last</c>.</param>
-    /// <param name="activities">Their names.</param>
-    /// <param name="reason">Why; it is kept with the activities.</param>
-    /// <param name="cancellationToken">Stops waiting for the answer.</param>
+    /// <summary>Cancels activities and skips their dependents; the rest of the campaign continues.</summary>
+    /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>
+    /// <param name="activities">The activities' names.</param>
+    /// <param name="reason">The reason, stored with the activities.</param>
+    /// <param name="cancellationToken">Stops waiting for the response.</param>
     /// <returns>How many of them had not ended.</returns>
     public async Task<int> CancelActivitiesAsync(
         string campaign, IReadOnlyList<string> activities, string reason = "",
@@ -212,10 +214,10 @@ public sealed class SwarmClient : IDisposable
             .ConfigureAwait(false)).Canceled;
     }
 
-    /// <summary>Tries activities that failed, were canceled or skipped anew; the answer is how many.</summary>
-    /// <param name="campaign">An id, the beginning of one, a name, or <c>last</c>.</param>
-    /// <param name="activities">Their names; empty for all that did not end well.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Retries failed, canceled or skipped activities and returns their number.</summary>
+    /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>
+    /// <param name="activities">The activities' names; empty for all that did not succeed.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<int> RetryCampaignAsync(
         string campaign, IReadOnlyList<string> activities, CancellationToken cancellationToken = default)
     {
@@ -230,13 +232,13 @@ public sealed class SwarmClient : IDisposable
             .ConfigureAwait(false)).Reopened;
     }
 
-    /// <summary>Everything that is known of one activity.</summary>
+    /// <summary>Gets an activity's state, history and outputs.</summary>
     public Task<ActivityReport> ShowActivityAsync(
         string campaign, string activity, CancellationToken cancellationToken = default) =>
         new PublishedPages(_link).ShowAsync(
             new ActivityRequest { Campaign = campaign, Activity = activity }, cancellationToken);
 
-    /// <summary>Why an activity is not running, or why it runs where it runs.</summary>
+    /// <summary>Explains why an activity is not running, or why it was placed on its agent.</summary>
     public async Task<Explanation> ExplainActivityAsync(
         string campaign, string activity, CancellationToken cancellationToken = default)
     {
@@ -246,7 +248,7 @@ public sealed class SwarmClient : IDisposable
                 (c, r, o) => c.ExplainActivityAsync(r, o), request, cancellationToken).ConfigureAwait(false));
     }
 
-    /// <summary>What an activity's program says.</summary>
+    /// <summary>Streams an activity's standard output and standard error.</summary>
     public async IAsyncEnumerable<LogPiece> LogsAsync(
         LogQuery query, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
@@ -269,40 +271,42 @@ public sealed class SwarmClient : IDisposable
         }
     }
 
-    /// <summary>What data is meant by a reference, and who has it.</summary>
+    /// <summary>Resolves a data reference to its files and their holders.</summary>
     /// <param name="reference">
     /// A digest, <c>AGENT://path</c>, <c>CAMPAIGN/ACTIVITY</c> or <c>CAMPAIGN/ACTIVITY/path</c>.
     /// </param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<DataPlaces> LocateAsync(string reference, CancellationToken cancellationToken = default)
     {
-        // The agent may have to fetch it first.
+        // No deadline: the agent may have to fetch the data first.
         LocateRequest request = new() { Reference = reference };
         return CampaignViews.Of(await _link.AskAsync(
             (c, r, o) => c.LocateAsync(r, o), request, limit: null, cancellationToken).ConfigureAwait(false));
     }
 
-    /// <summary>Data by its reference, to be saved; nothing travels yet.</summary>
+    /// <summary>Creates a handle for downloading data; nothing is transferred yet.</summary>
     /// <param name="reference">
     /// A digest, <c>AGENT://path</c>, <c>CAMPAIGN/ACTIVITY</c> or <c>CAMPAIGN/ACTIVITY/path</c>.
     /// </param>
     public DataHandle Find(string reference) => new(this, reference);
 
-    /// <summary>This agent.</summary>
+    /// <summary>Gets the status of the connected agent.</summary>
     public async Task<AgentStatus> StatusAsync(CancellationToken cancellationToken = default) => AgentViews.Of(
         await _link.AskAsync((c, r, o) => c.AgentStatusAsync(r, o), new AgentStatusRequest(), cancellationToken)
             .ConfigureAwait(false));
 
-    /// <summary>The agents as this one sees them; those that are gone for more than 10 minutes only if asked.</summary>
+    /// <summary>
+    /// Lists the agents known to the connected agent. Those gone for more than 10 minutes are included only on request.
+    /// </summary>
     public async Task<AgentRoster> AgentsAsync(bool all = false, CancellationToken cancellationToken = default) =>
         AgentViews.Of(
             await _link.AskAsync(
                 (c, r, o) => c.ListAgentsAsync(r, o), new ListAgentsRequest { All = all }, cancellationToken)
                 .ConfigureAwait(false));
 
-    /// <summary>The rings over which the swarm passes on news.</summary>
-    /// <param name="isDrawn">Whether a picture is wanted.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Gets the ring overlay over which agents broadcast.</summary>
+    /// <param name="isDrawn">Whether to include an SVG picture.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<OverlayReport> OverlayAsync(
         bool isDrawn = false, CancellationToken cancellationToken = default) =>
         AgentViews.Of(
@@ -310,7 +314,9 @@ public sealed class SwarmClient : IDisposable
                 (c, r, o) => c.ShowOverlayAsync(r, o), new ShowOverlayRequest { Picture = isDrawn }, cancellationToken)
                 .ConfigureAwait(false));
 
-    /// <summary>Lets the agent take nothing new, or new work again; the answer is how much it still runs.</summary>
+    /// <summary>
+    /// Drains the agent, or lets it accept work again. Returns the number of activities that it still runs.
+    /// </summary>
     public async Task<int> DrainAsync(bool resume = false, CancellationToken cancellationToken = default)
     {
         DrainRequest request = new() { Resume = resume };
@@ -318,29 +324,29 @@ public sealed class SwarmClient : IDisposable
             (c, r, o) => c.DrainAsync(r, o), request, cancellationToken).ConfigureAwait(false)).Running;
     }
 
-    /// <summary>Puts another agent out of the swarm until it is pardoned.</summary>
+    /// <summary>Evicts another agent from the swarm until it is pardoned.</summary>
     /// <param name="agent">The agent's name.</param>
-    /// <param name="reason">One line for people; may be empty.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="reason">A one-line reason; may be empty.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task EvictAsync(string agent, string reason, CancellationToken cancellationToken = default)
     {
         EvictRequest request = new() { Agent = agent, Reason = reason, Order = _link.ProveOrder($"evict {agent}") };
         await _link.AskAsync((c, r, o) => c.EvictAsync(r, o), request, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Lets another agent in again that was barred, because it was shown to lie, or evicted.</summary>
+    /// <summary>Readmits an agent that was evicted or banned for equivocation.</summary>
     /// <param name="agent">The agent's name.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task PardonAsync(string agent, CancellationToken cancellationToken = default)
     {
         PardonRequest request = new() { Agent = agent, Order = _link.ProveOrder($"pardon {agent}") };
         await _link.AskAsync((c, r, o) => c.PardonAsync(r, o), request, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Ends the agent; the answer is its process, which ends a little later.</summary>
-    /// <param name="grace">How long running activities may go on before they are ended.</param>
-    /// <param name="withBroker">Whether its broker ends too although other agents use it.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Stops the agent and returns its process id. The process exits shortly afterwards.</summary>
+    /// <param name="grace">How long running activities may continue before they are terminated.</param>
+    /// <param name="withBroker">Whether to stop its broker even if other agents use it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<int> StopAsync(TimeSpan grace, bool withBroker, CancellationToken cancellationToken = default)
     {
         StopRequest request = new() { GraceMicros = (long)grace.TotalMicroseconds, WithBroker = withBroker };
@@ -349,10 +355,10 @@ public sealed class SwarmClient : IDisposable
     }
 
     /// <summary>
-    /// What this agent fetched, and sent outside the swarm, since it began; the most bytes first.
+    /// Lists the agent's downloads and its uploads to external storage since it started, largest first.
     /// </summary>
     /// <param name="campaign">Only for this campaign; empty for all.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<IReadOnlyList<LinkTraffic>> TransfersAsync(
         string campaign = "", CancellationToken cancellationToken = default)
     {
@@ -362,10 +368,10 @@ public sealed class SwarmClient : IDisposable
         return [.. reply.Links.Select(AgentViews.Of)];
     }
 
-    /// <summary>The plugins of this agent.</summary>
-    /// <param name="name">Only this one; empty for all.</param>
-    /// <param name="check">Whether it looks anew if they work.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Lists the agent's plugins.</summary>
+    /// <param name="name">Only this plugin; empty for all.</param>
+    /// <param name="check">Whether the agent checks again that they work.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<IReadOnlyList<PluginEntry>> PluginsAsync(
         string name = "", bool check = false, CancellationToken cancellationToken = default)
     {
@@ -378,7 +384,7 @@ public sealed class SwarmClient : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _link.Dispose();
 
-    /// <summary>Puts the campaign's files, then submits it; returns once it is durable.</summary>
+    /// <summary>Uploads the campaign's files, then submits it; returns once it is durable.</summary>
     internal async Task<IReadOnlyList<string>> SubmitAsync(FrozenCampaign frozen, CancellationToken cancellationToken)
     {
         await _link.FindLivingAsync(cancellationToken).ConfigureAwait(false);
@@ -398,13 +404,13 @@ public sealed class SwarmClient : IDisposable
             string id = frozen.Graph.Id.Text;
             throw new SwarmException(
                 lost.Code,
-                $"{lost.Message.TrimEnd('.')}. Campaign {id} may have been accepted all the same: run it again with "
-                + $"this id (--id {id}), then it runs only once.",
+                $"{lost.Message.TrimEnd('.')}. Campaign {id} may still have been accepted: run it again with "
+                + $"this id (--id {id}) so that it runs only once.",
                 lost);
         }
     }
 
-    /// <summary>Says what an encoded campaign would do.</summary>
+    /// <summary>Plans an encoded campaign.</summary>
     internal async Task<CampaignPlan> PlanAsync(ReadOnlyMemory<byte> campaign, CancellationToken cancellationToken)
     {
         Feature[] needed = _link.Features.UsedBy(campaign);
@@ -449,7 +455,7 @@ public sealed class SwarmClient : IDisposable
         {
             throw new SwarmException(
                 Model.ErrorCode.ChecksumMismatch,
-                $"'{file.Carried.Path}' changed while it was being sent. Dispatch again when nobody writes to it.");
+                $"'{file.Carried.Path}' changed while it was being sent. Dispatch again when nothing is writing to it.");
         }
     }
 
@@ -481,7 +487,7 @@ public sealed class SwarmClient : IDisposable
         OnlyUnfinishedOrFailed = page?.OnlyUnfinishedOrFailed ?? false,
     };
 
-    // An order names the campaign by its id, whatever the user called it.
+    // A signed order must name the campaign by its id, not by a selector.
     private async Task<string> IdToSignAsync(string campaign, CancellationToken cancellationToken) =>
         _link.CanSign ? await IdOfAsync(campaign, cancellationToken).ConfigureAwait(false) : campaign;
 

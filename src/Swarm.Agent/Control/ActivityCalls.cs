@@ -7,7 +7,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>Answers what is asked about one activity.</summary>
+/// <summary>Handles control API requests about one activity.</summary>
 internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
 {
     private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(200);
@@ -37,7 +37,7 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
                 if (campaign.Activity(index).State.IsFinal() && Right.Has(caller, campaign)
                     && parts.Watch.LastOf(new ActivityId(campaign.Graph.Id, index)) is { Message.Length: > 0 } last)
                 {
-                    reply.Reasons.Add($"attempt {last.Attempt} ended so: {last.Message}");
+                    reply.Reasons.Add($"attempt {last.Attempt} ended with: {last.Message}");
                 }
 
                 if (Right.Has(caller, campaign))
@@ -67,7 +67,7 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
         }
     }
 
-    // What an activity reads or made, and this agent found damaged on its disk.
+    // Reports inputs and outputs of an activity that this agent has quarantined as corrupt.
     private IEnumerable<string> Damaged(CampaignReading campaign, int index)
     {
         ILookup<Digest, DateTimeOffset> found = parts.Store.Quarantined.ToLookup(one => one.Digest, one => one.Found);
@@ -75,8 +75,8 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
         return found.Count == 0 ? [] : activities
             .SelectMany(one => campaign.Activity(one).Outputs?.Files ?? [])
             .Where(file => found.Contains(file.Digest))
-            .Select(file => $"'{Printable.Of(file.Path)}' (content {file.Digest.Short}) was damaged on the disk of "
-                + $"{parts.Facts.Agent}, found at {found[file.Digest].Last():yyyy-MM-dd HH:mm:ss} UTC: it lies in "
+            .Select(file => $"'{Printable.Of(file.Path)}' (content {file.Digest.Short}) was corrupt on the disk of "
+                + $"{parts.Facts.Agent}, found at {found[file.Digest].Last():yyyy-MM-dd HH:mm:ss} UTC: it is in "
                 + "quarantine there, and another copy is used");
     }
 
@@ -89,7 +89,7 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
             (core, _) =>
             {
                 (CampaignReading campaign, int index) = Find(core.Reading, request.Campaign, request.Activity);
-                Right.Require(caller, campaign, "read what its programs said");
+                Right.Require(caller, campaign, "read its logs");
                 return (
                     new ActivityId(campaign.Graph.Id, index),
                     request.Attempt > 0 ? new Attempt(request.Attempt) : campaign.Activity(index).Attempt);
@@ -112,7 +112,7 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
         }
     }
 
-    /// <summary>What an attempt said here; also what peers are answered.</summary>
+    /// <summary>Reads an attempt's log from this agent's disk, for clients and peers.</summary>
     internal IAsyncEnumerable<V1.LogChunk> LocalAsync(
         ActivityId id, Attempt attempt, bool follow, int tailLines, CancellationToken cancellationToken) =>
         parts.Logs.ReadAsync(
@@ -122,9 +122,7 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
             token => follow ? GoesOnAsync(id, attempt, token) : Task.FromResult(false),
             cancellationToken);
 
-    /// <summary>
-    /// What peers are answered: an attempt's words as they are kept here; null when no attempt is named.
-    /// </summary>
+    /// <summary>Serves a peer's log request; null if the query names no attempt.</summary>
     internal IAsyncEnumerable<LogPiece>? Pieces(PeerLogQuery query, CancellationToken cancellationToken) =>
         query.Attempt is { } attempt
             ? Pieces(LocalAsync(query.Activity, attempt, query.Follow, query.TailLines, cancellationToken)) : null;
@@ -137,7 +135,7 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
         }
     }
 
-    // Where the words of an attempt will be is known when an agent has it.
+    // The location of an attempt's log is only known once the attempt is assigned.
     private async Task WhenGivenAsync(ActivityId id, Attempt attempt, CancellationToken cancellationToken)
     {
         while (await parts.Loop.AskAsync(
@@ -159,7 +157,7 @@ internal sealed class ActivityCalls(ControlParts parts, RemoteLogs remote)
         CoreReading reading, V1.ActivityRequest request, CampaignOwner caller)
     {
         (CampaignReading campaign, int index) = Find(reading, request.Campaign, request.Activity);
-        Right.Require(caller, campaign, "read what its activities do");
+        Right.Require(caller, campaign, "read the details of its activities");
         ActivitySpec spec = campaign.Graph.Activities[index];
         V1.ActivityReply reply = new()
         {

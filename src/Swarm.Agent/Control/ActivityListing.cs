@@ -15,7 +15,7 @@ internal sealed class ActivityListing(ControlParts parts)
     // The event loop waits while a page is made, and a campaign can have a million activities.
     private const int MaxExamined = 20_000;
 
-    /// <summary>Answers one page.</summary>
+    /// <summary>Returns one page.</summary>
     internal Task<V1.ListActivitiesReply> ListAsync(
         V1.ListActivitiesRequest request, CampaignOwner caller, CancellationToken cancellationToken)
     {
@@ -69,7 +69,7 @@ internal sealed class ActivityListing(ControlParts parts)
             && !graph.Activities[index].IsIntermediate
             && (wanted != V1.ListActivitiesRequest.Types.Outputs.Final || !IsRead(graph, index)));
 
-    // A child that only comes after it, such as a notification, does not make its outputs intermediate.
+    // A child that has only an ordering dependency, such as a notification, does not make the outputs intermediate.
     private static bool IsRead(CampaignGraph graph, int index)
     {
         string name = graph.Activities[index].Name;

@@ -5,18 +5,18 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>What activities' programs said on this agent, from the files where it is kept.</summary>
+/// <summary>Reads the stdout and stderr files of attempts that ran on this agent.</summary>
 internal sealed class ActivityLogs(AgentFolders folders, TimeProvider time)
 {
     private const int ChunkBytes = 64 * 1024;
 
     private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Whether anything of an attempt is kept here.</summary>
+    /// <summary>Whether this agent has a log of the attempt.</summary>
     internal bool Has(ActivityId activity, Attempt attempt) =>
         File.Exists(folders.OutputLog(activity, attempt)) || File.Exists(folders.ErrorLog(activity, attempt));
 
-    /// <summary>What an attempt said, and, while <paramref name="goesOn"/> answers yes, what it says.</summary>
+    /// <summary>Reads an attempt's log, and follows it while <paramref name="goesOn"/> returns true.</summary>
     internal async IAsyncEnumerable<V1.LogChunk> ReadAsync(
         ActivityId activity,
         Attempt attempt,
@@ -30,7 +30,7 @@ internal sealed class ActivityLogs(AgentFolders folders, TimeProvider time)
         bool more = true;
         while (more)
         {
-            // What was said before the end is read after the end was seen, so nothing is missed.
+            // Check for the end before reading, so that the last output is not missed.
             more = await goesOn(cancellationToken);
             for (int i = 0; i < files.Length; i++)
             {

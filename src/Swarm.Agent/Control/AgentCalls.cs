@@ -10,19 +10,19 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>Answers what is asked about agents, and does what their operators want.</summary>
+/// <summary>Handles control API requests for agent status, membership, plugins, draining and stopping.</summary>
 internal sealed class AgentCalls(ControlParts parts, AgentState state)
 {
     private const int MaxRuns = 1000;
 
     private ulong _refused;
 
-    /// <summary>The version of this build, for people.</summary>
+    /// <summary>The display version of this build.</summary>
     internal static string Version { get; } =
         typeof(AgentCalls).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion
             ?? "";
 
-    /// <summary>Takes note of how a call ended; one that its client gave up was not refused.</summary>
+    /// <summary>Counts refused calls. A call that the client abandoned does not count.</summary>
     internal void Count(StatusCode status)
     {
         if (status is not (StatusCode.OK or StatusCode.Cancelled or StatusCode.DeadlineExceeded))
@@ -137,7 +137,7 @@ internal sealed class AgentCalls(ControlParts parts, AgentState state)
 
     private static string CostOf(IDataMover mover) => string.Create(
         CultureInfo.InvariantCulture,
-        $"costs {mover.CostOf(1).TotalSeconds:0.#} s, for 1,000 files {mover.CostOf(1000).TotalSeconds:0.#} s");
+        $"overhead {mover.CostOf(1).TotalSeconds:0.#} s, for 1,000 files {mover.CostOf(1000).TotalSeconds:0.#} s");
 
     private static V1.PluginEntry EntryOf(string name, string description, PluginReport report)
     {

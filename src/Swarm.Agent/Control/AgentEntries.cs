@@ -5,17 +5,16 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>The agents of the swarm as one of them sees them, each with its state in a word.</summary>
+/// <summary>Builds the list of the swarm's agents and their states, as seen by this agent.</summary>
 internal sealed class AgentEntries(CoreReading reading, AgentId self, Instant now)
 {
-    /// <summary>
-    /// How long agents that are gone are still listed, and those that asked to join and were not heard: 10 minutes.
-    /// </summary>
+    /// <summary>How long departed agents and silent joiners stay in the list: 10 minutes.</summary>
     internal const long ShownMicros = 600_000_000;
 
-    /// <summary>Members first, then who asks to join, then who is gone; the barred until they are pardoned.
+    /// <summary>
+    /// Lists members, then joiners, then departed agents. Banned agents are listed until they are pardoned.
     /// </summary>
-    /// <param name="all">Whether to list those that are gone for long, too.</param>
+    /// <param name="all">Whether to include agents that departed long ago.</param>
     internal IEnumerable<V1.AgentEntry> List(bool all)
     {
         foreach (Member member in reading.View.Members)
@@ -45,7 +44,7 @@ internal sealed class AgentEntries(CoreReading reading, AgentId self, Instant no
         }
     }
 
-    // Who said goodbye is a member until the next view, and no more than that.
+    // An agent that announced its departure stays in the view until the next one, but is shown as left.
     private string StateOf(Member member) =>
         member.Agent == self ? "self"
             : reading.WhyEvicted(member.Agent) is not null ? "evicted"

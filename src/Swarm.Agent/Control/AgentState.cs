@@ -2,48 +2,46 @@ using Swarm.Agent.Pilots;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>What there is to say about the process, beside what its core believes.</summary>
+/// <summary>The process-level status of an agent, which the core does not track.</summary>
 internal sealed class AgentState
 {
-    /// <summary>The timestamp at which it started.</summary>
+    /// <summary>The start time, as a <see cref="TimeProvider"/> timestamp.</summary>
     internal required long StartedAt { get; init; }
 
-    /// <summary>The path of its control socket.</summary>
+    /// <summary>The path of the control socket.</summary>
     internal required string Socket { get; init; }
 
-    /// <summary>Where the broker is, without secrets.</summary>
+    /// <summary>The broker's URL, without credentials.</summary>
     internal required string BrokerUrl { get; init; }
 
-    /// <summary>Whether the broker is this agent's child.</summary>
+    /// <summary>Whether the broker is a child process of this agent.</summary>
     internal required bool OwnsBroker { get; init; }
 
-    /// <summary>What the broker's acknowledgement means.</summary>
+    /// <summary>A description of what the broker's acknowledgement guarantees.</summary>
     internal required string Durability { get; init; }
 
-    /// <summary>Where the agent plays to be; empty in earnest.</summary>
+    /// <summary>The agent's simulated location in a lab; empty otherwise.</summary>
     internal required string Lab { get; init; }
 
-    /// <summary>How far the broker's clock is ahead of this host's; null while the broker is away.</summary>
+    /// <summary>How far the broker's clock is ahead of this host's; null while the broker is unreachable.</summary>
     internal required Func<CancellationToken, Task<TimeSpan?>> ClockAhead { get; init; }
 
-    /// <summary>Takes commands to the core.</summary>
+    /// <summary>Delivers commands to the core.</summary>
     internal required AgentMailbox Mailbox { get; init; }
 
-    /// <summary>How many messages of peers were dropped, for each reason that control.proto names.</summary>
+    /// <summary>The number of dropped peer messages for each reason listed in control.proto.</summary>
     internal required Func<(string Reason, long Count)[]> PeerMessagesDropped { get; init; }
 
-    /// <summary>How many entries did not stand.</summary>
+    /// <summary>The number of log entries ignored as invalid.</summary>
     internal required Func<long> EntriesIgnored { get; init; }
 
-    /// <summary>Why it must not stop now, because others use its broker; null when it may.</summary>
+    /// <summary>Why the agent must not stop now (others use its broker); null if it may.</summary>
     internal required Func<CancellationToken, Task<string?>> WhyNotStop { get; init; }
 
-    /// <summary>Hears that it is to stop.</summary>
+    /// <summary>Called to request a stop.</summary>
     internal required Action<StopWish> StopRequested { get; init; }
 
-    /// <summary>Its pilots.</summary>
     internal required Func<IReadOnlyList<PilotStatus>> Pilots { get; init; }
 
-    /// <summary>Whether it is ending.</summary>
     internal bool IsStopping { get; set; }
 }

@@ -11,21 +11,23 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control;
 
 /// <summary>
-/// Says who asks: over the port, whose certificate it is; over the socket, who signed the call. Where the swarm has no
-/// authority but its founder's own, whoever can open the socket is its owner.
+/// Authenticates control API callers: by client certificate over TCP, and by a per-call signature over the socket. If
+/// the swarm only has its founder's local CA, any process that can open the socket counts as the owner.
 /// </summary>
 internal sealed class Callers(CallerCheck check, OwnerBook owners, ILogger log)
 {
-    /// <summary>Why a call is not answered at all; null when it is.</summary>
+    /// <summary>The status with which to reject a call; null if it is admitted.</summary>
     internal Status? Judge(HttpContext call) =>
         call.IsLocal() || check.IsGood(call, PrincipalKind.User, out _, out string? refusal)
             ? null
             : new Status(
                 StatusCode.PermissionDenied,
-                $"{refusal}: orders from afar need a user's certificate ('swarm ca token --user', then 'swarm ca "
+                $"{refusal}: remote commands need a user certificate ('swarm ca token --user', then 'swarm ca "
                 + "join'); without one run this on the agent's own host, or forward its socket with 'ssh -L'");
 
-    /// <summary>Who asks; nobody where nobody shows who it is, with a doubt where that is not believed.</summary>
+    /// <summary>
+    /// Identifies the caller. The result is anonymous without a proof, and has a doubt if the proof is invalid.
+    /// </summary>
     internal CampaignOwner Of(HttpContext call)
     {
         if (!call.IsLocal())
@@ -39,8 +41,8 @@ internal sealed class Callers(CallerCheck check, OwnerBook owners, ILogger log)
         return owners.IsLocal && !(shown.IsSomebody && shown.Doubt is null) ? CampaignOwner.Local : shown;
     }
 
-    /// <summary>Refuses who is no operator; for what is the agent's own matter, its own host is enough.</summary>
-    /// <exception cref="SwarmException">It is neither.</exception>
+    /// <summary>Requires an operator. A local caller suffices for an operation that only affects this agent.</summary>
+    /// <exception cref="SwarmException">The caller is not allowed.</exception>
     internal static void RequireOperator(HttpContext call, CampaignOwner caller, bool isOfSwarm)
     {
         if (caller.IsOf(CampaignOwner.Operators) || (call.IsLocal() && !isOfSwarm))
@@ -54,7 +56,7 @@ internal sealed class Callers(CallerCheck check, OwnerBook owners, ILogger log)
             + $"--operator'){(isOfSwarm ? "" : ", or run it on the agent's own host")}");
     }
 
-    /// <summary>Tells the agent's log who was refused what.</summary>
+    /// <summary>Logs a call that was denied permission.</summary>
     internal void Tell(HttpContext call, SwarmException refusal)
     {
         if (refusal.Code == ErrorCode.NotAllowed)

@@ -7,7 +7,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>Answers what is asked about campaigns.</summary>
+/// <summary>Handles control API requests about campaigns.</summary>
 internal sealed class CampaignCalls(ControlParts parts, CampaignDoor door)
 {
     private const int DefaultPage = 1000;
@@ -161,7 +161,7 @@ internal sealed class CampaignCalls(ControlParts parts, CampaignDoor door)
             .Select(index => Summaries.Of(campaign, index, parts.Watch)));
         if (!Right.Has(caller, campaign))
         {
-            // The last words of programs are theirs who own them.
+            // Messages contain program output, which only the owner and operators may read.
             foreach (V1.ActivitySummary activity in reply.Activities)
             {
                 activity.Message = "";

@@ -13,32 +13,32 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control;
 
 /// <summary>
-/// Where campaigns come in: checked again, because this is the border; durable before anybody is told that they were
-/// accepted; the same one twice is the same answer.
+/// Accepts campaigns and orders into the log. Input is validated again here, because this is the trust boundary. A
+/// submission is acknowledged only once it is durable, and is idempotent.
 /// </summary>
 internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
 {
     private const int MaxProblems = 20;
 
-    // Those who ask wait for a minute: they are to hear from us why it takes so long.
+    // Clients time out after a minute. Fail earlier, so that they get the reason.
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Reads and checks what was submitted.</summary>
-    /// <exception cref="SwarmException">It is wrong, too large, or was not put before.</exception>
+    /// <summary>Decodes and validates a submission.</summary>
+    /// <exception cref="SwarmException">It is invalid, too large, or was not uploaded.</exception>
     internal async Task<CampaignDocument> ReadAsync(V1.SubmitRequest request, CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte> bytes = request.Campaign.Memory;
         if (request.CampaignDigest is { } wire)
         {
             Digest digest = ModelCodec.Decode(wire);
-            // The agent where it was put may have been lost since: others have it, or the broker.
+            // The agent that received the upload may have failed since; fetch it from a peer or the broker.
             FetchOutcome? fetched = parts.Store.SizeOf(digest) is null
                 ? await parts.Fabric.FetchAsync(digest, 0, cancellationToken) : null;
             CampaignLimits.RequireEncodedSize(parts.Store.SizeOf(digest) ?? 0);
             await using Stream content = parts.Store.TryOpen(digest)
                 ?? throw new SwarmException(
-                    ErrorCode.InputMissing, $"campaign {digest.Short} was not put before: {fetched?.Why}");
+                    ErrorCode.InputMissing, $"campaign {digest.Short} was not uploaded: {fetched?.Why}");
             byte[] whole = new byte[content.Length];
             await content.ReadExactlyAsync(whole, cancellationToken);
             bytes = whole;
@@ -67,8 +67,8 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
                 () => parts.Pool.SubmitAsync(document, cancellationToken), limit.Token, cancellationToken);
             await WhenReadAsync(
                 end => parts.Watch.WhenBegunAsync(id, end),
-                $"campaign {id} is in the log, which this agent has not read as far: send it again, the id makes that "
-                + "safe",
+                $"campaign {id} is in the log, but this agent has not caught up yet: it is safe to send it again with "
+                + "the same id",
                 limit.Token,
                 cancellationToken);
         }
@@ -86,9 +86,9 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
     /// </summary>
     /// <param name="order">The retry or cancellation.</param>
     /// <param name="campaign">The campaign that it changes.</param>
-    /// <param name="lastChange">The number of the campaign's last change before.</param>
-    /// <param name="signed">Who wants it.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="lastChange">The number of the campaign's last change before the order.</param>
+    /// <param name="signed">The user's signature.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     internal async Task ChangeAsync(
         PoolEvent.Order order,
         CampaignId campaign,
@@ -100,8 +100,8 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
         await AppendAsync(order, signed, cancellationToken);
         await WhenReadAsync(
             end => parts.Watch.WhenPastAsync(campaign, lastChange, end),
-            $"the order for {campaign} is in the log, which this agent has not read as far: "
-            + $"'swarm campaign show {campaign}' shows when it has",
+            $"the order for {campaign} is in the log, but this agent has not caught up yet: "
+            + $"'swarm campaign show {campaign}' shows when it is applied",
             limit.Token,
             cancellationToken);
     }
@@ -120,7 +120,7 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
         }
     }
 
-    /// <summary>Appends an entry that somebody asked for, trying again while the broker is away.</summary>
+    /// <summary>Appends an entry, retrying while the broker is unreachable.</summary>
     internal async Task AppendAsync(PoolEvent entry, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = new(s_limit, parts.Time);
@@ -128,8 +128,8 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
             () => parts.Pool.AppendAsync(entry, cancellationToken), limit.Token, cancellationToken);
     }
 
-    /// <summary>Appends what a user ordered, with the signature by which all others know who it was.</summary>
-    /// <exception cref="SwarmException">Nobody signed it, or not so that it would stand.</exception>
+    /// <summary>Appends a user's order with the signature that lets other agents verify it.</summary>
+    /// <exception cref="SwarmException">The signature is missing or invalid.</exception>
     internal Task AppendAsync(PoolEvent.Order order, V1.SignedOrder? signed, CancellationToken cancellationToken)
     {
         Asker said = new(
@@ -138,14 +138,14 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
         long now = (parts.Time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
         Asker asker = parts.LogTrust.Judge(order.Wish, said, now);
         return asker.Who.Doubt is { } doubt
-            ? throw new SwarmException(ErrorCode.NotAllowed, $"the others would not believe who asks: {doubt}")
+            ? throw new SwarmException(ErrorCode.NotAllowed, $"the other agents could not verify the caller: {doubt}")
             : AppendAsync(order with { Asker = asker }, cancellationToken);
     }
 
     private async Task AppendAsync(
         Func<ValueTask<AppendOutcome>> append, CancellationToken limit, CancellationToken cancellationToken)
     {
-        // The pause matters: some answers come at once, such as that of a server that is just coming up.
+        // The delay prevents a busy loop: some failures return at once, such as from a server that is starting.
         ResiliencePipeline<AppendOutcome> untilKnown = new ResiliencePipelineBuilder<AppendOutcome>
         {
             TimeProvider = parts.Time,
@@ -163,7 +163,7 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
             case AppendOutcome.Unknown unknown:
                 throw new SwarmException(
                     ErrorCode.BrokerUnavailable,
-                    $"the broker did not answer in time ({unknown.Message}); send it again, the id makes that safe");
+                    $"the broker did not answer in time ({unknown.Message}); it is safe to send it again with the same id");
         }
     }
 
@@ -173,7 +173,7 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
             ? parts.Owners.Judge(OwnerCodec.Read(proof), campaign)
             : CampaignOwner.Nobody with
             {
-                Doubt = "nobody signed it: get a certificate with 'swarm ca user', and submit with that",
+                Doubt = "it is not signed: get a certificate with 'swarm ca user', and submit with that",
             };
         return owner.Doubt is null ? owner
             : parts.Owners.IsLocal && caller == CampaignOwner.Local ? parts.Owners.Sign(campaign)
@@ -205,13 +205,13 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
                     ? true
                     : throw new SwarmException(
                         ErrorCode.NobodyCanRun,
-                        "no agent that is here can run this campaign:\n"
+                        "no agent in the swarm can run this campaign:\n"
                         + $"  - {string.Join("\n  - ", problems.Take(MaxProblems))}\n"
-                        + "start such an agent first ('swarm agent list' shows what there is), or change the campaign");
+                        + "start a suitable agent ('swarm agent list' shows the current ones), or change the campaign");
             },
             cancellationToken);
 
-    /// <summary>One sentence for each kind of activity that nobody can run.</summary>
+    /// <summary>One sentence for each kind of activity that no member can run.</summary>
     internal static IReadOnlyList<string> Unplaceable(CampaignGraph graph, CampaignOwner owner, CoreReading reading)
     {
         IReadOnlyList<Member> members = reading.View.Members;
@@ -246,7 +246,7 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
         return problems;
     }
 
-    // Somebody else's place, or a mistyped one: what is to be read there cannot come.
+    // Detects an input at an agent or tag that is not in the swarm, which could never be staged.
     private static string? WhyNoInput(ActivitySpec spec, IReadOnlyList<Member> members)
     {
         DataRef.At? lost = spec.Inputs.Select(input => input.Ref).OfType<DataRef.At>()
@@ -261,6 +261,6 @@ internal sealed class CampaignDoor(ControlParts parts, SecondCopies copies)
             members.SelectMany(member => lost.Place.Tag is null
                 ? member.Capabilities.Aliases.Prepend(member.Agent.Text) : member.Capabilities.Tags));
         string hint = meant is null ? "" : $"; did you mean '{meant}'?";
-        return $"it reads '{Printable.Of(lost.ToString(), 100)}', and no agent that is here is '{lost.Place}'{hint}";
+        return $"it reads '{Printable.Of(lost.ToString(), 100)}', but no agent in the swarm matches '{lost.Place}'{hint}";
     }
 }

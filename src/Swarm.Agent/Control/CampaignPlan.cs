@@ -5,14 +5,14 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control;
 
 /// <summary>
-/// What a campaign would do: the waves it runs in, who could run what, and what would travel. It asks the loop little
-/// at a time, for the agent decides nothing meanwhile.
+/// Plans a dry run of a campaign: its waves, the candidate agents and the bytes to transfer. It queries the event loop
+/// in small batches, because each query blocks the agent's decisions.
 /// </summary>
 internal static class CampaignPlan
 {
     private const int MaxPlanned = 10_000;
 
-    // Prices are of an activity at a member.
+    // A price is the cost estimate of one activity on one member.
     private const int MaxPrices = 200_000;
     private const int MaxPricesAtOnce = 1_000;
 
@@ -47,14 +47,14 @@ internal static class CampaignPlan
         return reply;
     }
 
-    /// <summary>The activities that are planned, by wave, in portions that are priced at once.</summary>
+    /// <summary>The activities to plan, ordered by wave, in batches that are priced in one query.</summary>
     internal static IEnumerable<int[]> Portions(int[] waves, int members) =>
         Enumerable.Range(0, waves.Length)
             .OrderBy(index => waves[index])
             .Take(Math.Min(MaxPlanned, MaxPrices / Math.Max(1, members)))
             .Chunk(Math.Max(1, MaxPricesAtOnce / Math.Max(1, members)));
 
-    // An activity's wave is one more than the latest of those it waits for.
+    // An activity's wave is one more than the highest wave of its parents.
     private static int[] Waves(CampaignGraph graph)
     {
         int[] waves = new int[graph.Activities.Count];

@@ -3,17 +3,17 @@ using Swarm.Core;
 namespace Swarm.Agent.Control;
 
 /// <summary>
-/// Finds what people mean: an id, its beginning, a name, <c>last</c>; an activity's name or <c>@3</c>.
+/// Resolves selectors: a campaign's id, id prefix, name or <c>last</c>, and an activity's name or <c>@3</c>.
 /// </summary>
 internal static class CampaignSelector
 {
     private const int MinPrefix = 4;
 
-    // The core waits meanwhile, and a campaign may have a million activities.
+    // The search blocks the event loop, and a campaign may have a million activities.
     private const int MaxCompared = 10_000;
 
-    /// <summary>The campaign that is meant.</summary>
-    /// <exception cref="SwarmException">None or several are.</exception>
+    /// <summary>Resolves a campaign selector.</summary>
+    /// <exception cref="SwarmException">It matches no campaign, or several.</exception>
     internal static CampaignReading Campaign(CoreReading reading, string word)
     {
         if (CampaignId.TryParse(word, out CampaignId id) && reading.Find(id) is { } exact)
@@ -43,12 +43,12 @@ internal static class CampaignSelector
             : throw new SwarmException(
                 ErrorCode.UnknownCampaign,
                 (meant.Length == 0 ? $"no campaign is called '{Printable.Of(word, 60)}'{Hint(word, NamesOf(reading))}"
-                    : $"'{Printable.Of(word, 60)}' begins {meant.Length} ids; write more of it")
+                    : $"'{Printable.Of(word, 60)}' is a prefix of {meant.Length} ids; use a longer one")
                 + "; 'swarm campaign list' shows them");
     }
 
-    /// <summary>The index of the activity that is meant.</summary>
-    /// <exception cref="SwarmException">None is.</exception>
+    /// <summary>Resolves an activity selector to an index.</summary>
+    /// <exception cref="SwarmException">It matches no activity.</exception>
     internal static int Activity(CampaignReading campaign, string word)
     {
         bool numbered = word.StartsWith('@') && int.TryParse(word.AsSpan(1), out int number)

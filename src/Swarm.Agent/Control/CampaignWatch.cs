@@ -5,8 +5,8 @@ using Swarm.Core;
 namespace Swarm.Agent.Control;
 
 /// <summary>
-/// The changes of every campaign, in their order. They follow from the log, so any agent has the same ones and a
-/// watcher may go on with any of them. A watcher reads from the list at its own pace: no queue, nothing lost.
+/// The ordered changes of every campaign. They derive from the log, so all agents have the same ones and a watcher can
+/// resume on any agent. Each watcher reads the list at its own pace, so there is no queue to overflow.
 /// </summary>
 internal sealed class CampaignWatch
 {
@@ -15,7 +15,7 @@ internal sealed class CampaignWatch
     private readonly ConcurrentDictionary<CampaignId, Story> _stories = new();
     private TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>A campaign was accepted.</summary>
+    /// <summary>Registers an accepted campaign.</summary>
     internal void Begin(CampaignGraph graph)
     {
         _stories[graph.Id] = new Story(graph);
@@ -23,7 +23,7 @@ internal sealed class CampaignWatch
             .SetResult();
     }
 
-    /// <summary>Waits until a campaign was read from the log.</summary>
+    /// <summary>Waits until a campaign's log entry has been applied.</summary>
     internal async Task WhenBegunAsync(CampaignId campaign, CancellationToken cancellationToken)
     {
         while (true)
@@ -47,7 +47,6 @@ internal sealed class CampaignWatch
         }
     }
 
-    /// <summary>A campaign changed.</summary>
     internal void Add(CampaignChange change) => _stories[change.Campaign].Add(change);
 
     /// <summary>The graph of a campaign, or null.</summary>
@@ -64,13 +63,12 @@ internal sealed class CampaignWatch
     internal CampaignChange? LastOf(ActivityId activity) =>
         _stories.GetValueOrDefault(activity.Campaign)?.LastOf(activity.Index);
 
-    /// <summary>Who held an attempt, or null.</summary>
+    /// <summary>The agent to which an attempt was assigned, or null.</summary>
     internal AgentId? HolderOf(ActivityId activity, Attempt attempt) =>
         HistoryOf(activity).LastOrDefault(change => change.Attempt == attempt && change.Agent is not null)?.Agent;
 
     /// <summary>
-    /// The changes after a number, and then as they come, until the campaign is final. Whoever retries it afterwards
-    /// starts another watch.
+    /// Streams the changes after a number until the campaign is final. A later retry needs a new watch.
     /// </summary>
     internal async IAsyncEnumerable<CampaignChange> ReadAsync(
         CampaignId campaign, long after, [EnumeratorCancellation] CancellationToken cancellationToken)

@@ -3,10 +3,9 @@ using Swarm.Protocol;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>Turns our refusals into statuses: one sentence, and the number of the code beside it.</summary>
+/// <summary>Converts a <see cref="SwarmException"/> to a gRPC status, with the error code in a trailer.</summary>
 internal static class ControlErrors
 {
-    /// <summary>The exception that the wire sends for a refusal.</summary>
     internal static RpcException ToGrpc(SwarmException refusal)
     {
         Metadata trailers = [];

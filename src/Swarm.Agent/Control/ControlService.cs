@@ -9,7 +9,7 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control;
 
 /// <summary>
-/// The control API (proto/swarm/v1/control.proto). Each method identifies the caller and delegates to one of the calls.
+/// The control API (proto/swarm/v1/control.proto). Each method identifies the caller and delegates to a handler.
 /// </summary>
 internal sealed class ControlService(ControlCalls calls, Callers callers) : V1.Control.ControlBase
 {
@@ -175,7 +175,7 @@ internal sealed class ControlService(ControlCalls calls, Callers callers) : V1.C
         catch (FormatException bad)
         {
             throw ControlErrors.ToGrpc(
-                new SwarmException(ErrorCode.BadReference, $"the request cannot be read: {bad.Message}", bad));
+                new SwarmException(ErrorCode.BadReference, $"the request is malformed: {bad.Message}", bad));
         }
     }
 }

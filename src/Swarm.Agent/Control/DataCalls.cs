@@ -8,7 +8,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>Takes data in and gives it out.</summary>
+/// <summary>Handles control API requests to upload, download and locate data.</summary>
 internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
 {
     private const int MaxNamed = 10;
@@ -33,7 +33,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
                     {
                         throw new SwarmException(
                             ErrorCode.NotAllowed,
-                            $"no agent's 'allow' keeps more than {mostBytes} bytes for {caller}: ask for more");
+                            $"no agent's 'allow' stores more than {mostBytes} bytes for {caller}: ask an operator for a higher quota");
                     }
 
                     await file.WriteAsync(chunk.Content.Memory, cancellationToken);
@@ -82,7 +82,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
         V1.LocateReply reply = new();
         if (Digest.TryParse(request.Reference, out _) || request.Reference.Contains("://", StringComparison.Ordinal))
         {
-            // Who else holds content is known only by asking for it, and asking brings it here.
+            // Holders are only discovered by fetching the content, which also copies it to this agent.
             OutputFile file = await ResolveAsync(request.Reference, caller, cancellationToken);
             IReadOnlyList<OutputFile>? folder = await FolderAtAsync(request.Reference, file, cancellationToken);
             reply.EmptyDirectories.AddRange(folder?.Where(one => one.IsDirectory).Select(one => one.Path) ?? []);
@@ -164,7 +164,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
         }
     }
 
-    // Also of a file that this agent offers in place, outside its store.
+    // Includes files that this agent serves in place, outside its content store.
     private long? SizeHere(Digest digest)
     {
         using Stream? content = parts.Store.TryOpen(digest) ?? parts.Fabric.Outside.TryOpen(digest);
@@ -181,7 +181,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
 
         await using Stream content = parts.Store.TryOpen(digest)
             ?? throw new SwarmException(
-                ErrorCode.InputMissing, $"content {digest.Short} was removed while it was kept");
+                ErrorCode.InputMissing, $"content {digest.Short} was removed during the upload");
         await parts.Pool.PutAsync(digest, content, cancellationToken);
         return "";
     }
@@ -238,7 +238,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
         try
         {
             return DataRef.Parse(reference) as DataRef.At
-                ?? throw new SwarmException(ErrorCode.BadReference, $"'{Printable.Of(reference)}' is not at an agent");
+                ?? throw new SwarmException(ErrorCode.BadReference, $"'{Printable.Of(reference)}' is not of the form AGENT://path");
         }
         catch (FormatException bad)
         {
@@ -268,7 +268,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
         {
             throw new SwarmException(
                 ErrorCode.BadReference,
-                $"'{Printable.Of(reference)}' is no reference: "
+                $"'{Printable.Of(reference)}' is not a data reference: "
                 + "write a digest, AGENT://path, or CAMPAIGN/ACTIVITY/path");
         }
 
@@ -289,7 +289,7 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
             : throw new SwarmException(ErrorCode.InputMissing, WhyNoFile(name, activity.State, all));
     }
 
-    /// <summary>Why an activity has no file that somebody asked for.</summary>
+    /// <summary>Explains why an activity does not have a requested file.</summary>
     internal static string WhyNoFile(string activity, ActivityState state, IReadOnlyList<OutputFile> left)
     {
         string name = $"'{Printable.Of(activity, 60)}'";
@@ -297,12 +297,12 @@ internal sealed class DataCalls(ControlParts parts, SecondCopies copies)
         string more = left.Count > MaxNamed ? $" and {left.Count - MaxNamed} more" : "";
         return state switch
         {
-            ActivityState.Completed when left.Count > 0 => $"{name} left only {files}{more}",
-            ActivityState.Completed => $"{name} left nothing",
-            ActivityState.Failed => $"{name} failed, so it left nothing",
+            ActivityState.Completed when left.Count > 0 => $"{name} produced only {files}{more}",
+            ActivityState.Completed => $"{name} produced no files",
+            ActivityState.Failed => $"{name} failed, so it has no outputs",
             ActivityState.Skipped or ActivityState.Canceled =>
-                $"{name} was {state.ToString().ToLowerInvariant()}, so it left nothing",
-            _ => $"{name} has not ended yet; what it leaves is there when it is completed",
+                $"{name} was {state.ToString().ToLowerInvariant()}, so it has no outputs",
+            _ => $"{name} has not ended yet; its outputs are available once it completes",
         };
     }
 }

@@ -2,9 +2,9 @@ using Swarm.Core;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>What one activity left, as far as it is on a page.</summary>
+/// <summary>The part of one activity's outputs that is on a page.</summary>
 /// <param name="Spec">The activity.</param>
-/// <param name="Activity">Where it stands.</param>
-/// <param name="Skip">How many of its files were on the pages before.</param>
-/// <param name="Take">How many are on this one.</param>
+/// <param name="Activity">The activity's state.</param>
+/// <param name="Skip">The number of its files on earlier pages.</param>
+/// <param name="Take">The number of its files on this page.</param>
 internal sealed record LeftOutputs(ActivitySpec Spec, ActivityReading Activity, int Skip, int Take);

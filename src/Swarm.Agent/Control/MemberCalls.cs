@@ -3,7 +3,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>Does what the operator at this agent wants with other agents: entries that every agent folds.</summary>
+/// <summary>Handles evictions and pardons, which are log entries that every agent applies.</summary>
 internal sealed class MemberCalls(ControlParts parts, CampaignDoor door)
 {
     private const int MaxReason = 500;
@@ -17,7 +17,7 @@ internal sealed class MemberCalls(ControlParts parts, CampaignDoor door)
         if (agent == parts.Facts.Agent)
         {
             throw new SwarmException(
-                ErrorCode.PeerRefused, $"agent {agent} does not evict itself: use 'swarm agent stop'");
+                ErrorCode.PeerRefused, $"agent {agent} cannot evict itself: use 'swarm agent stop'");
         }
 
         string reason = request.Reason.Length > 0 ? Printable.Of(request.Reason, MaxReason) : "evicted by an operator";
@@ -37,7 +37,7 @@ internal sealed class MemberCalls(ControlParts parts, CampaignDoor door)
         }
 
         await door.AppendAsync(new PoolEvent.MemberCleared(agent), request.Order, cancellationToken);
-        await WhenAsync(reading => !IsShut(reading, agent), $"agent {agent} was not cleared", cancellationToken);
+        await WhenAsync(reading => !IsShut(reading, agent), $"agent {agent} was not pardoned", cancellationToken);
         return new V1.PardonReply { Agent = agent.Text };
     }
 
@@ -55,7 +55,7 @@ internal sealed class MemberCalls(ControlParts parts, CampaignDoor door)
                 $"there is no agent '{Printable.Of(name, 60)}' in this swarm; 'swarm agent list' shows them");
     }
 
-    // The entry was stored; what it says counts once it was read, if it stands.
+    // The entry is stored, but only takes effect once it is applied, and only if it is valid.
     private async Task WhenAsync(
         Func<CoreReading, bool> condition, string otherwise, CancellationToken cancellationToken)
     {
@@ -66,8 +66,8 @@ internal sealed class MemberCalls(ControlParts parts, CampaignDoor door)
             {
                 throw new SwarmException(
                     ErrorCode.PeerRefused,
-                    $"{otherwise}: the others do not take it from agent {parts.Facts.Agent}, which is barred or no "
-                    + "member; ask another agent");
+                    $"{otherwise}: the swarm ignores orders from agent {parts.Facts.Agent}, which is barred or not "
+                    + "a member; use another agent");
             }
 
             await Task.Delay(s_pause, parts.Time, cancellationToken);

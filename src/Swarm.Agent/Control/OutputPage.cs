@@ -1,7 +1,7 @@
 namespace Swarm.Agent.Control;
 
-/// <summary>Whose files are on a page.</summary>
+/// <summary>One page of output files.</summary>
 /// <param name="Campaign">The campaign.</param>
-/// <param name="Left">The activities that left them.</param>
-/// <param name="Next">How many files to skip for the next page; 0 when there is none.</param>
+/// <param name="Left">The files on the page, by activity.</param>
+/// <param name="Next">How many files to skip for the next page; 0 if there is none.</param>
 internal sealed record OutputPage(CampaignId Campaign, IReadOnlyList<LeftOutputs> Left, int Next);

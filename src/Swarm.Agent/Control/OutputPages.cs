@@ -6,21 +6,21 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control;
 
 /// <summary>
-/// Shows what activities left behind and where, so many files at a time. A long list of files is not in the log, but a
-/// content of its own, which is fetched first.
+/// Lists activities' output files and their locations, page by page. A long manifest is stored as a blob rather than in
+/// the log, and is fetched first.
 /// </summary>
 internal sealed class OutputPages(ControlParts parts)
 {
     private const int PageSize = 1000;
     private const int MaxListBytes = 256 << 20;
 
-    // Whoever asks where a campaign stands gets an answer also when the agent with a list is gone.
+    // A status request must still be answered if the agent that holds a manifest is gone.
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>Chooses whose files are on a page, between two steps of the loop.</summary>
+    /// <summary>Selects the files of a page. Runs on the event loop.</summary>
     /// <param name="campaign">The campaign.</param>
-    /// <param name="activities">Those of its activities that are shown.</param>
-    /// <param name="skip">How many files were on the pages before.</param>
+    /// <param name="activities">The activities to include.</param>
+    /// <param name="skip">The number of files on earlier pages.</param>
     internal static OutputPage Choose(CampaignReading campaign, IEnumerable<int> activities, int skip)
     {
         List<LeftOutputs> all = [];
@@ -28,7 +28,7 @@ internal sealed class OutputPages(ControlParts parts)
         int room = PageSize;
         foreach (int index in activities)
         {
-            // What an agent says that it made is its own word; only what was declared has a place.
+            // An agent's report of its outputs is untrusted; only declared outputs have a location.
             ActivitySpec spec = campaign.Graph.Activities[index];
             ActivityReading activity = campaign.Activity(index);
             int count = spec.Outputs.Count + spec.OutputPatterns.Count > 0 ? activity.Outputs?.Count ?? 0 : 0;
@@ -79,7 +79,7 @@ internal sealed class OutputPages(ControlParts parts)
             catch (Exception missing) when (missing is SwarmException or OperationCanceledException)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                // Nobody waits once more for the same list: the next page begins behind its files.
+                // The next page starts after this manifest's files, to avoid waiting for it again.
                 next += next == 0 ? 0 : left.Activity.Outputs!.Count - left.Skip - left.Take;
             }
         }
@@ -87,8 +87,8 @@ internal sealed class OutputPages(ControlParts parts)
         return (shown, next);
     }
 
-    /// <summary>The files that an activity left, or some of them; a list that is not here is fetched first.</summary>
-    /// <exception cref="SwarmException">Nobody has the list, or it is none.</exception>
+    /// <summary>Reads a range of an activity's output files, fetching the manifest if necessary.</summary>
+    /// <exception cref="SwarmException">The manifest is unavailable or invalid.</exception>
     internal async Task<IReadOnlyList<OutputFile>> FilesAsync(
         OutputManifest? outputs, CancellationToken cancellationToken, int skip = 0, int take = int.MaxValue)
     {

@@ -4,7 +4,8 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>Shows the rings. What they are the loop tells; all that is worked out about them is worked out here.
+/// <summary>
+/// Handles overlay requests. The rings are read on the event loop; everything derived from them is computed outside it.
 /// </summary>
 internal sealed class OverlayCalls(ControlParts parts)
 {
@@ -47,7 +48,7 @@ internal sealed class OverlayCalls(ControlParts parts)
         return reply;
     }
 
-    // Only links were measured for everybody: elsewhere two are as far apart as news between them.
+    // Only overlay links have agreed latencies, so other pairs use their shortest-path distance.
     private static string Draw(string[] names, OverlayGraph graph)
     {
         int[][] distances = [.. Enumerable.Range(0, names.Length).Select(graph.DistancesFrom)];

@@ -5,10 +5,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>Binds sockets; one with a path is its owner's alone from the first moment that it can be seen.</summary>
+/// <summary>Binds listening sockets. A Unix socket is owner-only from the moment it is visible.</summary>
 internal static class OwnerSocket
 {
-    /// <summary>Makes and binds a socket that is to be listened on.</summary>
     internal static Socket Bind(EndPoint endpoint)
     {
         if (endpoint is not UnixDomainSocketEndPoint)
@@ -19,7 +18,7 @@ internal static class OwnerSocket
         Socket socket = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            // Linux gives the file the mode of the socket: there is no moment between the two.
+            // Linux creates the file with the socket's mode, so there is no window with wider permissions.
             using SafeFileHandle handle = new(socket.Handle, ownsHandle: false);
             File.SetUnixFileMode(handle, UnixFileMode.UserRead | UnixFileMode.UserWrite);
             socket.Bind(endpoint);

@@ -35,7 +35,7 @@ internal sealed class ReadBarrier(ControlParts parts, Func<CancellationToken, Ta
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // The limit has passed.
+            // The wait timed out.
         }
     }
 }

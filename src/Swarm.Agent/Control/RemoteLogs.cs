@@ -6,7 +6,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>What an attempt said at another agent, asked from there.</summary>
+/// <summary>Reads an attempt's log from the agent that ran it.</summary>
 internal sealed class RemoteLogs(AgentLoop loop, GrpcPeerTransport peers)
 {
     internal async IAsyncEnumerable<V1.LogChunk> ReadAsync(

@@ -4,18 +4,18 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>Lets a campaign's owner and operators through, and refuses everybody else in words.</summary>
+/// <summary>Access checks for campaigns and uploads. Only a campaign's owner and operators have full access.</summary>
 internal static class Right
 {
-    /// <summary>Whether somebody may do with a campaign what its owner may.</summary>
+    /// <summary>Whether the caller has the owner's access to a campaign.</summary>
     internal static bool Has(CampaignOwner caller, CampaignReading campaign) =>
         Rights.WhyNot(caller, campaign.Owner, "") is null;
 
-    /// <summary>Demands it.</summary>
-    /// <param name="caller">Who asks.</param>
+    /// <summary>Requires the owner's access.</summary>
+    /// <param name="caller">The caller.</param>
     /// <param name="campaign">The campaign.</param>
-    /// <param name="deed">What is wanted, as in <c>cancel it</c>.</param>
-    /// <exception cref="SwarmException">It is not so; the message says whose it is.</exception>
+    /// <param name="deed">The action, for the error message, as in <c>cancel it</c>.</param>
+    /// <exception cref="SwarmException">Access is denied; the message names the owner.</exception>
     internal static void Require(CampaignOwner caller, CampaignReading campaign, string deed)
     {
         if (Rights.WhyNot(caller, campaign.Owner, deed) is { } refusal)
@@ -24,16 +24,17 @@ internal static class Right
         }
     }
 
-    /// <summary>How long a file may be that somebody brings into the swarm: as much as any member keeps for them.
+    /// <summary>
+    /// The largest file that the caller may upload: the highest storage quota that any member grants them.
     /// </summary>
-    /// <exception cref="SwarmException">No member works for them, or it is not known who they are.</exception>
+    /// <exception cref="SwarmException">No member allows the caller, or the caller is not authenticated.</exception>
     internal static long BytesToPut(CampaignOwner caller, MemberView view)
     {
         if (!caller.IsSomebody || caller.Doubt is not null)
         {
             throw new SwarmException(
                 ErrorCode.NotAllowed,
-                $"no data is taken: {caller.Doubt ?? "nobody signed for it: get a certificate with 'swarm ca user'"}");
+                $"the upload is refused: {caller.Doubt ?? "it is not signed: get a certificate with 'swarm ca user'"}");
         }
 
         return caller.IsOf(CampaignOwner.Operators) ? long.MaxValue
@@ -42,6 +43,6 @@ internal static class Right
                 .Max(allow => (long?)(allow.KeptBytesOf(caller) ?? long.MaxValue))
             ?? throw new SwarmException(
                 ErrorCode.NotAllowed,
-                $"no data is taken: no agent's 'allow' names {caller} or a group of theirs; ask for that");
+                $"the upload is refused: no agent's 'allow' names {caller} or one of their groups; ask an operator");
     }
 }

@@ -5,18 +5,18 @@ using Swarm.Core.Membership;
 namespace Swarm.Agent.Control;
 
 /// <summary>
-/// Sees to it that what is too large for the broker lies at a second agent before anybody is told that it is safe.
-/// Which one follows from the digest, so that whoever asks again finds the copy that is there.
+/// Replicates content that is too large for the broker to a second agent before it is acknowledged as durable. The
+/// digest determines the agent, so a repeated request finds the existing replica.
 /// </summary>
 internal sealed class SecondCopies(ControlParts parts, IBlobSource peers)
 {
     private const int MaxAsked = 3;
 
-    // A submission is answered within a minute; copies were made when the files were put, and are only looked for.
+    // A submission must be answered within a minute. Replicas were made at upload, so this only checks for them.
     private static readonly TimeSpan s_submitLimit = TimeSpan.FromSeconds(20);
 
-    /// <summary>Has another agent keep content that is here.</summary>
-    /// <returns>Empty when one has it; else a sentence that says on which single machine it lies, and why.</returns>
+    /// <summary>Replicates local content to another agent.</summary>
+    /// <returns>Empty on success; otherwise a warning that names the only holder and the reason.</returns>
     internal async Task<string> EnsureAsync(Digest digest, long sizeBytes, CancellationToken cancellationToken)
     {
         List<string> reasons = [];
@@ -36,9 +36,9 @@ internal sealed class SecondCopies(ControlParts parts, IBlobSource peers)
         return Warning(sizeBytes, string.Join("; ", reasons));
     }
 
-    /// <summary>Looks, before a campaign is accepted, whether its large files lie at two agents.</summary>
-    /// <returns>A sentence for each that does not.</returns>
-    /// <exception cref="SwarmException">Nobody has one of them.</exception>
+    /// <summary>Checks that each large file of a campaign is on two agents, before the campaign is accepted.</summary>
+    /// <returns>A warning for each file that is not.</returns>
+    /// <exception cref="SwarmException">No agent has one of the files.</exception>
     internal async Task<IReadOnlyList<string>> EnsureAsync(CampaignGraph graph, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -54,7 +54,7 @@ internal sealed class SecondCopies(ControlParts parts, IBlobSource peers)
             }
             catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
             {
-                warning = Warning(file.SizeBytes, "a copy is on its way and was not done when this was answered");
+                warning = Warning(file.SizeBytes, "a second copy is still being transferred");
             }
 
             if (warning.Length > 0)
@@ -75,7 +75,7 @@ internal sealed class SecondCopies(ControlParts parts, IBlobSource peers)
             return await EnsureAsync(file.Digest, file.SizeBytes, cancellationToken);
         }
 
-        // It was put at another agent, which was lost to the client since or is only slow: the copy is made here.
+        // The file was uploaded to another agent before the client failed over, so this agent makes the replica.
         try
         {
             await parts.Fabric.KeepCopyAsync(file.Digest, file.SizeBytes, cancellationToken);
@@ -85,17 +85,17 @@ internal sealed class SecondCopies(ControlParts parts, IBlobSource peers)
         {
             throw new SwarmException(
                 ErrorCode.InputMissing,
-                $"the file '{Printable.Of(file.Path)}' that the campaign carries was put at no agent that is here; "
+                $"the file '{Printable.Of(file.Path)}' bundled with the campaign is not on any agent in the swarm; "
                 + "dispatch the campaign again",
                 missing);
         }
         catch (SwarmException failure)
         {
-            return $"a file of {file.SizeBytes >> 20} MiB may lie on one agent only: {failure.Message}";
+            return $"a file of {file.SizeBytes >> 20} MiB may be stored on only one agent: {failure.Message}";
         }
     }
 
-    // Members that are heard, in an order of their own for each content, so that copies are spread.
+    // Unsuspected members in rendezvous-hash order, which spreads the replicas.
     private async Task<IReadOnlyList<Member>> OthersAsync(Digest digest, CancellationToken cancellationToken)
     {
         Member[] others = await parts.Loop.AskAsync(
@@ -111,6 +111,6 @@ internal sealed class SecondCopies(ControlParts parts, IBlobSource peers)
         Digest.Of([.. digest.ToArray(), .. System.Text.Encoding.UTF8.GetBytes(agent.Text)]);
 
     private string Warning(long sizeBytes, string why) =>
-        $"a file of {sizeBytes >> 20} MiB lies on {parts.Facts.Agent} only{(why.Length > 0 ? $" ({why})" : "")}: "
-        + "if that agent is lost before it was read elsewhere, the campaign waits for it";
+        $"a file of {sizeBytes >> 20} MiB is stored on {parts.Facts.Agent} only{(why.Length > 0 ? $" ({why})" : "")}: "
+        + "if that agent fails before another has fetched the file, the campaign waits for it";
 }

@@ -1,6 +1,6 @@
 namespace Swarm.Agent.Control;
 
-/// <summary>How an agent was asked to end.</summary>
-/// <param name="Grace">How long what runs may go on.</param>
-/// <param name="WithBroker">Whether its broker ends although others use it.</param>
+/// <summary>A request to stop the agent.</summary>
+/// <param name="Grace">How long running activities may continue.</param>
+/// <param name="WithBroker">Whether to stop its broker even if other agents use it.</param>
 internal sealed record StopWish(TimeSpan Grace, bool WithBroker);

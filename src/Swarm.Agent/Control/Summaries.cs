@@ -4,7 +4,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>Puts what the core believes into words for people and programs.</summary>
+/// <summary>Converts the core's snapshots to control API summaries.</summary>
 internal static class Summaries
 {
     internal static V1.CampaignSummary Of(CampaignReading campaign, CampaignWatch watch) => new()

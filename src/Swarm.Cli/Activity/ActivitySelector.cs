@@ -3,17 +3,16 @@ using System.CommandLine;
 namespace Swarm.Cli.Activity;
 
 /// <summary>
-/// Which activity is meant: <c>ACTIVITY</c> of the last campaign, <c>CAMPAIGN/ACTIVITY</c>, or both as two words. An
-/// activity is a name or its index, <c>@3</c>.
+/// Selects an activity: <c>ACTIVITY</c> of the last campaign, <c>CAMPAIGN/ACTIVITY</c>, or both as two arguments.
 /// </summary>
-/// <param name="Campaign">An id, the beginning of one, a name, or <c>last</c>.</param>
-/// <param name="Activity">A name, or <c>@3</c>.</param>
+/// <param name="Campaign">An id, an id prefix, a name, or <c>last</c>.</param>
+/// <param name="Activity">A name, or an index such as <c>@3</c>.</param>
 internal sealed record ActivitySelector(string Campaign, string Activity)
 {
     private const string Last = "last";
 
-    /// <summary>Reads the words of a command line.</summary>
-    /// <exception cref="FormatException">They name no activity.</exception>
+    /// <summary>Parses command-line arguments.</summary>
+    /// <exception cref="FormatException">They do not name an activity.</exception>
     internal static ActivitySelector Parse(IReadOnlyList<string> words)
     {
         (string campaign, string activity) = words switch
@@ -29,7 +28,6 @@ internal sealed record ActivitySelector(string Campaign, string Activity)
                 "Name an activity: ACTIVITY, CAMPAIGN/ACTIVITY or CAMPAIGN ACTIVITY; @3 selects by index.");
     }
 
-    /// <summary>The argument that is read.</summary>
     internal static Argument<string[]> CreateArgument() => new("ACTIVITY")
     {
         Description = "ACTIVITY of the last campaign, CAMPAIGN/ACTIVITY, or CAMPAIGN ACTIVITY; @3 selects by index",

@@ -13,7 +13,7 @@ internal static class CancelCommand
     internal static Command Create(CommandBinder binder)
     {
         Argument<string[]> activity = ActivitySelector.CreateArgument();
-        Option<string?> reason = new("--reason", "-r") { Description = "Why; it is kept with the activity" };
+        Option<string?> reason = new("--reason", "-r") { Description = "Reason to record with the activity" };
         return binder.Bind(
             new Command("cancel", "Cancel an activity and skip its dependants; 'campaign retry' reopens them")
             {

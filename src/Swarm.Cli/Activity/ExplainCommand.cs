@@ -6,17 +6,19 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Activity;
 
-/// <summary><c>swarm activity explain</c>: why an activity is not running, or why it runs where it runs.</summary>
+/// <summary>
+/// <c>swarm activity explain</c>: explains why an activity is waiting, or why it was placed on its agent.
+/// </summary>
 internal static class ExplainCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(ActivitySelector Activity);
 
     internal static Command Create(CommandBinder binder)
     {
         Argument<string[]> activity = ActivitySelector.CreateArgument();
         return binder.Bind(
-            new Command("explain", "Say why an activity is not running, or why it runs where it runs") { activity },
+            new Command("explain", "Explain why an activity is waiting, or why it was placed on its agent") { activity },
             parsed => new Options(ActivitySelector.Parse(parsed.GetRequiredValue(activity))),
             RunAsync);
     }
@@ -30,7 +32,7 @@ internal static class ExplainCommand
         context.Output.Write(new Report()
             .Lines("reasons", "", context.Form == OutputForm.Table
                 ? [.. explanation.Reasons.SelectMany(CampaignReports.LinesOf)] : explanation.Reasons)
-            .Table("candidates", "agents, the cheapest first", PlanReports.Candidates(explanation.Candidates))
+            .Table("candidates", "candidate agents, lowest cost first", PlanReports.Candidates(explanation.Candidates))
             .InShort(explanation.Reasons));
         return ExitCode.Done;
     }

@@ -9,17 +9,16 @@ internal sealed class FilterOptions
 {
     private readonly Option<string[]> _states = new("--state")
     {
-        Description = $"Only those in these states, with commas between: {Names()}",
+        Description = $"Only activities in these states (comma-separated): {Names()}",
         HelpName = "STATE",
     };
 
-    private readonly Option<bool> _failed = new("--failed") { Description = "The same as --state failed" };
+    private readonly Option<bool> _failed = new("--failed") { Description = "Same as --state failed" };
     private readonly Option<string?> _agent =
-        new("--on") { Description = "Only those that ran or run on this agent", HelpName = "AGENT" };
+        new("--on") { Description = "Only activities that ran or are running on this agent", HelpName = "AGENT" };
     private readonly Option<string?> _name =
-        new("--name") { Description = "Only those whose name matches, with * and ?", HelpName = "PATTERN" };
+        new("--name") { Description = "Only activities whose name matches (wildcards: * and ?)", HelpName = "PATTERN" };
 
-    /// <summary>Adds them to a command.</summary>
     internal void AddTo(Command command)
     {
         foreach (Option option in (Option[])[_states, _failed, _agent, _name])
@@ -28,7 +27,6 @@ internal sealed class FilterOptions
         }
     }
 
-    /// <summary>Reads them.</summary>
     /// <exception cref="FormatException">A state is unknown.</exception>
     internal ActivityFilter Read(ParseResult parsed) => new()
     {

@@ -17,7 +17,7 @@ internal static class ListCommand
     {
         Argument<string> campaign = CampaignArgument.OrLast();
         FilterOptions filter = new();
-        Option<int> limit = new("--limit", "-n") { Description = "At most this many; 0 for all" };
+        Option<int> limit = new("--limit", "-n") { Description = "Maximum number of activities to list; 0 for all" };
         Command command = new("list", "List the activities of a campaign") { campaign, limit };
         filter.AddTo(command);
         return binder.Bind(

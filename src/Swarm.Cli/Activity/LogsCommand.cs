@@ -7,23 +7,23 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Activity;
 
-/// <summary><c>swarm activity logs</c>: what an activity's program says, wherever it runs.</summary>
+/// <summary><c>swarm activity logs</c>: prints an activity's stdout and stderr, from whichever agent ran it.</summary>
 internal static class LogsCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(LogQuery Query);
 
     internal static Command Create(CommandBinder binder)
     {
         Argument<string[]> activity = ActivitySelector.CreateArgument();
-        Option<bool> follow = new("--follow", "-f") { Description = "Go on until the attempt ends" };
+        Option<bool> follow = new("--follow", "-f") { Description = "Keep streaming until the attempt ends" };
         Option<int> lines = new("--lines", "-n")
         {
-            Description = "Only the last this many lines; 0 for all that is kept",
+            Description = "Number of lines to show from the end; 0 for all",
         };
-        Option<int> attempt = new("--attempt") { Description = "The attempt, from 1; 0 for the latest" };
+        Option<int> attempt = new("--attempt") { Description = "Attempt number, from 1; 0 for the latest" };
         return binder.Bind(
-            new Command("logs", "Show what an activity's program says") { activity, follow, lines, attempt },
+            new Command("logs", "Show an activity's stdout and stderr") { activity, follow, lines, attempt },
             parsed =>
             {
                 ActivitySelector selected = ActivitySelector.Parse(parsed.GetRequiredValue(activity));
@@ -70,7 +70,7 @@ internal static class LogsCommand
         return ExitCode.Done;
     }
 
-    // No words of a program that ran are an answer; without a program they look like one.
+    // An empty log would suggest that the program ran silently, so report if it never ran.
     private static async Task ExplainSilenceAsync(
         LogQuery query, SwarmClient client, CommandContext context, CancellationToken cancellationToken)
     {
@@ -88,7 +88,7 @@ internal static class LogsCommand
         }
     }
 
-    /// <summary>A piece may end within a character; the decoder keeps the rest for the next one.</summary>
+    /// <summary>A chunk may end within a character; the decoder keeps the rest for the next chunk.</summary>
     private static string Decode(Decoder decoder, ReadOnlySpan<byte> bytes)
     {
         char[] characters = new char[decoder.GetCharCount(bytes, flush: false)];

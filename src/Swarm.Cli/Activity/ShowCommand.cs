@@ -7,10 +7,10 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Activity;
 
-/// <summary><c>swarm activity show</c>: what an activity is, what happened to it, and what it left behind.</summary>
+/// <summary><c>swarm activity show</c>: shows an activity's definition, history and outputs.</summary>
 internal static class ShowCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(ActivitySelector Activity);
 
     internal static Command Create(CommandBinder binder)
@@ -51,11 +51,11 @@ internal static class ShowCommand
             .Field("stagingMicros", "staging", Cell.Of(summary.Staging))
             .Field("stagedBytes", "staged", Cell.Bytes(summary.StagedBytes))
             .Field("ranMicros", "ran", Cell.Of(summary.Ran))
-            .Field("cpuMicros", "processor", Cell.Of(TimeSpan.FromMicroseconds(summary.Usage.CpuMicros)))
+            .Field("cpuMicros", "CPU time", Cell.Of(TimeSpan.FromMicroseconds(summary.Usage.CpuMicros)))
             .Field("peakMemoryBytes", "memory", Cell.Bytes(summary.Usage.PeakMemoryBytes))
             .Field("readBytes", "read", Cell.Bytes(summary.Usage.ReadBytes))
             .Field("writtenBytes", "written", Cell.Bytes(summary.Usage.WrittenBytes))
-            .Field("code", "why", Cell.Of(summary.Code == ErrorCode.None ? "" : summary.Code.ToString(), Tone.Bad))
+            .Field("code", "error", Cell.Of(summary.Code == ErrorCode.None ? "" : summary.Code.ToString(), Tone.Bad))
             .Table("outputs", "outputs", CampaignReports.Published(report.Outputs))
             .Lines("message", "message", CampaignReports.LinesOf(summary.Message), Tone.Bad)
             .Table("history", "history", History(report.History))
@@ -69,7 +69,7 @@ internal static class ShowCommand
         new("state", "state", e => Cell.Of(e.State)),
         new("attempt", "attempt", e => Cell.Count(e.Attempt), IsNumber: true),
         new("agent", "agent", e => Cell.Of(e.Agent)),
-        new("cpuMicros", "processor", e => Cell.Of(TimeSpan.FromMicroseconds(e.Cost.Usage.CpuMicros)), IsNumber: true),
+        new("cpuMicros", "CPU time", e => Cell.Of(TimeSpan.FromMicroseconds(e.Cost.Usage.CpuMicros)), IsNumber: true),
         new("peakMemoryBytes", "memory", e => Cell.Bytes(e.Cost.Usage.PeakMemoryBytes), IsNumber: true),
         new("message", "message", e => Cell.Of(Printable.Of(e.Message, 100)) with
         {

@@ -7,7 +7,7 @@ internal static class AgentArgument
 {
     internal static Argument<string?> Create() => new("NAME")
     {
-        Description = "The agent; the only or first one of this machine if nothing is said",
+        Description = "Agent name; defaults to the first agent on this machine",
         Arity = ArgumentArity.ZeroOrOne,
     };
 }

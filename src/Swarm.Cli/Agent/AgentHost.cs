@@ -12,12 +12,12 @@ using Swarm.Model;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary>Builds a whole agent and runs it until it is told to end.</summary>
+/// <summary>Builds an agent's host and runs it until it is stopped.</summary>
 internal static class AgentHost
 {
     private const string KeptPort = "port";
 
-    /// <summary>The options that name every setting there is.</summary>
+    /// <summary>The options type that defines all settings.</summary>
     internal static Type Options => typeof(AgentOptions);
 
     /// <summary>Runs an agent.</summary>
@@ -26,7 +26,7 @@ internal static class AgentHost
         IConfiguration configuration, Terminal terminal, CancellationToken cancellationToken)
     {
         AgentOptions options = Settle(OptionsOf(configuration));
-        // Nothing but what an agent uses: no settings from a file that happens to lie in this folder, and less memory.
+        // An empty builder uses less memory and ignores settings files in the current directory.
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration();
         builder.Services.AddRoutingCore();
@@ -64,8 +64,8 @@ internal static class AgentHost
         File.Delete(options.Socket);
     }
 
-    /// <summary>The settings as the agent reads them.</summary>
-    /// <exception cref="HostUnfitException">One of them cannot be read.</exception>
+    /// <summary>Binds the configuration.</summary>
+    /// <exception cref="HostUnfitException">A setting has an invalid value.</exception>
     internal static AgentOptions OptionsOf(IConfiguration configuration)
     {
         try
@@ -101,7 +101,7 @@ internal static class AgentHost
         string[] problems =
         [
             .. rules.Where(rule => rule.IsWrong)
-                .Select(rule => $"The setting '{rule.Key}' is out of its range; {rule.Allowed} is allowed."),
+                .Select(rule => $"The setting '{rule.Key}' is out of range; {rule.Allowed} is allowed."),
             .. options.WhyNotAllow().Concat(options.WhyNotRelay()).Concat(options.Lab.WhyNot(options.Name))
                 .Concat(options.Pool.WhyNot()).Select(problem => $"The setting {problem}."),
         ];
@@ -117,8 +117,8 @@ internal static class AgentHost
         if (!IPAddress.TryParse(options.Listen, out IPAddress? address))
         {
             throw new HostUnfitException(
-                $"The setting 'listen' is '{options.Listen}', which is no IP address: write one of this host's, "
-                + "0.0.0.0 for all of them, or 127.0.0.1 for none but loopback.");
+                $"The setting 'listen' is '{options.Listen}', which is not an IP address: use an address of this host, "
+                + "0.0.0.0 for all interfaces, or 127.0.0.1 for loopback only.");
         }
 
         string root = options.Fabric.Root.Length > 0 ? options.Fabric.Root : Path.Combine(options.State, "data");
@@ -135,14 +135,14 @@ internal static class AgentHost
         };
     }
 
-    // What was recorded before is worth keeping; and a recording is of one process.
+    // A recording covers one process, and an earlier one must not be overwritten.
     private static string RequireNew(string recording) =>
         File.Exists(recording)
             ? throw new HostUnfitException(
-                $"The recording '{recording}' is there already. Name another file with --record, or move this one.")
+                $"The recording '{recording}' already exists. Name another file with --record, or move this one.")
             : Directory.Exists(Path.GetDirectoryName(recording)) ? recording
             : throw new HostUnfitException(
-                $"The folder of the recording '{recording}' is not there. Make it, or name another with --record.");
+                $"The folder of the recording '{recording}' does not exist. Create it, or name another with --record.");
 
     /// <summary>Chooses a port and stores it, so that peers find this agent there after a restart.</summary>
     internal static int KeepFreePort(string state, IPAddress address)
@@ -175,11 +175,11 @@ internal static class AgentHost
         {
             throw new HostUnfitException(refused.SocketErrorCode == SocketError.AddressAlreadyInUse
                 ? $"Port {port} is in use by another program. Choose another with --port PORT; 0 takes any free one."
-                : $"Port {port} of {address} cannot be had: {refused.Message}. Correct 'port' or 'listen'.");
+                : $"Port {port} of {address} cannot be bound: {refused.Message}. Correct 'port' or 'listen'.");
         }
     }
 
-    /// <summary>Why an agent cannot listen there; null when it can.</summary>
+    /// <summary>The error from binding the port; null if it is free.</summary>
     internal static SocketException? WhyNotFree(IPAddress address, int port)
     {
         using Socket probe = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);

@@ -2,7 +2,7 @@ using Swarm.Cli.Configuration;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary>How an agent is to be configured, as the command line says.</summary>
-/// <param name="ConfigFile">The full path of its YAML file, or null.</param>
-/// <param name="Flags">What the flags set.</param>
+/// <summary>The configuration sources given on an agent's command line.</summary>
+/// <param name="ConfigFile">The full path of the YAML file, or null.</param>
+/// <param name="Flags">The settings given by flags.</param>
 internal sealed record AgentOrder(string? ConfigFile, IReadOnlyList<Setting> Flags);

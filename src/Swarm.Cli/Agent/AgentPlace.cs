@@ -6,21 +6,21 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary>Who an agent is on this host: its name, its folders and all its settings.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="StateFolder">The full path of its state folder.</param>
-/// <param name="Socket">The full path of its control socket.</param>
-/// <param name="Settings">All settings, these three included.</param>
+/// <summary>An agent's resolved name, paths and settings on this host.</summary>
+/// <param name="Name">The agent's name.</param>
+/// <param name="StateFolder">The full path of the state folder.</param>
+/// <param name="Socket">The full path of the control socket.</param>
+/// <param name="Settings">All settings, including these three.</param>
 internal sealed record AgentPlace(string Name, string StateFolder, string Socket, AgentSettings Settings)
 {
     private const string NameKey = "Name";
     private const string StateKey = "State";
     private const string SocketKey = "Socket";
 
-    /// <summary>The file that everything a detached agent says goes to.</summary>
+    /// <summary>The log file of a detached agent.</summary>
     internal string LogFile => Path.Combine(StateFolder, LogFileName);
 
-    /// <summary>Why the kernel takes no socket of this path; null when it does.</summary>
+    /// <summary>Why the socket path is unusable; null if it is valid.</summary>
     internal string? WhyNotSocket => Encoding.UTF8.GetByteCount(Socket) <= 107 ? null
         : $"'{Socket}' is longer than the 107 bytes the kernel allows; use a shorter --state DIR";
 
@@ -34,8 +34,8 @@ internal sealed record AgentPlace(string Name, string StateFolder, string Socket
             .Select(pair => KeyValuePair.Create((string)pair.Key, pair.Value as string ?? "")),
     ];
 
-    /// <summary>Settles who an agent is: what is not configured follows from the host.</summary>
-    /// <exception cref="HostUnfitException">A setting is wrong.</exception>
+    /// <summary>Resolves the settings, deriving defaults from the host.</summary>
+    /// <exception cref="HostUnfitException">A setting is invalid.</exception>
     internal static AgentPlace Settle(AgentOrder order, CommandContext context)
     {
         KeyValuePair<string, string>[] variables = Variables();
@@ -44,7 +44,7 @@ internal sealed record AgentPlace(string Name, string StateFolder, string Socket
         if (!AgentId.TryParse(name, out _))
         {
             throw new HostUnfitException(
-                $"'{Printable.Of(name)}' is no agent name: use 1 to {AgentId.MaxLength} of a-z, 0-9, '-' and '_' with "
+                $"'{Printable.Of(name)}' is not a valid agent name: use 1 to {AgentId.MaxLength} of a-z, 0-9, '-' and '_' with "
                     + "--name.");
         }
 
@@ -61,8 +61,10 @@ internal sealed record AgentPlace(string Name, string StateFolder, string Socket
             name, state, socket, AgentSettings.Read(AgentHost.Options, order.ConfigFile, variables, settled));
     }
 
-    /// <summary>Takes the state folder and the socket for this process until the lock is disposed.</summary>
-    /// <exception cref="HostUnfitException">Another agent has one of them, or nobody can have the socket.</exception>
+    /// <summary>Locks the state folder for this process until the result is disposed.</summary>
+    /// <exception cref="HostUnfitException">
+    /// Another agent uses the folder or the socket, or the socket path is invalid.
+    /// </exception>
     internal FileStream Take()
     {
         if (WhyNotSocket is { } reason)
@@ -78,14 +80,14 @@ internal sealed record AgentPlace(string Name, string StateFolder, string Socket
 
         taken.Dispose();
         throw new HostUnfitException(
-            $"An agent answers at '{Socket}' already, with another state folder. Look at it with 'swarm agent status "
-            + $"{Name}', end it with 'swarm agent stop {Name}', or give this one another --name.");
+            $"An agent with another state folder already listens at '{Socket}'. Check it with 'swarm agent status "
+            + $"{Name}', stop it with 'swarm agent stop {Name}', or give this one another --name.");
     }
 
     private static string PlaceOf(AgentSettings settings, string key) =>
         settings.Effective.FirstOrDefault(setting => setting.Key == key)?.Place ?? "by default";
 
-    /// <summary>The name of an agent that was given none: its host's, as far as that is one.</summary>
+    /// <summary>The default agent name: the host name, reduced to valid characters.</summary>
     internal static string NameOfHost()
     {
         string name = new([.. Environment.MachineName.ToLowerInvariant().Split('.')[0]

@@ -6,14 +6,12 @@ using Swarm.Sdk;
 namespace Swarm.Cli.Agent;
 
 /// <summary>
-/// Compares the broker's clock with this host's: an agent that runs is asked, as it knows its broker; else the broker
-/// itself, if it is known without one.
+/// Compares the broker's clock with this host's. It asks the agent if one is running, or else the configured broker.
 /// </summary>
 internal sealed class BrokerClockCheck(AgentPlace place, CommandContext context)
 {
     private const string Name = "broker's clock";
 
-    /// <summary>Looks at both clocks.</summary>
     internal async Task<Finding> RunAsync(CancellationToken cancellationToken)
     {
         try
@@ -26,19 +24,19 @@ internal sealed class BrokerClockCheck(AgentPlace place, CommandContext context)
         }
         catch (Exception unknown) when (unknown is SwarmException or HostUnfitException)
         {
-            return Finding.Note(Name, $"cannot tell: {unknown.Message}");
+            return Finding.Note(Name, $"cannot be checked: {unknown.Message}");
         }
     }
 
-    /// <summary>What a difference between the clocks means.</summary>
+    /// <summary>Rates a clock offset.</summary>
     internal static Finding Judge(TimeSpan? ahead) => ahead is not { } apart
-        ? Finding.Ok(Name, "no broker of a swarm to compare with yet")
+        ? Finding.Ok(Name, "no broker to compare with yet")
         : !BrokerClock.IsApart(apart)
             ? Finding.Ok(Name, $"{Units.Span(apart.Duration())} apart from this host's")
             : Finding.Note(
                 Name,
                 $"{Units.Span(apart.Duration())} {(apart > TimeSpan.Zero ? "ahead of" : "behind")} this host's, and "
-                + "it is the one that counts: run a time service on both hosts (Debian: apt-get install chrony)");
+                + "the swarm uses the broker's time: run a time service on both hosts (Debian: apt-get install chrony)");
 
     private async Task<TimeSpan?> AskAgentAsync(CancellationToken cancellationToken)
     {

@@ -6,15 +6,15 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary>Starts this very program again as an agent in the background, and waits until it is ready.</summary>
+/// <summary>Starts this executable as a background agent and waits until it is ready.</summary>
 internal sealed class DetachedAgent(AgentPlace place, CommandContext context)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>How long it may take to be ready.</summary>
+    /// <summary>The time allowed for the agent to become ready.</summary>
     internal TimeSpan Limit { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Starts it; the answer is the exit code: 0 when it is ready, else its own.</summary>
+    /// <summary>Starts the agent. Returns 0 once it is ready, or its exit code if it exits.</summary>
     internal async Task<int> StartAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken)
     {
         long logBegins = File.Exists(place.LogFile) ? new FileInfo(place.LogFile).Length : 0;
@@ -30,24 +30,24 @@ internal sealed class DetachedAgent(AgentPlace place, CommandContext context)
         catch (OperationCanceledException)
         {
             Detachment.End(process.Id);
-            context.Terminal.Say($"Agent '{place.Name}' was not ready yet and ends too.");
+            context.Terminal.Say($"Agent '{place.Name}' was not ready yet and is being stopped.");
             throw;
         }
 
         if (process.HasExited)
         {
             context.Terminal.Say(LogTail.LastLineSince(place.LogFile, logBegins)
-                ?? $"Agent '{place.Name}' ended with {process.ExitCode} and said nothing.");
+                ?? $"Agent '{place.Name}' exited with code {process.ExitCode} and no output.");
             return process.ExitCode;
         }
 
         context.Terminal.Say(
             $"Agent '{place.Name}' runs as process {process.Id} but is not ready after {Units.Span(Limit)}. "
-            + $"See 'swarm agent logs {place.Name}'; end it with 'swarm agent stop {place.Name}'.");
+            + $"See 'swarm agent logs {place.Name}'; stop it with 'swarm agent stop {place.Name}'.");
         return ExitCode.Unreachable;
     }
 
-    // What it says of itself once it is ready; null when it has ended or takes too long.
+    // The agent's status once it is ready; null if it exits or times out.
     private async Task<AgentStatus?> ReadyAsync(Process process, CancellationToken cancellationToken)
     {
         long began = context.Time.GetTimestamp();
@@ -79,7 +79,7 @@ internal sealed class DetachedAgent(AgentPlace place, CommandContext context)
         return ExitCode.Done;
     }
 
-    /// <summary>What the new process says of itself; an older one behind the same socket does not count.</summary>
+    /// <summary>The new process's status. An older agent on the same socket is ignored.</summary>
     private async Task<AgentStatus?> StatusAsync(int processId, CancellationToken cancellationToken)
     {
         if (!File.Exists(place.Socket))

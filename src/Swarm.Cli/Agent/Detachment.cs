@@ -4,23 +4,21 @@ using System.Runtime.InteropServices;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary>
-/// Cuts a process off from the terminal it was started in: a session of its own, its words to a file.
-/// </summary>
+/// <summary>Detaches a process from its terminal: starts a new session and redirects output to a log file.</summary>
 internal static partial class Detachment
 {
     private const string LogVariable = "SWARM_DETACHED_LOG";
     private const int Terminate = 15;
     private const long MaxLogBytes = 16 << 20;
 
-    /// <summary>Asks a new process for it, and says where its words go.</summary>
+    /// <summary>Sets the variable that makes a child process detach and log to the file.</summary>
     internal static void Ask(IDictionary<string, string?> variables, string logFile) =>
         variables[LogVariable] = logFile;
 
-    /// <summary>Asks a process that was cut off to end, as Ctrl-C would if it reached it.</summary>
+    /// <summary>Sends SIGTERM to a detached process, which Ctrl-C does not reach.</summary>
     internal static void End(int processId) => _ = Signal(processId, Terminate);
 
-    /// <summary>Does it to this process, if whoever started it asked for it.</summary>
+    /// <summary>Detaches this process if its parent requested that.</summary>
     internal static void ApplyIfAsked()
     {
         if (Environment.GetEnvironmentVariable(LogVariable) is { Length: > 0 } logFile)
@@ -36,7 +34,7 @@ internal static partial class Detachment
         using FileStream log = new(logFile, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
         using FileStream nothing = new("/dev/null", FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
 
-        // A leader of a process group cannot begin a session; it stays in its group then, which does no harm.
+        // A process group leader cannot start a session. It then stays in its group, which is harmless.
         _ = StartSession();
         string?[] said = [LinkOf(1), LinkOf(2)];
         string[] callers = [.. said.OfType<string>().Where(IsPipe)];
@@ -46,8 +44,8 @@ internal static partial class Detachment
         LetGoOf(callers, nothing);
     }
 
-    // Whoever reads what the command says waits until the last copy of its end of the pipe is closed: this process may
-    // have inherited more than one.
+    // A reader of the command's output blocks until every write end of the pipe is closed, and this process may have
+    // inherited several.
     private static void LetGoOf(IReadOnlyCollection<string> pipes, FileStream nothing)
     {
         foreach (string entry in Directory.GetFileSystemEntries("/proc/self/fd"))
@@ -64,7 +62,7 @@ internal static partial class Detachment
 
     private static bool IsPipe(string link) => link.StartsWith("pipe:", StringComparison.Ordinal);
 
-    /// <summary>A log that has grown large makes room for a new one; one old one is kept.</summary>
+    /// <summary>Rotates a large log, keeping one old file.</summary>
     private static void Roll(string logFile)
     {
         if (new FileInfo(logFile) is { Exists: true, Length: > MaxLogBytes })

@@ -4,18 +4,18 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary><c>swarm agent drain</c>: an agent takes nothing new, or new work again.</summary>
+/// <summary><c>swarm agent drain</c>: stops an agent from accepting new work, or lets it resume.</summary>
 internal static class DrainCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string? Name, bool Resume);
 
     internal static Command Create(CommandBinder binder)
     {
         Argument<string?> name = AgentArgument.Create();
-        Option<bool> resume = new("--resume") { Description = "Take new work again" };
+        Option<bool> resume = new("--resume") { Description = "Accept new work again" };
         return binder.Bind(
-            new Command("drain", "Let an agent finish what it runs and take nothing new; checkpointed activities move")
+            new Command("drain", "Stop accepting new work; running activities finish, checkpointed ones migrate")
             {
                 name, resume,
             },
@@ -31,7 +31,7 @@ internal static class DrainCommand
         context.Output.Write(new Report()
             .Field("agent", "agent", client.Agent)
             .Field("draining", "draining", Cell.Of(!options.Resume))
-            .Field("running", "still runs", Cell.Of(running))
+            .Field("running", "still running", Cell.Of(running))
             .InShort(client.Agent));
         return ExitCode.Done;
     }

@@ -4,18 +4,18 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary><c>swarm agent evict</c>: an agent is put out of the swarm until it is pardoned.</summary>
+/// <summary><c>swarm agent evict</c>: excludes an agent from the swarm until it is pardoned.</summary>
 internal static class EvictCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string Name, string? Reason);
 
     internal static Command Create(CommandBinder binder)
     {
-        Argument<string> name = new("NAME") { Description = "The agent to put out" };
-        Option<string?> reason = new("--reason") { Description = "One line for people" };
+        Argument<string> name = new("NAME") { Description = "Agent to evict" };
+        Option<string?> reason = new("--reason") { Description = "Reason to record with the eviction" };
         return binder.Bind(
-            new Command("evict", "Put an agent out of the swarm until it is pardoned") { name, reason },
+            new Command("evict", "Exclude an agent from the swarm until it is pardoned") { name, reason },
             parsed => new Options(parsed.GetRequiredValue(name), parsed.GetValue(reason)),
             RunAsync);
     }

@@ -2,22 +2,22 @@ using Swarm.Cli.Output;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary>What the doctor found.</summary>
-/// <param name="Check">What was looked at.</param>
+/// <summary>The result of one doctor check.</summary>
+/// <param name="Check">The check's name.</param>
 /// <param name="Verdict">ok, note or bad.</param>
-/// <param name="What">What was found, with the remedy.</param>
+/// <param name="What">The finding, with its remedy.</param>
 internal sealed record Finding(string Check, Tone Verdict, string What)
 {
-    /// <summary>It is as it should be.</summary>
+    /// <summary>The check passed.</summary>
     internal static Finding Ok(string check, string what) => new(check, Tone.Good, what);
 
-    /// <summary>It works, but somebody should know.</summary>
+    /// <summary>The agent can run, with a caveat.</summary>
     internal static Finding Note(string check, string what) => new(check, Tone.Strong, what);
 
-    /// <summary>An agent cannot run like this.</summary>
+    /// <summary>The agent cannot run.</summary>
     internal static Finding Wrong(string check, string what) => new(check, Tone.Bad, what);
 
-    /// <summary>The verdict in a word.</summary>
+    /// <summary>The verdict as it is printed.</summary>
     internal string Word => Verdict switch
     {
         Tone.Good => "ok",

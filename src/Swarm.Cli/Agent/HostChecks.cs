@@ -10,7 +10,7 @@ using Swarm.Plugins;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary>What must be true of a host before an agent runs on it.</summary>
+/// <summary>Checks that this host can run an agent.</summary>
 internal sealed class HostChecks(AgentPlace place, CommandContext context)
 {
     private const long LittleSpaceBytes = 1L << 30;
@@ -22,7 +22,7 @@ internal sealed class HostChecks(AgentPlace place, CommandContext context)
 
     private AgentOptions Options { get; } = AgentHost.OptionsOf(place.Settings.Configuration);
 
-    /// <summary>Looks at everything.</summary>
+    /// <summary>Runs all checks.</summary>
     internal async Task<IReadOnlyList<Finding>> RunAsync(CancellationToken cancellationToken) =>
     [
         Folder(),
@@ -41,15 +41,17 @@ internal sealed class HostChecks(AgentPlace place, CommandContext context)
         .. await MoversAsync(cancellationToken),
     ];
 
-    /// <summary>How memory is kept: by groups in a folder, if there is one.</summary>
+    /// <summary>
+    /// Reports how memory limits are enforced: by cgroups if there is a cgroup folder, or else by polling.
+    /// </summary>
     internal static Finding Memory(string? folder, bool isVersion2) => folder is not null
-        ? Finding.Ok("memory limits", $"kept by the kernel, in groups below {folder}")
-        : Finding.Note("memory limits", "kept by looking four times a second; for limits by the kernel, " + (isVersion2
-            ? "start the agent in a group of its own: with Delegate=yes in its unit, "
+        ? Finding.Ok("memory limits", $"enforced by the kernel, in cgroups below {folder}")
+        : Finding.Note("memory limits", "enforced by polling four times a second; for kernel limits, " + (isVersion2
+            ? "start the agent in its own cgroup: with Delegate=yes in its unit, "
                 + "or by 'systemd-run --user --scope -p Delegate=yes swarm agent start'"
             : "let the agent write to its memory cgroup (version 1)"));
 
-    // None of them is a must: an agent without any still moves data within the swarm.
+    // Movers are optional: an agent without any still transfers data within the swarm.
     private async Task<IReadOnlyList<Finding>> MoversAsync(CancellationToken cancellationToken)
     {
         MoverOptions options = Options.Movers;
@@ -60,8 +62,8 @@ internal sealed class HostChecks(AgentPlace place, CommandContext context)
             PluginReport report = await mover.ReportAsync(cancellationToken);
             string what = string.Join("; ", report.Findings);
             findings.Add(report.IsUsable
-                ? Finding.Ok($"data by {mover.Name}", what)
-                : Finding.Note($"data by {mover.Name}", what));
+                ? Finding.Ok($"{mover.Name} transfers", what)
+                : Finding.Note($"{mover.Name} transfers", what));
         }
 
         return findings;
@@ -73,7 +75,7 @@ internal sealed class HostChecks(AgentPlace place, CommandContext context)
         {
             StateFolder.Prepare(place.StateFolder);
             return Finding.Ok(
-                "state folder", $"{place.StateFolder} can be written ({StateFolder.FormatOf(place.StateFolder)})");
+                "state folder", $"{place.StateFolder} is writable ({StateFolder.FormatOf(place.StateFolder)})");
         }
         catch (HostUnfitException unfit)
         {
@@ -88,11 +90,11 @@ internal sealed class HostChecks(AgentPlace place, CommandContext context)
             long free = new DriveInfo(place.StateFolder).AvailableFreeSpace;
             return free >= LittleSpaceBytes
                 ? Finding.Ok("disk", $"{Units.Bytes(free)} free")
-                : Finding.Note("disk", $"only {Units.Bytes(free)} free; outputs need room");
+                : Finding.Note("disk", $"only {Units.Bytes(free)} free; outputs may not fit");
         }
         catch (Exception unknown) when (unknown is IOException or ArgumentException or UnauthorizedAccessException)
         {
-            return Finding.Note("disk", $"cannot tell: {unknown.Message}");
+            return Finding.Note("disk", $"cannot be checked: {unknown.Message}");
         }
     }
 
@@ -100,25 +102,25 @@ internal sealed class HostChecks(AgentPlace place, CommandContext context)
         ? Finding.Wrong("socket", reason) : Finding.Ok("socket", place.Socket);
 
     private Finding Running() => PidFile.Read(place.StateFolder) is { } pid && pid.IsAlive()
-        ? Finding.Note("agent", $"'{place.Name}' runs already as process {pid.ProcessId}")
-        : Finding.Ok("agent", $"no '{place.Name}' runs here yet");
+        ? Finding.Note("agent", $"'{place.Name}' is already running as process {pid.ProcessId}")
+        : Finding.Ok("agent", $"'{place.Name}' is not running");
 
     private Finding Port()
     {
         string text = place.Settings.Get("Port") ?? DefaultPort.ToString(CultureInfo.InvariantCulture);
         if (!ushort.TryParse(text, CultureInfo.InvariantCulture, out ushort port))
         {
-            return Finding.Wrong("port", $"'{text}' is no port; use 0 to 65535");
+            return Finding.Wrong("port", $"'{text}' is not a valid port; use 0 to 65535");
         }
 
         if (!IPAddress.TryParse(Options.Listen, out IPAddress? address))
         {
-            return Finding.Wrong("port", $"'listen' is '{Options.Listen}', which is no IP address");
+            return Finding.Wrong("port", $"'listen' is '{Options.Listen}', which is not an IP address");
         }
 
         return AgentHost.WhyNotFree(address, port) switch
         {
-            null => Finding.Ok("port", port == 0 ? "any free one" : $"{port} is free"),
+            null => Finding.Ok("port", port == 0 ? "any free port" : $"{port} is free"),
             { SocketErrorCode: SocketError.AddressAlreadyInUse } =>
                 PidFile.Read(place.StateFolder) is { } pid && pid.IsAlive()
                     ? Finding.Note("port", $"{port} is in use, as it should be while the agent runs")
@@ -136,7 +138,7 @@ internal sealed class HostChecks(AgentPlace place, CommandContext context)
             word => System.Version.TryParse(word, out _));
         return said is null ? Finding.Wrong(
             "nats-server", "not found; install it (Debian: apt-get install nats-server) or name a broker by its URL")
-            : number is null ? Finding.Note("nats-server", $"says '{said.Trim()}', which is no version")
+            : number is null ? Finding.Note("nats-server", $"printed '{said.Trim()}', which is not a version")
             : System.Version.Parse(number) < s_oldestBroker ? Finding.Wrong(
                 "nats-server", $"{number} is older than {s_oldestBroker}; install a newer one")
             : BrokerAdvisory.For(number) is { } advisory ? Finding.Note("nats-server", advisory)
@@ -156,7 +158,7 @@ internal sealed class HostChecks(AgentPlace place, CommandContext context)
         DateTimeOffset now = context.Time.GetUtcNow();
         return now >= s_plausible
             ? Finding.Ok("clock", Units.Time(now))
-            : Finding.Wrong("clock", $"{Units.Time(now)} cannot be; set the clock");
+            : Finding.Wrong("clock", $"{Units.Time(now)} is implausible; set the clock");
     }
 
     private static async Task<Finding> OptionalAsync(
@@ -165,7 +167,7 @@ internal sealed class HostChecks(AgentPlace place, CommandContext context)
             ? Finding.Ok(program, said.Trim())
             : Finding.Note(program, $"not found, and {what} fail here; install it (Debian: apt-get install {package})");
 
-    // Without Debian's podman there may still be another: what is named is what the agent would use.
+    // Check the container runtime that the agent would use, which need not be podman.
     private async Task<Finding> ContainersAsync(CancellationToken cancellationToken)
     {
         string program = Options.Execution.Containers is [string named, ..] ? named
@@ -173,7 +175,7 @@ internal sealed class HostChecks(AgentPlace place, CommandContext context)
         return await OptionalAsync(program, Path.GetFileName(program), "activities in containers", cancellationToken);
     }
 
-    /// <summary>What a program says; null when there is none, or it says nothing in time.</summary>
+    /// <summary>Runs a program and returns its output; null if it is missing or times out.</summary>
     private static async Task<string?> AskAsync(string program, string argument, CancellationToken cancellationToken)
     {
         ProcessResult result = await new HostPrograms().RunAsync(

@@ -4,9 +4,7 @@ using Swarm.Plugins;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary>
-/// Asks this host's programs something short, such as their version; they see the environment of whoever asks.
-/// </summary>
+/// <summary>Runs short host commands, such as version queries, with the caller's environment.</summary>
 internal sealed class HostPrograms : IProcessRunner
 {
     private static readonly TimeSpan s_usualLimit = TimeSpan.FromSeconds(10);
@@ -37,7 +35,7 @@ internal sealed class HostPrograms : IProcessRunner
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return new ProcessResult(ProcessEnd.TimedOut, 0, "", "it said nothing in time");
+            return new ProcessResult(ProcessEnd.TimedOut, 0, "", "it timed out");
         }
         finally
         {

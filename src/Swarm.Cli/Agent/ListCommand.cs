@@ -5,16 +5,15 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary><c>swarm agent list</c>: all agents of the swarm, as one of them sees them.</summary>
+/// <summary><c>swarm agent list</c>: lists the swarm's agents as seen by the connected agent.</summary>
 internal static class ListCommand
 {
-    /// <summary>What can be said on the command line.</summary>
-    /// <param name="All">Whether those that are gone for long are listed, too.</param>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(bool All);
 
     internal static Command Create(CommandBinder binder)
     {
-        Option<bool> all = new("--all", "-a") { Description = "Also those that are gone for more than 10 minutes" };
+        Option<bool> all = new("--all", "-a") { Description = "Include agents that left more than 10 minutes ago" };
         return binder.Bind(
             new Command("list", "List the agents of the swarm") { all },
             parsed => new Options(parsed.GetValue(all)),
@@ -26,7 +25,7 @@ internal static class ListCommand
     {
         using SwarmClient client = context.Connect();
         AgentRoster roster = await client.AgentsAsync(options.All, cancellationToken);
-        string why = roster.Agents.Any(agent => agent.Why.Length > 0) ? "why" : "";
+        string why = roster.Agents.Any(agent => agent.Why.Length > 0) ? "reason" : "";
         context.Output.Write(Report.OfList(Grid.Of(
             roster.Agents,
             new Column<AgentEntry>("agent", "agent", a => Cell.Of(a.Agent)),
@@ -35,12 +34,12 @@ internal static class ListCommand
             new("incarnation", "incarnation", a => Cell.Count(a.Incarnation), IsNumber: true),
             new("endpoint", "endpoint", a => Cell.Of(a.Endpoint)),
             new("roundTripMicros", "round trip", a => Cell.Of(a.RoundTrip), IsNumber: true),
-            new("silentMicros", "silent", a => Cell.Of(a.Silent), IsNumber: true),
+            new("silentMicros", "last seen", a => Cell.Of(a.Silent), IsNumber: true),
             new("observers", "observed by", a => Observers(a, roster)),
-            new("offered", "offers", a => Cell.Of(a.Offered)),
+            new("offered", "resources", a => Cell.Of(a.Offered)),
             new("speedPermille", "speed", a => new Cell(
                 (long)a.SpeedPermille, $"{a.SpeedPermille / 10} %"), IsNumber: true),
-            new("holding", "holds", a => Cell.Count(a.Holding), IsNumber: true),
+            new("holding", "assigned", a => Cell.Count(a.Holding), IsNumber: true),
             new("plugins", "plugins", a => Cell.Of(a.Plugins)),
             new("tags", "tags", a => Cell.Of(a.Tags)),
             new("aliases", "aliases", a => Cell.Of(a.Aliases)),

@@ -17,15 +17,13 @@ internal static class LogTail
 
         using FileStream log = Open(file);
 
-        // A log that was begun anew meanwhile is read from its beginning.
+        // A log that was rotated meanwhile is read from its start.
         log.Position = position <= log.Length ? position : 0;
         using StreamReader reader = new(log, Encoding.UTF8);
         return reader.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries).LastOrDefault()?.TrimEnd('\r');
     }
 
-    /// <summary>
-    /// Writes the last lines of a file, and goes on with what is added until canceled if it is to follow.
-    /// </summary>
+    /// <summary>Prints the last lines of a file and, if requested, follows it until canceled.</summary>
     internal static async Task WriteAsync(
         string file, LogView view, CommandContext context, CancellationToken cancellationToken)
     {

@@ -1,6 +1,6 @@
 namespace Swarm.Cli.Agent;
 
-/// <summary>What part of a log is wanted.</summary>
-/// <param name="Lines">The last this many lines.</param>
-/// <param name="Follow">And what is added.</param>
+/// <summary>Selects part of a log.</summary>
+/// <param name="Lines">The number of lines from the end.</param>
+/// <param name="Follow">Whether to keep printing new lines.</param>
 internal sealed record LogView(int Lines, bool Follow);

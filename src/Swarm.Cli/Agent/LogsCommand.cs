@@ -6,28 +6,28 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary><c>swarm agent logs</c>: what a detached agent of this machine says.</summary>
+/// <summary><c>swarm agent logs</c>: prints the log of a detached agent on this machine.</summary>
 internal static class LogsCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string? Name, string? State, LogView View);
 
     internal static Command Create(CommandBinder binder)
     {
         Argument<string?> name = AgentArgument.Create();
-        Option<bool> follow = new("--follow", "-f") { Description = "Go on with what is added" };
+        Option<bool> follow = new("--follow", "-f") { Description = "Keep printing new lines" };
         Option<int> lines = new("--lines", "-n")
         {
-            Description = "The last this many lines",
+            Description = "Number of lines to show from the end",
             DefaultValueFactory = _ => 50,
         };
         Option<string?> state = new("--state")
         {
-            Description = "Its state folder, if it has one of its own",
+            Description = "The agent's state folder, if not the default",
             HelpName = "DIR",
         };
         return binder.Bind(
-            new Command("logs", "Show what a detached agent says") { name, follow, lines, state },
+            new Command("logs", "Show the log of a detached agent") { name, follow, lines, state },
             parsed => new Options(
                 parsed.GetValue(name),
                 parsed.GetValue(state),
@@ -50,7 +50,7 @@ internal static class LogsCommand
             throw new SwarmException(
                 ErrorCode.PeerUnreachable,
                 $"There is no log at '{file}'. " + (context.Local is not null ? "The local agent has not run yet."
-                    : "Only an agent that was started with --detach writes one; another --state DIR may be meant."));
+                    : "Only an agent that was started with --detach writes one; if it has another state folder, give --state DIR."));
         }
 
         try
@@ -59,7 +59,7 @@ internal static class LogsCommand
         }
         catch (OperationCanceledException) when (options.View.Follow)
         {
-            // Following ends when somebody has seen enough.
+            // Ctrl-C is the normal way to stop following.
         }
 
         return ExitCode.Done;
@@ -67,7 +67,7 @@ internal static class LogsCommand
 
     private static string FolderOf(string? wanted, CommandContext context)
     {
-        // An agent that died has a log too, so its name alone will do; only without one somebody living is looked for.
+        // A stopped agent has a log too, so a name suffices. Only without one is a running agent looked up.
         string name = wanted ?? context.Variable(AgentLocator.AgentVariable) ?? context.Locate(null).Text;
         return AgentId.TryParse(name, out AgentId id) ? context.Locator.StateFolderOf(id.Text)
             : Path.GetDirectoryName(Path.GetFullPath(name)) ?? name;

@@ -1,10 +1,10 @@
 namespace Swarm.Cli.Agent;
 
-/// <summary>This very program, to be started again.</summary>
+/// <summary>Finds the command that starts this executable again.</summary>
 internal static class OwnProgram
 {
-    /// <summary>The words that stand before those of a command.</summary>
-    /// <exception cref="HostUnfitException">It does not know its own path.</exception>
+    /// <summary>The executable and the arguments that precede a subcommand.</summary>
+    /// <exception cref="HostUnfitException">The executable's path is unknown.</exception>
     internal static IReadOnlyList<string> Words()
     {
         string self = Environment.ProcessPath

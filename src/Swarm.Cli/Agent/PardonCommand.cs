@@ -4,17 +4,17 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary><c>swarm agent pardon</c>: an agent that was barred or evicted is let in again.</summary>
+/// <summary><c>swarm agent pardon</c>: readmits an agent that was banned or evicted.</summary>
 internal static class PardonCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string Name);
 
     internal static Command Create(CommandBinder binder)
     {
-        Argument<string> name = new("NAME") { Description = "The agent to let in again" };
+        Argument<string> name = new("NAME") { Description = "Agent to readmit" };
         return binder.Bind(
-            new Command("pardon", "Let an agent in again that was barred or evicted") { name },
+            new Command("pardon", "Readmit an agent that was barred or evicted") { name },
             parsed => new Options(parsed.GetRequiredValue(name)),
             RunAsync);
     }

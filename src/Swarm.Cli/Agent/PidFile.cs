@@ -5,26 +5,20 @@ using Swarm.Agent.Execution;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary>
-/// Which process an agent is. The number alone is used again by the kernel, so the time at which the process began goes
-/// with it.
-/// </summary>
-/// <param name="ProcessId">The process.</param>
-/// <param name="StartTicks">When it began, as the kernel counts.</param>
+/// <summary>Identifies an agent's process by its id and start time, because the kernel reuses ids.</summary>
+/// <param name="ProcessId">The process id.</param>
+/// <param name="StartTicks">The start time in kernel ticks.</param>
 internal sealed record PidFile(int ProcessId, long StartTicks)
 {
     private const string FileName = "agent.pid";
 
-    // SOL_SOCKET and SO_PEERCRED, which tells a process, its user and its group.
+    // SOL_SOCKET and SO_PEERCRED, which returns the peer's pid, uid and gid.
     private const int SocketLevel = 1;
     private const int PeerCredentials = 17;
 
-    /// <summary>This process.</summary>
     internal static PidFile OfThisProcess => new(Environment.ProcessId, StartTicksOf(Environment.ProcessId) ?? 0);
 
-    /// <summary>
-    /// The process of this machine that listens at a socket, by the kernel's word; null when there is none.
-    /// </summary>
+    /// <summary>The process that listens at a Unix socket, according to the kernel; null if there is none.</summary>
     internal static PidFile? OfListener(string path)
     {
         try
@@ -67,7 +61,7 @@ internal sealed record PidFile(int ProcessId, long StartTicks)
     /// <summary>Removes the file from a state folder.</summary>
     internal static void Remove(string folder) => File.Delete(Path.Combine(folder, FileName));
 
-    /// <summary>Whether this very process runs. One that has ended and waits to be reaped does not.</summary>
+    /// <summary>Whether this process is still running. A zombie is not.</summary>
     internal bool IsAlive() => StartTicksOf(ProcessId) == StartTicks;
 
     private static long? StartTicksOf(int processId) =>

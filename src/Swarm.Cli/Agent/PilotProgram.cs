@@ -6,8 +6,8 @@ using Swarm.Sdk;
 namespace Swarm.Cli.Agent;
 
 /// <summary>
-/// Writes the script of a pilot's job: this program once more, with a folder of its own on the machine where the job
-/// runs, and with the settings that are not this agent's alone.
+/// Writes a pilot's job script, which runs this executable in a temporary folder on the compute node, with the settings
+/// that are not specific to the submitting agent.
 /// </summary>
 internal sealed class PilotProgram(IConfiguration settings) : IPilotProgram
 {

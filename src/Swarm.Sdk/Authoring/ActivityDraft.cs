@@ -1,13 +1,13 @@
 namespace Swarm.Sdk.Authoring;
 
-/// <summary>What an author has said about an activity so far, unread: only freezing the campaign judges it.</summary>
+/// <summary>The unvalidated settings of an activity. They are validated when the campaign is frozen.</summary>
 internal sealed class ActivityDraft(string name, string plugin)
 {
     internal string Name { get; } = name;
 
     internal string Plugin { get; set; } = plugin;
 
-    /// <summary>The words for the plugin, or null when <see cref="Line"/> has to be split first.</summary>
+    /// <summary>The plugin's arguments; unused if <see cref="Line"/> is set.</summary>
     internal IReadOnlyList<string> Arguments { get; init; } = [];
 
     /// <summary>A command line that is split when the campaign is frozen.</summary>
@@ -15,7 +15,9 @@ internal sealed class ActivityDraft(string name, string plugin)
 
     internal Dictionary<string, string> Options { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>A value for an element of a map that cannot travel as one; null when there is none.</summary>
+    /// <summary>
+    /// A map value that contains a tab or line break and so cannot be encoded; null if there is none.
+    /// </summary>
     internal string? TornValue { get; set; }
 
     /// <summary>Whether <c>ForEach</c> made the option <see cref="ElementGrid.Option"/>.</summary>

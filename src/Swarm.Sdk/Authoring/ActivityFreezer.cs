@@ -1,11 +1,11 @@
 namespace Swarm.Sdk.Authoring;
 
-/// <summary>Turns one draft into what travels, noting everything in it that cannot be read.</summary>
+/// <summary>Converts a draft to an <see cref="ActivitySpec"/> and collects its validation problems.</summary>
 internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> problems)
 {
     private readonly ActivityDraft _draft = activity.Draft;
 
-    /// <summary>The activity as it travels, without the words that were wrong.</summary>
+    /// <summary>Builds the spec, omitting invalid values.</summary>
     internal ActivitySpec Freeze()
     {
         IReadOnlyList<string> arguments = Words();
@@ -155,7 +155,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
         }
         catch (FormatException bad)
         {
-            // What goes on behind a colon or a semicolon is what to write instead.
+            // The text after a colon or semicolon is already a remedy.
             bool isTold = bad.Message.Contains(": ") || bad.Message.Contains("; ");
             Add(bad.Message, isTold ? "" : remedy);
             return null;

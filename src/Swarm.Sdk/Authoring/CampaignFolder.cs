@@ -1,9 +1,9 @@
 namespace Swarm.Sdk.Authoring;
 
-/// <summary>The folder of the campaign file: finds what relative references mean, and reads it.</summary>
+/// <summary>Resolves and hashes the files that a campaign references relative to its source file.</summary>
 internal sealed class CampaignFolder(string root)
 {
-    /// <summary>Names the folder when the program no longer lies where it was compiled.</summary>
+    /// <summary>Overrides the folder, for a program that was moved after it was compiled.</summary>
     internal const string FolderVariable = "SWARM_CAMPAIGN_DIR";
 
     private const int BufferBytes = 1 << 17;
@@ -11,7 +11,7 @@ internal sealed class CampaignFolder(string root)
 
     private readonly SortedDictionary<string, string> _files = new(StringComparer.Ordinal);
 
-    /// <summary>The folder of a campaign that was written in a file.</summary>
+    /// <summary>The folder of the campaign's source file.</summary>
     internal static CampaignFolder Of(string file)
     {
         string? folder = Environment.GetEnvironmentVariable(FolderVariable);
@@ -26,10 +26,8 @@ internal sealed class CampaignFolder(string root)
     /// <summary>The full path of a file that is named relative to the campaign file.</summary>
     internal string Resolve(string path) => Path.Combine(root, path);
 
-    /// <summary>
-    /// Takes a file, or all files below a folder. What is not there is the graph's problem to report.
-    /// </summary>
-    /// <exception cref="FormatException">A file in the folder has a name that cannot travel.</exception>
+    /// <summary>Adds a file, or all files below a folder. Graph validation reports missing paths.</summary>
+    /// <exception cref="FormatException">A file in the folder has an unsupported name.</exception>
     internal void Take(DataRef.Relative reference)
     {
         string full = Path.Combine(root, reference.Path);
@@ -47,7 +45,7 @@ internal sealed class CampaignFolder(string root)
         }
     }
 
-    /// <summary>Reads everything that was taken, a few files at a time.</summary>
+    /// <summary>Hashes all added files with bounded parallelism.</summary>
     /// <exception cref="SwarmException">A file cannot be read.</exception>
     internal async Task<IReadOnlyList<LocalFile>> ReadAsync(CancellationToken cancellationToken)
     {

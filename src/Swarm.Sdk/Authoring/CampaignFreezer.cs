@@ -3,25 +3,24 @@ using Swarm.Sdk.Wire;
 namespace Swarm.Sdk.Authoring;
 
 /// <summary>
-/// Turns a written campaign into one that can be sent: reads every word, every reference and every file, and reports
-/// all problems together, its own and the graph's.
+/// Validates a campaign, hashes its files and encodes it for submission. Draft and graph problems are reported
+/// together.
 /// </summary>
 internal sealed class CampaignFreezer(Campaign campaign)
 {
-    /// <summary>Fixes the id from outside: <c>swarm campaign run --id</c>.</summary>
+    /// <summary>Sets the campaign id: <c>swarm campaign run --id</c>.</summary>
     internal const string IdVariable = "SWARM_CAMPAIGN_ID";
 
-    /// <summary>Says that nothing is taken from earlier runs: <c>swarm campaign run --no-reuse</c>.</summary>
+    /// <summary>Disables result reuse: <c>swarm campaign run --no-reuse</c>.</summary>
     internal const string FreshVariable = "SWARM_CAMPAIGN_FRESH";
 
     private readonly List<CampaignProblem> _problems = [];
 
-    /// <summary>Whether everything is to be run, also what is repeatable.</summary>
+    /// <summary>Whether result reuse is disabled, even for repeatable activities.</summary>
     internal static bool IsFresh => Environment.GetEnvironmentVariable(FreshVariable) is { Length: > 0 };
 
-    /// <summary>Freezes the campaign.</summary>
-    /// <exception cref="CampaignInvalidException">Something is wrong; all problems are listed.</exception>
-    /// <exception cref="SwarmException">A file cannot be read, or the campaign is above a limit.</exception>
+    /// <exception cref="CampaignInvalidException">The campaign is invalid; all problems are listed.</exception>
+    /// <exception cref="SwarmException">A file cannot be read, or the campaign exceeds a limit.</exception>
     internal async Task<FrozenCampaign> FreezeAsync(CancellationToken cancellationToken)
     {
         CampaignId id = ReadId();
@@ -47,7 +46,7 @@ internal sealed class CampaignFreezer(Campaign campaign)
         }
         catch (FormatException bad)
         {
-            _problems.Add(new CampaignProblem(null, bad.Message.TrimEnd('.'), "choose such an id, or leave it out"));
+            _problems.Add(new CampaignProblem(null, bad.Message.TrimEnd('.'), "choose a valid id, or omit it"));
             return CampaignId.New();
         }
     }

@@ -4,39 +4,39 @@ using System.Text.Json;
 namespace Swarm.Sdk.Authoring;
 
 /// <summary>
-/// What a campaign program tells the <c>swarm</c> that started it, over a private socket: one line of JSON, and in plan
-/// mode the campaign's bytes after it.
+/// The message from a campaign program to its parent <c>swarm</c> process, over a private socket: one line of JSON,
+/// followed in plan mode by the encoded campaign.
 /// </summary>
 /// <param name="Id">The campaign's id.</param>
-/// <param name="Name">What people call it.</param>
-/// <param name="Agents">The agents it was sent to, as <c>SWARM_AGENT</c> names them; empty for the local one.</param>
-/// <param name="SizeBytes">How many bytes follow: 0 when it was dispatched.</param>
+/// <param name="Name">The campaign's name.</param>
+/// <param name="Agents">
+/// The agents it was sent to, in the format of <c>SWARM_AGENT</c>; empty for the local agent.
+/// </param>
+/// <param name="SizeBytes">The number of bytes that follow; 0 if the campaign was dispatched.</param>
 internal sealed record CampaignNotice(string Id, string Name, string Agents, int SizeBytes)
 {
-    /// <summary>What a person should read about the dispatch.</summary>
+    /// <summary>Warnings to show to the user.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>Whether the SDK has seen the request to resume. One that predates resuming ignores it.</summary>
     public bool IsResuming { get; init; }
 
-    /// <summary>Says what the program is run for: <c>run</c>, <c>detach</c> or <c>plan</c>.</summary>
+    /// <summary>Selects the program's mode: <c>run</c>, <c>detach</c> or <c>plan</c>.</summary>
     internal const string ModeVariable = "SWARM_CAMPAIGN_MODE";
 
     /// <summary>The path of the socket.</summary>
     internal const string PipeVariable = "SWARM_CAMPAIGN_PIPE";
 
-    /// <summary>
-    /// The value of <see cref="ModeVariable"/> with which the program ends once the campaign is frozen.
-    /// </summary>
+    /// <summary>The mode in which the program exits once the campaign is frozen.</summary>
     internal const string PlanMode = "plan";
 
-    /// <summary>The value of <see cref="ModeVariable"/> with which the program ends when it would wait.</summary>
+    /// <summary>The mode in which the program exits instead of waiting.</summary>
     internal const string DetachMode = "detach";
 
     private const int MaxLineBytes = 64 * 1024;
     private const int MaxWarnings = 20;
 
-    /// <summary>In plan mode: hands the campaign over and ends the process well.</summary>
+    /// <summary>In plan mode, sends the campaign to the parent process and exits with 0.</summary>
     internal static async Task PlanAndExitAsync(FrozenCampaign frozen, CancellationToken cancellationToken)
     {
         if (Environment.GetEnvironmentVariable(ModeVariable) == PlanMode
@@ -48,7 +48,7 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
         }
     }
 
-    /// <summary>In detach mode: ends the process instead of waiting for a campaign.</summary>
+    /// <summary>In detach mode, exits instead of waiting for a campaign.</summary>
     internal static void ExitIfDetached()
     {
         if (Environment.GetEnvironmentVariable(ModeVariable) == DetachMode)
@@ -57,7 +57,7 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
         }
     }
 
-    /// <summary>Tells whoever started the program, if somebody listens, that the campaign was dispatched.</summary>
+    /// <summary>Notifies the parent process, if any, that the campaign was dispatched.</summary>
     internal static async Task AnnounceAsync(
         FrozenCampaign frozen, IReadOnlyList<string> warnings, CancellationToken cancellationToken)
     {
@@ -70,7 +70,7 @@ internal sealed record CampaignNotice(string Id, string Name, string Agents, int
             }
             catch (Exception gone) when (gone is SocketException or IOException)
             {
-                // Whoever started us has left: the campaign is dispatched all the same.
+                // The parent process has exited. The campaign is dispatched regardless.
             }
         }
     }

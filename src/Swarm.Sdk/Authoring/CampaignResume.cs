@@ -12,7 +12,7 @@ internal static class CampaignResume
     /// <summary>Selects the caller's last campaign that has the name of the new one.</summary>
     internal const string Last = "last";
 
-    /// <summary>What the command line asks to resume; null for nothing.</summary>
+    /// <summary>The campaign that the command line asks to resume, or null.</summary>
     internal static string? Requested =>
         Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } earlier ? earlier : null;
 

@@ -1,16 +1,15 @@
 namespace Swarm.Sdk.Authoring;
 
 /// <summary>
-/// The elements of a map as they travel, in the plugin's option <c>each</c>: a line with the names, then a line for
-/// each element, tabs between the values.
+/// Encodes a map's elements for the plugin option <c>each</c>: a header line with the names, then one line of
+/// tab-separated values for each element.
 /// </summary>
 internal static class ElementGrid
 {
-    /// <summary>The option.</summary>
     internal const string Option = "each";
 
     /// <summary>
-    /// Combines each element that there is with each value; without any, the values are the elements.
+    /// Forms the Cartesian product of the table and the values. Without a table, the values are the elements.
     /// </summary>
     internal static string Multiply(string? table, string names, IEnumerable<string> values)
     {
@@ -31,7 +30,7 @@ internal static class ElementGrid
             : lines.Skip(1).SelectMany(line => added.Select(value => $"{line}\t{value}"));
         string head = lines.Length == 0 ? names : $"{lines[0]}\t{names}";
         string[] all = [head, .. rows];
-        // Whoever reads it takes the last line's end for its end, not for an empty value.
+        // The parser takes a final line break as a terminator, so an empty last value needs another one.
         return string.Join('\n', all[^1].Length == 0 ? all.Append("") : all);
     }
 
@@ -49,7 +48,7 @@ internal static class ElementGrid
                 "correct the row, or use campaign.ReadSheet for values that are empty or contain spaces");
     }
 
-    /// <summary>Whether a value would be read as several.</summary>
+    /// <summary>Whether a value contains a row or column separator.</summary>
     internal static bool IsTorn(string value) => value.AsSpan().ContainsAny('\n', '\t');
 
     private static string Columns(string text) =>

@@ -1,6 +1,6 @@
 namespace Swarm.Sdk.Authoring;
 
-/// <summary>A file on this machine that travels with a campaign.</summary>
-/// <param name="FullPath">Where it lies.</param>
-/// <param name="Carried">What the campaign says about it.</param>
+/// <summary>A local file that is bundled with a campaign.</summary>
+/// <param name="FullPath">The file's path on this machine.</param>
+/// <param name="Carried">The file's entry in the campaign.</param>
 internal sealed record LocalFile(string FullPath, CarriedFile Carried);

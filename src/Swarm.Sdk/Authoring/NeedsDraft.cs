@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Swarm.Sdk.Authoring;
 
-/// <summary>What an activity needs, in its author's units.</summary>
+/// <summary>An unvalidated resource request, in the author's units.</summary>
 internal sealed record NeedsDraft(double Cores, string? Memory, int Gpus)
 {
     private static readonly (string Suffix, double Factor)[] s_units =
@@ -15,18 +15,18 @@ internal sealed record NeedsDraft(double Cores, string? Memory, int Gpus)
         ("Ki", 1L << 10), ("Mi", 1L << 20), ("Gi", 1L << 30), ("Ti", 1L << 40),
     ];
 
-    /// <summary>The needs in the model's units, without the memory.</summary>
-    /// <exception cref="FormatException">The cores are no number.</exception>
+    /// <summary>Converts the request to the model's units, without memory.</summary>
+    /// <exception cref="FormatException">The core count is not finite or is out of range.</exception>
     internal Resources WithoutMemory()
     {
         double milli = Math.Round(Cores * 1000);
         return double.IsFinite(milli) && Math.Abs(milli) <= int.MaxValue
             ? new Resources((int)milli, 0, Gpus)
-            : throw new FormatException($"it needs {Cores} cores, which is no amount");
+            : throw new FormatException($"it needs {Cores} cores, which is not a valid number");
     }
 
-    /// <summary>The same with the memory.</summary>
-    /// <exception cref="FormatException">The memory is no size with a unit.</exception>
+    /// <summary>Adds the memory request.</summary>
+    /// <exception cref="FormatException">The memory is not a size with a unit.</exception>
     internal Resources WithMemory(Resources others) =>
         others with { MemoryBytes = Memory is null ? 0 : BytesOf(Memory) };
 
@@ -44,6 +44,6 @@ internal sealed record NeedsDraft(double Cores, string? Memory, int Gpus)
             }
         }
 
-        throw new FormatException($"'{Printable.Of(memory, 40)}' is no amount of memory");
+        throw new FormatException($"'{Printable.Of(memory, 40)}' is not a valid memory size");
     }
 }

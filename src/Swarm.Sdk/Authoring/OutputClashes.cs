@@ -1,8 +1,8 @@
 namespace Swarm.Sdk.Authoring;
 
 /// <summary>
-/// Finds outputs that would be one file where they are read, as when a sweep is gathered. An agent would only notice
-/// when all that makes them has run. Folders of one name are let be: there they become one, with the files of both.
+/// Finds outputs that would be staged to the same path, as when a sweep is gathered. An agent would only notice after
+/// all producers had run. Folders with the same name are allowed, because they are merged.
 /// </summary>
 internal static class OutputClashes
 {
@@ -38,7 +38,7 @@ internal static class OutputClashes
         return null;
     }
 
-    // What has an extension is taken for a file.
+    // A name with an extension is assumed to be a file.
     private static IEnumerable<(string File, string Origin)> FilesOf(
         DataRef.Output output, ILookup<string, ActivitySpec> makers) => makers[output.Activity]
         .Take(1)

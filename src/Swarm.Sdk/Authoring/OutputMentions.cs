@@ -15,8 +15,8 @@ internal static partial class OutputMentions
 
     /// <summary>Adds the mentioned outputs to the inputs, and rewrites the mentions as agents expect them.</summary>
     /// <param name="spec">The activity as its author wrote it.</param>
-    /// <param name="campaign">Its campaign.</param>
-    /// <param name="refuse">Takes a problem and its remedy.</param>
+    /// <param name="campaign">The activity's campaign.</param>
+    /// <param name="refuse">Receives a problem and its remedy.</param>
     internal static ActivitySpec Resolve(ActivitySpec spec, Campaign campaign, Action<string, string> refuse)
     {
         if (!spec.Arguments.Concat(spec.Options.Values).Concat(spec.Environment.Values)
@@ -65,7 +65,7 @@ internal static partial class OutputMentions
 
     private static DataRef.Output InputFor(string mention, string rest, ActivitySpec spec)
     {
-        // A script's reference stands in the arguments as it is, without encoding.
+        // A script's reference appears in the arguments unencoded.
         string text = mention.StartsWith(EncodedPrefix, StringComparison.Ordinal) ? Decode(mention)
             : spec.Inputs.Select(input => input.Ref.ToString())
                 .FirstOrDefault(read => read == rest, mention);
@@ -111,7 +111,7 @@ internal static partial class OutputMentions
                 }
 
                 refuse(
-                    $"'{Printable.Of(mention.ToString())}' stands where it is not replaced by a path",
+                    $"'{Printable.Of(mention.ToString())}' is in a position where it cannot be replaced by a path",
                     "that needs a POSIX shell and no quoted here-document; or .Reads(...) it and use its name in the "
                     + "working directory");
                 return match.Value;
@@ -166,8 +166,8 @@ internal static partial class OutputMentions
     }
 
     private static void RefuseOutOfPlace(string mention, Action<string, string> refuse) => refuse(
-        $"'{Printable.Of(Decode(mention))}' stands where it is not replaced by a path",
-        "let it begin an argument or follow a '=', or .Reads(...) it and use its name in the working directory");
+        $"'{Printable.Of(Decode(mention))}' is in a position where it cannot be replaced by a path",
+        "put it at the start of an argument or after a '=', or .Reads(...) it and use its name in the working directory");
 
     private static string Decode(string text) => AnyMention().Replace(text, match =>
         match.Value.StartsWith(EncodedPrefix, StringComparison.Ordinal)

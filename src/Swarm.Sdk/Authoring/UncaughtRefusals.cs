@@ -1,8 +1,8 @@
 namespace Swarm.Sdk.Authoring;
 
 /// <summary>
-/// A campaign program that lets a refusal fall through ends with its sentence and exit code instead of a stack trace:
-/// its author's mistake is in the sentence, not in our frames.
+/// Makes an unhandled <see cref="SwarmException"/> in a campaign program print its message and exit code instead of a
+/// stack trace. The message describes the author's mistake; the SDK's frames do not.
 /// </summary>
 internal static class UncaughtRefusals
 {
@@ -11,7 +11,7 @@ internal static class UncaughtRefusals
 
     private static int s_watching;
 
-    /// <summary>Begins to watch, once for the process.</summary>
+    /// <summary>Installs the handler, once per process.</summary>
     internal static void Watch()
     {
         if (Interlocked.Exchange(ref s_watching, 1) == 0)

@@ -1,19 +1,19 @@
 namespace Swarm.Sdk.Formats;
 
-/// <summary>Makes campaigns of documents that were not written for Swarm.</summary>
+/// <summary>Converts documents in other workflow formats to campaigns.</summary>
 public interface ICampaignImporter
 {
-    /// <summary>What the format is called.</summary>
+    /// <summary>The format's name.</summary>
     string Format { get; }
 
-    /// <summary>Whether a document looks as if it were of this format; it may still be wrong.</summary>
+    /// <summary>Whether a document appears to be in this format. It may still be invalid.</summary>
     bool Recognizes(ReadOnlyMemory<byte> document);
 
-    /// <summary>Reads a document.</summary>
-    /// <param name="document">Its bytes.</param>
-    /// <param name="file">Where it lies: relative references are resolved beside it.</param>
+    /// <summary>Imports a document.</summary>
+    /// <param name="document">The document's bytes.</param>
+    /// <param name="file">The document's path; relative references are resolved against its folder.</param>
     /// <exception cref="CampaignInvalidException">
-    /// Something is wrong; all problems are listed, each with its place in the document.
+    /// The document is invalid; all problems are listed with their positions.
     /// </exception>
     ImportReport Import(ReadOnlyMemory<byte> document, string file);
 }

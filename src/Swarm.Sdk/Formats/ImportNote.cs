@@ -1,9 +1,9 @@
 namespace Swarm.Sdk.Formats;
 
-/// <summary>Something in a document that was left out or taken otherwise than it is written.</summary>
-/// <param name="Place">Where it stands first: its path, line and column.</param>
-/// <param name="What">What was done.</param>
-/// <param name="Count">How often the same was done elsewhere in the document, this place included.</param>
+/// <summary>A note that part of a document was ignored or reinterpreted.</summary>
+/// <param name="Place">The first occurrence: its path, line and column.</param>
+/// <param name="What">What the importer did.</param>
+/// <param name="Count">The number of occurrences, including the first.</param>
 public sealed record ImportNote(string Place, string What, int Count)
 {
     /// <inheritdoc/>

@@ -1,6 +1,6 @@
 namespace Swarm.Sdk.Formats;
 
-/// <summary>What became of a document.</summary>
+/// <summary>The result of an import.</summary>
 /// <param name="Campaign">The campaign.</param>
-/// <param name="Notes">What was left out or taken otherwise than it is written; empty when nothing was.</param>
+/// <param name="Notes">Notes on ignored or reinterpreted parts of the document.</param>
 public sealed record ImportReport(Campaign Campaign, IReadOnlyList<ImportNote> Notes);

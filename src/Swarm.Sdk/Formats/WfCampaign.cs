@@ -3,14 +3,14 @@ using System.Globalization;
 namespace Swarm.Sdk.Formats;
 
 /// <summary>
-/// Makes a campaign of a recorded workflow: each task becomes an activity that waits as long as the task ran and writes
-/// files as long as the task's.
+/// Builds a campaign that replays a recorded workflow: each task becomes an activity that sleeps for the task's runtime
+/// and writes files of the recorded sizes.
 /// </summary>
 internal sealed class WfCampaign(WfInstance instance, WfFormatOptions options)
 {
     private const int MaxNameLength = 96;
 
-    /// <summary>A little less than what the plugin takes.</summary>
+    /// <summary>Just below the noop plugin's limit.</summary>
     private const double MaxSeconds = 999_999;
 
     private readonly Dictionary<string, string> _activities = new(StringComparer.Ordinal);
@@ -20,9 +20,9 @@ internal sealed class WfCampaign(WfInstance instance, WfFormatOptions options)
     private readonly Dictionary<string, Activity> _producers = new(StringComparer.Ordinal);
     private readonly List<string> _changes = [];
 
-    /// <summary>Makes it.</summary>
-    /// <param name="file">The file it comes from.</param>
-    /// <returns>The campaign, and what it does not take from the instance as it is.</returns>
+    /// <summary>Builds the campaign.</summary>
+    /// <param name="file">The source file.</param>
+    /// <returns>The campaign, and notes on how it differs from the instance.</returns>
     internal (Campaign Campaign, IReadOnlyList<string> Changes) Make(string file)
     {
         Campaign campaign = new(PlainName(instance.Name), options.Id, file);
@@ -91,21 +91,21 @@ internal sealed class WfCampaign(WfInstance instance, WfFormatOptions options)
         int unknown = instance.Tasks.Count(task => task.RuntimeSeconds is null);
         if (unknown > 0)
         {
-            _changes.Add($"of {unknown} tasks no runtime was recorded; they take no time");
+            _changes.Add($"{unknown} tasks have no recorded runtime; they take no time");
         }
 
         int cut = instance.Tasks.Count(task => task.RuntimeSeconds * options.TimeScale > MaxSeconds);
         if (cut > 0)
         {
-            _changes.Add($"{cut} tasks ran longer than {MaxSeconds} s; they wait that long");
+            _changes.Add($"{cut} tasks ran longer than {MaxSeconds} s; their runtime is capped at that");
         }
     }
 
-    // What one task of a kind taught is expected of the others. Where each has a name of its own, as in most of the
-    // public collection, the program tells the kind.
+    // Runtime estimates are shared among tasks of a kind. Where each task has a unique name, as in most public
+    // instances, the program identifies the kind.
     private static string KindOf(WfTask task) => task.Name == task.Id ? task.Program ?? task.Name : task.Name;
 
-    // The recorded count, else what was used of the processor, a little less than a whole core more left out.
+    // The recorded core count, or else the average CPU use rounded up, ignoring an excess of up to 0.1 cores.
     private static double CoresOf(WfTask task) =>
         Math.Max(1, Math.Ceiling(task.Cores ?? (task.AverageCpuPercent ?? 0) / 100 - 0.1));
 
@@ -130,11 +130,11 @@ internal sealed class WfCampaign(WfInstance instance, WfFormatOptions options)
 
         if (renamed > 0)
         {
-            _changes.Add($"{renamed} {what} have names that cannot be paths; they get others");
+            _changes.Add($"{renamed} {what} have names that cannot be paths; they were renamed");
         }
     }
 
-    /// <summary>A text as a name of one path segment.</summary>
+    /// <summary>Converts a text to a valid path segment.</summary>
     private static string PlainName(string text)
     {
         string plain = string.Concat(text.Select(c => char.IsControl(c) || c is '/' or '\\' or '@' or ':' ? '_' : c));

@@ -3,10 +3,10 @@ using Swarm.Sdk.Formats.Documents;
 namespace Swarm.Sdk.Formats;
 
 /// <summary>
-/// Reads WfFormat 1.4 to 1.6, the format of WfCommons, and makes campaigns that play a recorded workflow: the recorded
-/// times are waited, files of the recorded lengths are written and moved. No program of the recording is run.
+/// Imports WfFormat 1.4 to 1.6 (WfCommons) as a campaign that replays the recorded workflow: activities sleep for the
+/// recorded times, and write and transfer files of the recorded sizes. No recorded program is run.
 /// </summary>
-/// <param name="options">How it is played; null for as it was recorded.</param>
+/// <param name="options">Replay options; null replays the workflow as recorded.</param>
 public sealed class WfFormatImporter(WfFormatOptions? options = null) : ICampaignImporter
 {
     private const int LookedAtBytes = 64 * 1024;
@@ -14,10 +14,10 @@ public sealed class WfFormatImporter(WfFormatOptions? options = null) : ICampaig
     /// <inheritdoc/>
     public string Format => "WfFormat";
 
-    /// <summary>Reads an instance without making a campaign of it.</summary>
-    /// <param name="document">The bytes of the document, JSON in UTF-8.</param>
+    /// <summary>Parses an instance without converting it to a campaign.</summary>
+    /// <param name="document">The document, as UTF-8 JSON.</param>
     /// <exception cref="CampaignInvalidException">
-    /// Something is wrong; all problems are listed, each with its path, line and column in the document.
+    /// The document is invalid; all problems are listed with their path, line and column.
     /// </exception>
     public static WfInstance Read(ReadOnlyMemory<byte> document) => Read(document, new DocumentFindings());
 

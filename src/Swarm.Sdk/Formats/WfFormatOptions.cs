@@ -1,14 +1,14 @@
 namespace Swarm.Sdk.Formats;
 
-/// <summary>How a recorded workflow is played again.</summary>
+/// <summary>Options for replaying a recorded workflow.</summary>
 public sealed record WfFormatOptions
 {
-    /// <summary>Fixes the campaign's id: the same id and body is the same run; null for a new one.</summary>
+    /// <summary>A fixed campaign id, which makes dispatch idempotent; null for a new id.</summary>
     public string? Id { get; init; }
 
     /// <summary>
-    /// Multiplies the recorded times. Default 1; 0.01 plays an hour in 36 s, and then decisions and transfers weigh a
-    /// hundred times as much against the tasks.
+    /// Multiplies the recorded times. Default 1; 0.01 replays an hour in 36 s, which makes scheduling and transfers a
+    /// hundred times as significant relative to the tasks.
     /// </summary>
     public double TimeScale { get; init; } = 1;
 
@@ -16,8 +16,8 @@ public sealed record WfFormatOptions
     public double SizeScale { get; init; } = 1;
 
     /// <summary>
-    /// Whether activities ask for the cores and the memory that were recorded. Default yes; without, each takes one
-    /// core, so that a small swarm can play a workflow of large machines.
+    /// Whether activities request the recorded cores and memory. Default true. If false, each takes one core, so a
+    /// small swarm can replay a workflow from large machines.
     /// </summary>
     public bool KeepNeeds { get; init; } = true;
 }

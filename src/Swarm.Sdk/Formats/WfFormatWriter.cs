@@ -3,17 +3,17 @@ using System.Text.Json;
 
 namespace Swarm.Sdk.Formats;
 
-/// <summary>Writes WfFormat instances. What is not known is left out, unless the version demands it.</summary>
+/// <summary>Writes WfFormat instances. Unknown values are omitted unless the version requires them.</summary>
 public static class WfFormatWriter
 {
-    // The document is no part of a page: only what JSON demands is escaped.
+    // The output is not embedded in HTML, so only what JSON requires is escaped.
     private static readonly JsonWriterOptions s_form =
         new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Writes an instance.</summary>
     /// <param name="instance">The instance.</param>
-    /// <param name="version">In which version.</param>
-    /// <param name="destination">Where to; it stays open.</param>
+    /// <param name="version">The format version.</param>
+    /// <param name="destination">The output stream; it is left open.</param>
     public static void Write(WfInstance instance, WfVersion version, Stream destination)
     {
         using Utf8JsonWriter json = new(destination, s_form);
@@ -129,7 +129,7 @@ public static class WfFormatWriter
         }
     }
 
-    // Both versions demand the first two.
+    // Both versions require the first two members.
     private static void WriteRun(Utf8JsonWriter json, WfInstance instance, WfVersion version)
     {
         json.WriteNumber("makespanInSeconds", instance.MakespanSeconds ?? 0);

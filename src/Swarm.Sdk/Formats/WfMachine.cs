@@ -16,6 +16,6 @@ public sealed record WfMachine(string Name, long? Cores = null, long? SpeedMhz =
     /// <summary>The release of its system; null when unknown.</summary>
     public string? Release { get; init; }
 
-    /// <summary>Who made its processor; null when unknown.</summary>
+    /// <summary>The processor vendor; null when unknown.</summary>
     public string? Vendor { get; init; }
 }

@@ -1,9 +1,9 @@
 namespace Swarm.Sdk.Formats;
 
-/// <summary>Finds circles among tasks.</summary>
+/// <summary>Detects dependency cycles among tasks.</summary>
 internal static class WfOrder
 {
-    /// <summary>One circle, its first task again at its end; null when there is none.</summary>
+    /// <summary>Returns one cycle, with its first task repeated at the end; null if there is none.</summary>
     internal static List<string>? FindCycle(IReadOnlyDictionary<string, WfTask> tasks)
     {
         HashSet<string> done = new(StringComparer.Ordinal);

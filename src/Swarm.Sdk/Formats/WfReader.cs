@@ -4,16 +4,15 @@ using Swarm.Sdk.Formats.Documents;
 namespace Swarm.Sdk.Formats;
 
 /// <summary>
-/// Reads a WfFormat instance of 1.4 to 1.6. What is the same in all is read here; how tasks and files are written down
-/// is 1.4's own. 1.6 is 1.5 with sums, which are not needed.
+/// Reads a WfFormat instance of version 1.4 to 1.6. Version 1.4 has its own layout for tasks and files. Version 1.6
+/// only adds aggregate metrics to 1.5, which are ignored.
 /// </summary>
 internal sealed class WfReader(DocumentFindings findings)
 {
-    /// <summary>The member that says which version a document is of.</summary>
+    /// <summary>The member that holds the document's version.</summary>
     internal const string VersionKey = "schemaVersion";
 
-    /// <summary>Reads the document.</summary>
-    /// <exception cref="CampaignInvalidException">Something is wrong; all of it is listed.</exception>
+    /// <exception cref="CampaignInvalidException">The document is invalid; all problems are listed.</exception>
     internal WfInstance Read(DocumentNode root)
     {
         WfTaskTable tasks = new(findings);
@@ -42,7 +41,7 @@ internal sealed class WfReader(DocumentFindings findings)
             findings.Problem(
                 top.Take(VersionKey)!.Place,
                 $"the version is '{Printable.Of(version, 20)}'",
-                "convert it to 1.4, 1.5 or 1.6, which are read");
+                "convert it to 1.4, 1.5 or 1.6, the supported versions");
         }
         else if (workflow is not null)
         {
@@ -71,7 +70,7 @@ internal sealed class WfReader(DocumentFindings findings)
                 ReadFiles(one, id, tasks, isById);
                 if (one.Text("type") is { } type && type != "compute")
                 {
-                    findings.Note(one.Take("type")!, $"a task of type '{Printable.Of(type, 20)}' runs as any other");
+                    findings.Note(one.Take("type")!, $"a task of type '{Printable.Of(type, 20)}' is treated as a compute task");
                 }
             }
 
@@ -147,7 +146,7 @@ internal sealed class WfReader(DocumentFindings findings)
             string? link = file.RequiredText("link");
             if (link is not (null or "input" or "output"))
             {
-                findings.Problem(file.Take("link")!.Place, $"it is '{Printable.Of(link, 20)}'", "say input or output");
+                findings.Problem(file.Take("link")!.Place, $"it is '{Printable.Of(link, 20)}'", "use input or output");
             }
             else if (id is not null)
             {
@@ -190,7 +189,7 @@ internal sealed class WfReader(DocumentFindings findings)
         return read;
     }
 
-    // Before it was counted in bytes, memory was counted in thousands of them.
+    // The older "memory" member is in kilobytes.
     private static long? InBytes(double? kilobytes) =>
         kilobytes is { } count && count < long.MaxValue / 1000 ? (long)(count * 1000) : null;
 
@@ -239,7 +238,7 @@ internal sealed class WfReader(DocumentFindings findings)
         DateTimeOffset? time = value.Kind == JsonValueKind.String ? WfTimes.Read(value.Text) : null;
         if (time is null)
         {
-            findings.Note(value, "it is no time that can be read, and left out");
+            findings.Note(value, "it is not a valid timestamp and is ignored");
         }
 
         return time;

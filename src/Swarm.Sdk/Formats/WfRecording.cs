@@ -3,21 +3,21 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk.Formats;
 
-/// <summary>Makes a WfFormat instance of a campaign that was run.</summary>
+/// <summary>Exports a campaign's execution as a WfFormat instance.</summary>
 public static class WfRecording
 {
     private const int PageSize = 1000;
     private const int MaxQuestions = 8;
 
-    /// <summary>Asks the swarm for everything that was measured of a campaign.</summary>
-    /// <param name="client">Whom to ask.</param>
-    /// <param name="campaign">An id, the beginning of one, a name, or <c>last</c>.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Collects the measurements of a campaign.</summary>
+    /// <param name="client">The client to query.</param>
+    /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>
-    /// The instance. Activities that have not ended well are in it without a runtime. Ids have only letters, digits,
-    /// '-', '_' and '.', as the format wants them.
+    /// The instance. Activities that have not succeeded have no runtime. Ids contain only letters, digits, '-', '_' and
+    /// '.', as the format requires.
     /// </returns>
-    /// <exception cref="SwarmException">No agent answers, or it knows no such campaign.</exception>
+    /// <exception cref="SwarmException">No agent is reachable, or the campaign is unknown.</exception>
     public static async Task<WfInstance> ReadAsync(
         SwarmClient client, string campaign, CancellationToken cancellationToken = default)
     {

@@ -1,12 +1,12 @@
 namespace Swarm.Sdk.Formats;
 
-/// <summary>One task of a WfFormat instance: what it is, and what was measured when it ran.</summary>
+/// <summary>One task of a WfFormat instance, with its execution measurements.</summary>
 public sealed record WfTask
 {
     /// <summary>Its id, unique in the instance.</summary>
     public required string Id { get; init; }
 
-    /// <summary>What it is called: tasks of one kind have one name (in version 1.4 the category).</summary>
+    /// <summary>The name, shared by tasks of one kind (the category in version 1.4).</summary>
     public required string Name { get; init; }
 
     /// <summary>The ids of the tasks that must end before it begins.</summary>
@@ -42,7 +42,7 @@ public sealed record WfTask
     /// <summary>How many bytes it wrote; null when unknown.</summary>
     public long? WrittenBytes { get; init; }
 
-    /// <summary>Its largest memory, in bytes; null when unknown.</summary>
+    /// <summary>The peak memory, in bytes; null when unknown.</summary>
     public long? MemoryBytes { get; init; }
 
     /// <summary>Its energy, in kWh; null when unknown.</summary>

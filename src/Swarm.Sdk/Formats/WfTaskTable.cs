@@ -3,8 +3,8 @@ using Swarm.Sdk.Formats.Documents;
 namespace Swarm.Sdk.Formats;
 
 /// <summary>
-/// The tasks and files of an instance while it is read: joins what stands in several places, and finds what does not
-/// fit together.
+/// Collects the tasks and files of an instance during parsing, merges their separate sections and checks them for
+/// consistency.
 /// </summary>
 internal sealed class WfTaskTable(DocumentFindings findings)
 {
@@ -17,9 +17,9 @@ internal sealed class WfTaskTable(DocumentFindings findings)
     private readonly HashSet<string> _ran = new(StringComparer.Ordinal);
 
     /// <summary>Adds a task.</summary>
-    /// <param name="at">Where it stands.</param>
+    /// <param name="at">The task's JSON object.</param>
     /// <param name="task">The task.</param>
-    /// <param name="alias">Another word by which others may call it, or null.</param>
+    /// <param name="alias">Another name by which links may refer to it, or null.</param>
     internal void Add(DocumentObject at, WfTask task, string? alias)
     {
         if (!_tasks.TryAdd(task.Id, task))
@@ -33,9 +33,9 @@ internal sealed class WfTaskTable(DocumentFindings findings)
     }
 
     /// <summary>Adds a task's parents and children.</summary>
-    /// <param name="at">Where it stands.</param>
-    /// <param name="task">Its id.</param>
-    /// <param name="onlyKnown">Whether a name that is no task is skipped instead of refused.</param>
+    /// <param name="at">The task's JSON object.</param>
+    /// <param name="task">The task's id.</param>
+    /// <param name="onlyKnown">Whether unknown names are skipped instead of rejected.</param>
     internal void AddLinks(DocumentObject at, string task, bool onlyKnown = false)
     {
         _links.AddRange(at.Words("parents").Select(word => (word.At, task, word.Text, true, onlyKnown)));
@@ -69,11 +69,11 @@ internal sealed class WfTaskTable(DocumentFindings findings)
         }
     }
 
-    /// <summary>Adds a file and its length.</summary>
-    /// <param name="at">Where it stands.</param>
-    /// <param name="id">The file, or null when it cannot be read.</param>
-    /// <param name="sizeBytes">Its length, or null when it cannot be read.</param>
-    /// <param name="once">Whether it may be said only once.</param>
+    /// <summary>Adds a file and its size.</summary>
+    /// <param name="at">The file's JSON value.</param>
+    /// <param name="id">The file's id, or null if it is invalid.</param>
+    /// <param name="sizeBytes">The size, or null if it is missing or invalid.</param>
+    /// <param name="once">Whether a duplicate is an error.</param>
     internal void AddFile(DocumentNode at, string? id, long? sizeBytes, bool once)
     {
         if (id is null)
@@ -83,7 +83,7 @@ internal sealed class WfTaskTable(DocumentFindings findings)
 
         if (sizeBytes is null)
         {
-            findings.Note(at, "a file without a length is taken for empty");
+            findings.Note(at, "a file without a size is treated as empty");
         }
 
         if (_files.TryAdd(id, sizeBytes))
@@ -97,27 +97,27 @@ internal sealed class WfTaskTable(DocumentFindings findings)
         }
         else if (sizeBytes is not null && _files[id] is { } known && known != sizeBytes)
         {
-            findings.Note(at, "a file has two lengths; the larger one is taken");
+            findings.Note(at, "a file has two sizes; the larger one is used");
             _files[id] = Math.Max(known, sizeBytes.Value);
         }
 
         _files[id] ??= sizeBytes;
     }
 
-    /// <summary>Adds what was measured of a task.</summary>
+    /// <summary>Adds a task's execution measurements.</summary>
     internal void Ran(DocumentObject at, string task, Func<WfTask, WfTask> measure)
     {
         if (!_tasks.TryGetValue(task, out WfTask? known))
         {
             findings.Problem(
-                at.Node.Place, $"'{Printable.Of(task, 60)}' is no task of the specification", "add it there");
+                at.Node.Place, $"'{Printable.Of(task, 60)}' is not a task in the specification", "add it there");
         }
         else if (!_ran.Add(task))
         {
-            findings.Problem(at.Node.Place, $"'{Printable.Of(task, 60)}' was measured before", "list it once");
+            findings.Problem(at.Node.Place, $"'{Printable.Of(task, 60)}' has more than one execution record", "list it once");
         }
 
-        // What stands in it is read in any case, so that all that is wrong is found.
+        // Parse the record even for an unknown task, to report all of its problems.
         WfTask measured = measure(known ?? new WfTask { Id = task, Name = task });
         if (known is not null)
         {
@@ -125,7 +125,7 @@ internal sealed class WfTaskTable(DocumentFindings findings)
         }
     }
 
-    /// <summary>Joins everything; what does not fit together is noted.</summary>
+    /// <summary>Resolves links and files, and reports inconsistencies.</summary>
     internal WfInstance Complete(WfInstance instance, DocumentNode workflow)
     {
         foreach ((DocumentNode at, string task, string other, bool isParent, bool isOptional) in _links)
@@ -138,7 +138,7 @@ internal sealed class WfTaskTable(DocumentFindings findings)
             }
             else if (known is null)
             {
-                findings.Problem(at.Place, $"there is no task '{Printable.Of(other, 60)}'", "add it, or take it out");
+                findings.Problem(at.Place, $"there is no task '{Printable.Of(other, 60)}'", "add the task, or remove the reference");
             }
             else
             {
@@ -156,7 +156,7 @@ internal sealed class WfTaskTable(DocumentFindings findings)
         {
             findings.Problem(
                 workflow.Place,
-                "tasks depend on each other in a circle: "
+                "tasks depend on each other in a cycle: "
                     + string.Join(" -> ", cycle.Select(id => $"'{Printable.Of(id, 40)}'")),
                 "break it");
         }
@@ -174,7 +174,7 @@ internal sealed class WfTaskTable(DocumentFindings findings)
         {
             if (_files.TryAdd(file, 0))
             {
-                findings.Note(workflow, "files that tasks name are not in the list of files, and taken for empty");
+                findings.Note(workflow, "tasks name files that are not in the list of files; these are treated as empty");
             }
         }
 
@@ -183,7 +183,7 @@ internal sealed class WfTaskTable(DocumentFindings findings)
             string? producer = _producers.GetValueOrDefault(file);
             if (producer == task.Id)
             {
-                findings.Note(workflow, "tasks read files that they write themselves; they are not taken for inputs");
+                findings.Note(workflow, "tasks read files that they write themselves; these are not treated as inputs");
                 _tasks[task.Id] = _tasks[task.Id] with
                 {
                     Inputs = [.. task.Inputs.Where(input => _producers.GetValueOrDefault(input) != task.Id)],
@@ -192,7 +192,7 @@ internal sealed class WfTaskTable(DocumentFindings findings)
             else if (producer is not null && ParentsOf(task.Id).Add(producer))
             {
                 findings.Note(
-                    workflow, "tasks read files of tasks that are not named as their parents; they wait for them");
+                    workflow, "tasks read files of tasks that are not named as their parents; the dependencies were added");
             }
         }
     }

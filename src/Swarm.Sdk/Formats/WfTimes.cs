@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Swarm.Sdk.Formats;
 
-/// <summary>Times as WfFormat instances write them, which is in several ways.</summary>
+/// <summary>Parses and formats the timestamps of WfFormat instances, which come in several formats.</summary>
 internal static class WfTimes
 {
     private static readonly string[] s_forms =
@@ -11,7 +11,7 @@ internal static class WfTimes
         "MM-dd-yy'T'HH:mm:sszzz", "MM-dd-yy'T'HH:mm:ss'Z'", "MM-dd-yy'T'HH:mm:ss",
     ];
 
-    /// <summary>Reads a time; null when it is written in no known way. Without a zone it is UTC.</summary>
+    /// <summary>Parses a timestamp; null if the format is unknown. The default time zone is UTC.</summary>
     internal static DateTimeOffset? Read(string text)
     {
         const DateTimeStyles Style = DateTimeStyles.AssumeUniversal | DateTimeStyles.AllowWhiteSpaces;
@@ -20,7 +20,7 @@ internal static class WfTimes
             || DateTimeOffset.TryParse(text, plain, Style, out time) ? time : null;
     }
 
-    /// <summary>Writes a time as ISO 8601 does, in UTC.</summary>
+    /// <summary>Formats a timestamp as ISO 8601 in UTC.</summary>
     internal static string Write(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", CultureInfo.InvariantCulture);
 }

@@ -2,7 +2,7 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk.Formats;
 
-/// <summary>Puts what is known of a campaign's activities into the words of WfFormat.</summary>
+/// <summary>Converts a campaign's activity reports to a WfFormat instance.</summary>
 internal sealed class WfTranscript(IReadOnlyList<ActivityReport> reports, AgentRoster roster)
 {
     private readonly Dictionary<int, string> _ids = [];
@@ -10,7 +10,6 @@ internal sealed class WfTranscript(IReadOnlyList<ActivityReport> reports, AgentR
         new(StringComparer.Ordinal);
     private readonly OrderedDictionary<string, long> _files = new(StringComparer.Ordinal);
 
-    /// <summary>Writes the instance.</summary>
     internal WfInstance Write(CampaignSummary summary)
     {
         HashSet<string> taken = new(StringComparer.Ordinal);
@@ -63,7 +62,7 @@ internal sealed class WfTranscript(IReadOnlyList<ActivityReport> reports, AgentR
         };
     }
 
-    // A reference to an activity means the files it left; any other is a file from outside, of unknown length.
+    // An activity reference means that activity's output files. Any other input is an external file of unknown size.
     private IEnumerable<string> FilesOf(string input)
     {
         if (DataRef.Parse(input) is DataRef.Output output)

@@ -8,13 +8,11 @@ namespace Swarm.Sdk.Sheets;
 /// <summary>Reads a sample sheet as spreadsheets and editors save it (docs/sample-sheets.md).</summary>
 internal sealed partial class SheetReader(string name)
 {
-    /// <summary>The largest file.</summary>
+    /// <summary>The maximum file size.</summary>
     internal const int MaxBytes = 64 << 20;
 
-    /// <summary>The most rows.</summary>
     internal const int MaxRows = 1_000_000;
 
-    /// <summary>The most columns.</summary>
     internal const int MaxColumns = 16_384;
 
     private const int MaxHeaderLine = 100;
@@ -23,9 +21,9 @@ internal sealed partial class SheetReader(string name)
     private static readonly char[] s_blanks = [' ', '\t', '\n', '\u00A0', '\u202F', '\u200B', '\uFEFF', '\u001A'];
 
     /// <summary>Reads a file.</summary>
-    /// <param name="path">Where it is.</param>
-    /// <param name="name">What its user called it.</param>
-    /// <exception cref="SwarmException">It cannot be read, or is malformed.</exception>
+    /// <param name="path">The full path.</param>
+    /// <param name="name">The path as the user wrote it, for error messages.</param>
+    /// <exception cref="SwarmException">The file cannot be read, or is malformed.</exception>
     internal static SampleSheet Read(string path, string name)
     {
         SheetReader reader = new(name);

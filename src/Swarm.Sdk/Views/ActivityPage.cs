@@ -1,7 +1,7 @@
 namespace Swarm.Sdk.Views;
 
-/// <summary>Which activities of a campaign are wanted.</summary>
-/// <param name="Skip">Leave out this many.</param>
-/// <param name="Limit">At most this many; 0 for a thousand.</param>
-/// <param name="OnlyUnfinishedOrFailed">Only those that did not end well.</param>
+/// <summary>Selects a page of a campaign's activities.</summary>
+/// <param name="Skip">The number of activities to skip.</param>
+/// <param name="Limit">The maximum number; 0 for 1,000.</param>
+/// <param name="OnlyUnfinishedOrFailed">Whether to omit activities that succeeded.</param>
 public sealed record ActivityPage(int Skip = 0, int Limit = 0, bool OnlyUnfinishedOrFailed = false);

@@ -1,23 +1,23 @@
 namespace Swarm.Sdk.Views;
 
-/// <summary>What an agent counted since it began.</summary>
-/// <param name="Folded">The sequence of the last entry it read.</param>
-/// <param name="Decisions">Decisions it saw.</param>
-/// <param name="RoundTimeouts">Rounds that were not decided in time.</param>
-/// <param name="EntriesIgnored">Entries that did not stand.</param>
-/// <param name="PeerMessagesDropped">Messages between agents that it dropped, for whatever reason.</param>
+/// <summary>An agent's counters since it started.</summary>
+/// <param name="Folded">The sequence number of the last log entry applied.</param>
+/// <param name="Decisions">Consensus decisions seen.</param>
+/// <param name="RoundTimeouts">Consensus rounds that timed out.</param>
+/// <param name="EntriesIgnored">Log entries ignored as invalid.</param>
+/// <param name="PeerMessagesDropped">Peer messages dropped, for any reason.</param>
 public sealed record AgentCounters(
     long Folded, long Decisions, long RoundTimeouts, long EntriesIgnored, long PeerMessagesDropped)
 {
-    /// <summary>Contents that it found damaged on its disk and does not use any more.</summary>
+    /// <summary>Corrupt blobs found on its disk and quarantined.</summary>
     public int Quarantined { get; init; }
 
-    /// <summary>Requests of clients that it answered with an error.</summary>
+    /// <summary>Client requests answered with an error.</summary>
     public long RequestsRefused { get; init; }
 
     /// <summary>
     /// The dropped messages by reason: <c>forged</c>, <c>malformed</c>, <c>late</c> or <c>early</c> for their view, and
-    /// its own that stayed <c>unsent</c>. Reasons that never applied are left out.
+    /// <c>unsent</c> for outgoing ones. Reasons with no count are omitted.
     /// </summary>
     public IReadOnlyList<KeyValuePair<string, long>> Dropped { get; init; } = [];
 }

@@ -1,6 +1,6 @@
 namespace Swarm.Sdk.Views;
 
-/// <summary>All agents as one of them sees them.</summary>
-/// <param name="Epoch">The number of the view.</param>
+/// <summary>The swarm's membership as seen by one agent.</summary>
+/// <param name="Epoch">The view's epoch.</param>
 /// <param name="Agents">The agents.</param>
 public sealed record AgentRoster(long Epoch, IReadOnlyList<AgentEntry> Agents);

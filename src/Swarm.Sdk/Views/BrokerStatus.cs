@@ -1,12 +1,12 @@
 namespace Swarm.Sdk.Views;
 
-/// <summary>The broker as an agent sees it.</summary>
-/// <param name="Address">Where it is.</param>
-/// <param name="IsOwn">Whether this agent started it.</param>
-/// <param name="Durability">What its acknowledgement means, in words.</param>
-/// <param name="IsConnected">Whether it answers.</param>
+/// <summary>An agent's view of the broker.</summary>
+/// <param name="Address">The broker's address.</param>
+/// <param name="IsOwn">Whether this agent started the broker.</param>
+/// <param name="Durability">A description of what an acknowledgement guarantees.</param>
+/// <param name="IsConnected">Whether the broker is reachable.</param>
 /// <param name="ClockAhead">
-/// How far its clock is ahead of the agent's, negative when it is behind; null while it does not answer.
+/// How far the broker's clock is ahead of the agent's, negative if it is behind; null while the broker is unreachable.
 /// </param>
 public sealed record BrokerStatus(
     string Address, bool IsOwn, string Durability, bool IsConnected, TimeSpan? ClockAhead);

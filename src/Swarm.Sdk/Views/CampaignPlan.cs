@@ -1,8 +1,8 @@
 namespace Swarm.Sdk.Views;
 
-/// <summary>What a campaign would do, without running it.</summary>
-/// <param name="Activities">Its activities in an order in which they could run.</param>
-/// <param name="Problems">What nobody can run, one sentence each.</param>
-/// <param name="BytesToMove">Bytes that would travel with the cheapest placement.</param>
+/// <summary>The result of a dry run of a campaign.</summary>
+/// <param name="Activities">The activities in topological order.</param>
+/// <param name="Problems">One sentence for each activity that no agent can run.</param>
+/// <param name="BytesToMove">The bytes that the cheapest placement would transfer.</param>
 public sealed record CampaignPlan(
     IReadOnlyList<PlannedActivity> Activities, IReadOnlyList<string> Problems, long BytesToMove);

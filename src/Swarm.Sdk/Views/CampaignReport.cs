@@ -1,10 +1,10 @@
 namespace Swarm.Sdk.Views;
 
-/// <summary>One campaign with its activities.</summary>
-/// <param name="Summary">The campaign at a glance.</param>
-/// <param name="Activities">Its activities; the page that was asked for.</param>
-/// <param name="RootCause">The first activity that failed, with what it said; empty when none did.</param>
-/// <param name="Published">What the activities nobody depends on left behind.</param>
+/// <summary>A campaign with its activities.</summary>
+/// <param name="Summary">The campaign's summary.</param>
+/// <param name="Activities">The requested page of activities.</param>
+/// <param name="RootCause">The first failed activity and its error; empty if none failed.</param>
+/// <param name="Published">The outputs of the activities that have no dependents.</param>
 public sealed record CampaignReport(
     CampaignSummary Summary, IReadOnlyList<ActivitySummary> Activities, string RootCause,
     IReadOnlyList<PublishedFile> Published);

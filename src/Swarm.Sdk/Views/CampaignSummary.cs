@@ -1,23 +1,23 @@
 namespace Swarm.Sdk.Views;
 
-/// <summary>A campaign at a glance.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Name">What people call it.</param>
-/// <param name="State">Created while nothing has begun, Running, then Completed, Failed or Canceled.</param>
-/// <param name="Activities">How many activities it has.</param>
-/// <param name="Completed">How many ended well.</param>
-/// <param name="Failed">How many failed for good.</param>
+/// <summary>A summary of a campaign.</summary>
+/// <param name="Id">The campaign's id.</param>
+/// <param name="Name">The campaign's name.</param>
+/// <param name="State">Created until an activity starts, then Running, then Completed, Failed or Canceled.</param>
+/// <param name="Activities">The total number of activities.</param>
+/// <param name="Completed">How many succeeded.</param>
+/// <param name="Failed">How many failed with no retry left.</param>
 /// <param name="Canceled">How many were canceled.</param>
-/// <param name="Skipped">How many never ran because something before them failed.</param>
-/// <param name="Running">How many an agent holds now.</param>
-/// <param name="Submitted">When it was submitted, by the broker's clock.</param>
-/// <param name="Ended">When it ended; null while it goes on.</param>
-/// <param name="LastChange">The number of its last change.</param>
+/// <param name="Skipped">How many never ran because a dependency failed.</param>
+/// <param name="Running">How many are assigned to an agent now.</param>
+/// <param name="Submitted">The submission time, by the broker's clock.</param>
+/// <param name="Ended">The end time; null while it runs.</param>
+/// <param name="LastChange">The number of its last event.</param>
 public sealed record CampaignSummary(
     string Id, string Name, ActivityState State, int Activities, int Completed, int Failed, int Canceled, int Skipped,
     int Running, DateTimeOffset Submitted, DateTimeOffset? Ended, long LastChange)
 {
-    /// <summary>The user whose campaign it is; empty when nobody signed it.</summary>
+    /// <summary>The user who owns it; empty if it is unsigned.</summary>
     public string Owner { get; init; } = "";
 
     /// <summary>How many of the completed activities reused an earlier result.</summary>

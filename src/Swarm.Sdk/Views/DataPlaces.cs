@@ -1,10 +1,10 @@
 namespace Swarm.Sdk.Views;
 
-/// <summary>Where some data is.</summary>
-/// <param name="Files">The files that are meant.</param>
-/// <param name="Locations">Who has which.</param>
+/// <summary>The files that a data reference resolves to, and their holders.</summary>
+/// <param name="Files">The files.</param>
+/// <param name="Locations">The agents that hold each file.</param>
 public sealed record DataPlaces(IReadOnlyList<OutputFile> Files, IReadOnlyList<DataLocation> Locations)
 {
-    /// <summary>The paths of the empty folders that are meant.</summary>
+    /// <summary>The paths of the empty folders that the reference includes.</summary>
     public IReadOnlyList<string> EmptyDirectories { get; init; } = [];
 }

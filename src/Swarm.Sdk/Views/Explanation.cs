@@ -1,6 +1,6 @@
 namespace Swarm.Sdk.Views;
 
-/// <summary>Why an activity stands where it stands.</summary>
-/// <param name="Reasons">Sentences for people.</param>
-/// <param name="Candidates">The agents, with the terms of their cost.</param>
+/// <summary>Explains an activity's state and placement.</summary>
+/// <param name="Reasons">Human-readable reasons.</param>
+/// <param name="Candidates">The agents, with their estimated costs.</param>
 public sealed record Explanation(IReadOnlyList<string> Reasons, IReadOnlyList<Candidate> Candidates);

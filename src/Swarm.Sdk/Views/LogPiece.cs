@@ -1,6 +1,6 @@
 namespace Swarm.Sdk.Views;
 
-/// <summary>A piece of what a program said.</summary>
-/// <param name="Content">The bytes as they were written.</param>
-/// <param name="IsError">Whether they came on its error stream.</param>
+/// <summary>A chunk of a program's output.</summary>
+/// <param name="Content">The raw bytes.</param>
+/// <param name="IsError">Whether the chunk is from standard error.</param>
 public sealed record LogPiece(ReadOnlyMemory<byte> Content, bool IsError);

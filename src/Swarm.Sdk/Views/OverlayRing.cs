@@ -1,6 +1,6 @@
 namespace Swarm.Sdk.Views;
 
-/// <summary>One ring of an overlay; from the last member it goes on to the first.</summary>
-/// <param name="Members">The members in the order in which it visits them.</param>
-/// <param name="Latencies">The latency from each of them to the next, one way; empty while unknown.</param>
+/// <summary>One ring of an overlay; the last member links to the first.</summary>
+/// <param name="Members">The members in ring order.</param>
+/// <param name="Latencies">The one-way latency from each member to the next; empty while unknown.</param>
 public sealed record OverlayRing(IReadOnlyList<string> Members, IReadOnlyList<TimeSpan> Latencies);

@@ -1,8 +1,8 @@
 namespace Swarm.Sdk.Views;
 
-/// <summary>An agent that another one sent for, in a job of a batch system.</summary>
-/// <param name="Agent">Its name.</param>
+/// <summary>A pilot: an agent that another agent submitted as a batch job.</summary>
+/// <param name="Agent">The pilot's name.</param>
 /// <param name="Job">The job's id; empty until it has one.</param>
 /// <param name="State">queued, starting or working.</param>
-/// <param name="Note">Why it waits or where it runs, in the batch system's words; may be empty.</param>
+/// <param name="Note">The batch system's pending reason or node list; may be empty.</param>
 public sealed record Pilot(string Agent, string Job, string State, string Note);

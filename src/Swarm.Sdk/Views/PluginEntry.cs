@@ -1,15 +1,15 @@
 namespace Swarm.Sdk.Views;
 
 /// <summary>A plugin of an agent.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Description">One line.</param>
+/// <param name="Name">The plugin's name.</param>
+/// <param name="Description">A one-line description.</param>
 /// <param name="Version">The version found.</param>
-/// <param name="IsUsable">Whether it can run anything there.</param>
-/// <param name="Findings">What was found or is missing, one sentence each.</param>
+/// <param name="IsUsable">Whether the plugin works on that agent.</param>
+/// <param name="Findings">The results of its check, one sentence each.</param>
 public sealed record PluginEntry(
     string Name, string Description, string Version, bool IsUsable, IReadOnlyList<string> Findings)
 {
-    /// <summary>What activities may ask of it there, one line each: options and limits.</summary>
+    /// <summary>The options and limits that it supports on that agent, one line each.</summary>
     public IReadOnlyList<string> Offers { get; init; } = [];
 
     /// <summary>Whether it moves data instead of running activities.</summary>

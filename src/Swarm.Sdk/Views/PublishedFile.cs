@@ -1,8 +1,8 @@
 namespace Swarm.Sdk.Views;
 
-/// <summary>A file that an activity left behind, and where it lies.</summary>
-/// <param name="Activity">The activity that made it.</param>
-/// <param name="Agent">The agent that has it.</param>
+/// <summary>An output file and its location.</summary>
+/// <param name="Activity">The activity that produced it.</param>
+/// <param name="Agent">The agent that holds it.</param>
 /// <param name="Reference">The declared output.</param>
 /// <param name="Path">Its absolute path on that agent.</param>
 /// <param name="File">Its name, size and digest.</param>

@@ -1,9 +1,9 @@
 namespace Swarm.Sdk.Views;
 
-/// <summary>Bytes that were put into the swarm.</summary>
-/// <param name="Digest">Their digest, by which they can be fetched.</param>
-/// <param name="SizeBytes">How many there are.</param>
+/// <summary>The result of an upload.</summary>
+/// <param name="Digest">The digest by which the content can be fetched.</param>
+/// <param name="SizeBytes">The content's size.</param>
 /// <param name="Warning">
-/// Empty when they are durable; else a sentence that says on which single machine they lie.
+/// Empty if the content is durable; otherwise a sentence that names the only machine that holds it.
 /// </param>
 public sealed record PutReceipt(Digest Digest, long SizeBytes, string Warning);

@@ -1,10 +1,10 @@
 namespace Swarm.Sdk.Views;
 
-/// <summary>An activity that an agent runs.</summary>
-/// <param name="CampaignId">Its campaign.</param>
-/// <param name="Activity">Its name.</param>
-/// <param name="Attempt">The attempt.</param>
-/// <param name="State">Where it stands.</param>
-/// <param name="Age">For how long.</param>
+/// <summary>An activity that is running on an agent.</summary>
+/// <param name="CampaignId">The campaign's id.</param>
+/// <param name="Activity">The activity's name.</param>
+/// <param name="Attempt">The attempt number.</param>
+/// <param name="State">The current state.</param>
+/// <param name="Age">The elapsed time.</param>
 public sealed record RunningActivity(
     string CampaignId, string Activity, int Attempt, ActivityState State, TimeSpan Age);

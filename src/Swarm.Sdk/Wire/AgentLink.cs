@@ -11,8 +11,8 @@ using Feature = Swarm.Protocol.Feature;
 namespace Swarm.Sdk.Wire;
 
 /// <summary>
-/// The way to one agent out of several that would all do: any of them reads the same log. When the one in use is lost,
-/// the next one is asked.
+/// A connection to one of several equivalent agents, which all read the same log. It fails over to the next agent when
+/// the current one is unreachable.
 /// </summary>
 internal sealed class AgentLink : IDisposable
 {
@@ -37,23 +37,21 @@ internal sealed class AgentLink : IDisposable
 
     internal FeatureCheck Features { get; }
 
-    /// <summary>The agent in use, as people name it.</summary>
+    /// <summary>The address of the agent in use, as the user wrote it.</summary>
     internal string Name => _addresses[Volatile.Read(ref _current)].ToString();
 
     /// <summary>
-    /// Asks one question. Each agent is tried once: every question of the control service may be repeated.
+    /// Makes a unary call, trying each agent once. All calls of the control service are safe to repeat.
     /// </summary>
-    /// <exception cref="SwarmException">Nobody answers, or somebody refused.</exception>
+    /// <exception cref="SwarmException">No agent is reachable, or the call is refused.</exception>
     internal Task<TReply> AskAsync<TRequest, TReply>(
         Func<ControlClient, TRequest, CallOptions, AsyncUnaryCall<TReply>> method,
         TRequest request,
         CancellationToken cancellationToken) =>
         AskAsync(method, request, s_callLimit, cancellationToken);
 
-    /// <summary>
-    /// Asks one question that may take longer, or, without a limit, as long as the agent lives: pings find out.
-    /// </summary>
-    /// <exception cref="SwarmException">Nobody answers, or somebody refused.</exception>
+    /// <summary>Makes a unary call with a custom timeout. Without one, keepalive pings detect a failed agent.</summary>
+    /// <exception cref="SwarmException">No agent is reachable, or the call is refused.</exception>
     internal Task<TReply> AskAsync<TRequest, TReply>(
         Func<ControlClient, TRequest, CallOptions, AsyncUnaryCall<TReply>> method,
         TRequest request,
@@ -61,8 +59,10 @@ internal sealed class AgentLink : IDisposable
         CancellationToken cancellationToken) =>
         AskAsync(method, request, limit, [], cancellationToken);
 
-    /// <summary>Asks about a campaign that uses features, of an agent that has them.</summary>
-    /// <exception cref="SwarmException">No agent answers, the call is refused, or a feature is missing.</exception>
+    /// <summary>Makes a unary call to an agent that supports the given features.</summary>
+    /// <exception cref="SwarmException">
+    /// No agent is reachable, the call is refused, or a feature is missing.
+    /// </exception>
     internal Task<TReply> AskAsync<TRequest, TReply>(
         Func<ControlClient, TRequest, CallOptions, AsyncUnaryCall<TReply>> method,
         TRequest request,
@@ -70,8 +70,8 @@ internal sealed class AgentLink : IDisposable
         CancellationToken cancellationToken) =>
         AskAsync(method, request, s_callLimit, needed, cancellationToken);
 
-    /// <summary>Refuses to go on unless the agent has the features; asks nothing if none is needed.</summary>
-    /// <exception cref="SwarmException">No agent answers, or the agent lacks one.</exception>
+    /// <summary>Checks that the agent supports the features; makes no call if none is needed.</summary>
+    /// <exception cref="SwarmException">No agent is reachable, or a feature is missing.</exception>
     internal async Task RequireAsync(Feature[] needed, CancellationToken cancellationToken)
     {
         if (needed.Length > 0)
@@ -83,27 +83,23 @@ internal sealed class AgentLink : IDisposable
         }
     }
 
-    /// <summary>
-    /// Moves on to an agent that lives, by a small question: a stream that finds nobody is not repeated elsewhere.
-    /// </summary>
-    /// <exception cref="SwarmException">Nobody answers.</exception>
+    /// <summary>Selects a reachable agent with a cheap call, because streaming calls do not fail over.</summary>
+    /// <exception cref="SwarmException">No agent is reachable.</exception>
     internal async Task FindLivingAsync(CancellationToken cancellationToken)
     {
         try
         {
-            // Its status would have the agent ask the broker for the time.
+            // A status call would make the agent query the broker's clock.
             ListCampaignsRequest small = new() { Limit = 1 };
             await AskAsync((c, r, o) => c.ListCampaignsAsync(r, o), small, cancellationToken).ConfigureAwait(false);
         }
         catch (SwarmException refusal) when (refusal.Code != ErrorCode.PeerUnreachable)
         {
-            // Who refuses lives, and says why when it is asked what matters.
+            // An agent that refuses is reachable, and will give its reason on the real call.
         }
     }
 
-    /// <summary>
-    /// Reads a stream from the agent in use. A stream that breaks throws; who reads it knows how to go on.
-    /// </summary>
+    /// <summary>Reads a stream from the agent in use. The caller is responsible for resuming a broken stream.</summary>
     /// <exception cref="RpcException">The stream broke or was refused.</exception>
     internal async IAsyncEnumerable<TReply> ReadAsync<TRequest, TReply>(
         Func<ControlClient, TRequest, CallOptions, AsyncServerStreamingCall<TReply>> method,
@@ -120,21 +116,21 @@ internal sealed class AgentLink : IDisposable
         }
     }
 
-    /// <summary>The generated client of the agent in use, for calls that are not repeated elsewhere.</summary>
+    /// <summary>The generated client of the agent in use, for calls that do not fail over.</summary>
     internal ControlClient Current => Client(Volatile.Read(ref _current));
 
-    /// <summary>Shows whose campaign it is; null when the user has no certificate.</summary>
+    /// <summary>Signs a campaign as its owner; null if the user has no certificate.</summary>
     internal Protocol.V1.OwnerProof? Prove(Digest campaign) =>
         _users[Volatile.Read(ref _current)].Value?.Prove(campaign);
 
-    /// <summary>Whether the user can sign what is asked for.</summary>
+    /// <summary>Whether the user has a certificate to sign with.</summary>
     internal bool CanSign => _users[Volatile.Read(ref _current)].Value is not null;
 
     /// <summary>Signs an order for the log; null when the user has no certificate.</summary>
     internal Protocol.V1.SignedOrder? ProveOrder(string order) =>
         _users[Volatile.Read(ref _current)].Value?.ProveOrder(order, Time.GetUtcNow());
 
-    /// <summary>Uses the next agent from now on.</summary>
+    /// <summary>Switches to the next agent.</summary>
     internal void MoveOn() => MoveOn(Volatile.Read(ref _current));
 
     /// <inheritdoc/>
@@ -200,7 +196,7 @@ internal sealed class AgentLink : IDisposable
     {
         CallInvoker invoker = Channel(index).Invoker;
 
-        // Over the network TLS shows who asks.
+        // Over the network, TLS authenticates the caller.
         return new ControlClient(_addresses[index].Socket is not null && _users[index].Value is { } user
             ? invoker.Intercept(new CallerProofInterceptor(user, Time))
             : invoker);

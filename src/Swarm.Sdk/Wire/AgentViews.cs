@@ -4,7 +4,7 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>What an agent says about itself and its peers, in the SDK's words.</summary>
+/// <summary>Converts agent and membership messages to the SDK's types.</summary>
 internal static class AgentViews
 {
     internal static AgentStatus Of(AgentStatusReply wire) => new(

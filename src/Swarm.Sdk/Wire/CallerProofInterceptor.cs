@@ -3,7 +3,7 @@ using Grpc.Core.Interceptors;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>Signs each call over a Unix socket, where no TLS handshake shows who the user is.</summary>
+/// <summary>Signs each call over a Unix socket, where no TLS handshake authenticates the user.</summary>
 internal sealed class CallerProofInterceptor(UserIdentity user, TimeProvider time) : Interceptor
 {
     /// <inheritdoc/>

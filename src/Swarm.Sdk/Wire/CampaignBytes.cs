@@ -2,17 +2,17 @@ using Swarm.Protocol;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>A campaign as bytes.</summary>
+/// <summary>Encodes and decodes campaigns.</summary>
 internal static class CampaignBytes
 {
-    /// <summary>The most bytes that travel inside a request; a larger campaign is put first and then named.</summary>
+    /// <summary>
+    /// The maximum size of an inline campaign. A larger one is uploaded first and referenced by digest.
+    /// </summary>
     internal const int MaxInline = CampaignLimits.MaxInlineBytes;
 
-    /// <summary>Writes a campaign.</summary>
-    /// <exception cref="SwarmException">It is above a limit.</exception>
+    /// <exception cref="SwarmException">The campaign exceeds a limit.</exception>
     internal static ReadOnlyMemory<byte> Encode(CampaignGraph graph) => CampaignCodec.Encode(graph);
 
-    /// <summary>Reads a campaign.</summary>
-    /// <exception cref="SwarmException">The bytes are no valid campaign.</exception>
+    /// <exception cref="SwarmException">The bytes are not a valid campaign.</exception>
     internal static CampaignGraph Decode(ReadOnlyMemory<byte> bytes) => CampaignCodec.Decode(bytes);
 }

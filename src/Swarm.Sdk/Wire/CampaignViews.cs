@@ -4,7 +4,7 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>What an agent says about campaigns, in the SDK's words.</summary>
+/// <summary>Converts campaign messages to the SDK's types.</summary>
 internal static class CampaignViews
 {
     internal static Views.CampaignSummary Of(Protocol.V1.CampaignSummary wire) => new(
@@ -70,7 +70,7 @@ internal static class CampaignViews
 
     internal static Model.ActivityState Of(Protocol.V1.ActivityState wire) => ModelCodec.Decode(wire);
 
-    // Some are what other agents say in their bids, which may be anything.
+    // Saturates, because some durations come from other agents' bids and are untrusted.
     internal static TimeSpan Span(long micros) =>
         TimeSpan.FromTicks(long.CreateSaturating((Int128)micros * TimeSpan.TicksPerMicrosecond));
 

@@ -2,15 +2,13 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>
-/// Fetches data into files: each is written beside its place, verified, and renamed when it is whole.
-/// </summary>
+/// <summary>Downloads data to files. Each is written under a temporary name, verified, and then renamed.</summary>
 internal sealed class Download(SwarmClient client, string reference)
 {
     private const int MaxPieceBytes = 16 << 20;
     private const int MaxNameInTemporary = 40;
 
-    /// <summary>Saves what the reference means; see <see cref="DataHandle.SaveAsAsync"/>.</summary>
+    /// <summary>See <see cref="DataHandle.SaveAsAsync"/>.</summary>
     internal async Task<IReadOnlyList<string>> SaveAsync(string path, CancellationToken cancellationToken)
     {
         DataPlaces places = await LocateAsync(cancellationToken).ConfigureAwait(false);
@@ -26,12 +24,12 @@ internal sealed class Download(SwarmClient client, string reference)
         return [target];
     }
 
-    /// <summary>Saves what the reference means; see <see cref="DataHandle.SaveIntoAsync"/>.</summary>
+    /// <summary>See <see cref="DataHandle.SaveIntoAsync"/>.</summary>
     internal async Task<IReadOnlyList<string>> SaveIntoAsync(string folder, CancellationToken cancellationToken) =>
         await SaveAllAsync(await LocateAsync(cancellationToken).ConfigureAwait(false), folder, cancellationToken)
             .ConfigureAwait(false);
 
-    /// <summary>Where an entry goes below the folder; the path comes from elsewhere and may not leave it.</summary>
+    /// <summary>Resolves an untrusted path below the folder, which it must not escape.</summary>
     private static string Below(string folder, string path) => Path.Combine(folder, RefPath.Normalize(path, path));
 
     private async Task<DataPlaces> LocateAsync(CancellationToken cancellationToken)
@@ -39,7 +37,7 @@ internal sealed class Download(SwarmClient client, string reference)
         DataPlaces places = await client.LocateAsync(reference, cancellationToken).ConfigureAwait(false);
         return places.Files.Count + places.EmptyDirectories.Count > 0 ? places : throw new SwarmException(
             ErrorCode.InputMissing,
-            $"Nothing is known of '{reference}'. See what there is with 'swarm campaign show'.");
+            $"No data was found for '{reference}'. List the outputs with 'swarm campaign show'.");
     }
 
     private bool NamesFolderOf(OutputFile file)
@@ -94,12 +92,12 @@ internal sealed class Download(SwarmClient client, string reference)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(target)!);
 
-        // The temporary name must fit where the file's own name has the greatest length.
+        // Truncate the name so that the temporary name fits even if the file's own name has the maximum length.
         string name = string.Concat(Path.GetFileName(target).EnumerateRunes().Take(MaxNameInTemporary));
         string temporary = Path.Combine(Path.GetDirectoryName(target)!, $".{name}.{Guid.NewGuid():N}.part");
         try
         {
-            // Written through, in long pieces: a flush to the disk would not tell when the disk fails to keep it.
+            // Write through in large chunks, because a later flush would not report a disk error.
             int piece = (int)Math.Clamp(file.SizeBytes, 0, MaxPieceBytes);
             using (FileStream stream = new(
                 temporary, FileMode.CreateNew, FileAccess.Write, FileShare.None, piece, FileOptions.WriteThrough))

@@ -18,8 +18,8 @@ internal sealed class FeatureCheck(IReadOnlyList<Feature> known)
     internal Feature[] UsedByRequest(object request) =>
         [.. known.Where(feature => feature.IsUsedByRequest?.Invoke(request) == true)];
 
-    /// <summary>Refuses an agent that lacks one of the features.</summary>
-    /// <exception cref="SwarmException">It does; <see cref="ErrorCode.PeerRefused"/>.</exception>
+    /// <summary>Checks that an agent supports the features.</summary>
+    /// <exception cref="SwarmException">One is missing (<see cref="ErrorCode.PeerRefused"/>).</exception>
     internal static void Require(IEnumerable<Feature> needed, Protocol.V1.AgentStatusReply agent)
     {
         string[] missing =

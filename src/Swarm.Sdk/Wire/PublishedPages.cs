@@ -3,10 +3,7 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>
-/// Asks what activities left behind until every file was told. An agent answers a thousand at a time; after a hundred
-/// thousand nobody reads on.
-/// </summary>
+/// <summary>Pages through output files. An agent returns 1,000 per page; paging stops after 100,000.</summary>
 internal sealed class PublishedPages(AgentLink link)
 {
     private const int MaxFiles = 100_000;
@@ -29,7 +26,7 @@ internal sealed class PublishedPages(AgentLink link)
         return CampaignViews.Of(reply);
     }
 
-    /// <summary>An activity with all files that it left.</summary>
+    /// <summary>An activity with all its output files.</summary>
     internal async Task<ActivityReport> ShowAsync(ActivityRequest request, CancellationToken cancellationToken)
     {
         ActivityReply reply = await link.AskAsync((c, r, o) => c.ShowActivityAsync(r, o), request, cancellationToken)

@@ -3,27 +3,27 @@ using Swarm.Protocol;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>Makes of a call that failed what people can act on.</summary>
+/// <summary>Translates gRPC failures to actionable <see cref="SwarmException"/>s.</summary>
 internal static class Refusals
 {
-    /// <summary>Whether the call may go better with another agent, or with this one a little later.</summary>
+    /// <summary>Whether the call may succeed with another agent, or with this one later.</summary>
     internal static bool IsLost(RpcException failure) =>
         failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded
         && WireProtocol.CodeOf(failure.Trailers.GetValue(WireProtocol.CodeTrailer)) == ErrorCode.None;
 
-    /// <summary>The refusal that the agent meant.</summary>
+    /// <summary>Recovers the agent's error from the call's status and trailers.</summary>
     internal static SwarmException Of(RpcException failure, string agent)
     {
         ErrorCode code = WireProtocol.CodeOf(failure.Trailers.GetValue(WireProtocol.CodeTrailer));
         return code != ErrorCode.None ? new SwarmException(code, failure.Status.Detail, failure)
             : IsLost(failure) ? Unreachable(agent, failure)
-            : new SwarmException(CodeOf(failure.StatusCode), $"{agent} says: {failure.Status.Detail}", failure);
+            : new SwarmException(CodeOf(failure.StatusCode), $"{agent} returned an error: {failure.Status.Detail}", failure);
     }
 
-    /// <summary>Nobody answers.</summary>
+    /// <summary>The error for an unreachable agent.</summary>
     internal static SwarmException Unreachable(string agent, RpcException? failure)
     {
-        // Of a socket the system only says that nobody is there.
+        // For a Unix socket, the system's detail adds nothing.
         string why = failure?.Status.Detail is { } said && !said.Contains(" unix:", StringComparison.Ordinal)
             ? $" ({said.TrimEnd('.')})" : "";
         string[] here = [.. AgentLocator.Default.Local().Select(one => $"'{one.Text}'")];

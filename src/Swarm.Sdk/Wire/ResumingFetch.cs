@@ -5,9 +5,7 @@ using ErrorCode = Swarm.Model.ErrorCode;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>
-/// Fetches the bytes of one file, going on where it was when a connection is lost, and verifies them.
-/// </summary>
+/// <summary>Downloads and verifies one file, resuming at the same offset after a lost connection.</summary>
 internal sealed class ResumingFetch(AgentLink link, string reference, Stream destination)
 {
     private IAsyncEnumerator<FetchChunk>? _chunks;
@@ -15,10 +13,10 @@ internal sealed class ResumingFetch(AgentLink link, string reference, Stream des
     private string _failedAgent = "";
 
     /// <summary>Writes all bytes to the destination.</summary>
-    /// <param name="expected">Their digest; null to believe what the first answer says.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="expected">The expected digest; null to use the one in the first response.</param>
+    /// <param name="cancellationToken">Cancels the download.</param>
     /// <exception cref="SwarmException">
-    /// Nobody has it, nobody answers, or the bytes are not what they should be.
+    /// No agent holds the file, no agent is reachable, or the digest is wrong.
     /// </exception>
     internal async Task RunAsync(Digest? expected, CancellationToken cancellationToken)
     {
@@ -52,7 +50,7 @@ internal sealed class ResumingFetch(AgentLink link, string reference, Stream des
         {
             throw new SwarmException(
                 ErrorCode.ChecksumMismatch,
-                $"What came for '{reference}' has the digest {actual.Short}…, not {wanted.Short}…; "
+                $"The data received for '{reference}' has the digest {actual.Short}…, not {wanted.Short}…; "
                 + "nothing was saved. Try again.");
         }
     }

@@ -6,13 +6,13 @@ using ErrorCode = Swarm.Model.ErrorCode;
 namespace Swarm.Sdk.Wire;
 
 /// <summary>
-/// Reads the changes of a campaign to its end over any number of lost connections: it knows the last number it told,
-/// and asks the next agent for what follows.
+/// Streams a campaign's events to its end across lost connections: it tracks the last event number and resumes from
+/// there on the next agent.
 /// </summary>
-/// <param name="link">The way to the agents.</param>
+/// <param name="link">The connection to the agents.</param>
 /// <param name="campaign">The campaign's id.</param>
-/// <param name="after">Changes with a higher number than this, which may be one that never was.</param>
-/// <param name="told">The highest number that an agent told before.</param>
+/// <param name="after">Only events with a higher number are returned. No event with this number need exist.</param>
+/// <param name="told">The highest event number received from any agent before.</param>
 internal sealed class ResumingWatch(AgentLink link, string campaign, long after, long told)
 {
     private IAsyncEnumerator<CampaignChange>? _changes;
@@ -25,8 +25,8 @@ internal sealed class ResumingWatch(AgentLink link, string campaign, long after,
     private bool _wasClosed;
     private bool _sawEnd;
 
-    /// <summary>The changes, each once, in order.</summary>
-    /// <exception cref="SwarmException">Nobody has answered for two minutes, or the campaign is unknown.</exception>
+    /// <summary>The events, each once, in order.</summary>
+    /// <exception cref="SwarmException">No agent has responded for two minutes, or the campaign is unknown.</exception>
     internal async IAsyncEnumerable<CampaignEvent> ReadAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -80,7 +80,7 @@ internal sealed class ResumingWatch(AgentLink link, string campaign, long after,
             {
                 await CloseAsync().ConfigureAwait(false);
 
-                // Behind the end of one that was retried there is more.
+                // A retried campaign has more events after an end event.
                 if (change is null && _sawEnd && _last >= _told)
                 {
                     return null;
@@ -129,15 +129,18 @@ internal sealed class ResumingWatch(AgentLink link, string campaign, long after,
     private bool IsTransient(Exception failure) =>
         failure is RpcException call ? MayGoOn(call) : failure is SwarmException { Code: ErrorCode.NotReady };
 
-    /// <summary>An agent that does not know a campaign whose changes were seen has not read that far yet.</summary>
+    /// <summary>
+    /// Whether the failure is transient. An agent that does not know a campaign whose events were already seen is
+    /// lagging.
+    /// </summary>
     private bool MayGoOn(RpcException failure) =>
         Refusals.IsLost(failure)
         || Refusals.Of(failure, "").Code is ErrorCode.NotReady or ErrorCode.Draining
         || (_began && Refusals.Of(failure, "").Code == ErrorCode.UnknownCampaign);
 
-    /// <summary>Whether a stream had nothing more to tell when it ended.</summary>
-    /// <param name="otherwise">The answer when nobody knows.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Whether a closed stream had delivered all events.</summary>
+    /// <param name="otherwise">The result if no agent can confirm it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     private async Task<bool> IsOverAsync(bool otherwise, CancellationToken cancellationToken)
     {
         CampaignSummary summary;
@@ -156,13 +159,13 @@ internal sealed class ResumingWatch(AgentLink link, string campaign, long after,
 
         if (summary.LastChange < _told)
         {
-            // What an agent that has not read all of the log takes for the end may be one before a retry.
+            // A lagging agent may report an end that preceded a retry.
             string name = link.Name;
             link.MoveOn();
             throw new SwarmException(
                 ErrorCode.NotReady,
-                $"{name} has read {summary.LastChange} of {_told} changes of campaign {campaign} and gets no further. "
-                + "Ask another agent, or look at this one with 'swarm doctor'.");
+                $"{name} has read {summary.LastChange} of {_told} changes of campaign {campaign} and is not catching up. "
+                + "Use another agent, or check this one with 'swarm doctor'.");
         }
 
         return CampaignViews.Of(summary.State).IsFinal() && summary.LastChange <= _last;

@@ -5,14 +5,13 @@ using Swarm.Protocol.V1;
 
 namespace Swarm.Sdk.Wire;
 
-/// <summary>Sends bytes to an agent, piece by piece.</summary>
+/// <summary>Uploads a stream to an agent in chunks.</summary>
 internal static class Upload
 {
-    /// <summary>How long a piece is, in bytes.</summary>
     internal const int PieceBytes = 256 * 1024;
 
-    /// <summary>Sends everything and gives the agent's answer.</summary>
-    /// <exception cref="RpcException">The agent refused, perhaps before it had everything.</exception>
+    /// <summary>Sends all content and returns the agent's reply.</summary>
+    /// <exception cref="RpcException">The agent refused, possibly before the upload finished.</exception>
     internal static async Task<PutReply> RunAsync(
         AsyncClientStreamingCall<PutChunk, PutReply> call, Stream content, CancellationToken cancellationToken)
     {
@@ -32,7 +31,7 @@ internal static class Upload
         }
         catch (RpcException)
         {
-            // A failed write only says that the call has ended; its status, which this throws, says why.
+            // A failed write only shows that the call has ended. Awaiting the response throws the real status.
             await call.ResponseAsync.ConfigureAwait(false);
             throw;
         }

@@ -12,8 +12,8 @@ using Swarm.Protocol.V1;
 namespace Swarm.Sdk.Wire;
 
 /// <summary>
-/// Who the user is to the swarm: a certificate with its key. Agents that are reached over the network are shown it by
-/// TLS, others by a signature with each call; and what is submitted is signed with it.
+/// The user's certificate and key. They authenticate the user by TLS over the network and by a per-call signature over
+/// a socket, and they sign submissions.
 /// </summary>
 internal sealed class UserIdentity
 {
@@ -35,12 +35,12 @@ internal sealed class UserIdentity
         _certificate = X509Certificate2.CreateFromPemFile(certificateFile, Path.Combine(folder, "user.key"));
     }
 
-    // The user's certificate first, then those that lead from it to the authority.
+    // The user's certificate first, then the chain to the CA.
     private IEnumerable<ByteString> Certificates =>
         _chain.Select(one => UnsafeByteOperations.UnsafeWrap(one.RawDataMemory));
 
-    /// <summary>Reads who the user is; null when there is no certificate and none is needed.</summary>
-    /// <exception cref="SwarmException">It cannot be read, or is needed and not there.</exception>
+    /// <summary>Loads the user's identity; null if there is no certificate and none is needed.</summary>
+    /// <exception cref="SwarmException">The certificate is unreadable, or is required and missing.</exception>
     internal static UserIdentity? Of(AgentAddress address)
     {
         if (address.UserFolder is not { } folder
@@ -63,7 +63,7 @@ internal sealed class UserIdentity
         }
     }
 
-    /// <summary>The options by which an agent is connected to.</summary>
+    /// <summary>Adds the TLS settings for a network connection.</summary>
     internal static AgentChannelOptions Secure(
         UserIdentity? user, AgentAddress address, AgentChannelOptions options) =>
         user is null || address.Socket is not null ? options : options with
@@ -74,10 +74,10 @@ internal sealed class UserIdentity
             ValidateServer = user.IsOfOwnAuthority,
         };
 
-    /// <summary>Shows whose campaign it is.</summary>
+    /// <summary>Signs a campaign as its owner.</summary>
     internal OwnerProof Prove(Model.Digest campaign) => Prove(Sign(CampaignPurpose, campaign.ToString()));
 
-    /// <summary>Shows to all who read the log who gives an order.</summary>
+    /// <summary>Signs an order so that every reader of the log can verify who gave it.</summary>
     internal SignedOrder ProveOrder(string order, DateTimeOffset now)
     {
         long micros = MicrosOf(now);
@@ -88,7 +88,7 @@ internal sealed class UserIdentity
         };
     }
 
-    /// <summary>Shows over a socket who asks.</summary>
+    /// <summary>Signs a call made over a Unix socket.</summary>
     internal Metadata ProveCall(string method, DateTimeOffset now)
     {
         long micros = MicrosOf(now);
@@ -141,7 +141,7 @@ internal sealed class UserIdentity
     private static SwarmException Missing(AgentAddress address, string folder, Exception e) => new(
         Model.ErrorCode.PeerRefused,
         $"'{address}' is reached over the network, which needs a user's certificate in '{folder}': "
-        + $"{e.Message.TrimEnd('.')}. Get one with 'swarm ca join' and a token of the swarm's operator "
+        + $"{e.Message.TrimEnd('.')}. Get one with 'swarm ca join' and a token from the swarm's operator "
         + "('swarm ca token --user'), or run this on the agent's own host.",
         e);
 }

@@ -2,13 +2,12 @@ using System.Text.Json;
 
 namespace Swarm.Sdk.Formats.Documents;
 
-/// <summary>One value of a JSON document that knows where it stands.</summary>
+/// <summary>A JSON value with its position in the document.</summary>
 internal sealed class DocumentNode(DocumentText text, DocumentNode? parent, string segment)
 {
-    /// <summary>What it is.</summary>
     internal JsonValueKind Kind { get; init; }
 
-    /// <summary>Where it begins, in bytes from the document's begin.</summary>
+    /// <summary>The byte offset from the start of the document.</summary>
     internal long OffsetBytes { get; init; }
 
     /// <summary>The text of a string, or of a number as it is written.</summary>
@@ -20,13 +19,13 @@ internal sealed class DocumentNode(DocumentText text, DocumentNode? parent, stri
     /// <summary>The values of an object, in order.</summary>
     internal OrderedDictionary<string, DocumentNode> Members { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The way to it from the top: <c>$.workflow.tasks[3].name</c>.</summary>
+    /// <summary>The JSON path, such as <c>$.workflow.tasks[3].name</c>.</summary>
     internal string Path => parent is null ? "$" : parent.Path + segment;
 
-    /// <summary>The same without the places in lists, equal for all that are alike.</summary>
+    /// <summary>The path without array indices, used to group similar notes.</summary>
     internal string Pattern => parent is null ? "$" : parent.Pattern + (segment[0] == '[' ? "[]" : segment);
 
-    /// <summary>Its path, line and column.</summary>
+    /// <summary>The path, line and column.</summary>
     internal string Place
     {
         get
@@ -36,14 +35,14 @@ internal sealed class DocumentNode(DocumentText text, DocumentNode? parent, stri
         }
     }
 
-    /// <summary>What it is, for people.</summary>
+    /// <summary>Describes the value for an error message.</summary>
     internal string Describe() => Kind switch
     {
         JsonValueKind.Object => "an object",
         JsonValueKind.Array => "a list",
         JsonValueKind.String => $"the text '{Printable.Of(Text, 40)}'",
         JsonValueKind.Number => $"the number {Printable.Of(Text, 40)}",
-        JsonValueKind.Null => "nothing",
+        JsonValueKind.Null => "null",
         _ => Kind.ToString().ToLowerInvariant(),
     };
 }

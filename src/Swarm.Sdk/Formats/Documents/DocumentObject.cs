@@ -4,17 +4,16 @@ using System.Text.Json;
 namespace Swarm.Sdk.Formats.Documents;
 
 /// <summary>
-/// An object of a document while it is read: gives its members by any of their spellings, says what is wrong with them,
-/// and in the end what nobody asked for.
+/// Reads a JSON object: looks up members by any of their spellings, validates their types, and reports the members that
+/// were never read.
 /// </summary>
 internal sealed class DocumentObject(DocumentNode node, DocumentFindings findings)
 {
     private readonly HashSet<string> _taken = new(StringComparer.Ordinal);
 
-    /// <summary>The object itself.</summary>
     internal DocumentNode Node => node;
 
-    /// <summary>A value as an object; null, and a problem, when it is none.</summary>
+    /// <summary>Wraps an object; reports a problem and returns null for any other value.</summary>
     internal static DocumentObject? Of(DocumentNode node, DocumentFindings findings)
     {
         if (node.Kind == JsonValueKind.Object)
@@ -26,7 +25,7 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
         return null;
     }
 
-    /// <summary>A member by the first of its spellings that is there; null when none is, or it says null.</summary>
+    /// <summary>The first non-null member among the given spellings, or null. Marks all spellings as read.</summary>
     internal DocumentNode? Take(params ReadOnlySpan<string> names)
     {
         DocumentNode? found = null;
@@ -42,10 +41,10 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
         return found;
     }
 
-    /// <summary>A member that is an object; null when it is not there.</summary>
+    /// <summary>An optional object member.</summary>
     internal DocumentObject? Object(string name) => Take(name) is { } value ? Of(value, findings) : null;
 
-    /// <summary>A member that has to be there and to be an object.</summary>
+    /// <summary>A required object member.</summary>
     internal DocumentObject? RequiredObject(string name)
     {
         DocumentNode? value = Take(name);
@@ -57,11 +56,11 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
         return value is null ? null : Of(value, findings);
     }
 
-    /// <summary>A member that is a text; null when it is not there.</summary>
+    /// <summary>An optional string member.</summary>
     internal string? Text(params ReadOnlySpan<string> names) =>
         Take(names) is { } value ? TextOf(value) : null;
 
-    /// <summary>A member that has to be there and to be a text that is not empty.</summary>
+    /// <summary>A required, non-empty string member.</summary>
     internal string? RequiredText(string name)
     {
         DocumentNode? value = Take(name);
@@ -71,13 +70,13 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
         }
         else if (value is { Kind: JsonValueKind.String, Text.Length: 0 })
         {
-            findings.Problem(value.Place, "it is empty", "say something");
+            findings.Problem(value.Place, "it is empty", "give it a value");
         }
 
         return value is null || TextOf(value) is not { Length: > 0 } text ? null : text;
     }
 
-    /// <summary>A member that is a number from 0 on; null when it is not there.</summary>
+    /// <summary>An optional non-negative number.</summary>
     internal double? Number(params ReadOnlySpan<string> names)
     {
         if (Take(names) is not { } value)
@@ -92,11 +91,11 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
             return number;
         }
 
-        findings.Problem(value.Place, $"it is {value.Describe()}", "a number from 0 on is expected");
+        findings.Problem(value.Place, $"it is {value.Describe()}", "a non-negative number is expected");
         return null;
     }
 
-    /// <summary>A member that is a whole number from 0 on; a fraction is rounded.</summary>
+    /// <summary>An optional non-negative integer; a fraction is rounded.</summary>
     internal long? Count(params ReadOnlySpan<string> names)
     {
         if (Number(names) is not { } number)
@@ -119,7 +118,7 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
         return null;
     }
 
-    /// <summary>The values of a member that is a list; none when it is not there.</summary>
+    /// <summary>The items of an optional array member.</summary>
     internal IReadOnlyList<DocumentNode> Items(string name)
     {
         DocumentNode? value = Take(name);
@@ -132,7 +131,7 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
         return [];
     }
 
-    /// <summary>The objects of a member that has to be there and to be a list with something in it.</summary>
+    /// <summary>The objects of a required, non-empty array member.</summary>
     internal IEnumerable<DocumentObject> RequiredObjects(string name)
     {
         if (Take(name) is not { } value)
@@ -147,23 +146,23 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
         return Objects(name);
     }
 
-    /// <summary>The objects of a member that is a list.</summary>
+    /// <summary>The objects of an optional array member.</summary>
     internal IEnumerable<DocumentObject> Objects(string name) =>
         Items(name).Select(item => Of(item, findings)).OfType<DocumentObject>();
 
-    /// <summary>The texts of a member that is a list, with their places.</summary>
+    /// <summary>The strings of an optional array member, with their positions.</summary>
     internal IEnumerable<(DocumentNode At, string Text)> Words(string name) => Items(name)
         .Select(item => (item, TextOf(item)))
         .Where(word => word.Item2 is not null).Select(word => (word.item, word.Item2!));
 
-    /// <summary>Says what nobody asked for.</summary>
+    /// <summary>Adds a note for each member that was never read.</summary>
     internal void Close()
     {
         foreach ((string name, DocumentNode value) in node.Members)
         {
             if (!_taken.Contains(name))
             {
-                findings.Note(value, "it is not read");
+                findings.Note(value, "it is ignored");
             }
         }
     }
@@ -175,7 +174,7 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
             return value.Text;
         }
 
-        findings.Problem(value.Place, $"it is {value.Describe()}", "a text is expected");
+        findings.Problem(value.Place, $"it is {value.Describe()}", "a string is expected");
         return null;
     }
 

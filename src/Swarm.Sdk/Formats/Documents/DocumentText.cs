@@ -3,16 +3,16 @@ using System.Text.Json;
 
 namespace Swarm.Sdk.Formats.Documents;
 
-/// <summary>The bytes of a JSON document, read into values that know where they stand.</summary>
+/// <summary>Parses a JSON document into values that keep their positions.</summary>
 internal sealed class DocumentText(ReadOnlyMemory<byte> bytes)
 {
-    /// <summary>The largest document.</summary>
+    /// <summary>The maximum document size.</summary>
     internal const int MaxBytes = 256 << 20;
 
-    /// <summary>The most values, lists and objects.</summary>
+    /// <summary>The maximum number of values, arrays and objects.</summary>
     internal const int MaxValues = 10_000_000;
 
-    /// <summary>The deepest nesting.</summary>
+    /// <summary>The maximum nesting depth.</summary>
     internal const int MaxDepth = 64;
 
     private static readonly JsonReaderOptions s_options = new() { MaxDepth = MaxDepth + 1 };
@@ -23,8 +23,10 @@ internal sealed class DocumentText(ReadOnlyMemory<byte> bytes)
 
     private int Skipped => bytes.Span.StartsWith(Mark) ? Mark.Length : 0;
 
-    /// <summary>Reads the document.</summary>
-    /// <returns>The value at its top, or null when it is no JSON; then that is the one problem found.</returns>
+    /// <summary>Parses the document.</summary>
+    /// <returns>
+    /// The root value, or null if the document is not valid JSON, which is then the only problem reported.
+    /// </returns>
     internal DocumentNode? Read(DocumentFindings findings)
     {
         Utf8JsonReader reader = new(bytes.Span[Skipped..], s_options);
@@ -44,12 +46,12 @@ internal sealed class DocumentText(ReadOnlyMemory<byte> bytes)
         catch (JsonException bad)
         {
             (long line, long column) = ((bad.LineNumber ?? 0) + 1, (bad.BytePositionInLine ?? 0) + 1);
-            findings.Problem($"line {line}, column {column}", "the document is no JSON from here on", "correct it");
+            findings.Problem($"line {line}, column {column}", "the document is not valid JSON at this position", "correct it");
             return null;
         }
     }
 
-    /// <summary>The line of a byte and its place in it, in bytes; both from 1.</summary>
+    /// <summary>The 1-based line and byte column of an offset.</summary>
     internal (int Line, int Column) At(long offset)
     {
         int line = _lines.Value.BinarySearch((int)offset);
@@ -57,7 +59,7 @@ internal sealed class DocumentText(ReadOnlyMemory<byte> bytes)
         return (line + 1, (int)offset - _lines.Value[line] + 1);
     }
 
-    // Counted first, because each value that is read takes a few hundred bytes.
+    // Limits are checked before parsing, because each parsed value takes a few hundred bytes.
     private string? Excess(Utf8JsonReader reader)
     {
         int values = 0;
@@ -118,12 +120,12 @@ internal sealed class DocumentText(ReadOnlyMemory<byte> bytes)
             DocumentNode value = ReadValue(ref reader, node, "." + key, findings);
             if (!node.Members.TryAdd(key, value))
             {
-                findings.Problem(value.Place, "it is said twice", "say it once");
+                findings.Problem(value.Place, "the key appears twice", "remove one");
             }
         }
     }
 
-    // A text with half of a character in it cannot be read as one; its bytes stand for it.
+    // A string with an unpaired surrogate cannot be decoded, so its raw text is used.
     private static string TextOf(ref Utf8JsonReader reader)
     {
         if (reader.TokenType is JsonTokenType.Number)
