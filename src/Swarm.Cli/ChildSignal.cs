@@ -3,15 +3,15 @@ using System.Runtime.InteropServices;
 namespace Swarm.Cli;
 
 /// <summary>
-/// Lets the system tell how programs end. Whoever started this process may have turned that off for itself, and the
-/// setting is inherited: every program would then seem to have ended well, or never to end.
+/// Resets SIGCHLD to its default. An ignored SIGCHLD is inherited from the parent, and every child would then appear to
+/// succeed or never exit.
 /// </summary>
 internal static partial class ChildSignal
 {
     private const int Number = 17;
     private const nint Default = 0;
 
-    /// <summary>Does it; only before the platform listens to this signal itself.</summary>
+    /// <summary>Resets the handler. Must be called before the runtime installs its own.</summary>
     internal static void Restore() => _ = Handle(Number, Default);
 
     [LibraryImport("libc", EntryPoint = "signal")]

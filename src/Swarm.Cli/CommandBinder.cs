@@ -6,25 +6,25 @@ using Swarm.Sdk;
 namespace Swarm.Cli;
 
 /// <summary>
-/// Ties a parsed command line to the work of its verb: reads what is common to all and makes the context.
+/// Binds commands to their handlers: reads the global options and builds the <see cref="CommandContext"/>.
 /// </summary>
 internal sealed class CommandBinder(Terminal terminal, Func<string, string?> variable, TimeProvider time)
 {
     private readonly AgentLocator _locator = new(variable);
     private readonly Dictionary<Command, (Option<bool> Flag, LocalUse Use)> _local = [];
 
-    /// <summary>How the answer is written.</summary>
+    /// <summary>The output format.</summary>
     internal Option<OutputForm> Output { get; } = new("--output", "-o")
     {
-        Description = "How the answer is written: table, json (one object a line for streams) or quiet (ids only)",
+        Description = "Output format: table, json (one object per line for streams) or quiet (ids only)",
         HelpName = "table|json|quiet",
         Recursive = true,
     };
 
-    /// <summary>Which agent is asked.</summary>
+    /// <summary>The agent to connect to.</summary>
     internal Option<string?> Agent { get; } = new("--agent", "-a")
     {
-        Description = "The agent to ask: its name, its socket or host:port; several with commas between",
+        Description = "Agent to connect to: a name, socket path or host:port; a comma-separated list fails over",
         HelpName = "AGENT",
         Recursive = true,
     };
@@ -41,10 +41,10 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
         return command;
     }
 
-    /// <summary>Gives a command its work.</summary>
+    /// <summary>Sets a command's handler.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="read">Reads its options.</param>
-    /// <param name="run">The work; the answer is the exit code.</param>
+    /// <param name="read">Reads the command's options.</param>
+    /// <param name="run">The handler, which returns the exit code.</param>
     internal Command Bind<TOptions>(
         Command command,
         Func<ParseResult, TOptions> read,

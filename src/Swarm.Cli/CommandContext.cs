@@ -5,19 +5,18 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli;
 
-/// <summary>What every verb needs beside its own options.</summary>
+/// <summary>The services and global options that every command receives.</summary>
 internal sealed record CommandContext
 {
-    /// <summary>Where it speaks.</summary>
     internal required Terminal Terminal { get; init; }
 
-    /// <summary>How its answer is wanted.</summary>
+    /// <summary>The requested output format.</summary>
     internal required OutputForm Form { get; init; }
 
-    /// <summary>Writes its answer.</summary>
+    /// <summary>Writes the command's result.</summary>
     internal required IOutput Output { get; init; }
 
-    /// <summary>What <c>--agent</c> says; null when it is not there.</summary>
+    /// <summary>The value of <c>--agent</c>, or null.</summary>
     internal required string? Agent { get; init; }
 
     /// <summary>The local agent's folder under <c>--local</c>; else null.</summary>
@@ -32,7 +31,7 @@ internal sealed record CommandContext
     /// <summary>The clock.</summary>
     internal required TimeProvider Time { get; init; }
 
-    /// <summary>What to add to a command that is suggested, so that it asks the same agent.</summary>
+    /// <summary>The flag to append to a suggested command so that it uses the same agent.</summary>
     internal string AgentFlag =>
         Local is not null ? $" {LocalOption.Name}" : Agent is null ? "" : $" --agent {ShellWords.Quote(Agent)}";
 
@@ -41,22 +40,22 @@ internal sealed record CommandContext
         Local is not null || !string.IsNullOrWhiteSpace(Agent)
         || !string.IsNullOrEmpty(Variable(AgentLocator.AgentVariable)) || Locator.Local().Count > 0;
 
-    /// <summary>The same for a verb that is a step of another: it talks, and its answer is not written.</summary>
+    /// <summary>
+    /// A context for a command that runs as a step of another: messages are printed, but the result is discarded.
+    /// </summary>
     internal CommandContext ForStep => this with { Output = new QuietOutput(TextWriter.Null) };
 
-    /// <summary>A client of any of the agents that were named.</summary>
+    /// <summary>Creates a client that fails over among the selected agents.</summary>
     internal SwarmClient Connect() => SwarmClient.Connect(LocateAll());
 
-    /// <summary>A client of one agent that is meant in person.</summary>
-    /// <param name="name">
-    /// The agent as the command line's own argument names it; null for what is common to all verbs.
-    /// </param>
+    /// <summary>Creates a client of one specific agent.</summary>
+    /// <param name="name">The agent named by the command's own argument; null to use the global selection.</param>
     internal SwarmClient ConnectTo(string? name) => SwarmClient.Connect([Locate(name)]);
 
-    /// <summary>The address of one agent that is meant in person.</summary>
+    /// <summary>The address of one specific agent.</summary>
     internal AgentAddress Locate(string? name) => LocateAll(name)[0];
 
-    /// <summary>The addresses of the agents that were named; any of them will do.</summary>
+    /// <summary>The addresses of the selected agents, which are interchangeable.</summary>
     internal IReadOnlyList<AgentAddress> LocateAll(string? name = null)
     {
         if (Local is null)

@@ -7,10 +7,10 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli;
 
-/// <summary>Runs one command line: parses it, cancels it when somebody interrupts, and gives its exit code.</summary>
+/// <summary>Runs one command line: parses it, cancels it on a signal, and returns its exit code.</summary>
 internal sealed class CommandHost : IDisposable
 {
-    /// <summary>Words that begin with '@' select by index; they name no files with more words.</summary>
+    /// <summary>Disables response files, because an argument that starts with '@' selects by index.</summary>
     private static readonly ParserConfiguration s_plainWords = new() { ResponseFileTokenReplacer = null };
 
     private readonly CancellationTokenSource _interrupted = new();
@@ -31,7 +31,7 @@ internal sealed class CommandHost : IDisposable
 
     internal Terminal Terminal { get; }
 
-    /// <summary>Whether somebody looks for a bug and wants to see stack traces.</summary>
+    /// <summary>Whether <c>SWARM_DEBUG</c> asks for stack traces.</summary>
     internal bool WantsTraces => _variable("SWARM_DEBUG") == "1";
 
     /// <summary>Runs a command line of this process.</summary>
@@ -73,7 +73,7 @@ internal sealed class CommandHost : IDisposable
     {
         Command command = parsed.CommandResult.Command;
         IEnumerable<string> messages = command.Subcommands.Count > 0 && parsed.UnmatchedTokens is [{ } word, ..]
-            ? [$"'{PathOf(parsed.CommandResult)}' has no '{Printable.Of(word)}'{Hint(word, command)}"]
+            ? [$"'{PathOf(parsed.CommandResult)}' has no command '{Printable.Of(word)}'{Hint(word, command)}"]
             : parsed.Errors.Select(error => error.Message).Distinct();
         foreach (string message in messages)
         {
@@ -91,7 +91,7 @@ internal sealed class CommandHost : IDisposable
     private static string PathOf(CommandResult command) =>
         command.Parent is CommandResult parent ? $"{PathOf(parent)} {command.Command.Name}" : "swarm";
 
-    /// <summary>The first signal asks for an end; a second one ends the process at once, as it always did.</summary>
+    /// <summary>The first signal requests cancellation; a second one terminates the process at once.</summary>
     private void OnSignal(PosixSignalContext context)
     {
         if (!_interrupted.IsCancellationRequested)

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary>Reads the end of a log file, and what is added to it.</summary>
+/// <summary>Prints the end of a log file and follows it.</summary>
 internal static class LogTail
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);

@@ -6,15 +6,12 @@ using Swarm.Plugins;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary>
-/// What a site has for activities: its batch system, its workflow tools, and whether the agent can grow by pilots. None
-/// of it is a must.
-/// </summary>
+/// <summary>Checks the site's optional features: its batch system, its workflow tools and pilot support.</summary>
 internal sealed class SiteChecks(AgentPlace place, CommandContext context)
 {
     private const string Batch = "batch system";
 
-    /// <summary>Looks at what an agent would offer.</summary>
+    /// <summary>Checks the plugins that an agent would offer.</summary>
     internal async Task<IReadOnlyList<Finding>> RunAsync(CancellationToken cancellationToken)
     {
         AgentOptions options = AgentHost.OptionsOf(place.Settings.Configuration);
@@ -30,22 +27,22 @@ internal sealed class SiteChecks(AgentPlace place, CommandContext context)
             }
             else
             {
-                // A batch system that is there and does not answer now is worth a look.
+                // A batch system that is installed but not responding gets a note.
                 bool isWell = report.IsUsable && (plugin is not IPilotHost || report.Findings.Count == 0);
-                string check = $"{(plugin is IPilotHost ? Batch : "activities by")} {plugin.Name}";
+                string check = $"{(plugin is IPilotHost ? Batch : "plugin")} {plugin.Name}";
                 findings.Add(isWell ? Finding.Ok(check, what) : Finding.Note(check, what));
             }
         }
 
         if (noBatch.Count > 0 && !findings.Any(one => one.Check.StartsWith(Batch, StringComparison.Ordinal)))
         {
-            findings.Add(Finding.Note(Batch, $"none answers here ({string.Join("; ", noBatch)})"));
+            findings.Add(Finding.Note(Batch, $"none is available ({string.Join("; ", noBatch)})"));
         }
 
         return options.Pilots.By is { Length: > 0 } by ? [.. findings, Pilots(by, findings)] : findings;
     }
 
-    // An agent does not start with a list in which one word is wrong; here each is told.
+    // An agent refuses to start if any plugin name is invalid. Load them one by one to report each.
     private static (IReadOnlyList<IActivityPlugin> Plugins, List<Finding> Wrong) PluginsOf(IReadOnlyList<string> wanted)
     {
         List<IActivityPlugin> plugins = [];
@@ -60,7 +57,7 @@ internal sealed class SiteChecks(AgentPlace place, CommandContext context)
             }
             catch (SwarmException unfit)
             {
-                wrong.Add(Finding.Wrong($"activities by {Printable.Of(some[0], 60)}", unfit.Message));
+                wrong.Add(Finding.Wrong($"plugin {Printable.Of(some[0], 60)}", unfit.Message));
             }
         }
 
@@ -69,16 +66,16 @@ internal sealed class SiteChecks(AgentPlace place, CommandContext context)
 
     private Finding Pilots(string by, List<Finding> findings) =>
         !findings.Any(one => one.Check == $"{Batch} {by}")
-            ? Finding.Wrong("pilots", $"'{by}' runs no jobs here: 'pilots.by' names a batch system that answers")
+            ? Finding.Wrong("pilots", $"'{by}' is not available here: set 'pilots.by' to a working batch system")
             : CertificateDesk.OfIssuer(place.StateFolder, context.Time) is { } desk
                 ? desk.Report.NotAfter > context.Time.GetUtcNow()
-                    ? Finding.Ok("pilots", $"{place.Name} lets them in until {desk.Report.NotAfter:u}")
-                    : Finding.Wrong("pilots", $"{place.Name} may let nobody in any more: {Remedy}")
-                : Finding.Note("pilots", $"{place.Name} can let them in if it founds its own swarm; else {Remedy}");
+                    ? Finding.Ok("pilots", $"{place.Name} can enrol pilots until {desk.Report.NotAfter:u}")
+                    : Finding.Wrong("pilots", $"the delegation of {place.Name} has expired: {Remedy}")
+                : Finding.Note("pilots", $"{place.Name} can enrol pilots if it founds its own swarm; otherwise {Remedy}");
 
-    private string Remedy => $"run 'swarm ca delegate {place.Name}' where the authority's folder is";
+    private string Remedy => $"run 'swarm ca delegate {place.Name}' on the host with the CA folder";
 
-    // What plugins write down is none of the agent's: it may run, or not be there yet.
+    // Plugins get a temporary folder, because the agent may be running or may not exist yet.
     private async Task<PluginReport> AskAsync(IActivityPlugin plugin, CancellationToken cancellationToken)
     {
         DirectoryInfo folder = Directory.CreateTempSubdirectory("swarm-doctor-");
@@ -103,7 +100,7 @@ internal sealed class SiteChecks(AgentPlace place, CommandContext context)
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            // That of a site may throw anything.
+            // A site's plugin may throw anything.
             return new PluginReport(
                 false, "", [$"it failed: {failure.GetType().Name}: {Printable.Of(failure.Message, 300)}"]);
         }

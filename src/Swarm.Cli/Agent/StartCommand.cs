@@ -4,18 +4,20 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary><c>swarm agent start</c>: an agent in the foreground, or with <c>--detach</c> in the background.</summary>
+/// <summary>
+/// <c>swarm agent start</c>: runs an agent in the foreground, or in the background with <c>--detach</c>.
+/// </summary>
 internal static class StartCommand
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>What can be said on the command line.</summary>
-    /// <param name="Order">How the agent is configured.</param>
-    /// <param name="Detach">Whether to return when it is ready.</param>
-    /// <param name="Arguments">The command line as it was, for the process in the background.</param>
+    /// <summary>The command's options.</summary>
+    /// <param name="Order">The configuration sources.</param>
+    /// <param name="Detach">Whether to run in the background and return once the agent is ready.</param>
+    /// <param name="Arguments">The original command line, for the background process.</param>
     internal sealed record Options(AgentOrder Order, bool Detach, IReadOnlyList<string> Arguments)
     {
-        /// <summary>How long one in the background may take to be ready.</summary>
+        /// <summary>The time allowed for a background agent to become ready.</summary>
         internal TimeSpan Limit { get; init; } = TimeSpan.FromSeconds(60);
     }
 
@@ -24,9 +26,9 @@ internal static class StartCommand
         StartFlags flags = new();
         Option<bool> detach = new("--detach", "-d")
         {
-            Description = "Return when it is ready; it goes on in the background",
+            Description = "Run in the background; return once the agent is ready",
         };
-        Command command = new("start", "Start an agent; it stays in the foreground") { detach };
+        Command command = new("start", "Start an agent (in the foreground by default)") { detach };
         flags.AddTo(command);
         return binder.Bind(
             command,
@@ -81,7 +83,7 @@ internal static class StartCommand
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            // It was told to end and has ended.
+            // The agent stopped on request.
         }
         finally
         {
@@ -90,7 +92,7 @@ internal static class StartCommand
         }
     }
 
-    /// <summary>Says when the agent is ready and how to end it.</summary>
+    /// <summary>Prints a message once the agent is ready.</summary>
     private static async Task GreetAsync(AgentPlace place, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket(place.Name, place.Socket)]);
@@ -102,13 +104,13 @@ internal static class StartCommand
                 {
                     context.Terminal.Say(
                         $"Agent '{place.Name}' is ready at {status.Endpoint}, broker {status.Broker.Durability}. "
-                        + $"End it with Ctrl-C or 'swarm agent stop {place.Name}'.");
+                        + $"Stop it with Ctrl-C or 'swarm agent stop {place.Name}'.");
                     return;
                 }
             }
             catch (SwarmException)
             {
-                // It is not there yet.
+                // The agent is not listening yet.
             }
 
             await Task.Delay(s_pause, context.Time, cancellationToken);

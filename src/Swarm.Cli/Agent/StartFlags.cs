@@ -3,43 +3,42 @@ using Swarm.Cli.Configuration;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary>The flags by which an agent is configured, common to <c>start</c> and <c>doctor</c>.</summary>
+/// <summary>The configuration flags shared by <c>agent start</c> and <c>agent doctor</c>.</summary>
 internal sealed class StartFlags
 {
     private readonly Option<FileInfo?> _config = new("--config", "-c")
     {
-        Description = "The agent's YAML file",
+        Description = "The agent's YAML configuration file",
         HelpName = "FILE",
     };
 
     private readonly (Option<string?> Option, string Key)[] _values =
     [
         (new("--name") { Description = "The agent's name, unique in its swarm", HelpName = "NAME" }, "Name"),
-        (new("--secret-file") { Description = "A file with the swarm's secret", HelpName = "FILE" }, "SecretFile"),
+        (new("--secret-file") { Description = "File that contains the swarm's shared secret", HelpName = "FILE" }, "SecretFile"),
         (new("--state") { Description = "The agent's state folder", HelpName = "DIR" }, "State"),
-        (new("--port") { Description = "The port for peers; 0 for any free one", HelpName = "PORT" }, "Port"),
-        (new("--record") { Description = "A new file for all it decides from, to replay it", HelpName = "FILE" },
+        (new("--port") { Description = "Port to listen on for peers; 0 for any free port", HelpName = "PORT" }, "Port"),
+        (new("--record") { Description = "Record the agent's inputs to a new file, for replay", HelpName = "FILE" },
             "Record"),
     ];
 
     private readonly Option<string[]> _join = new("--join")
     {
-        Description = "An agent of the swarm to join; may be given several times",
+        Description = "Address of an agent in the swarm to join (repeatable)",
         HelpName = "HOST:PORT",
     };
 
     private readonly Option<bool> _acceptDataLoss = new("--accept-data-loss")
     {
-        Description = "Run although a power cut may lose what the broker acknowledged",
+        Description = "Run even if a power failure could lose writes that the broker acknowledged",
     };
 
     private readonly Option<string[]> _set = new("--set")
     {
-        Description = "Any other setting, as the YAML file would have it; may be given several times",
+        Description = "Set any configuration key, named as in the YAML file (repeatable)",
         HelpName = "KEY=VALUE",
     };
 
-    /// <summary>Adds the flags to a command.</summary>
     internal void AddTo(Command command)
     {
         command.Add(_config);
@@ -53,7 +52,6 @@ internal sealed class StartFlags
         command.Add(_set);
     }
 
-    /// <summary>Reads what was said.</summary>
     /// <exception cref="FormatException">A <c>--set</c> has no '='.</exception>
     internal AgentOrder Read(ParseResult parsed)
     {

@@ -1,6 +1,8 @@
 namespace Swarm.Cli.Agent;
 
-/// <summary>An agent's state folder: private, writable, on a disk of this host, and for one agent at a time.</summary>
+/// <summary>
+/// An agent's state folder, which must be private, writable, on a local disk and used by one agent at a time.
+/// </summary>
 internal static class StateFolder
 {
     private static readonly string[] s_networkFormats =
@@ -9,7 +11,7 @@ internal static class StateFolder
         "beegfs",
     ];
 
-    /// <summary>Makes the folder and checks it.</summary>
+    /// <summary>Creates and checks the folder.</summary>
     /// <exception cref="HostUnfitException">It cannot be used; the message names the remedy.</exception>
     internal static void Prepare(string folder)
     {
@@ -31,13 +33,13 @@ internal static class StateFolder
         if (NetworkFormatOf(folder) is { } format)
         {
             throw new HostUnfitException(
-                $"The state folder '{folder}' is on a network file system ({format}), which can neither lock nor "
-                + "keep what it acknowledges. Choose a folder on a local disk with --state DIR.");
+                $"The state folder '{folder}' is on a network file system ({format}), which does not guarantee locking "
+                + "or durable writes. Choose a folder on a local disk with --state DIR.");
         }
     }
 
-    /// <summary>Takes the folder for this process until the lock is disposed.</summary>
-    /// <exception cref="HostUnfitException">Another process has it.</exception>
+    /// <summary>Locks the folder until the result is disposed.</summary>
+    /// <exception cref="HostUnfitException">Another process holds the lock.</exception>
     internal static FileStream Lock(string folder, string name)
     {
         try
@@ -49,7 +51,7 @@ internal static class StateFolder
         {
             string process = PidFile.Read(folder) is { } pid && pid.IsAlive() ? $" as process {pid.ProcessId}" : "";
             throw new HostUnfitException(
-                $"Agent '{name}' runs already{process}. Look at it with 'swarm agent status {name}', end it with "
+                $"Agent '{name}' is already running{process}. Check it with 'swarm agent status {name}', stop it with "
                 + $"'swarm agent stop {name}', or give this one another --name.",
                 taken);
         }

@@ -5,17 +5,17 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Agent;
 
-/// <summary><c>swarm agent status</c>: one agent as it sees itself.</summary>
+/// <summary><c>swarm agent status</c>: shows one agent's own status.</summary>
 internal static class StatusCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string? Name);
 
     internal static Command Create(CommandBinder binder)
     {
         Argument<string?> name = AgentArgument.Create();
         return binder.Bind(
-            new Command("status", "Show one agent") { name }, parsed => new Options(parsed.GetValue(name)), RunAsync);
+            new Command("status", "Show an agent's status") { name }, parsed => new Options(parsed.GetValue(name)), RunAsync);
     }
 
     internal static async Task<int> RunAsync(
@@ -42,14 +42,14 @@ internal static class StatusCommand
         .Field("state", "state", Cell.Of(agent.State, agent.State == "ready" ? Tone.Good : Tone.Strong))
         .Field("version", "version", agent.Version)
         .Field("protocol", "protocol", agent.Protocol == 0 ? new Cell(null, "") : Cell.Of(agent.Protocol))
-        .Field("maxProtocol", "offers protocol", new Cell(
+        .Field("maxProtocol", "max protocol", new Cell(
             agent.MaxProtocol == 0 ? null : (long)agent.MaxProtocol,
             agent.MaxProtocol > agent.Protocol ? $"{agent.MaxProtocol}" : ""))
         .Field("swarmId", "swarm", agent.SwarmId)
         .Field("endpoint", "endpoint", agent.Endpoint)
         .Field("socket", "socket", agent.Socket)
         .Field("processId", "process", Cell.Of(agent.ProcessId))
-        .Field("uptimeMicros", "up", Cell.Of(agent.Uptime))
+        .Field("uptimeMicros", "uptime", Cell.Of(agent.Uptime))
         .Field("memoryBytes", "memory", Cell.Bytes(agent.MemoryBytes))
         .Field("incarnation", "incarnation", Cell.Of(agent.Incarnation))
         .Field("epoch", "view", Cell.Of(agent.Epoch))
@@ -60,11 +60,11 @@ internal static class StatusCommand
         .Field("durability", "durability", agent.Broker.Durability)
         .Field("brokerAheadMicros", "broker's clock", ClockOf(agent.Broker))
         .Field("lab", "lab", agent.Lab)
-        .Field("offered", "offers", Cell.Of(agent.Offered))
-        .Field("used", "uses", Cell.Of(agent.Used))
+        .Field("offered", "resources", Cell.Of(agent.Offered))
+        .Field("used", "in use", Cell.Of(agent.Used))
         .Field("running", "running", Cell.Of(agent.Running))
         .Field("queued", "queued", Cell.Of(agent.Queued))
-        .Field("folded", "entries read", Cell.Of(agent.Counters.Folded))
+        .Field("folded", "entries applied", Cell.Of(agent.Counters.Folded))
         .Field("decisions", "decisions", Cell.Of(agent.Counters.Decisions))
         .Field("roundTimeouts", "round timeouts", Cell.Of(agent.Counters.RoundTimeouts))
         .Field("entriesIgnored", "ignored entries", Cell.Of(agent.Counters.EntriesIgnored))
@@ -72,20 +72,20 @@ internal static class StatusCommand
         .Field("requestsRefused", "refused requests", Cell.Of(agent.Counters.RequestsRefused))
         .Field(
             "quarantined",
-            "damaged files",
+            "corrupt files",
             agent.Counters.Quarantined == 0 ? Cell.Of(0L)
                 : new Cell(agent.Counters.Quarantined, $"{agent.Counters.Quarantined} in quarantine", Tone.Bad))
-        .Table("dropped", "why messages were dropped", Grid.Of(
+        .Table("dropped", "dropped messages by reason", Grid.Of(
             agent.Counters.Dropped,
             new Column<KeyValuePair<string, long>>("reason", "reason", one => Cell.Of(one.Key)),
             new("count", "messages", one => Cell.Of(one.Value), IsNumber: true)))
-        .Table("runs", "runs now", Grid.Of(
+        .Table("runs", "running activities", Grid.Of(
             agent.Runs,
             new Column<RunningActivity>("campaign", "campaign", run => Cell.Of(run.CampaignId)),
             new("activity", "activity", run => Cell.Of(run.Activity)),
             new("attempt", "attempt", run => Cell.Of(run.Attempt), IsNumber: true),
             new("state", "state", run => Cell.Of(run.State)),
-            new("ageMicros", "for", run => Cell.Of(run.Age), IsNumber: true)))
+            new("ageMicros", "elapsed", run => Cell.Of(run.Age), IsNumber: true)))
         .Table("pilots", "pilots", Grid.Of(
             agent.Pilots,
             new Column<Pilot>("agent", "agent", pilot => Cell.Of(pilot.Agent)),

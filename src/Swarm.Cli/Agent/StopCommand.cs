@@ -8,18 +8,19 @@ using Swarm.Sdk;
 namespace Swarm.Cli.Agent;
 
 /// <summary>
-/// <c>swarm agent stop</c>: asks an agent to end, waits until its process is gone, and with <c>--now</c> insists.
+/// <c>swarm agent stop</c>: asks an agent to stop and waits until its process exits. With <c>--now</c>, kills it if
+/// necessary.
 /// </summary>
 internal static class StopCommand
 {
-    // For its goodbye, its broker's end, and what else it does in order.
+    // Time for an orderly shutdown: leaving the swarm, stopping the broker and cleaning up.
     private static readonly TimeSpan s_margin = TimeSpan.FromSeconds(30);
 
-    // For one that does not answer: it may be starting, and end well.
+    // The wait for an unresponsive agent, which may be starting and still exit cleanly.
     private static readonly TimeSpan s_patienceWithSilent = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string? Name, TimeSpan Grace, bool Now, bool WithBroker);
 
     internal static Command Create(CommandBinder binder)
@@ -27,11 +28,11 @@ internal static class StopCommand
         Argument<string?> name = AgentArgument.Create();
         Option<double> grace = new("--grace")
         {
-            Description = "Seconds that running activities may go on",
+            Description = "Seconds to let running activities finish",
             DefaultValueFactory = _ => 30,
         };
-        Option<bool> now = new("--now") { Description = "End it at once, with SIGKILL if need be" };
-        Option<bool> broker = new("--with-broker") { Description = "End its broker too although other agents use it" };
+        Option<bool> now = new("--now") { Description = "Stop immediately, with SIGKILL if necessary" };
+        Option<bool> broker = new("--with-broker") { Description = "Also stop its broker, even if other agents use it" };
         return binder.Bind(
             new Command("stop", "Stop an agent") { name, grace, now, broker },
             parsed => new Options(
@@ -58,16 +59,16 @@ internal static class StopCommand
             if (!options.Now || process is null)
             {
                 context.Terminal.Say(
-                    $"Agent '{address}' (process {processId}) still runs after {Units.Span(patience)}. "
-                    + (options.Now ? "End that process on its own host."
-                        : $"End it at once with 'swarm agent stop {WordFor(address, context)} --now'."));
+                    $"Agent '{address}' (process {processId}) is still running after {Units.Span(patience)}. "
+                    + (options.Now ? "Kill that process on its own host."
+                        : $"Force it with 'swarm agent stop {WordFor(address, context)} --now'."));
                 return ExitCode.Failed;
             }
 
             using Process doomed = Process.GetProcessById(processId);
             doomed.Kill();
             await IsGoneAsync(LivesAsync, s_margin, context, cancellationToken);
-            context.Terminal.Say($"Agent '{address}' did not end of itself; its process {processId} was killed.");
+            context.Terminal.Say($"Agent '{address}' did not exit; its process {processId} was killed.");
             await LeaveBrokerAsync(options, address, context, cancellationToken);
         }
 
@@ -78,7 +79,7 @@ internal static class StopCommand
         return ExitCode.Done;
     }
 
-    // Who was killed has not ended its broker, which others may use.
+    // A killed agent has not stopped its broker, which other agents may use.
     private static async Task LeaveBrokerAsync(
         Options options, AgentAddress address, CommandContext context, CancellationToken cancellationToken)
     {
@@ -94,14 +95,14 @@ internal static class StopCommand
         else
         {
             context.Terminal.Say(
-                $"Its broker goes on as process {broker}: start the agent again, or end that process with "
+                $"Its broker is still running as process {broker}: start the agent again, or stop the broker with "
                 + $"'kill {broker}'.");
         }
     }
 
     /// <summary>
-    /// Asks the agent to end; the answer is its process, which is only ours to end when it is one of this machine. One
-    /// that does not answer is known by its pid file.
+    /// Asks the agent to stop and returns its process, which may only be killed if it is on this machine. An
+    /// unresponsive agent is identified by its pid file.
     /// </summary>
     private static async Task<(int ProcessId, PidFile? Here, bool Hears)> AskAsync(
         Options options,
@@ -110,7 +111,7 @@ internal static class StopCommand
         CommandContext context,
         CancellationToken cancellationToken)
     {
-        // What answers at a port, or at a socket that is passed on from elsewhere, counts its processes for itself.
+        // An agent behind a TCP port or a forwarded socket reports a pid from another host.
         PidFile? listener = address.Socket is { } socket ? PidFile.OfListener(socket) : null;
         PidFile? written = StateFolderOf(address, context) is { } folder ? PidFile.Read(folder) : null;
         try
@@ -123,15 +124,15 @@ internal static class StopCommand
             if (written?.IsAlive() != true)
             {
                 throw new SwarmException(
-                    silent.Code, $"Agent '{address}' does not run here. See 'swarm agent list' for those that do.");
+                    silent.Code, $"Agent '{address}' is not running on this machine. See 'swarm agent list'.");
             }
 
             if (!options.Now)
             {
                 throw new SwarmException(
                     silent.Code,
-                    $"Agent '{address}' runs as process {written.ProcessId} but does not answer. "
-                    + $"End it with 'swarm agent stop {WordFor(address, context)} --now'.",
+                    $"Agent '{address}' is running as process {written.ProcessId} but does not respond. "
+                    + $"Stop it with 'swarm agent stop {WordFor(address, context)} --now'.",
                     silent);
             }
 

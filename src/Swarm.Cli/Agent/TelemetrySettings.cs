@@ -51,7 +51,7 @@ internal sealed class TelemetrySettings
     /// <summary>The variables as the SDK is to read them.</summary>
     internal IReadOnlyDictionary<string, string?> Variables => _variables;
 
-    /// <summary>What is wrong with the variables. None of it keeps an agent from starting.</summary>
+    /// <summary>Problems with the variables. None of them prevents an agent from starting.</summary>
     internal IReadOnlyList<string> Warnings => [.. _warnings.Distinct()];
 
     /// <summary>Reads an environment; an empty variable counts as unset.</summary>

@@ -4,13 +4,13 @@ using Swarm.Model;
 
 namespace Swarm.Cli.Ca;
 
-/// <summary>Where authorities, users and the agents of this host keep what they are.</summary>
+/// <summary>Locates the folders of the CA and of this host's agents.</summary>
 internal sealed class CaFolders(CommandContext context)
 {
-    /// <summary>How long a token is good that is used where it was made, by the command that made it.</summary>
+    /// <summary>The lifetime of a token that the issuing command redeems itself.</summary>
     internal static readonly TimeSpan AtOnce = TimeSpan.FromMinutes(1);
 
-    /// <summary>The authority's folder, unless another is named: <c>$XDG_DATA_HOME/swarm/ca</c>.</summary>
+    /// <summary>The default CA folder: <c>$XDG_DATA_HOME/swarm/ca</c>.</summary>
     internal string Authority => Path.Combine(context.Locator.DataRoot, "ca");
 
     /// <summary>The state folders of the agents of this host.</summary>
@@ -19,8 +19,8 @@ internal sealed class CaFolders(CommandContext context)
         : [];
 
     /// <summary>
-    /// The desk that was meant: an agent's or a folder's by name; else that of the first agent of this host that can
-    /// enrol, for others can reach it; else the authority's.
+    /// Selects the issuer: the named agent or folder; else the first local agent with a valid delegation, because other
+    /// hosts can reach it; else the CA.
     /// </summary>
     /// <exception cref="SwarmException">There is none.</exception>
     internal (CertificateDesk Desk, string? Agent) Find(DeskChoice choice)
@@ -49,11 +49,11 @@ internal sealed class CaFolders(CommandContext context)
         return (CertificateDesk.OfAuthority(Path.GetFullPath(choice.Folder ?? Authority), context.Time), null);
     }
 
-    /// <summary>Enrols somebody on this host, where the authority's folder is.</summary>
-    /// <param name="order">Whom, and by the authority in which folder.</param>
-    /// <param name="into">Where key and certificate go.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="SwarmException">There is no authority, or the folder is another's.</exception>
+    /// <summary>Enrols an agent or user directly, on the host with the CA folder.</summary>
+    /// <param name="order">The principal and the CA folder.</param>
+    /// <param name="into">The folder for the key and certificate.</param>
+    /// <param name="cancellationToken">Cancels the enrolment.</param>
+    /// <exception cref="SwarmException">There is no CA, or the folder belongs to another principal.</exception>
     internal async Task<EnrolmentReport> EnrolHereAsync(
         TokenOrder order, string into, CancellationToken cancellationToken)
     {

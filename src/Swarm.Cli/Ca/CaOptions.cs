@@ -7,7 +7,7 @@ using Swarm.Model;
 
 namespace Swarm.Cli.Ca;
 
-/// <summary>What several verbs of <c>swarm ca</c> share: their flags, spans of time, and how a desk is shown.</summary>
+/// <summary>Options, parsers and formatting shared by the <c>swarm ca</c> commands.</summary>
 internal static class CaOptions
 {
     private static readonly TimeSpan s_longest = TimeSpan.FromDays(3650);
@@ -15,25 +15,25 @@ internal static class CaOptions
     /// <summary><c>--folder</c>.</summary>
     internal static Option<string?> Folder() => new("--folder")
     {
-        Description = "The authority's folder (default: $XDG_DATA_HOME/swarm/ca, else ~/.local/share/swarm/ca)",
+        Description = "CA folder (default: $XDG_DATA_HOME/swarm/ca, else ~/.local/share/swarm/ca)",
         HelpName = "DIR",
     };
 
     /// <summary><c>--by</c>.</summary>
     internal static Option<string?> By() => new("--by")
     {
-        Description = "The agent of this host that is to answer; it needs a delegation",
+        Description = "Use this local agent as the issuer; it needs a delegation",
         HelpName = "AGENT",
     };
 
     /// <summary><c>--group</c>.</summary>
     internal static Option<string[]> Group() => new("--group")
     {
-        Description = "A group of the user, by which 'allow' may mean it; may be said more than once",
+        Description = "Add the user to a group, for use in 'allow' rules (repeatable)",
         HelpName = "GROUP",
     };
 
-    /// <summary>An option whose value is a span such as <c>15m</c>.</summary>
+    /// <summary>An option whose value is a duration such as <c>15m</c>.</summary>
     internal static Option<TimeSpan> Span(string name, string description, TimeSpan byDefault) => new(name)
     {
         Description = description,
@@ -42,18 +42,18 @@ internal static class CaOptions
         CustomParser = Read,
     };
 
-    /// <summary>Refuses words that are no names of agents, users or groups.</summary>
-    /// <exception cref="FormatException">One is none.</exception>
+    /// <summary>Validates agent, user and group names.</summary>
+    /// <exception cref="FormatException">A name is invalid.</exception>
     internal static void RequireNames(params IEnumerable<string?> words)
     {
         if (words.FirstOrDefault(word => word is not null && !AgentId.TryParse(word, out _)) is { } wrong)
         {
             throw new FormatException(
-                $"'{Printable.Of(wrong)}' is no name: use 1 to {AgentId.MaxLength} of a-z, 0-9, '-' and '_'.");
+                $"'{Printable.Of(wrong)}' is not a valid name: use 1 to {AgentId.MaxLength} of a-z, 0-9, '-' and '_'.");
         }
     }
 
-    /// <summary>The cells of what a certificate or token is for.</summary>
+    /// <summary>Formats the kind of a certificate or token.</summary>
     internal static Cell Of(PrincipalKind kind) => Cell.Of(kind.ToString().ToLowerInvariant());
 
     private static TimeSpan Read(ArgumentResult argument)
@@ -64,7 +64,7 @@ internal static class CaOptions
             return span;
         }
 
-        argument.AddError($"'{text}' is no span of time: write {SpanText.Forms}, up to 3650d.");
+        argument.AddError($"'{text}' is not a valid duration: use {SpanText.Forms}, up to 3650d.");
         return default;
     }
 }

@@ -6,15 +6,15 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Ca;
 
-/// <summary><c>swarm ca delegate</c>: an agent of this host lets others in for some days.</summary>
+/// <summary><c>swarm ca delegate</c>: lets a local agent issue certificates for a limited time.</summary>
 internal static class DelegateCommand
 {
     private static readonly TimeSpan s_goodFor = TimeSpan.FromDays(7);
 
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     /// <param name="Name">The agent.</param>
     /// <param name="GoodFor">How long it may enrol others.</param>
-    /// <param name="Folder">The authority's folder, or null.</param>
+    /// <param name="Folder">The CA folder, or null.</param>
     /// <param name="State">The agent's state folder, or null.</param>
     internal sealed record Options(string Name, TimeSpan GoodFor, string? Folder, string? State);
 
@@ -22,16 +22,16 @@ internal static class DelegateCommand
     {
         Argument<string> name = new("AGENT") { Description = "An agent of this host, running or not" };
         Option<TimeSpan> goodFor = CaOptions.Span(
-            "--good-for", "How long it may let others in, and so how long they stay at most", s_goodFor);
+            "--good-for", "Lifetime of the delegation, which also caps the certificates it issues", s_goodFor);
         Option<string?> folder = CaOptions.Folder();
         Option<string?> state = new("--state") { Description = "The agent's state folder", HelpName = "DIR" };
         return binder.Bind(
             new Command(
                 "delegate",
-                "Have an agent of this host let others in for some days, so that the authority's folder can be taken "
-                + "away: it answers the tokens that 'swarm ca token' prints on its host. Run it again to renew. For an "
-                + "agent of another host 'swarm ca token --issuer' prints a token. 'swarm ca revoke AGENT' ends it, "
-                + "for those too whom it let in")
+                "Let a local agent issue certificates for a limited time, so that the CA folder can be kept offline. "
+                + "The agent redeems the tokens that 'swarm ca token' prints on its host. Run this again to renew. For "
+                + "an agent on another host, use 'swarm ca token --issuer'. 'swarm ca revoke AGENT' ends the "
+                + "delegation and invalidates the certificates issued under it")
             {
                 name, goodFor, folder, state,
             },
@@ -55,13 +55,13 @@ internal static class DelegateCommand
             state,
             cancellationToken);
         context.Output.Write(new Report()
-            .Field("name", "lets others in", done.Name)
+            .Field("name", "issuer", done.Name)
             .Field("title", "swarm", done.Title)
-            .Field("notAfterMicros", "until", Cell.Of(context.Time.GetUtcNow() + options.GoodFor))
+            .Field("notAfterMicros", "valid until", Cell.Of(context.Time.GetUtcNow() + options.GoodFor))
             .Field("folder", "folder", done.Folder)
             .InShort(done.Name));
         context.Terminal.Say(
-            $"Next: 'swarm ca token --by {done.Name}' prints tokens that it answers, without the authority's folder.");
+            $"Next: 'swarm ca token --by {done.Name}' prints tokens that this agent redeems, without the CA folder.");
         return ExitCode.Done;
     }
 }

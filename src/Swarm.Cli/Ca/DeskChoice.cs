@@ -1,7 +1,7 @@
 namespace Swarm.Cli.Ca;
 
-/// <summary>Which desk is meant.</summary>
-/// <param name="Folder">The authority's folder, or null.</param>
-/// <param name="Agent">The agent of this host that can enrol, or null.</param>
-/// <param name="OnlyAuthority">Whether only an authority will do.</param>
+/// <summary>Selects a certificate issuer.</summary>
+/// <param name="Folder">The CA folder, or null.</param>
+/// <param name="Agent">A local agent with a delegation, or null.</param>
+/// <param name="OnlyAuthority">Whether it must be the CA itself.</param>
 internal sealed record DeskChoice(string? Folder, string? Agent, bool OnlyAuthority);

@@ -5,15 +5,15 @@ using Microsoft.Win32.SafeHandles;
 namespace Swarm.Cli.Ca;
 
 /// <summary>
-/// Takes a word out of this process's command line, which every user of the host can read while it runs. Between the
-/// start and here it can be seen: standard input is the better way.
+/// Erases a secret from this process's command line, which every user of the host can read. The secret is visible until
+/// then, so standard input is safer.
 /// </summary>
 internal static class HiddenArgument
 {
     private const int ArgumentsFrom = 45;
     private const byte Blank = (byte)'x';
 
-    /// <summary>Overwrites the word wherever it stands; where that is not possible, it stays.</summary>
+    /// <summary>Overwrites every occurrence of the text, if the host allows it.</summary>
     internal static void Erase(string word)
     {
         if (!OperatingSystem.IsLinux() || word.Length == 0)
@@ -38,7 +38,7 @@ internal static class HiddenArgument
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or FormatException
             or NotSupportedException)
         {
-            // A host that hides its processes' memory from themselves.
+            // The host does not let a process write its own memory through /proc.
         }
     }
 

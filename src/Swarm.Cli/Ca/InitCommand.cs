@@ -6,12 +6,12 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Ca;
 
-/// <summary><c>swarm ca init</c>: makes the authority of a new swarm.</summary>
+/// <summary><c>swarm ca init</c>: creates the CA of a new swarm.</summary>
 internal static class InitCommand
 {
     private const string DefaultTitle = "swarm";
 
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string? Folder, string Title, string Owner);
 
     internal static Command Create(CommandBinder binder)
@@ -19,21 +19,21 @@ internal static class InitCommand
         Option<string?> folder = CaOptions.Folder();
         Option<string> title = new("--title")
         {
-            Description = "What people call the swarm",
+            Description = "Display name of the swarm",
             HelpName = "TEXT",
             DefaultValueFactory = _ => DefaultTitle,
         };
         Option<string> owner = new("--owner")
         {
-            Description = "The name of the user who founds the swarm, and operates it: you",
+            Description = "Your user name, as the swarm's founder and operator",
             HelpName = "NAME",
             DefaultValueFactory = _ => UserCommand.NameOfAccount(),
         };
         return binder.Bind(
             new Command(
                 "init",
-                "Make a swarm's authority: a key that signs for its agents. It stays in a folder that only you can "
-                + "enter; keep a copy where nobody else finds it. Then let the first agent in: 'swarm ca token "
+                "Create a swarm's certificate authority (CA). Its key is stored in a folder that only you can read; "
+                + "keep a secure backup. Then enrol the first agent: 'swarm ca token "
                 + "--issuer --for NAME'")
             {
                 folder,
@@ -58,20 +58,20 @@ internal static class InitCommand
         }
 
         context.Output.Write(new Report()
-            .Field("folder", "authority", made.Folder)
+            .Field("folder", "CA folder", made.Folder)
             .Field("title", "title", made.Title)
             .Field("swarm", "swarm", made.Swarm)
             .Field("fingerprint", "fingerprint", made.Fingerprint)
-            .Field("notAfterMicros", "good until", Cell.Of(made.NotAfter))
-            .Field("owner", "founded by", taken is null ? options.Owner : "nobody yet")
+            .Field("notAfterMicros", "valid until", Cell.Of(made.NotAfter))
+            .Field("owner", "founded by", taken is null ? options.Owner : "not created yet")
             .InShort(made.Fingerprint));
         context.Terminal.Say(taken is null
             ? $"You are its user '{options.Owner}' ({context.Locator.UserFolder}): agents run your campaigns, and no "
-                + "others' unless their 'allow' says so."
-            : $"This account is user '{taken}' of another swarm. Make its founder where nobody is: swarm ca user "
+                + "other user's unless their 'allow' rules permit it."
+            : $"This account is user '{taken}' of another swarm. Create the founder in another folder: swarm ca user "
                 + $"{options.Owner} --group {UserGroups.Founders} --operator --to DIR.");
         context.Terminal.Say(
-            "Next, on the host of the first agent, which will let the others in: swarm ca token --issuer --for NAME, "
+            "Next, on the host of the first agent, which will enrol the others: swarm ca token --issuer --for NAME, "
             + "then swarm ca join TOKEN.");
         return ExitCode.Done;
     }

@@ -7,14 +7,14 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Ca;
 
-/// <summary><c>swarm ca join</c>: makes a key here and gets a certificate for it.</summary>
+/// <summary><c>swarm ca join</c>: generates a key and obtains a certificate for it.</summary>
 internal static class JoinCommand
 {
     private const string FromInput = "-";
 
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     /// <param name="Token">The token, or '-' for standard input.</param>
-    /// <param name="Name">The name, where the token leaves it open.</param>
+    /// <param name="Name">The name, if the token does not fix one.</param>
     /// <param name="State">The agent's state folder, or null.</param>
     internal sealed record Options(string Token, string? Name, string? State);
 
@@ -22,20 +22,19 @@ internal static class JoinCommand
     {
         Argument<string> token = new("TOKEN")
         {
-            Description = "What 'swarm ca token' printed; '-' reads it from standard input, where 'ps' does not show "
-                + "it",
+            Description = "Token from 'swarm ca token'; '-' reads it from standard input, which hides it from 'ps'",
         };
         Option<string?> name = new("--name")
         {
-            Description = "The agent's name, if the token leaves it open (default: this host's)",
+            Description = "The agent's name, if the token does not fix one (default: the host name)",
             HelpName = "NAME",
         };
         Option<string?> state = new("--state") { Description = "The agent's state folder", HelpName = "DIR" };
         return binder.Bind(
             new Command(
                 "join",
-                "Let an agent of this host into a swarm: its key is made here and never leaves it, only the proof of "
-                + "having it is sent. Run it again before the certificate runs out if the agent does not run")
+                "Enrol an agent or user on this host with a token. The private key is generated here and never sent. "
+                + "If the agent is not running, run this again before its certificate expires")
             {
                 token,
                 name,
@@ -54,7 +53,7 @@ internal static class JoinCommand
         TokenReading read = Enrolment.Read(token);
         if (read.Name is { } meant && options.Name is { } said && meant != said)
         {
-            throw new FormatException($"The token is for '{meant}', not for '{said}': leave --name out.");
+            throw new FormatException($"The token is for '{meant}', not for '{said}': omit --name.");
         }
 
         bool isUser = read.Kind == PrincipalKind.User;
@@ -64,14 +63,14 @@ internal static class JoinCommand
         EnrolmentReport done = await Enrolment.JoinAsync(
             new EnrolmentOrder(token, name, Path.GetFullPath(folder)), context.Time, cancellationToken);
         context.Output.Write(new Report()
-            .Field("name", "let in", done.Name)
-            .Field("kind", "as", CaOptions.Of(done.Kind))
+            .Field("name", "enrolled", done.Name)
+            .Field("kind", "kind", CaOptions.Of(done.Kind))
             .Field("title", "swarm", done.Title)
-            .Field("notAfterMicros", "good until", Cell.Of(done.NotAfter))
+            .Field("notAfterMicros", "valid until", Cell.Of(done.NotAfter))
             .Field("folder", "folder", done.Folder)
             .InShort(done.Name));
         context.Terminal.Say(isUser
-            ? "Agents take your orders now: name one with --agent HOST:PORT."
+            ? "Agents now accept your commands: select one with --agent HOST:PORT."
             : $"Next: swarm agent start --name {done.Name}"
                 + (options.State is null ? "." : $" --state {ShellWords.Quote(options.State)}."));
         return ExitCode.Done;

@@ -5,10 +5,10 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Ca;
 
-/// <summary><c>swarm ca list</c>: what was given and signed, and what was revoked.</summary>
+/// <summary><c>swarm ca list</c>: lists issued certificates, tokens and revocations.</summary>
 internal static class ListCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(DeskChoice Desk);
 
     internal static Command Create(CommandBinder binder)
@@ -18,8 +18,7 @@ internal static class ListCommand
         return binder.Bind(
             new Command(
                 "list",
-                "List the certificates that the authority signed, or an agent that lets others in; tokens that are "
-                + "out; and what was revoked")
+                "List the certificates, tokens and revocations of the CA or of a delegated issuer")
             {
                 folder,
                 by,
@@ -37,10 +36,10 @@ internal static class ListCommand
         context.Output.Write(new Report()
             .Field("title", "swarm", report.Title)
             .Field("swarm", "swarm id", report.Swarm)
-            .Field("folder", report.IsAuthority ? "authority" : "delegation", report.Folder)
+            .Field("folder", report.IsAuthority ? "CA folder" : "delegation", report.Folder)
             .Field("fingerprint", "fingerprint", report.Fingerprint)
-            .Field("notAfterMicros", "good until", Cell.Of(report.NotAfter))
-            .Field("rotating", "key is changing", Cell.Of(report.IsRotating))
+            .Field("notAfterMicros", "valid until", Cell.Of(report.NotAfter))
+            .Field("rotating", "rotating key", Cell.Of(report.IsRotating))
             .Field("trustVersion", "trust list", Cell.Of(report.TrustVersion))
             .Table("certificates", "certificates", Certificates(desk.Certificates))
             .Table("tokens", "tokens", Tokens(desk.Tokens))
@@ -51,18 +50,18 @@ internal static class ListCommand
     private static Grid Certificates(IReadOnlyList<CertificateReport> certificates) => Grid.Of(
         certificates,
         new Column<CertificateReport>("name", "name", c => Cell.Of(c.Name)),
-        new("kind", "as", c => CaOptions.Of(c.Kind)),
+        new("kind", "kind", c => CaOptions.Of(c.Kind)),
         new("serial", "serial", c => Cell.Of(c.Serial)),
-        new("issuedAtMicros", "signed", c => Cell.Of(c.IssuedAt)),
-        new("notAfterMicros", "good until", c => Cell.Of(c.NotAfter)),
+        new("issuedAtMicros", "issued", c => Cell.Of(c.IssuedAt)),
+        new("notAfterMicros", "valid until", c => Cell.Of(c.NotAfter)),
         new("revoked", "revoked", c => c.Revoked.Length == 0
             ? new Cell("", "-", Tone.Faint) : Cell.Of(c.Revoked, Tone.Bad)));
 
     private static Grid Tokens(IReadOnlyList<TokenReport> tokens) => Grid.Of(
         tokens,
         new Column<TokenReport>("id", "token", t => Cell.Of(t.Id)),
-        new("kind", "lets in", t => CaOptions.Of(t.Kind)),
-        new("name", "named", t => Cell.Of(t.Name.Length == 0 ? "(any)" : t.Name)),
-        new("untilMicros", "good until", t => Cell.Of(t.Until)),
+        new("kind", "kind", t => CaOptions.Of(t.Kind)),
+        new("name", "name", t => Cell.Of(t.Name.Length == 0 ? "(any)" : t.Name)),
+        new("untilMicros", "valid until", t => Cell.Of(t.Until)),
         new("usedFor", "used for", t => Cell.Of(t.UsedFor)));
 }

@@ -5,22 +5,22 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Ca;
 
-/// <summary><c>swarm ca revoke</c>: from now on a certificate counts no longer.</summary>
+/// <summary><c>swarm ca revoke</c>: revokes certificates.</summary>
 internal static class RevokeCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string NameOrSerial, bool IsUser, string Why, string? Folder);
 
     internal static Command Create(CommandBinder binder)
     {
         Argument<string> which = new("NAME|SERIAL")
         {
-            Description = "All certificates that a name got until now, or one by its serial number",
+            Description = "A name, to revoke all certificates issued to it so far, or one serial number",
         };
-        Option<bool> user = new("--user") { Description = "The name is a user's, not an agent's" };
+        Option<bool> user = new("--user") { Description = "NAME is a user, not an agent" };
         Option<string> why = new("--why")
         {
-            Description = "The reason; whoever is refused gets to read it",
+            Description = "Reason, shown to the certificate's holder when it is rejected",
             HelpName = "TEXT",
             DefaultValueFactory = _ => "no reason given",
         };
@@ -28,8 +28,8 @@ internal static class RevokeCommand
         return binder.Bind(
             new Command(
                 "revoke",
-                "Let certificates count no longer. The agents of this host hear of it at once and tell all others; "
-                + "links of the revoked are closed. A new token lets the name in again")
+                "Revoke certificates. Agents on this host are notified at once and propagate the revocation; "
+                + "connections that use a revoked certificate are closed. The name can enrol again with a new token")
             {
                 which,
                 user,

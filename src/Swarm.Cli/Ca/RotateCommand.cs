@@ -5,26 +5,26 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Ca;
 
-/// <summary><c>swarm ca rotate</c>: another key for the authority, without an interruption.</summary>
+/// <summary><c>swarm ca rotate</c>: replaces the CA's key without downtime.</summary>
 internal static class RotateCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(bool Finish, string? Folder);
 
     internal static Command Create(CommandBinder binder)
     {
         Option<bool> finish = new("--finish")
         {
-            Description = "Forget the old key: what it signed counts no longer, and agents that were away all the "
-                + "time join anew",
+            Description = "Retire the old key: certificates that it signed become invalid, and agents that were "
+                + "offline for the whole rotation must enrol again",
         };
         Option<string?> folder = CaOptions.Folder();
         return binder.Bind(
             new Command(
                 "rotate",
-                "Change the authority's key in two steps. First both keys are trusted and the new one signs: give "
-                + "every agent that lets others in a new delegation and every user a new certificate ('swarm ca "
-                + "user'), and wait until all have renewed. Then forget the old key with --finish")
+                "Rotate the CA's key in two steps. First both keys are trusted and the new one signs: give "
+                + "every issuing agent a new delegation and every user a new certificate ('swarm ca "
+                + "user'), and wait until all have renewed. Then retire the old key with --finish")
             {
                 finish,
                 folder,
@@ -42,7 +42,7 @@ internal static class RotateCommand
         AuthorityReport report = CertificateDesk.OfAuthority(folder, context.Time).Report;
         TrustChange.Tell(folder, folders, context, new Report()
             .Field("fingerprint", "fingerprint", report.Fingerprint)
-            .Field("rotating", "key is changing", Cell.Of(report.IsRotating))
+            .Field("rotating", "rotating key", Cell.Of(report.IsRotating))
             .InShort(report.Fingerprint));
         return Task.FromResult(ExitCode.Done);
     }

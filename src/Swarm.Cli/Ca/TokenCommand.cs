@@ -7,54 +7,54 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Ca;
 
-/// <summary><c>swarm ca token</c>: a word that lets one agent or user in, once and soon.</summary>
+/// <summary><c>swarm ca token</c>: issues a short-lived enrolment token for an agent or user.</summary>
 internal static class TokenCommand
 {
     private static readonly TimeSpan s_valid = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan s_goodFor = TimeSpan.FromDays(30);
     private static readonly TimeSpan s_delegated = TimeSpan.FromDays(7);
 
-    /// <summary>What can be said on the command line.</summary>
-    /// <param name="Kind">What it is to enrol.</param>
-    /// <param name="Name">For whom, or null.</param>
-    /// <param name="Valid">How long the token is good.</param>
-    /// <param name="GoodFor">How long what it gives is good; null for what is usual.</param>
-    /// <param name="Desk">Who is to answer.</param>
-    /// <param name="At">The address of the agent that answers, or null.</param>
+    /// <summary>The command's options.</summary>
+    /// <param name="Kind">The kind of principal to enrol.</param>
+    /// <param name="Name">The principal's name, or null for any.</param>
+    /// <param name="Valid">The token's lifetime.</param>
+    /// <param name="GoodFor">The certificate's lifetime; null for the default.</param>
+    /// <param name="Desk">The issuer that redeems the token.</param>
+    /// <param name="At">The issuing agent's address, or null.</param>
     internal sealed record Options(
         PrincipalKind Kind, string? Name, TimeSpan Valid, TimeSpan? GoodFor, DeskChoice Desk, string? At)
     {
         /// <summary>The groups of the user.</summary>
         internal IReadOnlyList<string> Groups { get; init; } = [];
 
-        /// <summary>How many it lets in.</summary>
+        /// <summary>How many enrolments the token allows.</summary>
         internal int Uses { get; init; } = 1;
     }
 
     internal static Command Create(CommandBinder binder)
     {
-        Option<string?> name = new("--for") { Description = "For whom; else any free name will do", HelpName = "NAME" };
-        Option<TimeSpan> valid = CaOptions.Span("--valid", "How long the token is good", s_valid);
+        Option<string?> name = new("--for") { Description = "Name to enrol (default: any unused name)", HelpName = "NAME" };
+        Option<TimeSpan> valid = CaOptions.Span("--valid", "Lifetime of the token", s_valid);
         Option<TimeSpan> goodFor = CaOptions.Span(
-            "--good-for", "How long what it gives is good (default 30d; a delegation 7d)", TimeSpan.Zero);
+            "--good-for", "Lifetime of the certificate (default: 30d; 7d for a delegation)", TimeSpan.Zero);
         Option<bool> issuer = new("--issuer")
         {
-            Description = "For an agent that is to let others in too, for some days (a delegation)",
+            Description = "Enrol an agent that may also enrol others for a limited time (a delegation)",
         };
         Option<int> uses = Uses();
-        Option<bool> user = new("--user") { Description = "For a person or program that gives orders from afar" };
+        Option<bool> user = new("--user") { Description = "Enrol a user, for remote access to the swarm" };
         Option<string[]> group = CaOptions.Group();
         Option<string?> folder = CaOptions.Folder();
         Option<string?> by = CaOptions.By();
         Option<string?> at = new("--at")
         {
-            Description = "Where the agent that answers is reached, if not where it says",
+            Description = "Address of the issuing agent, if not the one it advertises",
             HelpName = "HOST:PORT",
         };
         Command command = new(
             "token",
-            "Print a token with which 'swarm ca join' lets one agent in. It is good once and for some minutes, and is "
-            + "kept nowhere: give it to whoever starts the agent by a way you trust")
+            "Print an enrolment token for 'swarm ca join'. By default it is valid once, for a few minutes. It is not "
+            + "stored, so send it to its recipient over a secure channel")
         {
             name, valid, uses, goodFor, issuer, user, group, folder, by, at,
         };
@@ -64,7 +64,7 @@ internal static class TokenCommand
         {
             if (result.GetValue(uses) > 1 && (result.GetValue(name) is not null || result.GetValue(issuer)))
             {
-                result.AddError("'--uses' is for agents that choose their names: leave '--for' and '--issuer' out.");
+                result.AddError("'--uses' is for agents that choose their names: omit '--for' and '--issuer'.");
             }
         });
         return binder.Bind(
@@ -104,8 +104,8 @@ internal static class TokenCommand
     {
         Option<int> uses = new("--uses")
         {
-            Description = "How many it lets in, each with a free name and a key of its own: for agents that nobody "
-                + "starts by hand",
+            Description = "Number of enrolments allowed, each with an unused name and its own key; for agents "
+                + "that are started automatically",
             HelpName = "N",
             DefaultValueFactory = _ => 1,
         };
@@ -113,7 +113,7 @@ internal static class TokenCommand
         {
             if (result.GetValueOrDefault<int>() is < 1 or > TokenOrder.MostUses)
             {
-                result.AddError($"'--uses' is 1 to {TokenOrder.MostUses}.");
+                result.AddError($"'--uses' must be 1 to {TokenOrder.MostUses}.");
             }
         });
         return uses;
@@ -136,16 +136,15 @@ internal static class TokenCommand
             cancellationToken);
         context.Output.Write(new Report()
             .Field("token", "token", Cell.Of(token))
-            .Field("kind", "lets in", CaOptions.Of(options.Kind))
-            .Field("name", "named", options.Name ?? "(any free name)")
-            .Field("untilMicros", "good until", Cell.Of(context.Time.GetUtcNow() + options.Valid))
-            .Field("answeredAt", "answered at", place)
+            .Field("kind", "kind", CaOptions.Of(options.Kind))
+            .Field("name", "name", options.Name ?? "(any unused name)")
+            .Field("untilMicros", "valid until", Cell.Of(context.Time.GetUtcNow() + options.Valid))
+            .Field("answeredAt", "issuer", place)
             .InShort(token));
         context.Terminal.Say(
             agent is null
-                ? "It is answered on this host, by whoever can read that folder: swarm ca join TOKEN."
-                : "On the other host: swarm ca join - (it reads the token from its input, where 'ps' does not show "
-                    + "it).");
+                ? "Redeem it on this host, as a user who can read that folder: swarm ca join TOKEN."
+                : "On the other host: swarm ca join - (reads the token from standard input, hidden from 'ps').");
         return ExitCode.Done;
     }
 
@@ -167,8 +166,8 @@ internal static class TokenCommand
         {
             throw new SwarmException(
                 silent.Code,
-                $"Agent '{agent}', which is to answer, does not run. Start it, or say with --at HOST:PORT where it "
-                + "will be reached.",
+                $"The issuing agent '{agent}' is not running. Start it, or give its future address with --at "
+                + "HOST:PORT.",
                 silent);
         }
     }

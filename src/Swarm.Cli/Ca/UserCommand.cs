@@ -7,41 +7,41 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Ca;
 
-/// <summary><c>swarm ca user</c>: makes a user's certificate where the authority is.</summary>
+/// <summary><c>swarm ca user</c>: issues a user certificate on the host with the CA folder.</summary>
 internal static class UserCommand
 {
     private static readonly TimeSpan s_goodFor = TimeSpan.FromDays(365);
 
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     /// <param name="Name">The user.</param>
-    /// <param name="Groups">The groups.</param>
-    /// <param name="GoodFor">How long the certificate is good.</param>
-    /// <param name="Folder">The authority's folder, or null.</param>
-    /// <param name="To">Where the user's key and certificate go, or null for this account's own.</param>
+    /// <param name="Groups">The user's groups.</param>
+    /// <param name="GoodFor">The certificate's lifetime.</param>
+    /// <param name="Folder">The CA folder, or null.</param>
+    /// <param name="To">The folder for the key and certificate, or null for this account's.</param>
     internal sealed record Options(
         string Name, IReadOnlyList<string> Groups, TimeSpan GoodFor, string? Folder, string? To);
 
     internal static Command Create(CommandBinder binder)
     {
-        Argument<string> name = new("NAME") { Description = "The user's name, which their campaigns bear" };
+        Argument<string> name = new("NAME") { Description = "User name, shown as the owner of their campaigns" };
         Option<string[]> group = CaOptions.Group();
         Option<bool> isOperator = new("--operator")
         {
-            Description = $"Of the group '{UserGroups.Operators}': may end, retry and read what others own",
+            Description = $"Add to the group '{UserGroups.Operators}', which may cancel, retry and read any campaign",
         };
-        Option<TimeSpan> goodFor = CaOptions.Span("--good-for", "How long the certificate is good", s_goodFor);
+        Option<TimeSpan> goodFor = CaOptions.Span("--good-for", "Lifetime of the certificate", s_goodFor);
         Option<string?> folder = CaOptions.Folder();
         Option<string?> to = new("--to")
         {
-            Description = "Where key and certificate go (default: this account's own, $XDG_DATA_HOME/swarm/user)",
+            Description = "Folder for the key and certificate (default: $XDG_DATA_HOME/swarm/user)",
             HelpName = "DIR",
         };
         return binder.Bind(
             new Command(
                 "user",
-                "Make a user of the swarm, who signs campaigns: agents run those of the users and groups that their "
-                + "'allow' names. Run it again to renew. For a user of another host 'swarm ca token --user' prints a "
-                + "token, so that the key is made there")
+                "Create a user certificate for signing campaigns. Agents run the campaigns of the users and groups in "
+                + "their 'allow' rules. Run this again to renew. For a user on another host, use 'swarm ca token "
+                + "--user', so that the key is generated there")
             {
                 name, group, isOperator, goodFor, folder, to,
             },
@@ -65,15 +65,15 @@ internal static class UserCommand
             .Field("name", "user", made.Name)
             .Field("groups", "groups", Cell.Of([.. options.Groups.Distinct(StringComparer.Ordinal)]))
             .Field("title", "swarm", made.Title)
-            .Field("notAfterMicros", "good until", Cell.Of(made.NotAfter))
+            .Field("notAfterMicros", "valid until", Cell.Of(made.NotAfter))
             .Field("folder", "folder", made.Folder)
             .InShort(made.Name));
         return ExitCode.Done;
     }
 
-    /// <summary>Makes a user's key and certificate.</summary>
-    /// <exception cref="FormatException">The name or a group is none.</exception>
-    /// <exception cref="SwarmException">There is no authority, or the folder is another user's.</exception>
+    /// <summary>Creates a user's key and certificate.</summary>
+    /// <exception cref="FormatException">The name or a group is invalid.</exception>
+    /// <exception cref="SwarmException">There is no CA, or the folder belongs to another user.</exception>
     internal static async Task<EnrolmentReport> MakeAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
@@ -91,7 +91,7 @@ internal static class UserCommand
             cancellationToken);
     }
 
-    /// <summary>The name of this account as that of a user.</summary>
+    /// <summary>The login name, reduced to a valid user name.</summary>
     internal static string NameOfAccount()
     {
         string name = new([.. Environment.UserName.ToLowerInvariant()

@@ -3,7 +3,7 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>An activity as its changes tell it.</summary>
+/// <summary>An activity's state for the progress display, built from its events.</summary>
 internal sealed class ActivityPicture(string name)
 {
     private DateTimeOffset? _ready;
@@ -22,10 +22,10 @@ internal sealed class ActivityPicture(string name)
 
     internal string Message { get; private set; } = "";
 
-    /// <summary>What the last attempt that ended cost.</summary>
+    /// <summary>The resource usage of the last finished attempt.</summary>
     internal RunFigures Cost { get; private set; } = RunFigures.None;
 
-    /// <summary>From ready to begun, staging left out as soon as it is known.</summary>
+    /// <summary>The time from ready to started, excluding staging once that is known.</summary>
     internal TimeSpan Waited
     {
         get
@@ -42,7 +42,6 @@ internal sealed class ActivityPicture(string name)
         : State == ActivityState.Running && _running is { } running && now > running ? now - running
         : TimeSpan.Zero;
 
-    /// <summary>Takes a change in.</summary>
     internal void Apply(CampaignEvent change)
     {
         State = change.State;

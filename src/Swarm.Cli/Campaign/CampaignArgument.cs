@@ -6,12 +6,12 @@ namespace Swarm.Cli.Campaign;
 internal static class CampaignArgument
 {
     private const string Last = "last";
-    private const string Description = "An id, the beginning of one, a name, or 'last'";
+    private const string Description = "Campaign id, id prefix, name, or 'last'";
 
-    /// <summary>A campaign that must be named.</summary>
+    /// <summary>A required campaign argument.</summary>
     internal static Argument<string> Required() => new("CAMPAIGN") { Description = Description };
 
-    /// <summary>A campaign, the last one if nothing is said.</summary>
+    /// <summary>An optional campaign argument that defaults to the last campaign.</summary>
     internal static Argument<string> OrLast() => new("CAMPAIGN")
     {
         Description = Description,

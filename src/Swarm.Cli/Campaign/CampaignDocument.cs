@@ -5,21 +5,21 @@ using Swarm.Sdk.Formats.Documents;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>A campaign file that is no program: a workflow in a format of others.</summary>
+/// <summary>Imports a campaign file that is a workflow document rather than a C# program.</summary>
 internal static class CampaignDocument
 {
-    /// <summary>What may be named as a campaign's file, for people.</summary>
-    internal const string Described = "The campaign, a C# file, or a WfFormat instance (.json)";
+    /// <summary>The help text of the campaign file argument.</summary>
+    internal const string Described = "Campaign file: a C# program (.cs) or a WfFormat instance (.json)";
 
     private const string Extension = ".json";
 
-    /// <summary>Whether a file is to be read, not to be run.</summary>
+    /// <summary>Whether a file is a document to import rather than a program to run.</summary>
     internal static bool Is(FileInfo file) =>
         file.Exists && file.Extension.Equals(Extension, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Reads it, and says what of it is left out or taken otherwise.</summary>
-    /// <exception cref="FormatException">It is of no format that is known here.</exception>
-    /// <exception cref="CampaignInvalidException">Something in it is wrong; all of it is listed.</exception>
+    /// <summary>Imports the document and prints the import notes.</summary>
+    /// <exception cref="FormatException">The format is unknown.</exception>
+    /// <exception cref="CampaignInvalidException">The document is invalid; all problems are listed.</exception>
     internal static async Task<Sdk.Campaign> ReadAsync(
         FileInfo file, WfFormatOptions options, CommandContext context, CancellationToken cancellationToken)
     {
@@ -27,7 +27,7 @@ internal static class CampaignDocument
         ICampaignImporter[] importers = [new WfFormatImporter(options)];
         ICampaignImporter importer = importers.FirstOrDefault(known => known.Recognizes(document))
             ?? throw new FormatException(
-                $"'{file.Name}' is no workflow of a known format ({string.Join(", ", importers.Select(
+                $"'{file.Name}' is not in a known workflow format ({string.Join(", ", importers.Select(
                     known => known.Format))}). Name another file.");
         ImportReport report = importer.Import(document, file.FullName);
         foreach (ImportNote note in report.Notes)

@@ -4,10 +4,10 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>With which exit code a command ends that waited for a campaign.</summary>
+/// <summary>Maps a campaign's outcome to the exit code of the command that waited for it.</summary>
 internal static class CampaignEnd
 {
-    /// <summary>The exit code, for which more is asked when a report does not show all that failed.</summary>
+    /// <summary>The exit code. Queries the agent again if the report does not include all failed activities.</summary>
     internal static async Task<int> JudgeAsync(
         CampaignReport report, SwarmClient client, CancellationToken cancellationToken)
     {
@@ -17,7 +17,7 @@ internal static class CampaignEnd
             isWhole ? report : await client.ShowCampaignAsync(report.Summary.Id, bad, cancellationToken));
     }
 
-    /// <summary>0 when all went well, 5 when it was canceled, 6 when nothing but deadlines broke it, else 1.</summary>
+    /// <summary>0 on success, 5 if canceled, 6 if all failures are timeouts, otherwise 1.</summary>
     internal static int CodeOf(CampaignReport report) => report.Summary.State switch
     {
         ActivityState.Completed => ExitCode.Done,

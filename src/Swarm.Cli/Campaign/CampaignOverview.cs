@@ -5,7 +5,9 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>A campaign for people: its activities, its failures, its outputs, and what to do next.</summary>
+/// <summary>
+/// The human-readable report of a campaign: activities, failures, outputs and suggested next commands.
+/// </summary>
 internal sealed class CampaignOverview(SwarmClient client, CommandContext context)
 {
     private const int MaxRows = 40;
@@ -91,7 +93,7 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
             new("", "not run", g => Cell.Count(
                 g.Count(one => one.State is ActivityState.Skipped or ActivityState.Canceled)), IsNumber: true),
             new("", "staged", g => Cell.Bytes(g.Sum(one => one.StagedBytes)), IsNumber: true),
-            new("", "ran in all", g => Cell.Of(TimeSpan.FromTicks(g.Sum(one => one.Ran.Ticks))), IsNumber: true),
+            new("", "total runtime", g => Cell.Of(TimeSpan.FromTicks(g.Sum(one => one.Ran.Ticks))), IsNumber: true),
             new("", "longest", g => Cell.Of(g.Max(one => one.Ran)), IsNumber: true));
     }
 

@@ -4,10 +4,7 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>
-/// A campaign as its changes tell it, while it runs: begun from what an agent showed once, kept up by one change after
-/// another.
-/// </summary>
+/// <summary>A running campaign's state for the progress display: an initial report, updated by each event.</summary>
 internal sealed class CampaignPicture
 {
     private readonly List<ActivityPicture> _activities = [];
@@ -50,7 +47,6 @@ internal sealed class CampaignPicture
         return counts;
     }
 
-    /// <summary>Takes a change in.</summary>
     internal void Apply(CampaignEvent change)
     {
         LastChange = change.Time;

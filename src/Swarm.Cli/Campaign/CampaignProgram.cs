@@ -8,8 +8,8 @@ using Swarm.Sdk.Authoring;
 namespace Swarm.Cli.Campaign;
 
 /// <summary>
-/// A campaign file that runs: <c>dotnet run FILE</c>, with a private socket on which it says what it dispatched. What
-/// it prints passes through.
+/// A running campaign program: <c>dotnet run FILE</c>, with a private socket on which it reports its dispatches. Its
+/// output is passed through.
 /// </summary>
 internal sealed class CampaignProgram : IDisposable
 {
@@ -31,7 +31,7 @@ internal sealed class CampaignProgram : IDisposable
         _process = new Process { StartInfo = StartOf(order, _pipe, context) };
     }
 
-    /// <summary>Its exit code, once it ended.</summary>
+    /// <summary>The exit code, once the program has exited.</summary>
     internal int ExitCode => _process.ExitCode;
 
     /// <summary>Starts a campaign file.</summary>
@@ -59,9 +59,7 @@ internal sealed class CampaignProgram : IDisposable
         }
     }
 
-    /// <summary>
-    /// The next campaign the program hands over, or null when it has ended.
-    /// </summary>
+    /// <summary>The next campaign that the program reports, or null once it has exited.</summary>
     internal async Task<(CampaignNotice Notice, byte[] Campaign)?> NextAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenSource done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -92,7 +90,7 @@ internal sealed class CampaignProgram : IDisposable
     /// <summary>Waits for the program's end.</summary>
     internal Task WaitAsync(CancellationToken cancellationToken) => _process.WaitForExitAsync(cancellationToken);
 
-    /// <summary>Ends the program; the answer is what it had dispatched and nobody has taken yet.</summary>
+    /// <summary>Kills the program and returns the dispatch notices that have not been read yet.</summary>
     internal async IAsyncEnumerable<CampaignNotice> EndAsync()
     {
         Kill();
@@ -108,7 +106,7 @@ internal sealed class CampaignProgram : IDisposable
         }
     }
 
-    /// <summary>Ends the program, and those it started, if it has not ended of itself.</summary>
+    /// <summary>Kills the program's process tree if it is still running.</summary>
     public void Dispose()
     {
         Kill();
@@ -128,15 +126,15 @@ internal sealed class CampaignProgram : IDisposable
         }
         catch (InvalidOperationException)
         {
-            // It never started, or it ended this very moment.
+            // The process never started, or has just exited.
         }
     }
 
     private static ProcessStartInfo StartOf(ProgramOrder order, string pipe, CommandContext context)
     {
-        // A person watches a moving picture, or a program reads our standard output: neither may be written into.
+        // The program must not write directly into the live display or into machine-readable output.
         bool passOn = context.Terminal.IsInteractive || context.Form != OutputForm.Table;
-        // 'dotnet run' builds below this folder, and ends with words about Windows on an account that has none yet.
+        // 'dotnet run' builds below this folder, and fails with a misleading error about Windows if it does not exist.
         _ = Environment.GetFolderPath(
             Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.Create);
         ProcessStartInfo start = new(context.Variable("DOTNET_HOST_PATH") ?? "dotnet")

@@ -5,7 +5,7 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>Campaigns as reports.</summary>
+/// <summary>Formats campaigns as reports.</summary>
 internal static class CampaignReports
 {
     private const int MaxFailures = 10;
@@ -27,7 +27,9 @@ internal static class CampaignReports
         new("submittedMicros", "submitted", c => Cell.Of((DateTimeOffset?)c.Submitted)),
         new("tookMicros", "took", c => Cell.Of(Took(c, time)), IsNumber: true));
 
-    /// <summary>Asks where a campaign stands: programs are told every file it published, people a thousand.</summary>
+    /// <summary>
+    /// Fetches a campaign's report, with all published files for JSON output and the first 1,000 otherwise.
+    /// </summary>
     internal static Task<CampaignReport> AskAsync(
         SwarmClient client, CommandContext context, string campaign, ActivityPage? page, CancellationToken ct) =>
         context.Form == OutputForm.Json
@@ -47,19 +49,19 @@ internal static class CampaignReports
         .Field("lastChange", "last change", Cell.Of(summary.LastChange))
         .InShort(summary.Id);
 
-    /// <summary>One campaign with its activities, for programs; people get a <see cref="CampaignOverview"/>.</summary>
+    /// <summary>The machine-readable report of a campaign. Table output uses <see cref="CampaignOverview"/>.</summary>
     internal static Report Of(CampaignReport report, TimeProvider time) =>
         Head(report.Summary, time)
             .Table("activities", "", Activities(report.Activities))
             .Table("published", "published", Published(report.Published))
             .Lines("rootCause", "root cause", LinesOf(report.RootCause), Tone.Bad)
-            .Lines("otherFailures", "failed as well", OtherFailures(report), Tone.Bad);
+            .Lines("otherFailures", "other failures", OtherFailures(report), Tone.Bad);
 
-    /// <summary>A state, marked for people if the activity completed with an earlier result.</summary>
+    /// <summary>Formats a state, marking an activity that reused an earlier result.</summary>
     internal static Cell StateOf(ActivityState state, bool isReused) =>
         isReused ? Cell.Of(state) with { Text = $"{state} (reused)" } : Cell.Of(state);
 
-    /// <summary>Activities in an order in which they could have run.</summary>
+    /// <summary>Activities in topological order.</summary>
     internal static Grid Activities(IReadOnlyList<ActivitySummary> activities) => Rows(Waves.InOrder(activities));
 
     /// <summary>Activities in the order given.</summary>
@@ -74,7 +76,7 @@ internal static class CampaignReports
         new("waitedMicros", "waited", a => Cell.Of(a.Waited), IsNumber: true),
         new("stagedBytes", "staged", a => Cell.Bytes(a.StagedBytes), IsNumber: true),
         new("ranMicros", "ran", a => Cell.Of(a.Ran), IsNumber: true),
-        new("code", "why", a => Cell.Of(a.Code == ErrorCode.None ? "" : a.Code.ToString(), Tone.Bad)),
+        new("code", "error", a => Cell.Of(a.Code == ErrorCode.None ? "" : a.Code.ToString(), Tone.Bad)),
         new("message", "", a => Cell.Of(a.Message)));
 
     /// <summary>Files that were published.</summary>
@@ -86,7 +88,7 @@ internal static class CampaignReports
         new("sizeBytes", "size", f => Cell.Bytes(f.File.SizeBytes), IsNumber: true),
         new("sha256", "sha-256", f => Cell.Of(f.File.Digest.ToString())));
 
-    /// <summary>One change as an object for programs.</summary>
+    /// <summary>The machine-readable form of an event.</summary>
     internal static Report Of(CampaignEvent change, string campaign) => new Report()
         .Field("campaign", "", campaign)
         .Field("number", "", Cell.Of(change.Number))
@@ -100,7 +102,7 @@ internal static class CampaignReports
         .Field("message", "", change.Message)
         .InShort(change.Number.ToString(System.Globalization.CultureInfo.InvariantCulture));
 
-    /// <summary>The lines of a text that came from elsewhere.</summary>
+    /// <summary>Splits untrusted text into printable lines.</summary>
     internal static IReadOnlyList<string> LinesOf(string text) =>
         [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(
             line => Printable.Of(line.TrimEnd('\r'), 2000))];
@@ -110,7 +112,7 @@ internal static class CampaignReports
         // The keys are those of a list of campaigns.
         (string Key, int Count, string Word)[] counts =
         [
-            ("activities", summary.Activities, "in all"), ("completed", summary.Completed, "done"),
+            ("activities", summary.Activities, "total"), ("completed", summary.Completed, "done"),
             ("running", summary.Running, "running"), ("failed", summary.Failed, "failed"),
             ("skipped", summary.Skipped, "skipped"), ("canceled", summary.Canceled, "canceled"),
         ];
@@ -120,7 +122,7 @@ internal static class CampaignReports
         return new Cell(counts.ToDictionary(part => part.Key, part => (long)part.Count), string.Join(", ", words));
     }
 
-    // One cause may hide others that have nothing to do with it.
+    // Failures unrelated to the root cause would otherwise be hidden.
     private static IReadOnlyList<string> OtherFailures(CampaignReport report) =>
     [
         .. report.Activities.Where(activity => activity.State == ActivityState.Failed && activity.Message.Length > 0)

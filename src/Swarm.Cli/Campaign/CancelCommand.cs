@@ -4,10 +4,10 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary><c>swarm campaign cancel</c>: ends whatever of a campaign is not final.</summary>
+/// <summary><c>swarm campaign cancel</c>: cancels all unfinished activities of a campaign.</summary>
 internal static class CancelCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string Campaign, string Reason);
 
     internal static Command Create(CommandBinder binder)
@@ -15,11 +15,11 @@ internal static class CancelCommand
         Argument<string> campaign = CampaignArgument.Required();
         Option<string> reason = new("--reason", "-r")
         {
-            Description = "Why; it is kept with the campaign",
+            Description = "Reason to record with the campaign",
             DefaultValueFactory = _ => "",
         };
         return binder.Bind(
-            new Command("cancel", "Cancel a campaign; doing it twice is doing it once") { campaign, reason },
+            new Command("cancel", "Cancel a campaign; has no effect if it has already ended") { campaign, reason },
             parsed => new Options(parsed.GetRequiredValue(campaign), parsed.GetRequiredValue(reason)),
             RunAsync);
     }
@@ -32,7 +32,7 @@ internal static class CancelCommand
         bool canceled = await client.CancelCampaignAsync(id, options.Reason, cancellationToken);
         context.Output.Write(new Report()
             .Field("campaign", "campaign", id)
-            .Field("canceled", "canceled", canceled ? Cell.Of(true) : new Cell(false, "no, it was over already"))
+            .Field("canceled", "canceled", canceled ? Cell.Of(true) : new Cell(false, "no, it had already ended"))
             .InShort(id));
         return ExitCode.Done;
     }

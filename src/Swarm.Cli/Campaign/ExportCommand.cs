@@ -6,13 +6,13 @@ using Swarm.Sdk.Formats;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary><c>swarm campaign export</c>: a campaign and what was measured of it, as a WfFormat instance.</summary>
+/// <summary><c>swarm campaign export</c>: writes a campaign and its measurements as a WfFormat instance.</summary>
 internal static class ExportCommand
 {
     private const string Old = "1.4";
     private const string New = "1.5";
 
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string Campaign, WfVersion Version, FileInfo? To);
 
     internal static Command Create(CommandBinder binder)
@@ -20,13 +20,13 @@ internal static class ExportCommand
         Argument<string> campaign = CampaignArgument.OrLast();
         Option<string> version = new("--schema")
         {
-            Description = "The version of WfFormat",
+            Description = "WfFormat version",
             DefaultValueFactory = _ => New,
         };
         version.AcceptOnlyFromAmong(Old, New);
-        Option<FileInfo?> to = new("--to") { Description = "The file to write; standard output without it" };
+        Option<FileInfo?> to = new("--to") { Description = "Output file (default: standard output)" };
         return binder.Bind(
-            new Command("export", "Write a campaign as a WfFormat instance") { campaign, version, to },
+            new Command("export", "Export a campaign as a WfFormat instance") { campaign, version, to },
             parsed => new Options(
                 parsed.GetRequiredValue(campaign),
                 parsed.GetValue(version) == Old ? WfVersion.V14 : WfVersion.V15,
@@ -42,7 +42,7 @@ internal static class ExportCommand
         int unfinished = instance.Tasks.Count(task => task.RuntimeSeconds is null);
         if (unfinished > 0)
         {
-            context.Terminal.Say($"{unfinished} activities have not ended well; they are written without a runtime.");
+            context.Terminal.Say($"{unfinished} activities have not succeeded; they are written without a runtime.");
         }
 
         using MemoryStream document = new();

@@ -58,7 +58,7 @@ internal sealed partial class FailureGroups(string campaign, string agentFlag)
         string more = group.Length > MaxNamed ? $" and {group.Length - MaxNamed} more" : "";
         return group.Length == 1
             ? $"{names[0]} failed{(group[0].Agent.Length > 0 ? $" on {Printable.Of(group[0].Agent)}" : "")}"
-            : $"{group.Length} activities failed alike: {string.Join(", ", names)}{more}. The first one:";
+            : $"{group.Length} activities failed with the same error: {string.Join(", ", names)}{more}. The first one:";
     }
 
     private string[] LinesOf(ActivitySummary activity)

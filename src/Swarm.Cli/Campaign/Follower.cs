@@ -4,14 +4,12 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>Follows a campaign to its end: as a moving picture on a terminal, as lines everywhere else.</summary>
+/// <summary>Follows a campaign to its end: as a live display on a terminal, and as lines otherwise.</summary>
 internal sealed class Follower(SwarmClient client, CommandContext context)
 {
     private static readonly TimeSpan s_refresh = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>
-    /// Follows the campaign's changes after a number until it ends; the answer is how it stands then.
-    /// </summary>
+    /// <summary>Follows the campaign's events after a number until it ends, and returns its final report.</summary>
     internal async Task<CampaignReport> FollowAsync(string campaign, long after, CancellationToken cancellationToken)
     {
         CampaignReport begin = await client.ShowCampaignAsync(campaign, cancellationToken: cancellationToken);
@@ -31,7 +29,7 @@ internal sealed class Follower(SwarmClient client, CommandContext context)
         return await CampaignReports.AskAsync(client, context, id, null, cancellationToken);
     }
 
-    /// <summary>A line for each change: talk when a table follows, data when programs read.</summary>
+    /// <summary>Prints one event: to stderr if a table follows, or as JSON to stdout.</summary>
     private void Tell(CampaignEvent change, string id)
     {
         if (context.Form == Output.OutputForm.Table)
@@ -63,7 +61,7 @@ internal sealed class Follower(SwarmClient client, CommandContext context)
         bool goesOn = true;
         while (goesOn)
         {
-            // Changes come in bursts: all that are there are taken in before the picture is drawn again.
+            // Events come in bursts; apply all available ones before redrawing.
             Task tick = Task.Delay(s_refresh, context.Time, cancellationToken);
             while (goesOn && await Task.WhenAny(next, tick) == next)
             {
@@ -77,7 +75,7 @@ internal sealed class Follower(SwarmClient client, CommandContext context)
 
             if (cancellationToken.IsCancellationRequested)
             {
-                // Delays end at once now; the watch ends by itself.
+                // After cancellation the delay completes at once, so wait for the watch to end instead of spinning.
                 goesOn = await next;
             }
 

@@ -5,15 +5,15 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary><c>swarm campaign list</c>: the campaigns this swarm knows, newest first.</summary>
+/// <summary><c>swarm campaign list</c>: lists the swarm's campaigns, newest first.</summary>
 internal static class ListCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(int Limit);
 
     internal static Command Create(CommandBinder binder)
     {
-        Option<int> limit = new("--limit", "-n") { Description = "At most this many", DefaultValueFactory = _ => 20 };
+        Option<int> limit = new("--limit", "-n") { Description = "Maximum number to list", DefaultValueFactory = _ => 20 };
         return binder.Bind(
             new Command("list", "List campaigns, newest first") { limit },
             parsed => new Options(parsed.GetValue(limit)),

@@ -31,7 +31,7 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
         {
             Description = $"Continue until the campaign ends, following up to {MaxFollowed} attempts at a time",
         };
-        Option<int> lines = new("--lines", "-n") { Description = "Only this many last lines of each log; 0 for all" };
+        Option<int> lines = new("--lines", "-n") { Description = "Lines to show from the end of each log; 0 for all" };
         Command command = new("logs", "Show the output of a campaign's programs") { campaign, follow, lines };
         filter.AddTo(command);
         return binder.Bind(
@@ -61,7 +61,7 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
             .Where(activity => activity.Agent.Length > 0 && !activity.IsReused)
             .Select(activity => new LogQuery(id, activity.Name, 0, false, options.Lines));
 
-    // A short attempt goes from assigned to its end without a change that says that it runs.
+    // A short attempt goes from Assigned to its final state without a Running event.
     private IAsyncEnumerable<LogQuery> AttemptsAsync(string id, Options options, CancellationToken cancellationToken)
     {
         ActivityFilter filter = options.Filter;
@@ -98,7 +98,7 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
         }
         catch (SwarmException lost) when (lost.Code != ErrorCode.NotAllowed)
         {
-            // One agent that is away does not hide the logs on the others.
+            // An unreachable agent must not hide the logs on the others.
             lock (_output)
             {
                 _isIncomplete = true;

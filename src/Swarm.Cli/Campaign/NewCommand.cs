@@ -14,7 +14,7 @@ internal static class NewCommand
     {
         Argument<string> name = new("NAME") { Description = "The campaign's name, and the folder to create for it" };
         return binder.Bind(
-            new Command("new", "Write a starter campaign that runs as it is and opens in an editor") { name },
+            new Command("new", "Create a starter campaign that is ready to run and edit") { name },
             parsed => new Options(parsed.GetRequiredValue(name)),
             RunAsync);
     }

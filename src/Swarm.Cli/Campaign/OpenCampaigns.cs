@@ -3,23 +3,24 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>The campaigns that go on when somebody interrupts the command that dispatched them.</summary>
+/// <summary>
+/// Tracks the campaigns that are still running, in case the command that dispatched them is interrupted.
+/// </summary>
 internal sealed class OpenCampaigns(CommandContext context)
 {
     private static readonly TimeSpan s_cancelLimit = TimeSpan.FromSeconds(30);
 
     private readonly List<string> _open = [];
 
-    /// <summary>Whether there ever was one.</summary>
+    /// <summary>Whether any campaign was accepted.</summary>
     internal bool HadAny { get; private set; }
 
-    /// <summary>The campaign that is being submitted: nobody knows yet whether it was accepted.</summary>
+    /// <summary>The campaign being submitted, whose acceptance is not yet known.</summary>
     internal string? Sent { get; set; }
 
-    /// <summary>What is said when none goes on.</summary>
+    /// <summary>The message for an interrupt when no campaign is running.</summary>
     internal string WhenNone { get; set; } = "Interrupted; nothing was dispatched.";
 
-    /// <summary>A campaign was accepted.</summary>
     internal void Add(string id)
     {
         HadAny = true;
@@ -27,10 +28,9 @@ internal sealed class OpenCampaigns(CommandContext context)
         _open.Add(id);
     }
 
-    /// <summary>A campaign has ended.</summary>
     internal void End(string id) => _open.Remove(id);
 
-    /// <summary>Cancels what goes on, or says how to come back to it.</summary>
+    /// <summary>Cancels the running campaigns, or prints how to reattach to them.</summary>
     internal async Task LeaveAsync(bool cancels)
     {
         using SwarmClient client = context.Connect();
@@ -56,14 +56,14 @@ internal sealed class OpenCampaigns(CommandContext context)
         }
         catch (SwarmException unknown) when (unknown.Code == ErrorCode.UnknownCampaign)
         {
-            // The agent may still be about to take it.
+            // The agent may still be about to accept it.
             return $"Campaign {id} may have been accepted, and is not canceled.{Ways(id)}";
         }
     }
 
-    /// <summary>Says how to return to a campaign that is left running.</summary>
+    /// <summary>The message that explains how to reattach to a running campaign.</summary>
     internal string Detached(string id) =>
-        (id == Sent ? $"Campaign {id} may have been accepted." : "Detached; the campaign goes on.") + Ways(id);
+        (id == Sent ? $"Campaign {id} may have been accepted." : "Detached; the campaign keeps running.") + Ways(id);
 
     private string Ways(string id) =>
         $"\n  watch it:  swarm campaign watch {id}{context.AgentFlag}"

@@ -13,7 +13,7 @@ namespace Swarm.Cli.Campaign;
 /// </summary>
 internal static class PlanCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(FileInfo File, WfFormatOptions Replay, IReadOnlyList<string> Arguments)
     {
         /// <summary>Warnings about the command line.</summary>

@@ -4,29 +4,28 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>Plans as reports.</summary>
+/// <summary>Formats plans as reports.</summary>
 internal static class PlanReports
 {
-    /// <summary>A plan.</summary>
     internal static Report Of(string name, CampaignPlan plan) => new Report()
         .Field("name", "campaign", name)
         .Field("placementChecked", "", new Cell(true, ""))
         .Field("waves", "waves", Cell.Of(plan.Activities.Select(activity => activity.Wave + 1).DefaultIfEmpty(0).Max()))
-        .Field("bytesToMove", "to move", Cell.Bytes(plan.BytesToMove))
+        .Field("bytesToMove", "to transfer", Cell.Bytes(plan.BytesToMove))
         .Table("activities", "", Grid.Of(
             plan.Activities,
             new Column<PlannedActivity>("activity", "activity", a => Cell.Of(a.Name)),
             new("wave", "wave", a => Cell.Of(a.Wave), IsNumber: true),
-            new("best", "best agent", a => Best(a) is { } best ? Cell.Of(best.Agent) : Cell.Of("nobody", Tone.Bad)),
-            new("others", "others", a => Cell.Of([.. Able(a).Skip(1).Select(candidate => candidate.Agent)])),
-            new("moveBytes", "moves", a => Cell.Bytes(Best(a)?.MoveBytes ?? 0), IsNumber: true),
-            new("waitMicros", "waits", a => Cell.Of(Best(a)?.Wait ?? default), IsNumber: true),
-            new("runMicros", "runs", a => Cell.Of(Best(a)?.Run ?? default), IsNumber: true)))
-        .Lines("problems", "nobody can run", plan.Problems, Tone.Bad)
+            new("best", "best agent", a => Best(a) is { } best ? Cell.Of(best.Agent) : Cell.Of("none", Tone.Bad)),
+            new("others", "other agents", a => Cell.Of([.. Able(a).Skip(1).Select(candidate => candidate.Agent)])),
+            new("moveBytes", "transfer", a => Cell.Bytes(Best(a)?.MoveBytes ?? 0), IsNumber: true),
+            new("waitMicros", "est. wait", a => Cell.Of(Best(a)?.Wait ?? default), IsNumber: true),
+            new("runMicros", "est. runtime", a => Cell.Of(Best(a)?.Run ?? default), IsNumber: true)))
+        .Lines("problems", "no agent can run", plan.Problems, Tone.Bad)
         .InShort(plan.Activities.Select(activity => activity.Name));
 
     /// <summary>
-    /// What is known without an agent. Programs get the keys of <see cref="Of"/> too, with empty values.
+    /// The plan without an agent. JSON output has the keys of <see cref="Of"/> too, with empty values.
     /// </summary>
     internal static Report WithoutAgent(CampaignGraph graph)
     {
@@ -42,7 +41,7 @@ internal static class PlanReports
                 new Column<int>("activity", "activity", i => Cell.Of(graph.Activities[i].Name)),
                 new("wave", "wave", i => Cell.Of(waves[i]), IsNumber: true),
                 new("plugin", "plugin", i => Cell.Of(graph.Activities[i].Plugin)),
-                new("placement", "on", i => Cell.Of(graph.Activities[i].Placement.ToString())),
+                new("placement", "placement", i => Cell.Of(graph.Activities[i].Placement.ToString())),
                 new("needs", "needs", i => Cell.Of(graph.Activities[i].Resources)),
                 new("best", "", _ => Cell.Of("")),
                 new("others", "", _ => Cell.Of([])),
@@ -53,17 +52,17 @@ internal static class PlanReports
             .InShort(order.Select(index => graph.Activities[index].Name));
     }
 
-    /// <summary>Agents as candidates, with the terms of their cost.</summary>
+    /// <summary>Candidate agents with their estimated costs.</summary>
     internal static Grid Candidates(IReadOnlyList<Candidate> candidates) => Grid.Of(
         candidates,
         new Column<Candidate>("agent", "agent", c => Cell.Of(c.Agent)),
-        new("waitMicros", "waits", c => Cell.Of(c.Wait), IsNumber: true),
-        new("moveBytes", "moves", c => Cell.Bytes(c.MoveBytes), IsNumber: true),
-        new("moveMicros", "moving", c => Cell.Of(c.Move), IsNumber: true),
-        new("runMicros", "runs", c => Cell.Of(c.Run), IsNumber: true),
+        new("waitMicros", "wait", c => Cell.Of(c.Wait), IsNumber: true),
+        new("moveBytes", "transfer", c => Cell.Bytes(c.MoveBytes), IsNumber: true),
+        new("moveMicros", "transfer time", c => Cell.Of(c.Move), IsNumber: true),
+        new("runMicros", "runtime", c => Cell.Of(c.Run), IsNumber: true),
         new("totalMicros", "total", c => Cell.Of(c.Total), IsNumber: true),
-        new("ageMicros", "facts' age", c => Cell.Of(c.Age), IsNumber: true),
-        new("refusal", "cannot because", c => Cell.Of(c.Refusal, Tone.Bad)));
+        new("ageMicros", "estimate age", c => Cell.Of(c.Age), IsNumber: true),
+        new("refusal", "ineligible because", c => Cell.Of(c.Refusal, Tone.Bad)));
 
     private static IEnumerable<Candidate> Able(PlannedActivity activity) =>
         activity.Candidates.Where(candidate => candidate.Refusal.Length == 0);

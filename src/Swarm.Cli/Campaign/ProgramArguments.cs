@@ -14,7 +14,7 @@ internal static class ProgramArguments
     };
 
     /// <summary>Warnings for arguments before <c>--</c> that look like misspelt options of the command.</summary>
-    /// <exception cref="FormatException">An unknown option stands where the file is expected.</exception>
+    /// <exception cref="FormatException">An unknown option appears where the file is expected.</exception>
     internal static IReadOnlyList<string> NearMisses(ParseResult parsed, Argument<string[]> arguments, FileInfo file)
     {
         string[] known = [.. OptionsOf(parsed.CommandResult)];

@@ -2,16 +2,16 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>How a campaign file is to be run.</summary>
-/// <param name="File">Its full path.</param>
+/// <summary>Describes how to launch a campaign program.</summary>
+/// <param name="File">The file's full path.</param>
 /// <param name="Mode"><c>run</c>, <c>detach</c> or <c>plan</c>.</param>
 /// <param name="Id">The campaign's id, if it is fixed.</param>
-/// <param name="Agents">The agents it talks to, as <c>SWARM_AGENT</c> names them.</param>
-/// <param name="Arguments">What the program gets.</param>
+/// <param name="Agents">The agents to use, in the format of <c>SWARM_AGENT</c>.</param>
+/// <param name="Arguments">The program's arguments.</param>
 internal sealed record ProgramOrder(
     string File, string Mode, string? Id, string Agents, IReadOnlyList<string> Arguments)
 {
-    /// <summary>Whether everything is run, also what is repeatable and was run before.</summary>
+    /// <summary>Whether result reuse is disabled.</summary>
     internal bool NoReuse { get; init; }
 
     /// <summary>The campaign to resume; null for none.</summary>
@@ -39,7 +39,7 @@ internal sealed record ProgramOrder(
         if (file.Extension != ".cs")
         {
             throw new FormatException(
-                $"'{file}' is no C# file. A campaign is a C# program, such as campaign.cs, or a "
+                $"'{file}' is not a C# file. A campaign is a C# program, such as campaign.cs, or a "
                 + "WfFormat instance, such as workflow.json.");
         }
 
@@ -51,7 +51,6 @@ internal sealed record ProgramOrder(
         return file;
     }
 
-    /// <summary>Orders a run of a file with some agents.</summary>
     internal static ProgramOrder Of(
         FileInfo file, string mode, string? id, IReadOnlyList<string> arguments, IEnumerable<AgentAddress> agents) =>
         new(file.FullName, mode, id, string.Join(',', agents.Select(agent => agent.Socket ?? agent.Text)), arguments);

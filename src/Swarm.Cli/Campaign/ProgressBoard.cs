@@ -6,7 +6,7 @@ using Grid = Swarm.Cli.Output.Grid;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>Draws a campaign that runs: a head, a bar of states, and the activities that fit on the screen.</summary>
+/// <summary>Renders a running campaign: a header, a bar of states, and the activities that fit on the screen.</summary>
 internal static class ProgressBoard
 {
     private const int LinesAroundRows = 9;
@@ -19,10 +19,10 @@ internal static class ProgressBoard
         ActivityState.Created,
     ];
 
-    /// <summary>The drawing.</summary>
-    /// <param name="picture">The campaign.</param>
-    /// <param name="now">The time, by the broker's clock as far as it is known.</param>
-    /// <param name="height">How many lines the screen has.</param>
+    /// <summary>Renders the board.</summary>
+    /// <param name="picture">The campaign's progress.</param>
+    /// <param name="now">The current time, by the broker's clock as far as it is known.</param>
+    /// <param name="height">The screen's height in lines.</param>
     internal static IRenderable Draw(CampaignPicture picture, DateTimeOffset now, int height)
     {
         IReadOnlyList<ActivityPicture> shown = Choose(picture.Activities, Math.Max(3, height - LinesAroundRows));
@@ -38,8 +38,8 @@ internal static class ProgressBoard
     }
 
     /// <summary>
-    /// The rows that fit: what runs and what failed first, then what waits, then what ended; shown in the campaign's
-    /// order.
+    /// Selects the rows that fit: failed and running activities first, then queued, then finished. They are shown in
+    /// the campaign's order.
     /// </summary>
     internal static IReadOnlyList<ActivityPicture> Choose(IReadOnlyList<ActivityPicture> activities, int room) =>
         activities.Count <= room
@@ -88,7 +88,7 @@ internal static class ProgressBoard
         new("waited", "waited", a => Cell.Of(a.Waited), IsNumber: true),
         new("staged", "staged", a => Cell.Bytes(a.Cost.StagedBytes), IsNumber: true),
         new("ran", "ran", a => Cell.Of(a.RanAt(now)), IsNumber: true),
-        new("why", shown.Any(a => a.State == ActivityState.Failed) ? "why" : "", ReasonOf)).ForPeople());
+        new("why", shown.Any(a => a.State == ActivityState.Failed) ? "error" : "", ReasonOf)).ForPeople());
 
     private static Cell ReasonOf(ActivityPicture activity) => Cell.Of(
         activity.State == ActivityState.Failed

@@ -3,7 +3,7 @@ using Swarm.Sdk.Formats;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>The options that say how a recorded workflow is replayed.</summary>
+/// <summary>The options for replaying a recorded workflow.</summary>
 internal sealed class ReplayOptions
 {
     /// <summary>Multiplies the recorded times.</summary>
@@ -18,7 +18,6 @@ internal sealed class ReplayOptions
         Description = "For a WfFormat instance: each task takes one core, whatever cores and memory were recorded",
     };
 
-    /// <summary>Reads them.</summary>
     internal WfFormatOptions Read(ParseResult parsed) => new()
     {
         TimeScale = parsed.GetValue(TimeScale),
@@ -38,7 +37,7 @@ internal sealed class ReplayOptions
             if (result.Tokens is [var token] && !(double.TryParse(token.Value, out double value)
                 && value is >= 0 and <= 1e6 && !token.Value.Contains(',')))
             {
-                result.AddError($"{name} is a number from 0 to 1000000, such as 0.01.");
+                result.AddError($"{name} must be a number from 0 to 1000000, such as 0.01.");
             }
         });
         return scale;

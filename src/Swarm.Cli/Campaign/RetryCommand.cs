@@ -4,10 +4,10 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary><c>swarm campaign retry</c>: tries failed, canceled and skipped activities anew.</summary>
+/// <summary><c>swarm campaign retry</c>: runs failed, canceled and skipped activities again.</summary>
 internal static class RetryCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string Campaign, IReadOnlyList<string> Activities);
 
     internal static Command Create(CommandBinder binder)
@@ -15,7 +15,7 @@ internal static class RetryCommand
         Argument<string> campaign = CampaignArgument.Required();
         Argument<string[]> activities = new("ACTIVITY")
         {
-            Description = "Names of activities; none for all that did not end well",
+            Description = "Activities to retry (default: all that did not succeed)",
             Arity = ArgumentArity.ZeroOrMore,
         };
         return binder.Bind(
@@ -33,7 +33,7 @@ internal static class RetryCommand
         int reopened = await client.RetryCampaignAsync(id, options.Activities, cancellationToken);
         context.Output.Write(new Report()
             .Field("campaign", "campaign", id)
-            .Field("reopened", "tried anew", Cell.Of(reopened))
+            .Field("reopened", "retried", Cell.Of(reopened))
             .InShort(id));
         context.Terminal.Say(reopened == 0
             ? "There was nothing to retry."

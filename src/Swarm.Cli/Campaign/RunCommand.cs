@@ -8,16 +8,16 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary><c>swarm campaign run</c>: runs a campaign file and follows what it dispatches to its end.</summary>
+/// <summary><c>swarm campaign run</c>: runs a campaign file and follows its campaigns to their end.</summary>
 internal static class RunCommand
 {
     private const string Mode = "run";
 
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(
         FileInfo File, string? Id, bool CancelOnExit, WfFormatOptions Replay, IReadOnlyList<string> Arguments)
     {
-        /// <summary>Whether everything is run, also what is repeatable and was run before.</summary>
+        /// <summary>Whether result reuse is disabled.</summary>
         internal bool NoReuse { get; init; }
 
         /// <summary>The campaign to resume; null for none.</summary>
@@ -41,7 +41,7 @@ internal static class RunCommand
         Argument<FileInfo> file = new("FILE") { Description = CampaignDocument.Described };
         Option<string?> id = new("--id")
         {
-            Description = "Fixes the campaign's id: the same id and body is the same run",
+            Description = "Campaign id; submitting the same campaign with the same id again runs it only once",
         };
         Option<bool> cancel = new("--cancel-on-exit")
         {
@@ -49,13 +49,13 @@ internal static class RunCommand
         };
         Option<bool> fresh = new("--no-reuse")
         {
-            Description = "Runs also what is repeatable and was run before",
+            Description = "Run every activity, even if a cached result exists",
         };
         Option<string?> resume = ResumeOption.Create();
-        Option<bool> dryRun = new("--dry-run") { Description = "Run nothing: the same as 'swarm campaign plan'" };
+        Option<bool> dryRun = new("--dry-run") { Description = "Run nothing; same as 'swarm campaign plan'" };
         Option<bool> detach = new("--detach")
         {
-            Description = "Print the campaign's id and exit; the campaign program ends where it would wait",
+            Description = "Print the campaign's id and exit; the campaign program exits instead of waiting",
         };
         Option<string?> results = new("--results")
         {
@@ -96,7 +96,7 @@ internal static class RunCommand
     {
         { Resume: not null, NoReuse: true } =>
             throw new FormatException(
-                "--resume reuses earlier results and --no-reuse forbids that. Leave one of them out."),
+                "--resume reuses earlier results and --no-reuse forbids that. Use only one of them."),
         { IsDetached: true, Results: not null } => throw new FormatException(
             "--detach does not wait for results. Leave out --results, and later run 'swarm data get CAMPAIGN DIR'."),
         { IsDetached: true, CancelOnExit: true } =>
@@ -256,7 +256,10 @@ internal static class RunCommand
         return await CampaignEnd.JudgeAsync(report, client, cancellationToken);
     }
 
-    /// <summary>The campaign's end decides; a program that stumbled after a good campaign is still a failure.</summary>
+    /// <summary>
+    /// The campaign's outcome takes precedence, but a program that fails after a successful campaign is still a
+    /// failure.
+    /// </summary>
     private static int CodeOf(int campaign, int program, FileInfo file, CommandContext context)
     {
         if (campaign != ExitCode.Done || program == ExitCode.Done)
@@ -264,7 +267,7 @@ internal static class RunCommand
             return campaign;
         }
 
-        context.Terminal.Say($"The campaign ended well, but '{file.Name}' ended with {program}.");
+        context.Terminal.Say($"The campaign succeeded, but '{file.Name}' exited with {program}.");
         return ExitCode.Failed;
     }
 }

@@ -9,15 +9,15 @@ namespace Swarm.Cli.Campaign;
 /// </summary>
 internal static class ShowCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string Campaign, bool OnlyFailed, int Skip, int Limit);
 
     internal static Command Create(CommandBinder binder)
     {
         Argument<string> campaign = CampaignArgument.OrLast();
-        Option<bool> failed = new("--failed") { Description = "Only activities that did not end well" };
-        Option<int> skip = new("--skip") { Description = "Leave out this many activities" };
-        Option<int> limit = new("--limit", "-n") { Description = "At most this many activities; 0 for a thousand" };
+        Option<bool> failed = new("--failed") { Description = "Only activities that did not succeed" };
+        Option<int> skip = new("--skip") { Description = "Number of activities to skip" };
+        Option<int> limit = new("--limit", "-n") { Description = "Maximum number of activities; 0 for 1000" };
         return binder.Bind(
             new Command("show", "Show a campaign with its activities") { campaign, failed, skip, limit },
             parsed => new Options(

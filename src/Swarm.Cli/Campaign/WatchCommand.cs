@@ -5,16 +5,16 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary><c>swarm campaign watch</c>: follows a campaign to its end, over lost connections.</summary>
+/// <summary><c>swarm campaign watch</c>: follows a campaign to its end, reconnecting as needed.</summary>
 internal static class WatchCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string Campaign, long From);
 
     internal static Command Create(CommandBinder binder)
     {
         Argument<string> campaign = CampaignArgument.OrLast();
-        Option<long> from = new("--from") { Description = "Only changes with a higher number than this" };
+        Option<long> from = new("--from") { Description = "Only show events after this event number" };
         return binder.Bind(
             new Command("watch", "Follow a campaign to its end") { campaign, from },
             parsed => new Options(parsed.GetRequiredValue(campaign), parsed.GetValue(from)),

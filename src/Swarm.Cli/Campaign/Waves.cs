@@ -3,7 +3,7 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>Orders activities so that each comes after those it depends on, as a reader follows them.</summary>
+/// <summary>Orders activities topologically, by wave.</summary>
 internal static class Waves
 {
     /// <summary>The wave of each activity of a graph: one more than the latest of its parents.</summary>

@@ -3,7 +3,7 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Completion;
 
-/// <summary><c>swarm completion</c>: a script that lets a shell complete the words of <c>swarm</c>.</summary>
+/// <summary><c>swarm completion</c>: prints a shell completion script.</summary>
 internal static class CompletionCommand
 {
     private const string Bash =
@@ -32,7 +32,7 @@ internal static class CompletionCommand
         compdef _swarm swarm
         """;
 
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string Shell);
 
     internal static Command Create(CommandBinder binder)
@@ -40,7 +40,7 @@ internal static class CompletionCommand
         Argument<string> shell = new("SHELL") { Description = "bash or zsh" };
         shell.AcceptOnlyFromAmong("bash", "zsh");
         return binder.Bind(
-            new Command("completion", "Print a script that completes the words of swarm in a shell") { shell },
+            new Command("completion", "Print a shell completion script") { shell },
             parsed => new Options(parsed.GetRequiredValue(shell)),
             RunAsync);
     }

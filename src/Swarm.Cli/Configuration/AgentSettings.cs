@@ -4,14 +4,15 @@ using Swarm.Model;
 namespace Swarm.Cli.Configuration;
 
 /// <summary>
-/// All settings of an agent from all places: the YAML file, then <c>SWARM_*</c>, then the command line.
+/// An agent's settings, merged in increasing precedence from the YAML file, <c>SWARM_*</c> variables and the command
+/// line.
 /// </summary>
 internal sealed class AgentSettings
 {
     private const string Prefix = "SWARM_";
     private const int MaxProblems = 50;
 
-    /// <summary>Variables of ours that are no settings of an agent.</summary>
+    /// <summary>The <c>SWARM_*</c> variables that are not agent settings.</summary>
     private static readonly string[] s_others =
     [
         "AGENT", "DEBUG", "DETACHED_LOG", "CAMPAIGN", "CAMPAIGN_", "ACTIVITY", "ATTEMPT", "AGENTDIR", "WORKINGDIR",
@@ -30,10 +31,10 @@ internal sealed class AgentSettings
         _variable = name => variables.LastOrDefault(pair => pair.Key == name).Value;
     }
 
-    /// <summary>The settings that count, one for each key, in order of key.</summary>
+    /// <summary>The effective settings, one for each key, sorted by key.</summary>
     internal IReadOnlyList<Setting> Effective { get; private set; } = [];
 
-    /// <summary>Every key there is, in order.</summary>
+    /// <summary>All known keys, sorted.</summary>
     internal IReadOnlyCollection<string> Keys => _known.Patterns;
 
     /// <summary>
@@ -42,16 +43,16 @@ internal sealed class AgentSettings
     /// </summary>
     internal IReadOnlyList<string> Notes => _notes;
 
-    /// <summary>The settings as the platform reads them.</summary>
+    /// <summary>The settings as a .NET configuration.</summary>
     internal IConfigurationRoot Configuration { get; private set; } = new ConfigurationBuilder().Build();
 
-    /// <summary>Reads all places.</summary>
-    /// <param name="options">The options type that names the keys.</param>
+    /// <summary>Reads all sources.</summary>
+    /// <param name="options">The options type that defines the keys.</param>
     /// <param name="file">The YAML file, or null.</param>
     /// <param name="variables">The environment.</param>
-    /// <param name="flags">What the command line says.</param>
+    /// <param name="flags">The settings from the command line.</param>
     /// <exception cref="HostUnfitException">
-    /// Something is wrong; all problems are listed, each with its place.
+    /// A setting is invalid; all problems are listed with their locations.
     /// </exception>
     internal static AgentSettings Read(
         Type options, string? file, IEnumerable<KeyValuePair<string, string>> variables, IEnumerable<Setting> flags)
@@ -63,7 +64,7 @@ internal sealed class AgentSettings
         return settings.Problemless();
     }
 
-    /// <summary>The value of a key that counts, or null.</summary>
+    /// <summary>The effective value of a key, or null.</summary>
     internal string? Get(string key) => Configuration[key];
 
     private AgentSettings Problemless()
@@ -73,7 +74,7 @@ internal sealed class AgentSettings
             throw new HostUnfitException(string.Join('\n', _problems));
         }
 
-        // A list in a later place replaces an earlier one whole: half of each would be nobody's wish.
+        // A list in a later source replaces an earlier one entirely; a mix of the two would never be intended.
         Effective = [.. _settings
             .GroupBy(ListOf, StringComparer.OrdinalIgnoreCase)
             .SelectMany(same => same.GroupBy(setting => setting.Source).MaxBy(source => source.Key)!)
@@ -184,7 +185,7 @@ internal sealed class AgentSettings
         }
     }
 
-    // A list may be one line of words: plugins: shell, transfer.
+    // A list may be written as one comma-separated line: plugins: shell, transfer.
     private IEnumerable<Setting> Elements(Setting setting)
     {
         if (!_known.IsList(setting.Key))
@@ -194,13 +195,13 @@ internal sealed class AgentSettings
 
         const StringSplitOptions plain = StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries;
         string[]? words = setting.Value?.Split(',', plain);
-        // Empty owners are told later, with all else that is wrong with their rule.
+        // An empty owners list is reported later, with the other problems of its rule.
         if (words is { Length: 0 } && setting.Source != SettingSource.Variable
             && !setting.Key.EndsWith(":owners", StringComparison.Ordinal))
         {
             _problems.Add(
-                $"{setting.Place}: '{KnownKeys.YamlOf(setting.Key)}' is a list of nothing; name something, or take it "
-                + "out for the default");
+                $"{setting.Place}: '{KnownKeys.YamlOf(setting.Key)}' is an empty list; add an item, or remove the "
+                + "key to use the default");
         }
 
         return (words ?? []).Select((word, i) => setting with { Key = $"{setting.Key}:{i}", Value = word });

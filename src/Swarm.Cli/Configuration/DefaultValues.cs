@@ -3,7 +3,7 @@ using System.Reflection;
 
 namespace Swarm.Cli.Configuration;
 
-/// <summary>What the options say where nobody says anything.</summary>
+/// <summary>Looks up the default values of an options type.</summary>
 /// <param name="options">The options type.</param>
 internal sealed class DefaultValues(Type options)
 {
@@ -22,9 +22,7 @@ internal sealed class DefaultValues(Type options)
         return value is IFormattable number ? number.ToString(null, CultureInfo.InvariantCulture) : value?.ToString();
     }
 
-    /// <summary>
-    /// An instance with nothing but defaults; null for what cannot be made without being told something.
-    /// </summary>
+    /// <summary>A default instance; null for a type without a parameterless constructor.</summary>
     private static object? Make(Type type) =>
         type != typeof(string) && type.GetConstructor(Type.EmptyTypes) is not null ? Activator.CreateInstance(
             type) : null;

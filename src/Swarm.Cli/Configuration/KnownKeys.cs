@@ -7,8 +7,8 @@ using Swarm.Model;
 namespace Swarm.Cli.Configuration;
 
 /// <summary>
-/// The keys a configuration may have, read from the options types themselves, so that a setting that nobody reads is an
-/// error and not a silence.
+/// The valid configuration keys, derived from the options types by reflection, so that an unknown setting is an error
+/// instead of being ignored.
 /// </summary>
 internal sealed class KnownKeys
 {
@@ -25,28 +25,28 @@ internal sealed class KnownKeys
         _normalized = [.. _types.Keys.Select(pattern => (pattern, Plain(pattern).Split(':')))];
     }
 
-    /// <summary>All keys; <c>*</c> stands for a number in a list or a key of the user's own.</summary>
+    /// <summary>All keys; <c>*</c> stands for a list index or a user-defined key.</summary>
     internal IReadOnlyCollection<string> Patterns => _types.Keys;
 
-    /// <summary>The key in the spelling of the options, if there is one: case, '-' and '_' do not matter.</summary>
+    /// <summary>The canonical spelling of a key, or null if it is unknown. Case, '-' and '_' are ignored.</summary>
     internal string? Find(string key) => FindPattern(key) is { } pattern
         ? string.Join(':', pattern.Split(':').Zip(key.Split(':'), (part, word) => part == AnyKey ? word : part))
         : null;
 
-    /// <summary>Whether a key names a list: its elements are the keys behind it.</summary>
+    /// <summary>Whether a key names a list.</summary>
     internal bool IsList(string key) => Below(key).Any(match => match.Next == AnyKey);
 
-    /// <summary>Whether a key names a section: other keys lie below it.</summary>
+    /// <summary>Whether a key names a section with keys below it.</summary>
     internal bool IsSection(string key) => Below(key).Any(match => match.Next is not null);
 
-    /// <summary>What speaks against a value of a known key; null when nothing does.</summary>
+    /// <summary>Why a value is invalid for a known key; null if it is valid.</summary>
     internal string? Objection(string key, string? value)
     {
         Type type = FindPattern(key) is { } pattern ? _types[pattern] : typeof(string);
         Type plain = Nullable.GetUnderlyingType(type) ?? type;
         return value is null || plain == typeof(string) || IsValid(plain, value)
             ? null
-            : $"'{Printable.Of(value, 40)}' is no {Describe(plain)}";
+            : $"'{Printable.Of(value, 40)}' is not {Describe(plain)}";
     }
 
     private string? FindPattern(string key) => Below(key).FirstOrDefault(match => match.Next is null).Pattern;
@@ -77,8 +77,8 @@ internal sealed class KnownKeys
         word.Length > 0 ? char.ToLowerInvariant(word[0]) + word[1..] : word));
 
     /// <summary>
-    /// A value as the platform reads it: a word of a choice may be written as a key may, <c>round-robin</c> for
-    /// RoundRobin, and a span with its unit.
+    /// Normalizes a value for the configuration binder: <c>round-robin</c> becomes the enum value RoundRobin, and a
+    /// duration with a unit becomes a <see cref="TimeSpan"/> string.
     /// </summary>
     internal string? Spelling(string key, string? value)
     {
@@ -98,9 +98,9 @@ internal sealed class KnownKeys
     private static string Describe(Type type) =>
         type.IsEnum ? $"one of {string.Join(", ", Enum.GetNames(type))}"
         : type == typeof(bool) ? "true or false"
-        : type == typeof(TimeSpan) ? $"time such as {SpanText.Forms}"
-        : type == typeof(double) ? "number"
-        : type.IsPrimitive ? "whole number that fits"
+        : type == typeof(TimeSpan) ? $"a duration such as {SpanText.Forms}"
+        : type == typeof(double) ? "a number"
+        : type.IsPrimitive ? "an integer within range"
         : type.Name;
 
     private static bool IsMet((string Part, string Word) pair) => pair.Part == AnyKey || pair.Part == pair.Word;
@@ -137,7 +137,7 @@ internal sealed class KnownKeys
             || plain.Namespace == "System";
     }
 
-    /// <summary>What a list or a dictionary with free keys holds.</summary>
+    /// <summary>The element type of a list, or the value type of a dictionary.</summary>
     internal static Type? ElementOf(Type type) =>
         type == typeof(string) || !typeof(IEnumerable).IsAssignableFrom(type) ? null
         : type.IsArray ? type.GetElementType()

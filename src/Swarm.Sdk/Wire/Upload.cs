@@ -47,7 +47,7 @@ internal static class Upload
         }
         catch (Exception broken) when (broken is InvalidOperationException || TransportFailure.Covers(broken))
         {
-            // The client passes these on as they are when the call ends during a write.
+            // The gRPC client throws these unwrapped when the call ends during a write.
             throw new RpcException(new Status(StatusCode.Unavailable, broken.Message, broken));
         }
     }
