@@ -6,10 +6,10 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli;
 
-/// <summary>Says what failed in a line that names the remedy, and with which exit code the process ends.</summary>
+/// <summary>Prints a failure and maps it to an exit code.</summary>
 internal static class Failures
 {
-    /// <summary>Reports a failure on standard error; the answer is the exit code.</summary>
+    /// <summary>Prints a failure on standard error and returns the exit code.</summary>
     internal static int Report(Exception failure, Terminal terminal)
     {
         int code = CodeOf(failure);
@@ -17,14 +17,14 @@ internal static class Failures
         {
             terminal.Say(code == ExitCode.Bug
                 ? $"swarm has a bug: {failure.GetType().Name}: {Printable.Of(failure.Message, 400)} "
-                    + "Please report it, with what you see when you set SWARM_DEBUG=1."
+                    + "Please report it, with the output that you get with SWARM_DEBUG=1."
                 : $"swarm: {failure.Message}");
         }
 
         return code;
     }
 
-    /// <summary>The exit code of a failure. What only hosting an agent can throw is added here.</summary>
+    /// <summary>The exit code of a failure, including those that only occur when hosting an agent.</summary>
     internal static int CodeOf(Exception failure) => failure switch
     {
         HostUnfitException or OptionsValidationException => ExitCode.HostUnfit,

@@ -1,11 +1,11 @@
 namespace Swarm.Cli;
 
-/// <summary>Makes folders and files that nobody but their owner can enter.</summary>
+/// <summary>Creates folders and files that only their owner can access.</summary>
 internal static class OwnerOnly
 {
     private const UnixFileMode Folder = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    /// <summary>Makes a folder, and those above it; one that is there already is left as it is.</summary>
+    /// <summary>Creates a folder and its parents. An existing folder keeps its mode.</summary>
     internal static void CreateFolder(string path)
     {
         if (OperatingSystem.IsWindows())
@@ -18,7 +18,7 @@ internal static class OwnerOnly
         }
     }
 
-    /// <summary>Closes a file or a socket to everybody else.</summary>
+    /// <summary>Restricts a file or socket to its owner.</summary>
     internal static void Close(string path)
     {
         if (!OperatingSystem.IsWindows())

@@ -2,7 +2,7 @@ using Swarm.Cli;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Output;
 
-// Before the first word is read or written: the platform keeps the terminal and the signals that it finds then.
+// This must precede any console I/O, which makes .NET capture the terminal and the signal handlers.
 ChildSignal.Restore();
 Detachment.ApplyIfAsked();
 using CommandHost host = new(

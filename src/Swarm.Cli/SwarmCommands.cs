@@ -3,10 +3,9 @@ using Swarm.Cli.Local;
 
 namespace Swarm.Cli;
 
-/// <summary>The whole command line: nouns, and under each its verbs.</summary>
+/// <summary>The command tree: command groups and their subcommands.</summary>
 internal static class SwarmCommands
 {
-    /// <summary>Makes the tree of commands.</summary>
     internal static RootCommand Create(CommandBinder binder)
     {
         binder.CompleteAgents();
@@ -17,7 +16,7 @@ internal static class SwarmCommands
             binder.Output,
             binder.Agent,
             Noun(
-                "agent", "Start, stop and look at agents",
+                "agent", "Start, stop and inspect agents",
                 Agent.StartCommand.Create(binder),
                 binder.WithLocal(Agent.StopCommand.Create(binder), LocalUse.Manage),
                 binder.WithLocal(Agent.StatusCommand.Create(binder), LocalUse.Manage),
@@ -30,7 +29,7 @@ internal static class SwarmCommands
                 Agent.SchemaCommand.Create(binder),
                 ServeCommand.Create(binder)),
             Noun(
-                "campaign", "Run campaigns and see how they go",
+                "campaign", "Create, run and monitor campaigns",
                 Campaign.NewCommand.Create(binder),
                 binder.WithLocal(Campaign.RunCommand.Create(binder), LocalUse.Write),
                 binder.WithLocal(Campaign.PlanCommand.Create(binder)),
@@ -56,17 +55,17 @@ internal static class SwarmCommands
                 binder.WithLocal(Data.LocateCommand.Create(binder)),
                 binder.WithLocal(Data.TransfersCommand.Create(binder))),
             Noun(
-                "overlay", "Look at the rings over which agents talk",
+                "overlay", "Inspect and benchmark the ring overlay",
                 Overlay.ShowCommand.Create(binder), Overlay.BenchCommand.Create(binder)),
             Noun(
-                "lab", "Try things out on this machine with agents that are far apart",
+                "lab", "Run a test swarm on this machine with simulated network latency",
                 Lab.StartCommand.Create(binder), Lab.StopCommand.Create(binder)),
             Noun(
-                "plugin", "See what agents can run",
+                "plugin", "List and check an agent's plugins",
                 binder.WithLocal(Plugin.ListCommand.Create(binder)),
                 binder.WithLocal(Plugin.CheckCommand.Create(binder))),
             Noun(
-                "ca", "Say who belongs to a swarm: its authority, and the certificates of its agents and users",
+                "ca", "Manage the certificate authority and the certificates of agents and users",
                 Ca.InitCommand.Create(binder), Ca.UserCommand.Create(binder), Ca.TokenCommand.Create(binder),
                 Ca.JoinCommand.Create(binder), Ca.DelegateCommand.Create(binder),
                 Ca.ListCommand.Create(binder), Ca.RevokeCommand.Create(binder), Ca.RotateCommand.Create(binder)),

@@ -6,9 +6,8 @@ namespace Swarm.Plugins;
 public sealed class ActivityContext
 {
     /// <summary>
-    /// The file of the working directory in which engines of maps note what need not run again. The folder of an
-    /// attempt that has one is kept when the attempt is handed back, like those of failed ones: the next attempt at
-    /// this agent goes on with it.
+    /// The journal in the working directory in which map engines record finished elements. The workspace of a released
+    /// attempt that has one is kept, like that of a failed attempt, so the next attempt on this agent resumes from it.
     /// </summary>
     public const string ElementsFile = "elements.tsv";
 
@@ -18,80 +17,84 @@ public sealed class ActivityContext
     /// <summary>The attempt.</summary>
     public required Attempt Attempt { get; init; }
 
-    /// <summary>What its author said about it.</summary>
+    /// <summary>The activity's definition.</summary>
     public required ActivitySpec Spec { get; init; }
 
     /// <summary>The arguments, with references in them replaced by paths.</summary>
     public required IReadOnlyList<string> Arguments { get; init; }
 
-    /// <summary>Where it works; all inputs are there under their names.</summary>
+    /// <summary>The working directory, with all inputs staged under their names.</summary>
     public required string WorkingDirectory { get; init; }
 
     /// <summary>
-    /// The attempt's own folder, above its working directory: for scripts and notes of the plugin. It goes with the
-    /// attempt.
+    /// The attempt's private folder, the parent of the working directory, for the plugin's scripts and state. It is
+    /// deleted with the attempt.
     /// </summary>
     public string Folder { get; init; } = "";
 
-    /// <summary>Where its inputs lie, in the order of <see cref="ActivitySpec.Inputs"/>.</summary>
+    /// <summary>The staged inputs, in the order of <see cref="ActivitySpec.Inputs"/>.</summary>
     public required IReadOnlyList<StagedInput> Inputs { get; init; }
 
     /// <summary>
-    /// Differs when an input is another than it was for an earlier attempt: what that made is then of no use. Of files
-    /// that the agent reads in place, length and time of writing count. Empty without inputs, and when it is attached.
+    /// A fingerprint of the inputs. If it differs from an earlier attempt's, that attempt's partial results are
+    /// invalid. Files that the agent reads in place contribute their size and modification time. Empty without inputs,
+    /// and for a reattached attempt.
     /// </summary>
     public string InputsKey { get; init; } = "";
 
-    /// <summary>Where its outputs are expected, in the order of <see cref="ActivitySpec.Outputs"/>.</summary>
+    /// <summary>The paths at which outputs are expected, in the order of <see cref="ActivitySpec.Outputs"/>.</summary>
     public required IReadOnlyList<string> OutputPaths { get; init; }
 
-    /// <summary>The variables for its programs: the agent's allow-list, Swarm's own and the activity's.</summary>
+    /// <summary>
+    /// The environment for the programs: the agent's allow-list, Swarm's variables and the activity's.
+    /// </summary>
     public required IReadOnlyDictionary<string, string> Environment { get; init; }
 
     /// <summary>The file that its program reads as standard input; null for none.</summary>
     public string? StandardInputPath { get; init; }
 
-    /// <summary>Where what its program says on standard output is kept.</summary>
+    /// <summary>The file that captures the program's standard output.</summary>
     public required string OutputLogPath { get; init; }
 
-    /// <summary>Where what its program says on standard error is kept.</summary>
+    /// <summary>The file that captures the program's standard error.</summary>
     public required string ErrorLogPath { get; init; }
 
     /// <summary>Starts programs.</summary>
     public required IProcessRunner Processes { get; init; }
 
     /// <summary>
-    /// What must stand around programs that are not started by <see cref="Processes"/>; null for nothing. Only a plugin
-    /// with <see cref="IActivityPlugin.EnclosesElsewhere"/> gets one.
+    /// The sandbox or container wrapper for programs that are not started by <see cref="Processes"/>; null for none.
+    /// Only a plugin with <see cref="IActivityPlugin.EnclosesElsewhere"/> gets one.
     /// </summary>
     public Enclosure? Enclosure { get; init; }
 
     /// <summary>
-    /// Whether its programs have a network. In a sandbox they reach at most each other, and the plugin does not reach
-    /// them: see <see cref="IActivityPlugin.ProgramsTalk"/>.
+    /// Whether the programs have network access. In a sandbox they can at most reach each other, and the plugin cannot
+    /// reach them: see <see cref="IActivityPlugin.ProgramsTalk"/>.
     /// </summary>
     public bool HasNetwork { get; init; } = true;
 
-    /// <summary>The time, for waiting.</summary>
+    /// <summary>The clock to use for delays and timeouts.</summary>
     public required TimeProvider Time { get; init; }
 
-    /// <summary>Takes how far it is. Say it whenever it changed: what comes too fast is merged.</summary>
+    /// <summary>Receives progress. Report every change; updates that come too fast are coalesced.</summary>
     public IProgress<ActivityProgress> Progress { get; init; } = NoProgress.Instance;
 
     /// <summary>
-    /// Keeps, durably before it returns, by what the attempt is found again if the agent dies: a batch job's id, for
-    /// <see cref="IActivityPlugin.AttachAsync"/>. The last one counts; an empty one says that nothing is left to find.
+    /// Durably stores a handle, such as a batch job's id, with which <see cref="IActivityPlugin.AttachAsync"/> finds
+    /// the attempt after an agent crash. The last handle stored wins; an empty one clears it.
     /// </summary>
     public Func<string, CancellationToken, ValueTask> RememberAsync { get; init; } = (_, _) => ValueTask.CompletedTask;
 
     /// <summary>
-    /// For a plugin that was canceled to ask before it ends what it remembered. When the answer is yes it leaves that
-    /// running, as if the agent had died: the handle comes back to <see cref="IActivityPlugin.AttachAsync"/> or
-    /// <see cref="IActivityPlugin.AbandonAsync"/>. A plugin that does not ask ends everything.
+    /// A canceled plugin calls this before it terminates the work behind its handle. If it returns true, the plugin
+    /// leaves the work running, as if the agent had crashed, and the handle is later passed to
+    /// <see cref="IActivityPlugin.AttachAsync"/> or <see cref="IActivityPlugin.AbandonAsync"/>. A plugin that does not
+    /// call it must terminate everything.
     /// </summary>
     public Func<bool> TryLeaveRunning { get; init; } = () => false;
 
-    /// <summary>A program with the activity's files for standard streams, and its failure patterns.</summary>
+    /// <summary>Applies the activity's standard stream redirections and failure patterns to a process.</summary>
     public ProcessSpec WithStreams(ProcessSpec process) => process with
     {
         InputPath = StandardInputPath ?? process.InputPath,

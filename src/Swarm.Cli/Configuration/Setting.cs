@@ -1,16 +1,16 @@
 namespace Swarm.Cli.Configuration;
 
 /// <summary>One setting as it was written.</summary>
-/// <param name="Key">Its key as the configuration knows it, such as <c>Pool:Url</c>.</param>
-/// <param name="Value">Its value.</param>
-/// <param name="Source">What kind of place it was written in.</param>
-/// <param name="Place">The place for people: <c>hpc.yaml:12</c>, <c>SWARM_PORT</c> or <c>--port</c>.</param>
+/// <param name="Key">The configuration key, such as <c>Pool:Url</c>.</param>
+/// <param name="Value">The value.</param>
+/// <param name="Source">The kind of source.</param>
+/// <param name="Place">The location for messages: <c>hpc.yaml:12</c>, <c>SWARM_PORT</c> or <c>--port</c>.</param>
 internal sealed record Setting(string Key, string? Value, SettingSource Source, string Place)
 {
     /// <summary>For a path whose variables were expanded, the path as it was written; otherwise null.</summary>
     internal string? Template { get; init; }
 
-    /// <summary>Reads what <c>--set</c> says.</summary>
+    /// <summary>Parses the argument of <c>--set</c>.</summary>
     /// <exception cref="FormatException">It has no '='.</exception>
     internal static Setting OfFlag(string text)
     {

@@ -1,12 +1,12 @@
 namespace Swarm.Cli.Configuration;
 
-/// <summary>Where a setting was written; a later one wins over an earlier one.</summary>
+/// <summary>The source of a setting, in increasing precedence.</summary>
 internal enum SettingSource
 {
     /// <summary>The agent's YAML file.</summary>
     File = 0,
 
-    /// <summary>A variable <c>SWARM_…</c>.</summary>
+    /// <summary>A <c>SWARM_…</c> environment variable.</summary>
     Variable = 1,
 
     /// <summary>The command line.</summary>

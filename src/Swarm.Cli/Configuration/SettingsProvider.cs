@@ -2,7 +2,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace Swarm.Cli.Configuration;
 
-/// <summary>Gives settings that were read and checked to the platform's configuration.</summary>
+/// <summary>Exposes validated settings as a .NET configuration source.</summary>
 internal sealed class SettingsProvider : ConfigurationProvider, IConfigurationSource
 {
     private readonly Dictionary<string, string> _templates = new(StringComparer.OrdinalIgnoreCase);

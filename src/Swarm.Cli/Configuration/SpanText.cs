@@ -14,7 +14,7 @@ internal static partial class SpanText
 
     private const int MaxLength = 64;
 
-    /// <summary>The duration, or null if the text is none.</summary>
+    /// <summary>Parses a duration; null if the text is invalid.</summary>
     internal static TimeSpan? Read(string text)
     {
         if (text.Length > MaxLength)

@@ -6,16 +6,16 @@ namespace Swarm.Cli.Configuration;
 /// <summary>Bounds a YAML document before it is loaded, because loading recurses and aliases multiply.</summary>
 internal static class YamlLimits
 {
-    /// <summary>The largest file.</summary>
+    /// <summary>The maximum file size.</summary>
     internal const int MaxBytes = 1 << 20;
 
     /// <summary>The deepest nesting of lists and sections, with aliases expanded.</summary>
     internal const int MaxDepth = 32;
 
-    /// <summary>The most keys, values, lists and sections, with aliases expanded.</summary>
+    /// <summary>The maximum number of keys, values, lists and sections, with aliases expanded.</summary>
     internal const int MaxNodes = 20_000;
 
-    /// <summary>The most characters of keys and values, with aliases expanded.</summary>
+    /// <summary>The maximum number of characters in keys and values, with aliases expanded.</summary>
     internal const int MaxCharacters = 4 * MaxBytes;
 
     /// <exception cref="HostUnfitException">A limit is exceeded.</exception>

@@ -5,16 +5,16 @@ using YamlDotNet.RepresentationModel;
 namespace Swarm.Cli.Configuration;
 
 /// <summary>
-/// Reads an agent's YAML into settings, each with the line it was written in. Lists become numbered keys, as
-/// configuration has them.
+/// Reads an agent's YAML file into settings with line numbers. Lists become numbered keys, as in .NET configuration.
 /// </summary>
 internal sealed class YamlSettings(string file)
 {
     private readonly List<Setting> _settings = [];
     private readonly string _shortName = Path.GetFileName(file);
 
-    /// <summary>Reads the file.</summary>
-    /// <exception cref="HostUnfitException">It is not there, or no YAML; the message names the line.</exception>
+    /// <exception cref="HostUnfitException">
+    /// The file is missing or is not valid YAML; the message names the line.
+    /// </exception>
     internal static IReadOnlyList<Setting> Read(string file)
     {
         try
@@ -28,7 +28,7 @@ internal sealed class YamlSettings(string file)
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
-            throw new HostUnfitException($"There is no configuration '{file}'.", missing);
+            throw new HostUnfitException($"The configuration file '{file}' does not exist.", missing);
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
@@ -68,7 +68,7 @@ internal sealed class YamlSettings(string file)
 
         if (stream.Documents.Count > 1)
         {
-            throw new HostUnfitException($"{file}: one agent has one document; take the '---' out.");
+            throw new HostUnfitException($"{file}: the file must contain a single YAML document; remove the '---'.");
         }
 
         if (stream.Documents.Count == 1 && stream.Documents[0].RootNode is not YamlScalarNode { Value: null or "" })
@@ -91,7 +91,7 @@ internal sealed class YamlSettings(string file)
                 foreach ((YamlNode name, YamlNode value) in mapping.Children.OrderBy(pair => $"{pair.Key}" != "<<"))
                 {
                     string word = (name as YamlScalarNode)?.Value
-                        ?? throw new HostUnfitException($"{file}:{name.Start.Line}: a key is a word.");
+                        ?? throw new HostUnfitException($"{file}:{name.Start.Line}: a key must be a plain name.");
                     if (word != "<<" && value is YamlScalarNode written)
                     {
                         // An empty value has the position of whatever follows it.

@@ -7,13 +7,13 @@ internal static class DataArgument
 {
     internal static Argument<string> Create() => new("REF")
     {
-        Description = "64 hexadecimal digits, AGENT://path, CAMPAIGN/ACTIVITY or CAMPAIGN/ACTIVITY/path",
+        Description = "A SHA-256 digest, AGENT://path, CAMPAIGN/ACTIVITY or CAMPAIGN/ACTIVITY/path",
     };
 
     /// <summary>The option that widens a campaign's results to all of its outputs.</summary>
     internal static Option<bool> All() => new("--all")
     {
-        Description = "Of a whole campaign, also the outputs that other activities read",
+        Description = "For a whole campaign, include outputs that other activities read",
     };
 
     /// <summary>The campaign, if the reference names a whole one; otherwise null.</summary>

@@ -6,10 +6,10 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Data;
 
-/// <summary><c>swarm data get</c>: fetches data out of the swarm, verified.</summary>
+/// <summary><c>swarm data get</c>: downloads and verifies data.</summary>
 internal static class GetCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string Reference, string Destination)
     {
         /// <summary>Which outputs of a whole campaign are fetched.</summary>
@@ -23,11 +23,11 @@ internal static class GetCommand
         Option<bool> all = DataArgument.All();
         Argument<string> destination = new("DEST")
         {
-            Description = "The file or folder to write; the current folder if nothing is said",
+            Description = "Destination file or folder",
             DefaultValueFactory = _ => ".",
         };
         return binder.Bind(
-            new Command("get", "Fetch data, verified by its digest") { reference, destination, all },
+            new Command("get", "Download data and verify its digest") { reference, destination, all },
             parsed => new Options(parsed.GetRequiredValue(reference), parsed.GetRequiredValue(destination))
             {
                 Scope = parsed.GetValue(all) ? OutputScope.All : OutputScope.Final,

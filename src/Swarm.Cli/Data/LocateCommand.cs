@@ -6,17 +6,17 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Data;
 
-/// <summary><c>swarm data locate</c>: what data is meant, and who has it.</summary>
+/// <summary><c>swarm data locate</c>: lists the files of a data reference and the agents that hold them.</summary>
 internal static class LocateCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string Reference);
 
     internal static Command Create(CommandBinder binder)
     {
         Argument<string> reference = DataArgument.Create();
         return binder.Bind(
-            new Command("locate", "Say who has some data") { reference },
+            new Command("locate", "Show which agents hold the data") { reference },
             parsed => new Options(parsed.GetRequiredValue(reference)),
             RunAsync);
     }
@@ -37,7 +37,7 @@ internal static class LocateCommand
         if (places.Files.Count == 0)
         {
             context.Terminal.Say(
-                $"Nothing is known of '{options.Reference}'. See what there is with 'swarm campaign show'.");
+                $"No data was found for '{options.Reference}'. List the outputs with 'swarm campaign show'.");
             return ExitCode.NotFound;
         }
 

@@ -5,17 +5,17 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Data;
 
-/// <summary><c>swarm data put</c>: puts a file into the swarm and says its digest.</summary>
+/// <summary><c>swarm data put</c>: uploads a file and prints its digest.</summary>
 internal static class PutCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(FileInfo File);
 
     internal static Command Create(CommandBinder binder)
     {
-        Argument<FileInfo> file = new("FILE") { Description = "The file" };
+        Argument<FileInfo> file = new("FILE") { Description = "File to upload" };
         return binder.Bind(
-            new Command("put", "Put a file into the swarm; its digest is its name there") { file },
+            new Command("put", "Upload a file and print the digest that identifies it") { file },
             parsed => new Options(parsed.GetRequiredValue(file)),
             RunAsync);
     }
@@ -25,7 +25,7 @@ internal static class PutCommand
     {
         if (!options.File.Exists)
         {
-            throw new FormatException($"There is no file '{options.File}'. Name one that is there.");
+            throw new FormatException($"There is no file '{options.File}'. Name an existing file.");
         }
 
         using SwarmClient client = context.Connect();

@@ -5,21 +5,21 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Data;
 
-/// <summary><c>swarm data transfers</c>: what an agent fetched, and sent outside, over which link.</summary>
+/// <summary><c>swarm data transfers</c>: shows an agent's transfers by link.</summary>
 internal static class TransfersCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string Campaign);
 
     internal static Command Create(CommandBinder binder)
     {
         Argument<string> campaign = new("CAMPAIGN")
         {
-            Description = "Only for this campaign: an id, its beginning, a name, or 'last'",
+            Description = "Only this campaign: an id, id prefix, name, or 'last'",
             DefaultValueFactory = _ => "",
         };
         return binder.Bind(
-            new Command("transfers", "Say what an agent fetched, and sent outside, since it began") { campaign },
+            new Command("transfers", "Show an agent's downloads and external uploads by link") { campaign },
             parsed => new Options(parsed.GetRequiredValue(campaign)),
             RunAsync);
     }
@@ -31,7 +31,7 @@ internal static class TransfersCommand
         context.Output.Write(Report.OfList(Grid.Of(
             await client.TransfersAsync(options.Campaign, cancellationToken),
             new Column<LinkTraffic>("link", "link", row => Cell.Of(row.Link)),
-            new("campaignId", "for campaign", row => Cell.Of(row.CampaignId)),
+            new("campaignId", "campaign", row => Cell.Of(row.CampaignId)),
             new("transfers", "transfers", row => Cell.Of(row.Transfers), IsNumber: true),
             new("bytes", "bytes", row => Cell.Bytes(row.Bytes), IsNumber: true),
             new("busyMicros", "took", row => Cell.Of(row.Busy), IsNumber: true))));

@@ -8,48 +8,48 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Lab;
 
-/// <summary><c>swarm lab start</c>: a swarm whose agents play that they are at sites far apart.</summary>
+/// <summary><c>swarm lab start</c>: starts a swarm on this machine with simulated latencies between sites.</summary>
 internal static class StartCommand
 {
     private const int MostAgents = 200;
 
-    // The last of many starts while all others are busy with it.
+    // The last of many agents starts while all the others are busy admitting it.
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
 
-    // Many agents share a few cores. So none looks busily for work that may come at once, and none compiles its busy
-    // code once more, which pays for one alone after half a minute.
+    // Many agents share a few cores, so disable thread pool spinning and tiered recompilation, which only pays off for
+    // a lone agent after half a minute.
     private static readonly string[] s_lean =
         ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "DOTNET_TC_CallCounting"];
 
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(FileInfo Sites, int? Agents, double Jitter, IReadOnlyList<string> Settings);
 
     internal static Command Create(CommandBinder binder)
     {
         Argument<FileInfo> sites = new("SITES.csv")
         {
-            Description = "One-way latencies in milliseconds: a header line with the sites, then a line for each",
+            Description = "Matrix of one-way latencies in ms: a header line with the sites, then one line per site",
         };
         Option<int?> agents = new("--agents", "-n")
         {
-            Description = "How many agents, spread over the sites (default: one at each)",
+            Description = "Number of agents, spread over the sites (default: one per site)",
             HelpName = "N",
         };
         Option<double> jitter = new("--jitter")
         {
-            Description = "By how much of the latency a word may come later, 0 to 1",
-            HelpName = "SHARE",
+            Description = "Jitter as a fraction of the latency (0 to 1)",
+            HelpName = "FRACTION",
         };
         Option<string[]> set = new("--set")
         {
-            Description = "A setting for all agents, as for 'swarm agent start'; without it they have the plugins "
+            Description = "Setting for all agents, as in 'swarm agent start'; the default plugins are "
                 + "shell and noop",
             HelpName = "KEY=VALUE",
         };
         return binder.Bind(
             new Command(
                 "start",
-                "Start agents on this machine that are as far apart as the sites of a matrix; each is called after its "
+                "Start agents on this machine with the simulated latencies of a matrix; each is named after its "
                 + "site, such as tokyo-1")
             {
                 sites, agents, jitter, set,
@@ -76,7 +76,7 @@ internal static class StartCommand
         [
             "port=0",
 
-            // While dozens start, each is slow to answer.
+            // Agents respond slowly while dozens are starting.
             "peers.introductionLimit=00:00:30",
             $"lab.latencies={options.Sites.FullName}",
             string.Create(CultureInfo.InvariantCulture, $"lab.jitter={options.Jitter}"),
@@ -86,7 +86,7 @@ internal static class StartCommand
             .. options.Settings,
         ];
 
-        // What is misspelt shows before there is anything of a lab.
+        // Validate the settings before creating any lab state.
         AgentPlace.Settle(OrderOf([$"name={names[0]}", .. common]), context);
         place.Begin(names);
         BeLean();
@@ -99,7 +99,7 @@ internal static class StartCommand
         {
             if (code != ExitCode.Done)
             {
-                context.Terminal.Say("The lab is not complete. Remove what there is of it with 'swarm lab stop'.");
+                context.Terminal.Say("The lab did not start completely. Clean it up with 'swarm lab stop'.");
             }
         }
 
@@ -116,7 +116,7 @@ internal static class StartCommand
         return ExitCode.Done;
     }
 
-    // They have their variables from this process.
+    // The agents inherit these variables from this process.
     private static void BeLean()
     {
         foreach (string name in s_lean.Where(name => Environment.GetEnvironmentVariable(name) is null))
@@ -125,7 +125,7 @@ internal static class StartCommand
         }
     }
 
-    // The first one founds. Of the others as many at a time as there are cores: more would only wait for each other.
+    // The first agent founds the swarm. The others start one per core, because more would only contend.
     private static async Task<int> StartAllAsync(
         IReadOnlyList<string> names, IReadOnlyList<string> common, CommandContext context, CancellationToken stop)
     {

@@ -6,14 +6,14 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Lab;
 
-/// <summary><c>swarm lab stop</c>: ends the agents of the lab and removes all they kept.</summary>
+/// <summary><c>swarm lab stop</c>: stops the lab's agents and deletes their state.</summary>
 internal static class StopCommand
 {
-    /// <summary>What can be said on the command line: nothing.</summary>
+    /// <summary>The command has no options.</summary>
     internal sealed record Options;
 
     internal static Command Create(CommandBinder binder) => binder.Bind(
-        new Command("stop", "End the agents of the lab and remove all that they kept"), _ => new Options(), RunAsync);
+        new Command("stop", "Stop the lab's agents and delete their state"), _ => new Options(), RunAsync);
 
     internal static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
@@ -29,7 +29,7 @@ internal static class StopCommand
         await Parallel.ForEachAsync(
             agents.Skip(1), cancellationToken, async (name, token) => await StopAsync(name, context, token));
 
-        // The first one has the broker, which outlives it if it was killed.
+        // The first agent runs the broker, which outlives it if it was killed.
         await StopAsync(agents[0], context, cancellationToken);
         await LeftBroker.EndAsync(context.Locator.StateFolderOf(agents[0]), context.Time, cancellationToken);
         place.End();
@@ -46,7 +46,7 @@ internal static class StopCommand
         }
         catch (SwarmException gone) when (gone.Code == ErrorCode.PeerUnreachable)
         {
-            // It was ended before, or never came up.
+            // The agent has already stopped, or never started.
         }
     }
 }

@@ -28,11 +28,11 @@ internal sealed partial class FileLock : IDisposable
 
     private FileLock(SafeFileHandle file) => _file = file;
 
-    /// <summary>Takes a shared lock; null while somebody holds an exclusive one.</summary>
+    /// <summary>Takes a shared lock; null while an exclusive one is held.</summary>
     /// <exception cref="HostUnfitException">The file cannot be opened or locked.</exception>
     internal static FileLock? TryShared(string path) => Try(path, Shared);
 
-    /// <summary>Takes an exclusive lock; null while anybody holds a lock.</summary>
+    /// <summary>Takes an exclusive lock; null while any lock is held.</summary>
     /// <exception cref="HostUnfitException">The file cannot be opened or locked.</exception>
     internal static FileLock? TryExclusive(string path) => Try(path, Exclusive);
 

@@ -50,11 +50,11 @@ internal sealed class LocalLease : IAsyncDisposable
         using FileLock transition = await TakeTurnAsync(folder, StartLimit + s_stopLimit, context, cancellationToken)
             ?? throw new SwarmException(
                 ErrorCode.NotReady,
-                $"Another command has been starting or stopping the local agent for {Units.Span(StartLimit)}. End "
+                $"Another command has been starting or stopping the local agent for {Units.Span(StartLimit)}. Stop "
                 + $"the process that has locked '{folder.TransitionLock}', then try again.");
         FileLock use = FileLock.TryShared(folder.UsersLock)
             ?? throw new HostUnfitException(
-                $"Another program has locked '{folder.UsersLock}'. End it, then try again.");
+                $"Another program has locked '{folder.UsersLock}'. Stop it, then try again.");
         try
         {
             return new LocalLease(folder, context, use, await EnsureReadyAsync(folder, context, cancellationToken));
@@ -83,9 +83,9 @@ internal sealed class LocalLease : IAsyncDisposable
         }
         catch (Exception failure) when (failure is OperationCanceledException or SwarmException or HostUnfitException)
         {
-            // The command's own result stands.
+            // A cleanup failure does not change the command's result.
             _context.Terminal.Say(
-                "The local agent may still be running. See 'swarm agent logs --local'; end it with 'swarm agent stop "
+                "The local agent may still be running. See 'swarm agent logs --local'; stop it with 'swarm agent stop "
                 + "--local --now'.");
         }
         finally
@@ -173,7 +173,7 @@ internal sealed class LocalLease : IAsyncDisposable
 
             throw new SwarmException(
                 ErrorCode.NotReady,
-                $"The local agent is not ready after {Units.Span(StartLimit)}. See 'swarm agent logs --local'; end it "
+                $"The local agent is not ready after {Units.Span(StartLimit)}. See 'swarm agent logs --local'; stop it "
                 + "with 'swarm agent stop --local --now'.");
         }
         catch (OperationCanceledException) when (child is { HasExited: false })

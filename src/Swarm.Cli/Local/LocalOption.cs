@@ -15,7 +15,7 @@ internal static partial class LocalOption
     internal static Option<bool> Create(LocalUse use) => new(Name)
     {
         Description = use == LocalUse.Manage
-            ? "The private agent that --local starts on this machine"
+            ? "Select the private agent that --local starts on this machine"
             : "Use a private agent on this machine, which is started and stopped as needed",
     };
 
@@ -32,7 +32,7 @@ internal static partial class LocalOption
             && WhyNotDurable(StateFolder.NetworkFormatOf(folder.Path), lease!.Status.Broker.Durability) is { } reason)
         {
             context.Terminal.Say(
-                $"Warning: the local agent's state is not proved durable: {reason}. A power cut may lose recent "
+                $"Warning: the local agent's state may not be durable: {reason}. A power cut may lose recent "
                 + "progress. To avoid that, set XDG_STATE_HOME to a folder on a local ext4 disk.");
         }
 
@@ -53,7 +53,7 @@ internal static partial class LocalOption
         if (agent is not null)
         {
             throw new FormatException(
-                $"--local and '{Printable.Of(agent, 60)}' name different agents. Leave one of them out.");
+                $"--local and '{Printable.Of(agent, 60)}' name different agents. Use only one of them.");
         }
     }
 

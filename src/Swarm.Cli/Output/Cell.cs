@@ -3,35 +3,34 @@ using Swarm.Model;
 
 namespace Swarm.Cli.Output;
 
-/// <summary>One value in two tongues: for programs, exact and with its unit in the key, and for people.</summary>
-/// <param name="Value">For programs: null, a string, a number, a boolean, a list of strings, or numbers by name.
+/// <summary>One value in both output forms.</summary>
+/// <param name="Value">
+/// The exact value for JSON: null, a string, a number, a Boolean, a list of strings, or a map of numbers. The unit is
+/// part of the key.
 /// </param>
-/// <param name="Text">For people.</param>
-/// <param name="Tone">What it means.</param>
+/// <param name="Text">The text for tables.</param>
+/// <param name="Tone">The highlighting.</param>
 internal readonly record struct Cell(object? Value, string Text, Tone Tone = Tone.Plain)
 {
-    /// <summary>A text; control characters in it are shown, never sent to the terminal.</summary>
+    /// <summary>A string. Control characters are escaped, never sent to the terminal.</summary>
     internal static Cell Of(string? text, Tone tone = Tone.Plain) => new(text ?? "", Printable.Of(text, 2000), tone);
 
-    /// <summary>A number.</summary>
     internal static Cell Of(long number) => new(number, number.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>A number that is not worth a look when it is 0.</summary>
+    /// <summary>A count, shown as a faint dash when it is 0.</summary>
     internal static Cell Count(long number) => number == 0 ? new(0L, "-", Tone.Faint) : Of(number);
 
-    /// <summary>A yes or a no.</summary>
     internal static Cell Of(bool value) => new(value, value ? "yes" : "no");
 
-    /// <summary>A list of words.</summary>
     internal static Cell Of(IReadOnlyList<string> words) =>
         new(words, words.Count == 0 ? "-" : string.Join(", ", words.Select(word => Printable.Of(word))));
 
-    /// <summary>A length of time; programs get microseconds.</summary>
+    /// <summary>A duration; microseconds in JSON.</summary>
     internal static Cell Of(TimeSpan span) => span == TimeSpan.Zero
         ? new(0L, "-", Tone.Faint)
         : new((long)span.TotalMicroseconds, Units.Span(span));
 
-    /// <summary>A point in time; programs get microseconds since 1970.</summary>
+    /// <summary>A timestamp; microseconds since 1970 in JSON.</summary>
     internal static Cell Of(DateTimeOffset? time) => time is not { } at || at == DateTimeOffset.UnixEpoch
         ? new(null, "-", Tone.Faint)
         : new((at - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond, Units.Time(at));
@@ -40,10 +39,10 @@ internal readonly record struct Cell(object? Value, string Text, Tone Tone = Ton
     internal static Cell Bytes(long sizeBytes) =>
         sizeBytes == 0 ? new(0L, "-", Tone.Faint) : new(sizeBytes, Units.Bytes(sizeBytes));
 
-    /// <summary>Where a campaign or an activity stands.</summary>
+    /// <summary>The state of a campaign or activity.</summary>
     internal static Cell Of(ActivityState state) => new(state.ToString(), state.ToString(), ToneOf(state));
 
-    /// <summary>What an activity needs or an agent offers.</summary>
+    /// <summary>Requested or offered resources.</summary>
     internal static Cell Of(Resources amount)
     {
         string memory = amount.MemoryBytes > 0 ? $", {Units.Bytes(amount.MemoryBytes)}" : "";

@@ -1,8 +1,8 @@
 namespace Swarm.Cli.Output;
 
 /// <summary>One column of a grid.</summary>
-/// <param name="Key">Its name for programs, in camel case, with its unit.</param>
-/// <param name="Title">Its heading for people; empty for what only programs get.</param>
-/// <param name="Cell">The value of a row.</param>
-/// <param name="IsNumber">Whether it stands to the right.</param>
+/// <param name="Key">The JSON key, in camel case, with its unit.</param>
+/// <param name="Title">The table heading; empty for a JSON-only column.</param>
+/// <param name="Cell">Computes a row's value.</param>
+/// <param name="IsNumber">Whether the column is right-aligned.</param>
 internal sealed record Column<T>(string Key, string Title, Func<T, Cell> Cell, bool IsNumber = false);

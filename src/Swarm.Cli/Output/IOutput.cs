@@ -1,13 +1,13 @@
 namespace Swarm.Cli.Output;
 
-/// <summary>Writes answers on standard output, in the form that was asked for.</summary>
+/// <summary>Writes command results to standard output in the requested format.</summary>
 internal interface IOutput
 {
-    /// <summary>Writes an answer.</summary>
+    /// <summary>Writes a result.</summary>
     void Write(Report report);
 
-    /// <summary>Writes one of a stream of answers: one line.</summary>
-    /// <param name="report">The answer.</param>
-    /// <param name="line">The same for people.</param>
+    /// <summary>Writes one item of a stream as one line.</summary>
+    /// <param name="report">The item.</param>
+    /// <param name="line">The item's human-readable form.</param>
     void WriteEvent(Report report, string line);
 }

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace Swarm.Cli.Output;
 
-/// <summary>Writes JSON: a list as an array, anything else as an object, a stream as one object a line.</summary>
+/// <summary>Writes JSON: a list as an array, anything else as an object, and a stream as one object per line.</summary>
 internal sealed class JsonOutput(TextWriter output) : IOutput
 {
     private static readonly JsonSerializerOptions s_document =

@@ -1,12 +1,12 @@
 namespace Swarm.Cli.Output;
 
-/// <summary>The forms of <c>--output</c>.</summary>
+/// <summary>The values of <c>--output</c>.</summary>
 internal enum OutputForm
 {
-    /// <summary>For people.</summary>
+    /// <summary>Human-readable tables.</summary>
     Table = 0,
 
-    /// <summary>For programs: one document, or one object a line for what streams.</summary>
+    /// <summary>One JSON document, or one object per line for a stream.</summary>
     Json = 1,
 
     /// <summary>Only ids.</summary>

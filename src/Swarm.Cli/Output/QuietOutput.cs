@@ -1,6 +1,6 @@
 namespace Swarm.Cli.Output;
 
-/// <summary>Writes nothing but ids, one a line.</summary>
+/// <summary>Writes only ids, one per line.</summary>
 internal sealed class QuietOutput(TextWriter output) : IOutput
 {
     /// <inheritdoc/>

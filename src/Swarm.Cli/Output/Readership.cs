@@ -4,8 +4,8 @@ using Swarm.Sdk;
 namespace Swarm.Cli.Output;
 
 /// <summary>
-/// Ends what would follow something for ever once nobody reads it, as behind <c>| head</c>: the platform ignores the
-/// signal that ends other programs then.
+/// Stops a streaming command once the reader of its output has exited, as with <c>| head</c>. .NET ignores SIGPIPE,
+/// which would stop other programs.
 /// </summary>
 internal static partial class Readership
 {
@@ -14,7 +14,7 @@ internal static partial class Readership
 
     private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The work of a verb, which ends well when nobody reads standard output any more.</summary>
+    /// <summary>Wraps a handler so that it exits with 0 when standard output is closed.</summary>
     internal static Func<TOptions, CommandContext, CancellationToken, Task<int>> Needed<TOptions>(
         Func<TOptions, CommandContext, CancellationToken, Task<int>> run) =>
         async (options, context, cancellationToken) =>
@@ -40,10 +40,10 @@ internal static partial class Readership
             }
         };
 
-    // A pipe has an error as soon as its last reader has closed it; a file and a terminal have none.
+    // A pipe reports POLLERR once its last reader has closed it; a file or terminal never does.
     private static bool IsGone()
     {
-        // A pollfd: the descriptor in the lower half, what was found in the last quarter.
+        // A struct pollfd: fd in the low 32 bits, revents in the high 16.
         ulong output = StandardOutput;
         return Poll(ref output, 1, 0) > 0 && ((output >> 48) & Error) != 0;
     }

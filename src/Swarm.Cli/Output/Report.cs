@@ -1,27 +1,26 @@
 namespace Swarm.Cli.Output;
 
-/// <summary>An answer, put together once and then written for people or for programs.</summary>
+/// <summary>A command's result, independent of the output format.</summary>
 internal sealed class Report
 {
     private readonly List<ReportPart> _parts = [];
 
-    /// <summary>Its parts in order.</summary>
     internal IReadOnlyList<ReportPart> Parts => _parts;
 
-    /// <summary>The grid when the answer is nothing but a list of things.</summary>
+    /// <summary>The grid, if the result is just a list.</summary>
     internal Grid? List { get; private init; }
 
     /// <summary>What <c>--output quiet</c> prints: the ids.</summary>
     internal IReadOnlyList<string> Quiet { get; private set; } = [];
 
-    /// <summary>An answer that is a list of things; the first column names them.</summary>
+    /// <summary>A result that is a list; the first column holds the ids.</summary>
     internal static Report OfList(Grid grid) => new()
     {
         List = grid,
         Quiet = [.. grid.Rows.Select(row => row[0].Value?.ToString() ?? "")],
     };
 
-    /// <summary>Says what is printed when only the essence is wanted.</summary>
+    /// <summary>Sets the lines that <c>--output quiet</c> prints.</summary>
     internal Report InShort(params IEnumerable<string> lines)
     {
         Quiet = [.. lines];
@@ -35,7 +34,7 @@ internal sealed class Report
         return this;
     }
 
-    /// <summary>Adds a text, unless it is empty for people; programs get it always.</summary>
+    /// <summary>Adds a string. If it is empty, tables omit it; JSON always includes it.</summary>
     internal Report Field(string key, string label, string text) => Field(key, label, Cell.Of(text));
 
     /// <summary>Adds a table.</summary>

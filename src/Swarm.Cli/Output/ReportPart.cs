@@ -1,6 +1,6 @@
 namespace Swarm.Cli.Output;
 
-/// <summary>A part of a report. For programs each part has a key of its own.</summary>
+/// <summary>A part of a report, with its own JSON key.</summary>
 internal abstract record ReportPart
 {
     private ReportPart()

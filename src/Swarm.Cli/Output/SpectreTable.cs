@@ -6,7 +6,7 @@ namespace Swarm.Cli.Output;
 /// <summary>Draws a grid on a terminal.</summary>
 internal static class SpectreTable
 {
-    /// <summary>The table; texts in it are never read as markup.</summary>
+    /// <summary>Builds the table. Cell text is never parsed as markup.</summary>
     internal static Table Of(Grid grid)
     {
         Table table = new() { Border = TableBorder.Rounded, BorderStyle = Style.Parse("grey") };

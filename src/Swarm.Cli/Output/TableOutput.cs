@@ -3,8 +3,8 @@ using Spectre.Console;
 namespace Swarm.Cli.Output;
 
 /// <summary>
-/// Writes for people: tables with lines and colours on a terminal, columns of plain text in a pipe, so that other tools
-/// can cut them.
+/// Writes human-readable output: bordered, coloured tables on a terminal, and plain columns in a pipe so that other
+/// tools can cut them.
 /// </summary>
 internal sealed class TableOutput(Terminal terminal) : IOutput
 {

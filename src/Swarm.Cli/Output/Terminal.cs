@@ -2,18 +2,18 @@ using Spectre.Console;
 
 namespace Swarm.Cli.Output;
 
-/// <summary>Where a command speaks: data to standard output, talk to standard error.</summary>
+/// <summary>A command's standard streams: data goes to standard output, and messages to standard error.</summary>
 internal sealed class Terminal
 {
     private const int PipeWidth = 10_000;
 
     private readonly bool _hasColors;
 
-    /// <summary>Takes two writers.</summary>
+    /// <summary>Creates a terminal over two writers.</summary>
     /// <param name="output">Standard output.</param>
     /// <param name="error">Standard error.</param>
-    /// <param name="isInteractive">Whether a person sits at the other end of standard output.</param>
-    /// <param name="hasColors">Whether colours are wanted.</param>
+    /// <param name="isInteractive">Whether standard output is a terminal.</param>
+    /// <param name="hasColors">Whether to use colours.</param>
     internal Terminal(TextWriter output, TextWriter error, bool isInteractive, bool hasColors)
     {
         Output = output;
@@ -36,16 +36,16 @@ internal sealed class Terminal
     /// <summary>Standard output, for data.</summary>
     internal TextWriter Output { get; }
 
-    /// <summary>Standard error, for talk.</summary>
+    /// <summary>Standard error, for messages.</summary>
     internal TextWriter Error { get; }
 
-    /// <summary>Standard input, for what must not stand on a command line.</summary>
+    /// <summary>Standard input, for secrets that must not appear on a command line.</summary>
     internal TextReader Input { get; init; } = System.Console.In;
 
     /// <summary>Draws on standard output.</summary>
     internal IAnsiConsole Console { get; }
 
-    /// <summary>Whether a person sits at the other end of standard output.</summary>
+    /// <summary>Whether standard output is a terminal.</summary>
     internal bool IsInteractive { get; }
 
     /// <summary>The terminal of this process.</summary>
@@ -66,7 +66,7 @@ internal sealed class Terminal
         _ => Style.Plain,
     };
 
-    /// <summary>Talks: one line on standard error.</summary>
+    /// <summary>Writes one line to standard error.</summary>
     internal void Say(string line)
     {
         Error.WriteLine(line);

@@ -1,23 +1,23 @@
 namespace Swarm.Cli.Output;
 
-/// <summary>What a text means, for those who see colours.</summary>
+/// <summary>The semantic highlighting of a text.</summary>
 internal enum Tone
 {
-    /// <summary>Nothing special.</summary>
+    /// <summary>No highlighting.</summary>
     Plain = 0,
 
-    /// <summary>It went well.</summary>
+    /// <summary>Success.</summary>
     Good = 1,
 
-    /// <summary>It went wrong.</summary>
+    /// <summary>Failure.</summary>
     Bad = 2,
 
-    /// <summary>It is going on.</summary>
+    /// <summary>In progress.</summary>
     Busy = 3,
 
-    /// <summary>It may be overlooked.</summary>
+    /// <summary>De-emphasized.</summary>
     Faint = 4,
 
-    /// <summary>It should not be overlooked.</summary>
+    /// <summary>Emphasized.</summary>
     Strong = 5,
 }

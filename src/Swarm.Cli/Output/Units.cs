@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Swarm.Cli.Output;
 
-/// <summary>Writes amounts the way people read them.</summary>
+/// <summary>Formats sizes, durations and times for display.</summary>
 internal static class Units
 {
     private static readonly string[] s_units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
@@ -22,7 +22,7 @@ internal static class Units
             CultureInfo.InvariantCulture, $"{(unit == 0 ? size : Math.Round(size, 1))} {s_units[unit]}");
     }
 
-    /// <summary>A length of time, such as <c>250 ms</c>, <c>1.2 s</c> or <c>2:03:04</c>.</summary>
+    /// <summary>A duration, such as <c>250 ms</c>, <c>1.2 s</c> or <c>2:03:04</c>.</summary>
     internal static string Span(TimeSpan span) => span switch
     {
         { TotalMilliseconds: < 1 } => string.Create(CultureInfo.InvariantCulture, $"{span.TotalMicroseconds:0} µs"),
@@ -33,7 +33,7 @@ internal static class Units
         _ => span.ToString(@"d\d\ h\:mm", CultureInfo.InvariantCulture),
     };
 
-    /// <summary>A point in time, where the reader is.</summary>
+    /// <summary>A timestamp in the local time zone.</summary>
     internal static string Time(DateTimeOffset time) =>
         time.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
 }

@@ -4,38 +4,36 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Overlay;
 
-/// <summary>
-/// <c>swarm overlay bench</c>: what each way to build an overlay makes of a matrix of latencies, without a swarm.
-/// </summary>
+/// <summary><c>swarm overlay bench</c>: compares overlay builders on a latency matrix, without a swarm.</summary>
 internal static class BenchCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(FileInfo File, OverlayBenchOptions Bench, FileInfo? Picture);
 
     internal static Command Create(CommandBinder binder)
     {
         Argument<FileInfo> file = new("DATA.csv")
         {
-            Description = "Latencies in milliseconds: a header line, then a name and a cell for each column a line",
+            Description = "Latency matrix in ms: a header line, then one line per node with its name and latencies",
         };
-        Option<int?> nodes = Count("--n", "How many nodes: some of the matrix's, or several at each as at a site");
-        Option<int?> rings = Count("--k", "How many rings (default: the logarithm of the nodes, 2 to 8)");
+        Option<int?> nodes = Count("--n", "Number of nodes: a subset of the matrix, or several per site");
+        Option<int?> rings = Count("--k", "Number of rings (default: the logarithm of the node count, 2 to 8)");
         Option<string[]> builders = new("--builders")
         {
-            Description = $"The builders to compare, with commas between: {string.Join(", ", OverlayBench.Builders)}",
+            Description = $"Builders to compare (comma-separated): {string.Join(", ", OverlayBench.Builders)}",
             HelpName = "NAME,...",
         };
         Option<int> steps = new("--steps")
         {
-            Description = "How many moves the search tries",
+            Description = "Number of local search steps",
             HelpName = "N",
             DefaultValueFactory = _ => 10_000,
         };
-        Option<ulong> seed = new("--seed") { Description = "What decides what is drawn", DefaultValueFactory = _ => 1 };
-        Option<bool> roundTrip = new("--round-trip") { Description = "The cells are round trips: take half of each" };
+        Option<ulong> seed = new("--seed") { Description = "Random seed", DefaultValueFactory = _ => 1 };
+        Option<bool> roundTrip = new("--round-trip") { Description = "The values are round-trip times; halve them" };
         Option<bool> mend = new("--mend")
         {
-            Description = "Average what differs by direction and estimate what is missing, instead of refusing it",
+            Description = "Average asymmetric latencies and estimate missing ones instead of rejecting them",
         };
         Option<FileInfo?> svg = new("--svg")
         {
@@ -43,7 +41,7 @@ internal static class BenchCommand
             HelpName = "FILE",
         };
         return binder.Bind(
-            new Command("bench", "Compare the ways to build an overlay on a matrix of latencies, without a swarm")
+            new Command("bench", "Compare overlay builders on a latency matrix, without a swarm")
             {
                 file, nodes, rings, builders, steps, seed, roundTrip, mend, svg,
             },

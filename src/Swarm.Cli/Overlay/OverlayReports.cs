@@ -5,7 +5,7 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Overlay;
 
-/// <summary>Overlays as reports.</summary>
+/// <summary>Formats overlays as reports.</summary>
 internal static class OverlayReports
 {
     /// <summary>A comparison of builders.</summary>
@@ -20,18 +20,18 @@ internal static class OverlayReports
                 bench.Rows,
                 new Column<OverlayBenchRow>("builder", "builder", row => Cell.Of(row.Builder)),
                 new("diameterMicros", "diameter", row => Latency(row.DiameterMicros), IsNumber: true),
-                new("ratioPermille", "to bound", row => Ratio(row.Ratio), IsNumber: true),
+                new("ratioPermille", "ratio to bound", row => Ratio(row.Ratio), IsNumber: true),
                 new("degree", "degree", row => Cell.Of(row.Degree), IsNumber: true),
                 new("tookMicros", "took", row => Cell.Of(row.Took), IsNumber: true),
                 new("ringHash", "rings", row => new Cell(row.Rings, row.Rings.Length > 8 ? row.Rings[..8] : "-")),
-                new("path", "furthest apart", row => new Cell(row.Path, string.Join(" - ", row.Path)))))
+                new("path", "longest path", row => new Cell(row.Path, string.Join(" - ", row.Path)))))
             .InShort(bench.Rows.Select(row => row.Builder));
-        return bench.Churn.Count == 0 ? report : report.Table("churn", "when members change", Grid.Of(
+        return bench.Churn.Count == 0 ? report : report.Table("churn", "after membership changes", Grid.Of(
             bench.Churn,
             new Column<OverlayChurnRow>("change", "change", row => Cell.Of(row.Change)),
             new("nodes", "nodes", row => Cell.Of(row.Nodes), IsNumber: true),
-            new("atOncePermille", "at once", row => Ratio(row.AtOnce), IsNumber: true),
-            new("searchedPermille", "searched", row => Ratio(row.Searched), IsNumber: true),
+            new("atOncePermille", "before search", row => Ratio(row.AtOnce), IsNumber: true),
+            new("searchedPermille", "after search", row => Ratio(row.Searched), IsNumber: true),
             new("tookMicros", "took", row => Cell.Of(row.Took), IsNumber: true)));
     }
 
@@ -41,8 +41,8 @@ internal static class OverlayReports
         bool isKnown = overlay.Diameter > TimeSpan.Zero;
         bool isBound = isKnown && overlay.Bound > TimeSpan.Zero;
         Cell unknown = new(null, "-", Tone.Faint);
-        string state = overlay.Generation > 0 ? "agreed on"
-            : isKnown ? "carried over from an earlier view" : "by names, until latencies are known";
+        string state = overlay.Generation > 0 ? "agreed"
+            : isKnown ? "carried over from an earlier view" : "derived from names until latencies are known";
         return new Report()
             .Field("epoch", "view", Cell.Of(overlay.Epoch))
             .Field("generation", "rings", new Cell(overlay.Generation, state))
@@ -50,16 +50,16 @@ internal static class OverlayReports
             .Field("degree", "neighbours", new Cell((long)overlay.Degree, $"at most {overlay.Degree}"))
             .Field("diameterMicros", "diameter", isKnown ? Latency(overlay.Diameter) : unknown)
             .Field("boundMicros", "lower bound", isBound ? Latency(overlay.Bound) : unknown)
-            .Field("ratioPermille", "to bound", isBound ? Ratio(overlay.Diameter / overlay.Bound) : unknown)
-            .Field("path", "furthest apart", new Cell(overlay.Path, string.Join(" - ", overlay.Path)))
+            .Field("ratioPermille", "ratio to bound", isBound ? Ratio(overlay.Diameter / overlay.Bound) : unknown)
+            .Field("path", "longest path", new Cell(overlay.Path, string.Join(" - ", overlay.Path)))
             .Field("ringHash", "fingerprint", Cell.Of(overlay.Fingerprint))
             .Table("rings", "", Grid.Of(
                 overlay.Rings.Select((ring, index) => (Index: index, Ring: ring)).ToArray(),
                 new Column<(int Index, OverlayRing Ring)>(
                     "ring", "ring", row => Cell.Of(row.Index + 1), IsNumber: true),
-                new("lengthMicros", "way round", row => Cell.Of(
+                new("lengthMicros", "length", row => Cell.Of(
                     row.Ring.Latencies.Aggregate(TimeSpan.Zero, (sum, link) => sum + link)), IsNumber: true),
-                new("members", "visits", row => new Cell(row.Ring.Members, string.Join(" ", row.Ring.Members)))))
+                new("members", "members", row => new Cell(row.Ring.Members, string.Join(" ", row.Ring.Members)))))
             .InShort([overlay.Fingerprint]);
     }
 

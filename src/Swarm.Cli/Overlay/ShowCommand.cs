@@ -4,11 +4,11 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Overlay;
 
-/// <summary><c>swarm overlay show</c>: the rings over which the swarm passes on news.</summary>
+/// <summary><c>swarm overlay show</c>: shows the ring overlay over which agents broadcast.</summary>
 internal static class ShowCommand
 {
-    /// <summary>What can be said on the command line.</summary>
-    /// <param name="Picture">Where a picture goes; null for none.</param>
+    /// <summary>The command's options.</summary>
+    /// <param name="Picture">The SVG file to write; null for none.</param>
     internal sealed record Options(FileInfo? Picture);
 
     internal static Command Create(CommandBinder binder)
@@ -19,7 +19,7 @@ internal static class ShowCommand
             HelpName = "FILE",
         };
         return binder.Bind(
-            new Command("show", "Show the rings over which the swarm passes on news, and how good they are") { svg },
+            new Command("show", "Show the ring overlay that carries broadcasts, with its diameter") { svg },
             parsed => new Options(parsed.GetValue(svg)),
             RunAsync);
     }

@@ -6,21 +6,21 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Plugin;
 
-/// <summary><c>swarm plugin check</c>: lets an agent look anew whether its plugins work there.</summary>
+/// <summary><c>swarm plugin check</c>: makes an agent test its plugins again.</summary>
 internal static class CheckCommand
 {
-    /// <summary>What can be said on the command line.</summary>
+    /// <summary>The command's options.</summary>
     internal sealed record Options(string Name);
 
     internal static Command Create(CommandBinder binder)
     {
         Argument<string> name = new("NAME")
         {
-            Description = "The plugin; all if nothing is said",
+            Description = "Plugin to check (default: all)",
             DefaultValueFactory = _ => "",
         };
         return binder.Bind(
-            new Command("check", "Look anew whether plugins work") { name },
+            new Command("check", "Check that an agent's plugins work") { name },
             parsed => new Options(parsed.GetRequiredValue(name)),
             RunAsync);
     }
@@ -34,12 +34,12 @@ internal static class CheckCommand
         {
             throw new SwarmException(
                 ErrorCode.NobodyCanRun,
-                $"{client.Agent} has no plugin '{Printable.Of(options.Name)}'. See what there is with 'swarm plugin "
+                $"{client.Agent} has no plugin '{Printable.Of(options.Name)}'. List them with 'swarm plugin "
                     + "list'.");
         }
 
         context.Output.Write(Report.OfList(PluginReports.List(plugins)));
-        // Nobody needs every way to move data; who asks for one by its name wants it to work.
+        // Movers are optional, so an unusable one only fails the check if it was named.
         bool isAsked = options.Name.Length > 0;
         return plugins.All(plugin => plugin.IsUsable || (plugin.IsMover && !isAsked)) ? ExitCode.Done : ExitCode.Failed;
     }

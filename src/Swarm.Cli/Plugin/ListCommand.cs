@@ -4,10 +4,10 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Plugin;
 
-/// <summary><c>swarm plugin list</c>: what an agent can run.</summary>
+/// <summary><c>swarm plugin list</c>: lists an agent's plugins.</summary>
 internal static class ListCommand
 {
-    /// <summary>What can be said on the command line: nothing of its own.</summary>
+    /// <summary>The command has no options.</summary>
     internal sealed record Options;
 
     internal static Command Create(CommandBinder binder) =>

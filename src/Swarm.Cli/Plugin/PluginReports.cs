@@ -3,13 +3,13 @@ using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Plugin;
 
-/// <summary>Plugins as reports.</summary>
+/// <summary>Formats plugins as reports.</summary>
 internal static class PluginReports
 {
     internal static Grid List(IReadOnlyList<PluginEntry> plugins) => Grid.Of(
         plugins,
         new Column<PluginEntry>("plugin", "plugin", p => Cell.Of(p.Name)),
-        new("isMover", "does", p => new Cell(p.IsMover, p.IsMover ? "moves data" : "runs activities")),
+        new("isMover", "role", p => new Cell(p.IsMover, p.IsMover ? "moves data" : "runs activities")),
         new("usable", "usable", p => p.IsUsable ? new Cell(true, "yes", Tone.Good) : new Cell(false, "no", Tone.Bad)),
         new("version", "version", p => Cell.Of(p.Version)),
         new("description", "description", p => Cell.Of(p.Description)),

@@ -3,13 +3,15 @@ using Swarm.Plugins.Map;
 
 namespace Swarm.Plugins.Batch;
 
-/// <summary>The submitted arrays of one attempt. Each is followed while the next ones still wait for room.</summary>
+/// <summary>
+/// The submitted job arrays of one attempt. Each is monitored while later ones still wait to be accepted.
+/// </summary>
 /// <param name="system">The batch system.</param>
-/// <param name="queue">Its queue.</param>
+/// <param name="queue">The batch system's queue.</param>
 /// <param name="context">The attempt.</param>
-/// <param name="journal">Gets the elements that succeed.</param>
+/// <param name="journal">Records the elements that succeed.</param>
 /// <param name="open">How many elements have no result yet.</param>
-/// <param name="cancellationToken">Ends the following, not the jobs.</param>
+/// <param name="cancellationToken">Stops monitoring; the jobs keep running.</param>
 internal sealed class ArrayParts(
     IBatchSystem system,
     BatchQueue queue,
@@ -30,7 +32,7 @@ internal sealed class ArrayParts(
     /// <summary>Whether an element of them has not ended.</summary>
     internal bool HasQueued => _watches.Any(watch => !watch.IsCompleted);
 
-    /// <summary>Starts to follow an array.</summary>
+    /// <summary>Starts monitoring an array.</summary>
     internal void Add(JobScript script, string id)
     {
         _jobs.Add((script, id));
@@ -55,7 +57,7 @@ internal sealed class ArrayParts(
     private async Task FollowAsync(JobScript script, string id)
     {
         IReadOnlyList<int> elements = script.ReadElements();
-        PluginOutcome lost = new(ErrorCode.JobLost, $"{system.Title} does not know job {id} any more");
+        PluginOutcome lost = new(ErrorCode.JobLost, $"{system.Title} no longer knows job {id}");
         await new JobWatch(system, queue, context, script, id).RunAsync(
             elements.Count,
             (place, outcome) =>

@@ -2,17 +2,17 @@ using System.Globalization;
 
 namespace Swarm.Plugins.Batch;
 
-/// <summary>Flags of a command, those without a value left out.</summary>
+/// <summary>Builds command-line flags, omitting those without a value.</summary>
 internal static class BatchFlags
 {
-    /// <summary>Says of options that are set that a batch system does not know them.</summary>
+    /// <summary>Reports each option that is set but that a batch system does not support.</summary>
     internal static IReadOnlyList<string> Unknown(string system, params (string Option, string Value)[] options) =>
         [.. options.Where(option => option.Value.Length > 0).Select(option =>
-            $"{system} knows no {option.Option}; say it in its own words with the option flags")];
+            $"{system} does not support {option.Option}; pass its native equivalent with the option flags")];
 
     /// <summary>
-    /// Writes each value into its flag, where <c>{0}</c> stands; null, 0 and the empty text are no values. A flag of
-    /// two words, <c>-q {0}</c>, becomes two arguments.
+    /// Substitutes each value for <c>{0}</c> in its flag, skipping null, 0 and empty values. A flag with a space, such
+    /// as <c>-q {0}</c>, becomes two arguments.
     /// </summary>
     internal static IEnumerable<string> Of(params (string Flag, object? Value)[] flags)
     {

@@ -5,7 +5,9 @@ using Swarm.Plugins.Map;
 
 namespace Swarm.Plugins.Batch;
 
-/// <summary>What an activity asks of a batch system: read from its options and needs, all objections at once.</summary>
+/// <summary>
+/// An activity's batch job request, parsed from its options and resources. All problems are collected together.
+/// </summary>
 internal sealed partial class BatchOrder
 {
     private static readonly string[] s_known =
@@ -51,12 +53,12 @@ internal sealed partial class BatchOrder
 
         _objections.AddRange(activity.Environment.Keys
             .Where(name => name.StartsWith(JobScript.OwnVariables, StringComparison.Ordinal))
-            .Select(name => $"its variable '{Printable.Of(name)}' is the job's own; name it otherwise"));
+            .Select(name => $"its variable '{Printable.Of(name)}' is reserved for the job script; rename it"));
         Prologue = system.Prologue(Needs, Words("launcher"));
         CheckProgram();
         _objections.AddRange(system.WhyNot(Needs));
         _objections.AddRange(activity.Options.Keys.Except(s_known).Select(key =>
-            $"it has no option '{Printable.Of(key)}'; there are {string.Join(", ", s_known)}"));
+            $"it has no option '{Printable.Of(key)}'; the options are {string.Join(", ", s_known)}"));
     }
 
     /// <summary>What the job needs.</summary>
@@ -65,29 +67,29 @@ internal sealed partial class BatchOrder
     /// <summary>The batch system's own lines for the job's script.</summary>
     internal string Prologue { get; }
 
-    /// <summary>The words of an element's command: those of a map with its values in them.</summary>
+    /// <summary>The command of one element, with the map's values substituted.</summary>
     internal IReadOnlyList<string> WordsOf(int element, IReadOnlyList<string> arguments) =>
         _table?.Fill(arguments, element) ?? arguments;
 
     /// <summary>
-    /// Whether it could have something run outside of its sandbox or container. Plain launchers run nothing else, but
-    /// they heed variables.
+    /// Whether the request could run code outside its sandbox or container. Plain launchers run nothing else, but
+    /// environment variables can change that.
     /// </summary>
     internal bool ReachesOut => Needs.Flags.Count > 0 || (Words("launcher") is { Length: > 0 } launcher
         && (_activity.Environment.Count > 0 || !PlainLauncher().IsMatch(string.Join(' ', launcher))));
 
-    /// <summary>How often its program runs, as elements of an array; 0 for a single job.</summary>
+    /// <summary>The number of array elements; 0 for a single job.</summary>
     internal int Elements { get; }
 
-    /// <summary>How many elements may run at once; 0 for as many as there is room for.</summary>
+    /// <summary>How many elements may run at once; 0 for no limit.</summary>
     internal int AtOnce { get; }
 
-    /// <summary>Everything that speaks against it.</summary>
+    /// <summary>The validation problems.</summary>
     internal IReadOnlyList<string> Objections => _objections;
 
-    /// <summary>The line of shell that runs its program, in the place of the shell that reads it.</summary>
-    /// <param name="arguments">The program's words.</param>
-    /// <param name="enclosure">What stands around it on each of its machines; null for nothing.</param>
+    /// <summary>The shell line that runs the program, replacing the shell that reads it.</summary>
+    /// <param name="arguments">The program and its arguments.</param>
+    /// <param name="enclosure">The sandbox or container wrapper on each node; null for none.</param>
     internal string Command(IReadOnlyList<string> arguments, Enclosure? enclosure = null)
     {
         IEnumerable<string> program = _activity.Options.TryGetValue("shell", out string? shell)
@@ -112,7 +114,7 @@ internal sealed partial class BatchOrder
 
         if (_activity.Options.ContainsKey("shell") && _activity.Arguments.Count > 1)
         {
-            _objections.Add("with the option shell there is one argument, the whole line");
+            _objections.Add("the option shell takes exactly one argument, the whole command line");
         }
     }
 
@@ -136,12 +138,12 @@ internal sealed partial class BatchOrder
         return 1;
     }
 
-    // What an activity needs it needs on all of its machines together.
+    // An activity's resources are totals over all its nodes.
     private long Share(string what, long all, int parts)
     {
         if (all > 0 && all % parts != 0 && all != 1)
         {
-            _objections.Add($"its {all} {what} cannot be shared by {parts}; ask for a multiple");
+            _objections.Add($"its {all} {what} cannot be divided by {parts}; request a multiple");
         }
 
         return all == 0 ? 0 : Math.Max(1, all / parts);

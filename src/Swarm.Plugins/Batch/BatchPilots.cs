@@ -3,8 +3,7 @@ using Swarm.Model;
 namespace Swarm.Plugins.Batch;
 
 /// <summary>
-/// The jobs of a batch system in which an agent runs further ones. They share its queue with all other jobs: one
-/// question tells of both.
+/// Submits and lists pilot jobs. They share the <see cref="BatchQueue"/> with all other jobs, so one poll covers both.
 /// </summary>
 internal sealed class BatchPilots(IBatchSystem system, BatchQueue queue)
 {
@@ -23,7 +22,7 @@ internal sealed class BatchPilots(IBatchSystem system, BatchQueue queue)
             Needs = new BatchOrder(order.Needs, system).Needs,
         };
         (string? id, string refusal) = await queue.SubmitAsync(
-            job, [], why => onWaiting($"{system.Title} takes no job now: {why}"), _ => false, cancellationToken);
+            job, [], why => onWaiting($"{system.Title} is not accepting jobs: {why}"), _ => false, cancellationToken);
         if (id is null)
         {
             throw new SwarmException(ErrorCode.PluginRefused, $"{system.Title} refuses the job: {refusal}");

@@ -4,12 +4,12 @@ using Swarm.Plugins.Map;
 namespace Swarm.Plugins.Batch;
 
 /// <summary>
-/// Runs programs as jobs of a batch system. A job outlives the agent: its script leaves marks in the attempt's folder,
-/// its name and id are remembered before and after it is submitted.
+/// Runs programs as batch jobs. A job outlives the agent: its script leaves marker files in the attempt's folder, and
+/// its name and id are stored before and after submission.
 /// </summary>
 internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilotHost, IAsyncDisposable
 {
-    /// <summary>How the names of all our jobs begin.</summary>
+    /// <summary>The prefix of all Swarm job names.</summary>
     internal const string NamePrefix = "swarm-";
 
     private const int GeneratedIdLength = 32;
@@ -56,7 +56,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
             return new PluginReport(false, "", [$"{tool} is not on PATH; install {system.Title}'s commands here"]);
         }
 
-        // A controller that is away now may be back when an activity comes; commands that do not work stay so.
+        // An unreachable controller may be back when an activity arrives, but broken commands stay broken.
         ProcessResult version = await Queue.RunAsync(system.VersionCommand, cancellationToken, s_reportLimit);
         string found = version.OutputTail.Split('\n')[0].Trim();
         if (system.OffersCommand is not { } command || version.ExitCode != 0)
@@ -111,7 +111,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         {
             return new PluginOutcome(
                 ErrorCode.CannotStart,
-                "this agent has execution.sandbox: always: leave out flags, and have a plain launcher such as "
+                "this agent has execution.sandbox: always: remove the option flags, and use a plain launcher such as "
                 + "'srun -n 4' without variables");
         }
 
@@ -132,7 +132,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         }
 
         return await FollowAsync(context, script, id, cancellationToken)
-            ?? new PluginOutcome(ErrorCode.JobLost, $"{system.Title} does not know job {id} any more");
+            ?? new PluginOutcome(ErrorCode.JobLost, $"{system.Title} no longer knows job {id}");
     }
 
     /// <inheritdoc/>
@@ -158,8 +158,8 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
             Array.ForEach([.. scripts.Zip(ids)], job => parts.Add(job.First, job.Second));
             PluginOutcome outcome = await parts.WaitAsync();
 
-            // The agent died before all parts were submitted. Those that were have now ended and are in the journal,
-            // so the run that follows a null does only the rest.
+            // The agent crashed before all parts were submitted. The submitted ones have now ended and are in the
+            // journal, so the run that follows a null result only does the rest.
             return unsubmitted > 0 ? null : _earlier!.Close(context, outcome);
         }
         catch (OperationCanceledException) when (!context.TryLeaveRunning())
@@ -175,14 +175,14 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         string[] words = handle.Split(' ');
         if (!await EndAsync(words[0], words[1..]))
         {
-            throw new SwarmException(ErrorCode.JobLost, $"{system.Title} does not say that job '{words[0]}' has ended");
+            throw new SwarmException(ErrorCode.JobLost, $"{system.Title} did not confirm that job '{words[0]}' has ended");
         }
     }
 
     /// <summary>The name of an attempt's jobs.</summary>
     internal static string NameOf(ActivityContext context) => $"{PrefixOf(context.Id)}{context.Attempt}";
 
-    private static InvalidOperationException Lost() => new("the plugin was not told where it is");
+    private static InvalidOperationException Lost() => new("the plugin was used before Begin was called");
 
     private static JobScript ScriptOf(ActivityContext context, int part, string prologue = "") =>
         new(Path.Combine(context.Folder, $"job{part}")) { Prologue = prologue };
@@ -206,7 +206,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         bool isWell = last is { End: ProcessEnd.Exited, ExitCode: 0 };
         string said = BatchQueue.LastLine(last);
         bool isUsable = isWell || last.End == ProcessEnd.TimedOut || system.IsOfTheMoment(last.ErrorTail);
-        return new PluginReport(isUsable, version, isWell ? [] : [$"{system.Title} does not answer: {said}"])
+        return new PluginReport(isUsable, version, isWell ? [] : [$"{system.Title} is not responding: {said}"])
         {
             Offers = offers,
         };
@@ -224,7 +224,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         {
             if (await SubmitPartsAsync(context, order, open, parts, cancellationToken) is { } refusal)
             {
-                // It has failed already: what its other elements did would be of no use.
+                // The attempt has already failed, so its other elements are useless.
                 await EndAsync(context, parts.Jobs);
                 return Refused(refusal);
             }
@@ -240,7 +240,8 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         }
     }
 
-    // Submits the elements in arrays as large as the site accepts. Returns why one is refused for good, or null.
+    // Submits the elements in arrays as large as the site accepts. Returns the reason for a permanent rejection, or
+    // null.
     private async ValueTask<string?> SubmitPartsAsync(
         ActivityContext context, BatchOrder order, int[] open, ArrayParts parts, CancellationToken cancellationToken)
     {
@@ -286,7 +287,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         return null;
     }
 
-    // The name is kept before the job is submitted, the id after: it is found by either if the agent dies in between.
+    // The name is stored before submission and the id after, so the job can be found if the agent crashes in between.
     private async ValueTask<(string? Id, string Refusal)> SubmitAsync(
         ActivityContext context,
         JobScript script,
@@ -301,7 +302,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
             (string? id, string refusal) = await Queue.SubmitAsync(
                 job,
                 earlier,
-                why => TellWaiting(context, $"{system.Title} takes no job now: {why}"),
+                why => TellWaiting(context, $"{system.Title} is not accepting jobs: {why}"),
                 givesWay,
                 cancellationToken);
             if (id is not null)
@@ -327,7 +328,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         }
         catch (Exception full) when (full is SwarmException or IOException)
         {
-            // The job runs, and is found by its name.
+            // The job is running, and can still be found by its name.
         }
     }
 
@@ -341,12 +342,13 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         }
         finally
         {
-            // It was canceled, lost, or waits for ever: whatever there is of it ends, unless a later attempt wants it.
+            // The job was canceled, is lost, or can never start. Cancel what remains, unless a later attempt will
+            // reattach.
             if (end is null ? !context.TryLeaveRunning() : end.Code == ErrorCode.PluginRefused)
             {
                 script.Close();
 
-                // One that is lost may have a twin: it was submitted twice when an answer came late.
+                // A lost job may have a duplicate, submitted when a response came late.
                 if (cancellationToken.IsCancellationRequested
                     ? await Queue.EndAsync([id], s_endLimit) : await EndAsync(NameOf(context), [id]))
                 {
@@ -355,7 +357,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
             }
             else if (end is { IsDone: false })
             {
-                // Nothing is left to be ended before the next attempt.
+                // Nothing remains to cancel before the next attempt.
                 await context.RememberAsync("", CancellationToken.None);
             }
         }
@@ -378,8 +380,8 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
     private static void TellWaiting(ActivityContext context, string line) =>
         context.Progress.Report(new ActivityProgress(line) { IsWaiting = true });
 
-    // An agent that died may have left a job of an earlier attempt here, which it can end no more. Ids of campaigns
-    // that somebody chose may be another swarm's too: those are left alone.
+    // A crashed agent may have left a job of an earlier attempt that it can no longer cancel. A user-chosen campaign id
+    // may also exist in another swarm, so such jobs are left alone.
     private async ValueTask EndEarlierAsync(ActivityContext context, CancellationToken cancellationToken)
     {
         if (context.Attempt == Attempt.First || context.Id.Campaign.Text.Length < GeneratedIdLength)
@@ -388,7 +390,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         }
 
         JobRound round = await Queue.HearAsync(
-            why => TellWaiting(context, $"{system.Title} does not answer: {why}"), cancellationToken);
+            why => TellWaiting(context, $"{system.Title} is not responding: {why}"), cancellationToken);
         IReadOnlyList<string> earlier =
             round.Named(name => name.StartsWith(PrefixOf(context.Id), StringComparison.Ordinal));
         if (earlier.Count > 0)
@@ -397,7 +399,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         }
     }
 
-    // Whether nothing of it is left, as far as the batch system says.
+    // Returns whether the batch system confirms that no job of this name is left.
     private async ValueTask<bool> EndAsync(string name, string[] ids, string[]? spared = null)
     {
         bool isKnown = true;
@@ -408,7 +410,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         }
         catch (OperationCanceledException)
         {
-            // The batch system does not answer. A job that has not begun finds no marks, and ends itself.
+            // The batch system is not responding. A job that has not started will find its markers missing and exit.
             isKnown = false;
         }
 

@@ -3,26 +3,26 @@ using Swarm.Model;
 namespace Swarm.Plugins.Batch;
 
 /// <summary>
-/// The batch system of a site as all attempts share it: a few submissions at a time, one question about all jobs for
-/// everybody who waits, one cancellation for everybody who gives up.
+/// The access to a site's batch system that all attempts share: it limits concurrent submissions, and batches all
+/// status queries and all cancellations into one command each per poll.
 /// </summary>
 /// <remarks>
-/// Whoever waits for the next round keeps it going, so there is no polling without jobs. Only jobs that did not end in
-/// time when they were canceled are canceled again until they have, also when nobody waits.
-/// Rounds follow each other quickly after something changed and slowly when nothing does.
+/// Polling only runs while a caller waits for the next listing. The exception is jobs that did not end in time after a
+/// cancellation, which are canceled again until they end. The poll interval is short after a change and grows while
+/// nothing changes.
 /// </remarks>
 internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncDisposable
 {
     private const int SubmissionsAtOnce = 4;
 
-    // Jobs that have ended count for a moment longer.
+    // Jobs that have ended count against the user's limit for a moment longer, so retry a few times.
     private const int Doubts = 4;
 
     // An empty listing, or one that is cut between two lines, looks valid. So a job that vanishes without an end keeps
     // its last status for this many listings.
     private const int ToleratedAbsences = 2;
     private const string CutListing =
-        "its list of jobs could not be kept whole: free space below fabric.root, or raise execution.maxLogBytes";
+        "its job listing was truncated: free space below fabric.root, or raise execution.maxLogBytes";
 
     private static readonly TimeSpan s_shortest = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(10);
@@ -49,7 +49,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         _ending.Dispose();
     }
 
-    /// <summary>The first of the batch system's programs that is not there; null when all are.</summary>
+    /// <summary>The first of the batch system's commands that is not on PATH; null if all are.</summary>
     internal string? MissingTool()
     {
         string[] folders = site.Environment.GetValueOrDefault("PATH", "").Split(':');
@@ -74,13 +74,15 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
             },
             cancellationToken);
 
-    /// <summary>Submits a job. One that was refused for the moment is submitted again, as long as it takes.</summary>
+    /// <summary>Submits a job, retrying transient rejections indefinitely.</summary>
     /// <param name="job">The job.</param>
-    /// <param name="known">The ids of others that have its name.</param>
-    /// <param name="onRefused">Hears why it has to wait.</param>
-    /// <param name="givesWay">Whether the caller answers this refusal with a smaller job instead of waiting.</param>
-    /// <param name="cancellationToken">Gives up; the job may have been taken all the same.</param>
-    /// <returns>Its id, or why it is refused for good.</returns>
+    /// <param name="known">The ids of other jobs with the same name.</param>
+    /// <param name="onRefused">Receives the reason for each wait.</param>
+    /// <param name="givesWay">
+    /// Whether the caller will handle this rejection by submitting a smaller job instead of waiting.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the call; the job may still have been accepted.</param>
+    /// <returns>The job's id, or the reason for a permanent rejection.</returns>
     internal async ValueTask<(string? Id, string Refusal)> SubmitAsync(
         JobSpec job,
         string[] known,
@@ -94,7 +96,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
             ProcessResult result = await SubmitOnceAsync(job, cancellationToken);
             bool isTaken = result is { End: ProcessEnd.Exited, ExitCode: 0 };
 
-            // Flux may take some elements and fail at others: those count as lost.
+            // Flux may accept some elements and fail on others, which then count as lost.
             if ((isTaken || job.Elements > 0) && system.ReadId(job, result.OutputTail) is { } id)
             {
                 Hurry();
@@ -102,7 +104,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
             }
 
             // Slurm names the limit in the line before the last, and HTCondor may do so further up.
-            string error = isTaken ? "it tells no id of a job" : LastLines(result, 2);
+            string error = isTaken ? "it printed no job id" : LastLines(result, 2);
             string all = $"{result.ErrorTail}\n{result.OutputTail}";
             bool isTransient = result.End == ProcessEnd.TimedOut || system.IsOfTheMoment(all);
 
@@ -117,11 +119,11 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
             JobRound round = await HearAsync(_ => { }, cancellationToken);
             if (round.IdsOf(job.Name).Except(known).FirstOrDefault() is { } taken)
             {
-                // It was taken, and only the answer got lost.
+                // The job was accepted, and only the response was lost.
                 return (taken, "");
             }
 
-            // Who may have no more jobs and has none waits for nothing.
+            // A user who hits the job limit with no jobs queued would wait forever.
             doubts = system.IsForOwnJobs(all) && round.Jobs.Values.All(other => other.IsFinal) ? doubts + 1 : 0;
             if (isUncertain || doubts == Doubts)
             {
@@ -130,7 +132,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         }
     }
 
-    // Those that wait for room let others try, who may have more of it.
+    // The semaphore is held for one try only, so a job that waits for quota does not block others.
     private async ValueTask<ProcessResult> SubmitOnceAsync(JobSpec job, CancellationToken cancellationToken)
     {
         await _submitting.WaitAsync(cancellationToken);
@@ -153,13 +155,13 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         }
     }
 
-    /// <summary>The ids of all jobs of this name, as a round says that begins after now.</summary>
+    /// <summary>The ids of all jobs with this name, according to a fresh listing.</summary>
     internal async ValueTask<IEnumerable<string>> FindAsync(string name, CancellationToken cancellationToken) =>
         (await HearAsync(_ => { }, cancellationToken)).IdsOf(name);
 
-    /// <summary>The first round that begins after now and has an answer.</summary>
-    /// <param name="onSilence">Hears why there is none yet.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Waits for the first successful poll that starts after now.</summary>
+    /// <param name="onSilence">Receives the error of each failed poll.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     internal async ValueTask<JobRound> HearAsync(Action<string> onSilence, CancellationToken cancellationToken)
     {
         while (true)
@@ -174,7 +176,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         }
     }
 
-    /// <summary>The first round that begins after now: what was submitted before is in it.</summary>
+    /// <summary>The first poll that starts after now, which includes everything submitted so far.</summary>
     internal async ValueTask<JobRound> FreshAsync(CancellationToken cancellationToken)
     {
         long now = site.Time.GetTimestamp();
@@ -188,7 +190,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         }
     }
 
-    /// <summary>The next time that the batch system is asked about all jobs.</summary>
+    /// <summary>The result of the next poll.</summary>
     internal Task<JobRound> NextAsync()
     {
         lock (_gate)
@@ -202,8 +204,8 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         }
     }
 
-    /// <summary>Cancels jobs and waits until the batch system says that they have ended, so long.</summary>
-    /// <returns>Whether they have.</returns>
+    /// <summary>Cancels jobs and waits up to the limit for the batch system to confirm that they have ended.</summary>
+    /// <returns>Whether it did.</returns>
     internal async ValueTask<bool> EndAsync(IReadOnlyCollection<string> ids, TimeSpan limit)
     {
         lock (_gate)
@@ -247,7 +249,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         }
     }
 
-    /// <summary>The last line of what a command said about its failure.</summary>
+    /// <summary>The last line of a failed command's output.</summary>
     internal static string LastLine(ProcessResult result) => LastLines(result, 1);
 
     private static string LastLines(ProcessResult result, int count)
@@ -255,11 +257,11 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         string said = string.IsNullOrWhiteSpace(result.ErrorTail) ? result.OutputTail : result.ErrorTail;
         string last = string.Join(" | ", said.Trim().Split('\n', StringSplitOptions.TrimEntries).TakeLast(count));
         return result.End == ProcessEnd.TimedOut
-            ? "it took too long"
+            ? "it timed out"
             : last.Length > 0 ? Printable.Of(last, 300) : $"exit code {result.ExitCode}";
     }
 
-    // Each round cancels the condemned again, and forgets those that have ended.
+    // Each poll repeats the pending cancellations and drops the jobs that have ended.
     private async Task EndLeftAsync()
     {
         await Task.Yield();
@@ -278,7 +280,8 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         await Task.Delay(s_shortest, site.Time, token);
         Interlocked.Exchange(ref _hurry, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
 
-        // Who is condemned later may have been submitted later, too: that the listing lacks it says nothing.
+        // Snapshot first: a job canceled later may also have been submitted later, so its absence from this listing
+        // would prove nothing.
         string[] condemned = Condemned();
         JobRound round;
         try
@@ -287,7 +290,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // The agent's own disk or its descriptors; what became of the jobs nobody knows.
+            // A local disk or descriptor problem; the jobs' states are unknown.
             round = new JobRound(site.Time.GetTimestamp(), Printable.Of(failure.Message, 300), _last.Jobs);
         }
 
@@ -295,7 +298,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         return round;
     }
 
-    // Cancels who is to be canceled, then asks about all.
+    // Sends the pending cancellations, then lists all jobs.
     private async ValueTask<JobRound> ListAsync(string[] condemned, CancellationToken token)
     {
         if (condemned.Length > 0)
@@ -303,14 +306,14 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
             await RunAsync(system.CancelCommand(condemned, _last.Jobs.Values), token);
         }
 
-        // A listing of thousands is longer than what is kept in memory of a program's output.
+        // A listing of thousands of jobs exceeds the in-memory tail of a program's output.
         string path = Path.Combine(site.Folder, $"{system.Name}.jobs");
         File.Delete(path);
         long askedAt = site.Time.GetTimestamp();
         ProcessResult result = await RunAsync(system.ListCommand, token, outputPath: path);
         if (result.IsOutputCut)
         {
-            // Jobs that are missing from it may run all the same.
+            // Jobs missing from a truncated listing may still be running.
             return new JobRound(askedAt, CutListing, _last.Jobs);
         }
 
@@ -319,7 +322,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         if (jobs is null)
         {
             bool isUnreadable = result is { End: ProcessEnd.Exited, ExitCode: 0 };
-            string why = isUnreadable ? "its list of jobs is cut off or unreadable: " : "";
+            string why = isUnreadable ? "its job listing is truncated or unreadable: " : "";
             return new JobRound(askedAt, why + LastLine(result), _last.Jobs);
         }
 

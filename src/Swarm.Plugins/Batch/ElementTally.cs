@@ -4,12 +4,11 @@ using Swarm.Plugins.Map;
 namespace Swarm.Plugins.Batch;
 
 /// <summary>
-/// Counts how the elements of an array ended, notes those that need not run again, and sums all up as the end of their
-/// activity.
+/// Counts the outcomes of an array's elements, journals the successes, and combines them into the activity's outcome.
 /// </summary>
-/// <param name="journal">What earlier attempts have done, and gets what this one does.</param>
+/// <param name="journal">The elements finished by this and earlier attempts.</param>
 /// <param name="open">How many elements this attempt runs.</param>
-/// <param name="progress">Is told of each end.</param>
+/// <param name="progress">Receives an update for each finished element.</param>
 internal sealed class ElementTally(ElementJournal journal, int open, IProgress<ActivityProgress> progress)
 {
     private const int MaxShown = 3;
@@ -18,7 +17,7 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
     private ProgramUsage _usage = ProgramUsage.None;
     private int _ended = journal.Count - open;
 
-    /// <summary>Takes the end of an element.</summary>
+    /// <summary>Records an element's outcome.</summary>
     internal void Add(int element, PluginOutcome outcome)
     {
         _ended++;
@@ -45,11 +44,13 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
         }
         catch (IOException)
         {
-            // The disk is full: another attempt would run it again. The others run, and are waited for.
+            // The disk is full, so a later attempt would rerun this element. Keep waiting for the others.
         }
     }
 
-    /// <summary>How all of them ended. What the site did wrong is told only if nothing else went wrong.</summary>
+    /// <summary>
+    /// The combined outcome. An infrastructure error is reported only if no element failed for another reason.
+    /// </summary>
     internal PluginOutcome Sum()
     {
         if (_failed.Count == 0)

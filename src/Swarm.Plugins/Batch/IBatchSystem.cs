@@ -1,18 +1,18 @@
 namespace Swarm.Plugins.Batch;
 
 /// <summary>
-/// How one batch system is spoken to: command lines out, texts in. Pure, so that each is proven on the texts its tools
-/// really print.
+/// The adapter for one batch system: it builds command lines and parses their output. It is pure, so each adapter can
+/// be tested on real tool output.
 /// </summary>
 internal interface IBatchSystem
 {
-    /// <summary>Its name, which is the plugin's.</summary>
+    /// <summary>The plugin's name.</summary>
     string Name { get; }
 
-    /// <summary>What it is called by people.</summary>
+    /// <summary>The display name.</summary>
     string Title { get; }
 
-    /// <summary>The programs that must be there; the first one tells its version.</summary>
+    /// <summary>The required commands; the first one reports the version.</summary>
     IReadOnlyList<string> Tools { get; }
 
     /// <summary>The command that prints the version.</summary>
@@ -21,10 +21,10 @@ internal interface IBatchSystem
     /// <summary>The command that prints what the site offers; null when there is none.</summary>
     IReadOnlyList<string>? OffersCommand { get; }
 
-    /// <summary>What a shell expands to an element's place in its array, from 0.</summary>
+    /// <summary>The shell expression for an element's 0-based index in its array.</summary>
     string ElementPlace { get; }
 
-    /// <summary>How many elements an array has at most. One that the site refuses as too large is split.</summary>
+    /// <summary>The maximum array size. An array that the site rejects as too large is split.</summary>
     int MaxElements => 1000;
 
     /// <summary>The limit on arrays that a refusal names.</summary>
@@ -33,37 +33,35 @@ internal interface IBatchSystem
     /// <summary>Shell lines for the job's script, before the activity's variables are set.</summary>
     string Prologue(JobNeeds needs, IReadOnlyList<string> launcher) => "";
 
-    /// <summary>What a job asks for that this system has no word for, one sentence each.</summary>
+    /// <summary>One sentence for each requested feature that this system does not support.</summary>
     IReadOnlyList<string> WhyNot(JobNeeds needs);
 
-    /// <summary>The same for what it cannot do as an array, of which so many elements run at once (0: any).</summary>
+    /// <summary>The same for an array with the given concurrency limit (0 for none).</summary>
     IReadOnlyList<string> WhyNoArray(JobNeeds needs, int atOnce) => [];
 
     /// <summary>The command that submits a job.</summary>
     IReadOnlyList<string> SubmitCommand(JobSpec job);
 
-    /// <summary>The id of a job, by what submitting it printed; null when there is none.</summary>
+    /// <summary>Parses the job id from the submit command's output; null if there is none.</summary>
     string? ReadId(JobSpec job, string output);
 
-    /// <summary>Whether a refusal is of the moment: the controller is away, or the queue is full for now.</summary>
+    /// <summary>Whether an error is transient: the controller is unreachable, or the queue is full.</summary>
     bool IsOfTheMoment(string error);
 
     /// <summary>
-    /// Whether it is refused for the jobs that this user has already: once there are none, it never is taken.
+    /// Whether the rejection is due to the user's job limit. If the user has no jobs, it is permanent.
     /// </summary>
     bool IsForOwnJobs(string error) => false;
 
-    /// <summary>
-    /// The one command that tells of all jobs of the agent's user, also of those that ended a short while ago.
-    /// </summary>
+    /// <summary>The command that lists all jobs of the agent's user, including recently finished ones.</summary>
     IReadOnlyList<string> ListCommand { get; }
 
-    /// <summary>What the listing says; null when the command failed, or its output is cut off or unreadable.</summary>
+    /// <summary>Parses a listing; null if the command failed, or its output is truncated or unreadable.</summary>
     IReadOnlyList<JobStatus>? ReadList(int exitCode, string output, string error);
 
-    /// <summary>The command that cancels jobs. It minds neither ended nor unknown ones.</summary>
+    /// <summary>The command that cancels jobs. It tolerates finished and unknown ones.</summary>
     /// <param name="ids">The jobs, and whole arrays.</param>
-    /// <param name="listed">What the last listing said.</param>
+    /// <param name="listed">The last listing.</param>
     IReadOnlyList<string> CancelCommand(IReadOnlyList<string> ids, IEnumerable<JobStatus> listed);
 
     /// <summary>What the site offers, one line each, from what <see cref="OffersCommand"/> printed.</summary>

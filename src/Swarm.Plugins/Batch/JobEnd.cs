@@ -3,18 +3,17 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Batch;
 
-/// <summary>How a program ended by itself, as the script of its job noted it.</summary>
-/// <param name="Code">Its exit code, as shells have it.</param>
-/// <param name="Usage">What it used, with all that it waited for; 0 for what could not be measured there.</param>
+/// <summary>A program's exit status, as recorded by its job script.</summary>
+/// <param name="Code">The exit code, in the shell's convention.</param>
+/// <param name="Usage">
+/// The resource usage, including waited-for children; 0 for values that could not be measured.
+/// </param>
 internal sealed record JobEnd(int Code, ProgramUsage Usage)
 {
     private const long KibiBytes = 1024;
     private const double MicrosOfSecond = 1_000_000;
 
-    /// <summary>
-    /// Reads the note: what the shell and the system say of what was used, a line each, and at last the exit code. Null
-    /// for one that is not written to its end.
-    /// </summary>
+    /// <summary>Parses the exit file: lines of resource usage, then the exit code. Null if it is incomplete.</summary>
     internal static JobEnd? Read(string note)
     {
         string[] lines = note.Split('\n');
@@ -24,7 +23,7 @@ internal sealed record JobEnd(int Code, ProgramUsage Usage)
             return null;
         }
 
-        // The shell tells its own times first, then those of its programs.
+        // The shell prints its own times first, then those of its children.
         string times = lines.LastOrDefault(line => line.Contains('m') && line.EndsWith('s')) ?? "";
         return new JobEnd(code, new ProgramUsage(
             (long)(times.Split(' ').Sum(SecondsIn) * MicrosOfSecond),
@@ -37,7 +36,7 @@ internal sealed record JobEnd(int Code, ProgramUsage Usage)
         lines.FirstOrDefault(line => line.StartsWith(name, StringComparison.Ordinal)) is { } line
         && long.TryParse(line.AsSpan(name.Length), CultureInfo.InvariantCulture, out long number) ? number : 0;
 
-    // 1m2.345s; some shells write the comma of the user's language.
+    // Parses 1m2.345s; some shells use the locale's decimal comma.
     private static double SecondsIn(string time) =>
         time.TrimEnd('s').Replace(',', '.').Split('m') is [{ } minutes, { } seconds]
         && int.TryParse(minutes, NumberStyles.None, CultureInfo.InvariantCulture, out int whole)

@@ -1,14 +1,14 @@
 namespace Swarm.Plugins.Batch;
 
-/// <summary>What the batch system said of all jobs at once, or why it said nothing.</summary>
-/// <param name="AskedAt">When it was asked.</param>
-/// <param name="Silence">Why there is no answer; null when there is one.</param>
+/// <summary>The result of one poll of the batch system.</summary>
+/// <param name="AskedAt">When the poll started.</param>
+/// <param name="Silence">Why the poll failed; null if it succeeded.</param>
 /// <param name="Jobs">The jobs by id and element.</param>
 internal sealed record JobRound(
     long AskedAt, string? Silence, IReadOnlyDictionary<(string Id, int? Element), JobStatus> Jobs)
 {
-    /// <summary>Nobody was asked yet.</summary>
-    internal static JobRound None { get; } = new(0, "not asked", new Dictionary<(string, int?), JobStatus>());
+    /// <summary>The state before the first poll.</summary>
+    internal static JobRound None { get; } = new(0, "not polled yet", new Dictionary<(string, int?), JobStatus>());
 
     /// <summary>The ids of all jobs of this name.</summary>
     internal IEnumerable<string> IdsOf(string name) =>

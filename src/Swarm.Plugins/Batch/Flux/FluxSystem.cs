@@ -4,10 +4,10 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Batch.Flux;
 
-/// <summary>Flux, as its manual pages and source describe it; tested against a stand-in only.</summary>
+/// <summary>Flux, as its manual pages and source describe it; tested only against a fake.</summary>
 /// <remarks>
-/// Flux has no arrays, but submits many copies of a job at once. They are called <c>NAME+PART[PLACE]</c>, and
-/// <c>NAME+PART</c> is the id of them all.
+/// Flux has no arrays, but can submit many copies of a job at once. They are named <c>NAME+PART[PLACE]</c>, and
+/// <c>NAME+PART</c> serves as the id of the whole set.
 /// </remarks>
 internal sealed partial class FluxSystem : IBatchSystem
 {
@@ -38,9 +38,9 @@ internal sealed partial class FluxSystem : IBatchSystem
     /// <inheritdoc/>
     public IReadOnlyList<string> WhyNoArray(JobNeeds needs, int atOnce) =>
     [
-        .. atOnce > 0 ? ["Flux runs as many elements as it has room for; leave out at-once"] : Array.Empty<string>(),
+        .. atOnce > 0 ? ["Flux cannot limit concurrent elements; remove the option at-once"] : Array.Empty<string>(),
         .. needs.Nodes * needs.TasksPerNode > 1
-            ? ["with Flux an element is one task on one machine; make an activity for each"] : Array.Empty<string>(),
+            ? ["with Flux an element is one task on one machine; use one activity per element"] : Array.Empty<string>(),
     ];
 
     /// <inheritdoc/>

@@ -27,7 +27,7 @@ internal sealed partial class HTCondorSystem : IBatchSystem
     /// <inheritdoc/>
     public IReadOnlyList<string> VersionCommand { get; } = ["condor_version"];
 
-    /// <summary>Lists no offers, but shows whether the schedd answers.</summary>
+    /// <summary>Lists no offers, but shows whether the schedd responds.</summary>
     public IReadOnlyList<string>? OffersCommand { get; } = ["condor_q", "-totals"];
 
     /// <inheritdoc/>
@@ -67,7 +67,7 @@ internal sealed partial class HTCondorSystem : IBatchSystem
 
     /// <inheritdoc/>
     public IReadOnlyList<string> WhyNoArray(JobNeeds needs, int atOnce) =>
-        atOnce > 0 ? ["HTCondor runs as many elements as it has room for; leave out at-once, or use licenses"] : [];
+        atOnce > 0 ? ["HTCondor cannot limit concurrent elements; remove the option at-once, or use licenses"] : [];
 
     /// <inheritdoc/>
     public IReadOnlyList<string> SubmitCommand(JobSpec job)

@@ -68,7 +68,7 @@ internal static class JobAds
             Idle or Held => Waiting(job, ad, status) is var waiting && waiting.IsFinal
                 ? waiting with { NeedsCancel = true } : waiting,
 
-            // The fault that stopped a job says more than its removal afterwards.
+            // The fault that stopped a job is more informative than its later removal.
             Removed => Number(ad, "LastJobStatus") is (Idle or Held) and { } last
                 && Waiting(job, ad, last) is { IsFinal: true } stopped
                 ? stopped : job with { State = JobState.Canceled, Code = ErrorCode.Canceled },
