@@ -3,28 +3,29 @@ using System.Text.RegularExpressions;
 
 namespace Swarm.Agent.Broker;
 
-/// <summary>How to reach the broker, and what its acknowledgements are worth.</summary>
+/// <summary>The broker's connection settings and durability.</summary>
 /// <param name="Url">
-/// Its address, as <c>tls://host:port</c>, or <c>nats://host:port</c> where others run it so. There may be a password
-/// in it.
+/// <c>tls://host:port</c>, or <c>nats://host:port</c> for an external broker without TLS. May contain a password.
 /// </param>
-/// <param name="Token">What opens it, or null where it asks for nothing but a certificate.</param>
-/// <param name="Durability">What is known about its acknowledgements.</param>
+/// <param name="Token">The authentication token, or null if a certificate suffices.</param>
+/// <param name="Durability">Whether acknowledged writes survive a power cut.</param>
 internal sealed partial record BrokerAccess(string Url, string? Token, BrokerDurability Durability)
 {
-    /// <summary>Its address for people, without a password.</summary>
+    /// <summary>The address without credentials, for display.</summary>
     internal string Address => AddressOf(Url);
 
-    /// <summary>The agent that runs it; null where others do.</summary>
+    /// <summary>The agent that hosts the broker; null for an external broker.</summary>
     internal AgentId? Host { get; init; }
 
-    /// <summary>Shows our certificate and looks at the broker's, at each attempt to connect.</summary>
+    /// <summary>Configures the client certificate and server validation on each connection attempt.</summary>
     internal Func<SslClientAuthenticationOptions, ValueTask>? Secure { get; init; }
 
-    /// <summary>The folder of its store where this agent runs it, so that the disk can be watched; else null.</summary>
+    /// <summary>
+    /// The store directory if this agent hosts the broker, for monitoring free space; otherwise null.
+    /// </summary>
     internal string? StoreFolder { get; init; }
 
-    /// <summary>What people may read of addresses in which there may be a password.</summary>
+    /// <summary>Strips credentials from a list of addresses.</summary>
     internal static string AddressOf(string url) => Secrets().Replace(url, "$1");
 
     /// <summary>The address and the durability; never a secret.</summary>

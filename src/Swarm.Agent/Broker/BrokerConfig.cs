@@ -2,24 +2,24 @@ using System.Globalization;
 
 namespace Swarm.Agent.Broker;
 
-/// <summary>What the child broker is told.</summary>
-/// <param name="Door">How it is reached, and by whom.</param>
+/// <summary>The configuration of the embedded broker.</summary>
+/// <param name="Door">Its address and accounts.</param>
 /// <param name="Port">Its port.</param>
-/// <param name="SyncAlways">Whether it is told to sync every write; only servers from 2.10 on understand that.</param>
-/// <param name="MaxStoreBytes">The most it may keep, or null for its own choice.</param>
-/// <param name="Users">Who may use it.</param>
+/// <param name="SyncAlways">Whether to sync every write; requires nats-server 2.10 or later.</param>
+/// <param name="MaxStoreBytes">The storage limit, or null for the server's default.</param>
+/// <param name="Users">The authorized users.</param>
 internal sealed record BrokerConfig(
     BrokerDoor Door, int Port, bool SyncAlways, long? MaxStoreBytes, IReadOnlyList<BrokerUser> Users)
 {
-    /// <summary>The largest message; an entry with the runs of a busy moment fits.</summary>
+    /// <summary>The maximum message size, large enough for a log entry written at peak load.</summary>
     internal const int MaxPayloadBytes = 8 * 1024 * 1024;
 
     private const int MaxMemoryBytes = 256 * 1024 * 1024;
 
-    /// <summary>The configuration in the server's own language.</summary>
+    /// <summary>Renders the nats-server configuration file.</summary>
     internal string Render(BrokerFiles files) =>
         string.Create(CultureInfo.InvariantCulture, $$"""
-        # Written by swarm whenever somebody is let in or left out. Certificates are users: each may write under its own
+        # Written by swarm whenever a user is added or removed. Each certificate is a user and may publish under its own
         # name only.
         server_name: {{Quote(Door.Owner.Text)}}
         listen: {{Quote(new System.Net.IPEndPoint(Door.Listen, Port).ToString())}}

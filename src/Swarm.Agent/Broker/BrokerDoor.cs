@@ -4,27 +4,28 @@ using Swarm.Agent.Pool;
 
 namespace Swarm.Agent.Broker;
 
-/// <summary>How the child broker is reached, and by whom.</summary>
-/// <param name="Identity">Whose broker it is; it shows that agent's certificate.</param>
-/// <param name="Listen">The address it listens on.</param>
-/// <param name="Host">The host by which others reach it; an IPv6 address in brackets.</param>
+/// <summary>The embedded broker's address and account configuration.</summary>
+/// <param name="Identity">The hosting agent, whose certificate the broker presents.</param>
+/// <param name="Listen">The listen address.</param>
+/// <param name="Host">The advertised host; an IPv6 address is in brackets.</param>
 /// <param name="Log">The log's short name in subjects.</param>
 internal sealed record BrokerDoor(AgentIdentity Identity, IPAddress Listen, string Host, string Log)
 {
-    /// <summary>The account that keeps the log; the agent that runs the broker is in it.</summary>
+    /// <summary>The account that owns the log. The hosting agent belongs to it.</summary>
     internal const string LogAccount = "LOG";
 
-    /// <summary>Whose broker it is.</summary>
+    /// <summary>The hosting agent.</summary>
     internal AgentId Owner => Identity.Agent;
 
-    /// <summary>Where it is.</summary>
     internal string UrlOf(int port) => $"tls://{Host}:{port}";
 
-    /// <summary>The accounts in the server's own language: a key may say and hear what its agent may.</summary>
+    /// <summary>
+    /// Renders the accounts block, which gives each key its agent's publish and subscribe permissions.
+    /// </summary>
     /// <remarks>
-    /// The server answers with its own rights wherever a question asks it to, and an empty answer to a subject of its
-    /// API is an order. So agents have an account of their own, where nobody takes orders: answers stay in the account
-    /// of who asked.
+    /// The server publishes replies with its own rights to any reply subject that a request names, and an empty reply
+    /// to an API subject acts as a command. Agents therefore get a separate account without the JetStream API, and
+    /// replies stay in the requester's account.
     /// </remarks>
     internal string Render(IReadOnlyList<BrokerUser> users)
     {

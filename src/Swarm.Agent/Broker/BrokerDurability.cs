@@ -1,36 +1,36 @@
 namespace Swarm.Agent.Broker;
 
-/// <summary>Whether what the broker acknowledges survives a power cut, and how we know.</summary>
-/// <param name="Kind">How we know.</param>
-/// <param name="Text">The same for people, in a few words.</param>
+/// <summary>Whether writes that the broker acknowledges survive a power cut.</summary>
+/// <param name="Kind">How this is known.</param>
+/// <param name="Text">A short description for display.</param>
 internal sealed record BrokerDurability(BrokerDurabilityKind Kind, string Text)
 {
     /// <summary>Proven by the synchronous attribute of the store.</summary>
     internal static BrokerDurability SynchronousStore(string folder) =>
         new(BrokerDurabilityKind.Proven, $"durable (synchronous attribute on {folder})");
 
-    /// <summary>Proven by the running server's own word that it syncs every write.</summary>
+    /// <summary>Proven: the running server reports that it syncs every write.</summary>
     internal static BrokerDurability SyncAlways(Version version) =>
         new(BrokerDurabilityKind.Proven, $"durable (nats-server {version} with sync_interval: always)");
 
-    /// <summary>Answered for by those who were in the swarm before.</summary>
+    /// <summary>Taken on trust from the existing member that supplied the broker's address.</summary>
     internal static BrokerDurability ReportedBy(AgentId host) =>
-        new(BrokerDurabilityKind.Reported, $"as durable as it was made (agent {host} told where it is)");
+        new(BrokerDurabilityKind.Reported, $"as durable as its host configured it (address supplied by agent {host})");
 
-    /// <summary>Not proven, and the operator said that this is fine.</summary>
+    /// <summary>Not proven; the operator accepts data loss.</summary>
     internal static BrokerDurability LossAccepted(string reason) =>
         new(BrokerDurabilityKind.LossAccepted, $"not durable ({reason}; data loss accepted)");
 
-    /// <summary>What is known of a broker that others run.</summary>
-    /// <exception cref="SwarmException">The operator says neither that it is durable nor that loss is fine.</exception>
+    /// <summary>The durability of an external broker.</summary>
+    /// <exception cref="SwarmException">The operator neither asserts durability nor accepts data loss.</exception>
     internal static BrokerDurability OfGiven(string url, bool asserted, bool acceptDataLoss) =>
         (asserted, acceptDataLoss) switch
         {
             (true, _) => new(BrokerDurabilityKind.Asserted, "durable (asserted by the operator)"),
-            (_, true) => LossAccepted("nobody asserts it"),
+            (_, true) => LossAccepted("pool.durable is not set"),
             _ => throw new SwarmException(
                 ErrorCode.NotDurable,
-                $"nobody says whether what the broker {BrokerAccess.AddressOf(url)} acknowledges survives a power "
+                $"it is unknown whether writes to the broker {BrokerAccess.AddressOf(url)} survive a power "
                 + "cut: set pool.durable to true if it syncs every write (sync_interval: always), or pass "
                 + "--accept-data-loss"),
         };

@@ -1,17 +1,17 @@
 namespace Swarm.Agent.Broker;
 
-/// <summary>How it is known whether what the broker acknowledges survives a power cut.</summary>
+/// <summary>How the broker's durability is known.</summary>
 internal enum BrokerDurabilityKind
 {
     /// <summary>This agent proved it when the broker started.</summary>
     Proven,
 
-    /// <summary>The operator of a given broker asserts it.</summary>
+    /// <summary>The operator of an external broker asserts it.</summary>
     Asserted,
 
-    /// <summary>Those who were in the swarm before answer for it.</summary>
+    /// <summary>Taken on trust from an existing member.</summary>
     Reported,
 
-    /// <summary>It does not, or nobody knows, and the operator said that this is fine.</summary>
+    /// <summary>Not durable or unknown; the operator accepts data loss.</summary>
     LossAccepted,
 }

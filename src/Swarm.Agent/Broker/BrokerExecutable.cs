@@ -3,23 +3,20 @@ using System.Diagnostics;
 
 namespace Swarm.Agent.Broker;
 
-/// <summary>The nats-server that is installed here.</summary>
-/// <param name="Path">Where it is.</param>
-/// <param name="Version">Which one it is.</param>
+/// <summary>The installed nats-server executable.</summary>
 internal sealed record BrokerExecutable(string Path, Version Version)
 {
     private const string Name = "nats-server";
     private static readonly Version Floor = new(2, 9, 0);
     private static readonly Version FirstToSyncAlways = new(2, 10, 0);
 
-    /// <summary>Whether it can be told to sync every write.</summary>
+    /// <summary>Whether this version supports <c>sync_interval: always</c>.</summary>
     internal bool KnowsSyncAlways => Version >= FirstToSyncAlways;
 
-    /// <summary>Finds it and asks for its version.</summary>
-    /// <param name="configured">Where it is; null to search for it.</param>
-    /// <param name="limit">How long it may take to say its version.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="SwarmException">There is none, it is too old, or it says nothing.</exception>
+    /// <summary>
+    /// Locates the executable, searching for it if <paramref name="configured"/> is null, and queries its version.
+    /// </summary>
+    /// <exception cref="SwarmException">It is missing or too old, or the query times out.</exception>
     internal static async Task<BrokerExecutable> FindAsync(
         string? configured, TimeSpan limit, CancellationToken cancellationToken)
     {
@@ -27,7 +24,7 @@ internal sealed record BrokerExecutable(string Path, Version Version)
         Version? version = ReadVersion(await AskAsync(path, limit, cancellationToken));
         return version >= Floor
             ? new BrokerExecutable(path, version)
-            : throw Missing($"'{path}' is no nats-server of version {Floor.ToString(2)} or later");
+            : throw Missing($"'{path}' is not nats-server {Floor.ToString(2)} or later");
     }
 
     /// <summary>Reads what <c>nats-server --version</c> prints, such as <c>nats-server: v2.9.10</c>.</summary>
@@ -64,7 +61,7 @@ internal sealed record BrokerExecutable(string Path, Version Version)
         catch (TimeoutException)
         {
             process.Kill();
-            throw Missing($"'{path} --version' says nothing for {limit.TotalSeconds} s");
+            throw Missing($"'{path} --version' timed out after {limit.TotalSeconds} s");
         }
     }
 

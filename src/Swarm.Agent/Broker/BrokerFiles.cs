@@ -1,8 +1,8 @@
 namespace Swarm.Agent.Broker;
 
 /// <summary>
-/// The child broker's files, in a folder that only its owner may enter: port, users, configuration, log and store. The
-/// port is chosen once, so that those who joined find it again after a restart.
+/// The embedded broker's port, user, configuration, log and store files, in an owner-only directory. The port is chosen
+/// once so that members can reconnect after a restart.
 /// </summary>
 internal sealed class BrokerFiles
 {
@@ -19,38 +19,34 @@ internal sealed class BrokerFiles
         }
     }
 
-    /// <summary>Where they all are.</summary>
     internal string Folder { get; }
 
     /// <summary>The JetStream store.</summary>
     internal string Store => Path.Combine(Folder, "js");
 
-    /// <summary>The configuration.</summary>
     internal string Config => Path.Combine(Folder, "nats.conf");
 
-    /// <summary>Who may use it.</summary>
+    /// <summary>The list of authorized users.</summary>
     internal string Users => Path.Combine(Folder, "users.jsonl");
 
-    /// <summary>What the server says.</summary>
+    /// <summary>The server's output.</summary>
     internal string LogFile => Path.Combine(Folder, "broker.log");
 
     /// <summary>Where the server writes its process id.</summary>
     internal string PidFile => Path.Combine(Folder, "nats.pid");
 
-    /// <summary>Where the server writes which ports it got.</summary>
+    /// <summary>The directory where the server records its listening ports.</summary>
     internal string Ports => Path.Combine(Folder, "ports");
 
-    /// <summary>
-    /// Whether the log lies where a server without accounts of its own keeps it, as all brokers once were.
-    /// </summary>
+    /// <summary>Whether the streams are stored in the legacy layout, under the global account.</summary>
     internal bool IsOfOneAccount => Directory.Exists(FormerStreams) && !Directory.Exists(Streams);
 
     private string FormerStreams => Path.Combine(Store, "jetstream", "$G");
 
     private string Streams => Path.Combine(Store, "jetstream", BrokerDoor.LogAccount);
 
-    /// <summary>Makes the folders.</summary>
-    /// <exception cref="SwarmException">They cannot be made or written to.</exception>
+    /// <summary>Creates the directories.</summary>
+    /// <exception cref="SwarmException">They cannot be created or written.</exception>
     internal void Prepare()
     {
         try
@@ -65,8 +61,8 @@ internal sealed class BrokerFiles
         }
     }
 
-    /// <summary>Gives the log to its account, while the server does not run.</summary>
-    /// <exception cref="SwarmException">The folder cannot be written.</exception>
+    /// <summary>Migrates legacy streams to the log account. The server must be stopped.</summary>
+    /// <exception cref="SwarmException">The directory cannot be written.</exception>
     internal void MoveStreams()
     {
         try
@@ -85,33 +81,32 @@ internal sealed class BrokerFiles
     /// <summary>The port, chosen at the first start.</summary>
     internal int Port() => int.Parse(ReadOrChoose("port", () => $"{FreePort.Find()}"));
 
-    /// <summary>Writes the configuration.</summary>
     internal void WriteConfig(string text) => WritePrivately(Config, text);
 
     /// <summary>The process id the server wrote last, or null.</summary>
     internal int? Pid() =>
         File.Exists(PidFile) && int.TryParse(File.ReadAllText(PidFile), out int pid) ? pid : null;
 
-    /// <summary>The last words of the server, for an error message.</summary>
+    /// <summary>The last line of the server's output, for error messages.</summary>
     internal string LastWords()
     {
         if (!File.Exists(LogFile))
         {
-            return "it said nothing";
+            return "no output";
         }
 
         try
         {
             string? line = File.ReadLines(LogFile).LastOrDefault(line => !string.IsNullOrWhiteSpace(line));
-            return line is null ? "it said nothing" : Printable.Of(line, maxLength: 300);
+            return line is null ? "no output" : Printable.Of(line, maxLength: 300);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return $"what it said cannot be read ({e.Message})";
+            return $"its output cannot be read ({e.Message})";
         }
     }
 
-    /// <summary>Empties the log once it has grown large, and forgets the ports of servers that ended.</summary>
+    /// <summary>Rotates an oversized log file and deletes stale port and PID files.</summary>
     internal void Tidy(long maxLogBytes)
     {
         if (File.Exists(LogFile) && new FileInfo(LogFile).Length > maxLogBytes)
@@ -145,7 +140,7 @@ internal sealed class BrokerFiles
         }
     }
 
-    // Never half written: the draft gets its content and its mode before it gets the name.
+    // Atomic write: the temporary file gets its content and mode before the rename.
     private void WritePrivately(string path, string text)
     {
         string draft = path + ".draft";
@@ -176,6 +171,6 @@ internal sealed class BrokerFiles
     private SwarmException Unwritable(Exception e) => new(
         ErrorCode.BrokerUnavailable,
         $"the broker's folder '{Folder}' cannot be written ({e.Message}): "
-        + "give it to this user, free some space, or name another state folder",
+        + "make it writable for this user, free some space, or choose another state folder",
         e);
 }

@@ -4,8 +4,8 @@ using Swarm.Agent.Identity;
 namespace Swarm.Agent.Broker;
 
 /// <summary>
-/// Brings the child broker up: finds the program, proves that its acknowledgements are durable, takes over the server
-/// that runs or starts a new one on the port that is kept for it.
+/// Launches the embedded broker: locates the executable, verifies durability, then adopts a running server or starts
+/// one on the saved port.
 /// </summary>
 internal sealed class BrokerLauncher(
     BrokerOptions options, BrokerFiles files, BrokerDoor door, ILogger log, TimeProvider time) : IDisposable
@@ -18,7 +18,7 @@ internal sealed class BrokerLauncher(
     private BrokerExecutable? _executable;
     private BrokerDurability? _planned;
 
-    /// <summary>Asks the running server.</summary>
+    /// <summary>Queries the running server.</summary>
     internal BrokerProbe Probe { get; } = new(files);
 
     private BrokerExecutable Executable => _executable ?? throw new InvalidOperationException("prepare it first");
@@ -27,19 +27,21 @@ internal sealed class BrokerLauncher(
 
     private int Port => options.Port ?? files.Port();
 
-    /// <summary>Makes the folder, finds the program, and chooses how acknowledgements are made durable.</summary>
-    /// <exception cref="SwarmException">One of these cannot be done; the message says which and the remedy.</exception>
+    /// <summary>Creates the directory, locates the executable and chooses a durability mechanism.</summary>
+    /// <exception cref="SwarmException">A step failed; the message names it and the remedy.</exception>
     internal async Task PrepareAsync(CancellationToken cancellationToken)
     {
         files.Prepare();
         _executable = await BrokerExecutable.FindAsync(options.Executable, options.StartLimit, cancellationToken);
 
-        // Before the proof, which waits until all that was written so far is on the disk.
+        // Write the port file before the durability check, which syncs the file system.
         files.Port();
         _planned = Plan();
     }
 
-    /// <summary>Takes over the server that runs with these files, if it is fit; null when there is none.</summary>
+    /// <summary>
+    /// Adopts the server that is running with these files. Returns null if there is none or it had to be stopped.
+    /// </summary>
     internal async Task<ServerProcess?> TryAdoptAsync(CancellationToken cancellationToken)
     {
         if (ServerProcess.TryAdopt(files) is not { } server)
@@ -68,8 +70,8 @@ internal sealed class BrokerLauncher(
         {
             throw new SwarmException(
                 ErrorCode.BrokerUnavailable,
-                $"port {port} of 127.0.0.1, which the broker keeps so that others find it again, is in use by another "
-                + $"process: end that one, or delete '{Path.Combine(files.Folder, "port")}' to choose a new port");
+                $"port {port} of 127.0.0.1, the broker's saved port, is in use by another "
+                + $"process: stop that process, or delete '{Path.Combine(files.Folder, "port")}' to choose a new port");
         }
 
         files.Tidy(MaxLogBytes);
@@ -86,11 +88,11 @@ internal sealed class BrokerLauncher(
         return server;
     }
 
-    /// <summary>How to reach a server that is up, and what its acknowledgements are worth.</summary>
-    /// <exception cref="SwarmException">They are not durable after all, and loss is not accepted.</exception>
+    /// <summary>The connection settings and durability of a running server.</summary>
+    /// <exception cref="SwarmException">The server is not durable and data loss is not accepted.</exception>
     internal async Task<BrokerAccess> AccessAsync(ServerProcess server, CancellationToken cancellationToken)
     {
-        // What the server says of itself counts, not what we wrote into its configuration.
+        // Trust the setting that the server reports, not the one in the configuration file.
         BrokerDurability durability =
             !Executable.KnowsSyncAlways || await Probe.SyncsAlwaysAsync(server.Pid, cancellationToken)
                 ? _planned!
@@ -103,8 +105,8 @@ internal sealed class BrokerLauncher(
         };
     }
 
-    /// <summary>Tells a running server anew who may use it; who may still is not disturbed.</summary>
-    /// <exception cref="SwarmException">It does not take it in time.</exception>
+    /// <summary>Reloads the user list without disconnecting users that remain authorized.</summary>
+    /// <exception cref="SwarmException">The reload timed out.</exception>
     internal async Task ReloadAsync(
         ServerProcess server, IReadOnlyList<BrokerUser> users, CancellationToken cancellationToken)
     {
@@ -114,7 +116,6 @@ internal sealed class BrokerLauncher(
         await ConfiguredAtAsync(server, otherThan: before, cancellationToken);
     }
 
-    /// <summary>Ends a server.</summary>
     internal async Task EndAsync(ServerProcess server, CancellationToken cancellationToken)
     {
         if (!await server.StopAsync(options.StopLimit, time, cancellationToken))
@@ -125,7 +126,6 @@ internal sealed class BrokerLauncher(
         server.Dispose();
     }
 
-    /// <summary>Closes what it asked the server with.</summary>
     public void Dispose() => Probe.Dispose();
 
     private async Task<string> ConfiguredAtAsync(
@@ -144,7 +144,7 @@ internal sealed class BrokerLauncher(
 
         throw new SwarmException(
             ErrorCode.BrokerUnavailable,
-            $"the broker does not take its new users: {files.LastWords()} (all of it is in '{files.LogFile}')");
+            $"the broker did not reload its user list: {files.LastWords()} (full log in '{files.LogFile}')");
     }
 
     private void WriteConfig(IReadOnlyList<BrokerUser> users) =>
@@ -166,7 +166,7 @@ internal sealed class BrokerLauncher(
             ? BrokerDurability.LossAccepted(reason)
             : throw new SwarmException(
                 ErrorCode.NotDurable,
-                $"a power cut could lose what the broker acknowledged ({reason}): keep the state folder on a local "
+                $"a power cut could lose acknowledged broker writes ({reason}): keep the state folder on a local "
                 + "ext4 file system, install nats-server 2.10 or later, or pass --accept-data-loss");
 
     private async Task<string?> WhyNotAdoptAsync(ServerProcess server, CancellationToken cancellationToken)
@@ -178,12 +178,12 @@ internal sealed class BrokerLauncher(
 
         if (files.IsOfOneAccount)
         {
-            return "it keeps the log in the account of the agents";
+            return "it stores the log in the agents' account";
         }
 
         if (!await BrokerProbe.OpensAsync(Url, door.Identity, time, cancellationToken))
         {
-            return "it does not take our certificate";
+            return "it rejects this agent's certificate";
         }
 
         return !Executable.KnowsSyncAlways || await Probe.SyncsAlwaysAsync(server.Pid, cancellationToken)
@@ -211,7 +211,7 @@ internal sealed class BrokerLauncher(
         {
             throw new SwarmException(
                 ErrorCode.BrokerUnavailable,
-                $"nats-server did not start: {files.LastWords()} (all of it is in '{files.LogFile}')");
+                $"nats-server did not start: {files.LastWords()} (full log in '{files.LogFile}')");
         }
     }
 

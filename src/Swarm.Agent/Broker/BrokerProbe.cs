@@ -8,7 +8,7 @@ using Swarm.Agent.Pool.Connection;
 
 namespace Swarm.Agent.Broker;
 
-/// <summary>Asks the child broker's monitoring port, whose address it wrote into its folder.</summary>
+/// <summary>Queries the embedded broker's monitoring port, which it finds in the server's ports file.</summary>
 internal sealed class BrokerProbe(BrokerFiles files) : IDisposable
 {
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(2);
@@ -35,11 +35,11 @@ internal sealed class BrokerProbe(BrokerFiles files) : IDisposable
         }
     }
 
-    /// <summary>Whether the server can still tell what its streams hold; one that waits for itself cannot.</summary>
+    /// <summary>Whether the server still reports JetStream statistics; a deadlocked server does not.</summary>
     internal async Task<bool> IsResponsiveAsync(int pid, CancellationToken cancellationToken) =>
         await AskAsync(pid, "jsz", cancellationToken) is not null;
 
-    /// <summary>Whether the server says that it syncs every write.</summary>
+    /// <summary>Whether the server reports that it syncs every write.</summary>
     internal async Task<bool> SyncsAlwaysAsync(int pid, CancellationToken cancellationToken)
     {
         JsonNode? server = await AskAsync(pid, "varz", cancellationToken);
@@ -47,7 +47,7 @@ internal sealed class BrokerProbe(BrokerFiles files) : IDisposable
     }
 
     /// <summary>
-    /// The names of those who are connected, in order; addresses where they gave no name. Null when it does not answer.
+    /// The sorted names of the connected clients (addresses for unnamed ones); null if the server does not respond.
     /// </summary>
     internal async Task<IReadOnlyList<string>?> ClientsAsync(int pid, CancellationToken cancellationToken)
     {
@@ -60,11 +60,11 @@ internal sealed class BrokerProbe(BrokerFiles files) : IDisposable
         return [.. clients.Select(NameOf).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>When the server read its configuration last, in its own words; null when it does not answer.</summary>
+    /// <summary>The server's <c>config_load_time</c>; null if it does not respond.</summary>
     internal async Task<string?> ConfiguredAtAsync(int pid, CancellationToken cancellationToken) =>
         (await AskAsync(pid, "varz", cancellationToken))?["config_load_time"]?.GetValue<string>();
 
-    /// <summary>Whether an agent's certificate opens the broker.</summary>
+    /// <summary>Whether the broker accepts an agent's certificate.</summary>
     internal static async Task<bool> OpensAsync(
         string url, AgentIdentity identity, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -85,7 +85,6 @@ internal sealed class BrokerProbe(BrokerFiles files) : IDisposable
         }
     }
 
-    /// <summary>Closes its connections.</summary>
     public void Dispose() => _http.Dispose();
 
     private static string NameOf(JsonNode? client) =>
@@ -116,7 +115,7 @@ internal sealed class BrokerProbe(BrokerFiles files) : IDisposable
             : null;
     }
 
-    // A file half written, a port not yet open and an answer that takes too long all mean "not now".
+    // A partly written file, a port that is not open yet and a timeout are all transient.
     private static bool IsSilence(Exception e, CancellationToken cancellationToken) =>
         e is HttpRequestException or JsonException or IOException
         || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested);

@@ -4,9 +4,8 @@ using Swarm.Agent.Identity;
 namespace Swarm.Agent.Broker;
 
 /// <summary>
-/// The broker of a swarm that was given none: a nats-server that is started, watched and ended by this agent, and told
-/// who may use it. It survives its agent's sudden death and is taken over by the restarted one; while the agent lives
-/// it is started again within a second of its own.
+/// Supervises the embedded nats-server and maintains its user list. The server survives an agent crash and is adopted
+/// by the restarted agent; a crashed server is restarted within a second.
 /// </summary>
 internal sealed class BrokerProcess : IAsyncDisposable
 {
@@ -30,7 +29,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
     private (long Trust, Digest Certificate, int Users, long Admitted) _told;
     private long _admitted;
 
-    // Whether the server that runs has taken what it was told last.
+    // Whether the running server has loaded the latest configuration.
     private volatile bool _isTold;
     private long _lastProbe;
     private long _lastCount;
@@ -49,27 +48,24 @@ internal sealed class BrokerProcess : IAsyncDisposable
         _launcher = new BrokerLauncher(options, _files, door, log, time);
     }
 
-    /// <summary>How to reach it, once it has been started; null before.</summary>
+    /// <summary>The connection settings; null until the broker has started.</summary>
     internal BrokerAccess? Access { get; private set; }
 
     /// <summary>The server's process id, or null when none runs.</summary>
     internal int? Pid => _server is { HasEnded: false } server ? server.Pid : null;
 
-    /// <summary>Whether the server knows whom to let in and whom not; else it is told as soon as that is possible.
-    /// </summary>
+    /// <summary>Whether the server has the current user list. If not, it is reloaded as soon as possible.</summary>
     internal bool HasToldAll => _isTold;
 
-    /// <summary>Looks after it until it is stopped; ends before only by a bug of ours.</summary>
+    /// <summary>The supervision loop. It ends before the broker is stopped only because of a bug.</summary>
     internal Task Watching => _watching;
 
-    /// <summary>How often it was started again.</summary>
+    /// <summary>The number of restarts.</summary>
     internal int Restarts { get; private set; }
 
-    /// <summary>Starts the broker, or takes over the one that runs, and looks after it from then on.</summary>
-    /// <returns>How to reach it.</returns>
+    /// <summary>Starts or adopts the broker and begins supervising it.</summary>
     /// <exception cref="SwarmException">
-    /// There is no nats-server, its folder cannot be written, its port is taken, or its acknowledgements cannot be
-    /// made durable.
+    /// nats-server is missing, the directory is not writable, the port is in use, or writes cannot be made durable.
     /// </exception>
     internal async Task<BrokerAccess> StartAsync(CancellationToken cancellationToken)
     {
@@ -94,10 +90,8 @@ internal sealed class BrokerProcess : IAsyncDisposable
         return Access;
     }
 
-    /// <summary>Lets an agent use the broker, and returns when it can.</summary>
-    /// <param name="verdict">The certificate it showed, which was found good.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="SwarmException">There are too many, or the broker is not told in time.</exception>
+    /// <summary>Authorizes an agent whose certificate was validated, and returns when the agent can connect.</summary>
+    /// <exception cref="SwarmException">There are too many users, or the reload timed out.</exception>
     internal async Task AdmitAsync(CertificateVerdict verdict, CancellationToken cancellationToken)
     {
         if (_users.Admit(verdict))
@@ -105,12 +99,12 @@ internal sealed class BrokerProcess : IAsyncDisposable
             Interlocked.Increment(ref _admitted);
         }
 
-        // Whoever gave up waiting and asks again is known already, and the server perhaps not told.
+        // A caller that timed out and retries is already listed, but the server may not have been reloaded.
         long needed = Interlocked.Read(ref _admitted);
         await _telling.WaitAsync(cancellationToken);
         try
         {
-            // A server that takes new users hears nothing else meanwhile: it is told once of all who wait.
+            // A reload stalls the server, so one reload covers all waiting callers.
             if ((needed > _told.Admitted || !_isTold) && _server is { HasEnded: false } server)
             {
                 await TellAsync(server, cancellationToken);
@@ -122,16 +116,18 @@ internal sealed class BrokerProcess : IAsyncDisposable
         }
     }
 
-    /// <summary>Who else uses the broker, by name; somebody, where it runs and does not say who.</summary>
+    /// <summary>
+    /// The names of the other connected clients; a placeholder if the server runs but does not respond.
+    /// </summary>
     internal async Task<IReadOnlyList<string>> OtherUsersAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<string> clients = _server is { HasEnded: false } server
-            ? await _launcher.Probe.ClientsAsync(server.Pid, cancellationToken) ?? ["others, as far as one can tell,"]
+            ? await _launcher.Probe.ClientsAsync(server.Pid, cancellationToken) ?? ["an unknown set of clients"]
             : [];
         return [.. clients.Where(name => name != _door.Owner.Text)];
     }
 
-    /// <summary>The sentence that refuses to end a broker that others use; null when nobody else does.</summary>
+    /// <summary>The reason not to stop the broker while other clients use it; null if there are none.</summary>
     internal async Task<string?> WhyNotStopAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<string> users = await OtherUsersAsync(cancellationToken);
@@ -142,11 +138,9 @@ internal sealed class BrokerProcess : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends the broker. While others use it, it is left running, unless it is to end even so; a restarted agent of
-    /// this name takes it over.
+    /// Stops the broker. If other clients use it and <paramref name="evenIfUsed"/> is false, it is left running for a
+    /// restarted agent of the same name to adopt.
     /// </summary>
-    /// <param name="evenIfUsed">Whether it ends under others' feet.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
     internal async Task StopAsync(bool evenIfUsed, CancellationToken cancellationToken)
     {
         await StopWatchingAsync();
@@ -170,7 +164,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
         _server = null;
     }
 
-    /// <summary>Stops looking after the broker; it runs on.</summary>
+    /// <summary>Stops supervising the broker and leaves it running.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_disposed)
@@ -187,7 +181,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
         _ending.Dispose();
     }
 
-    // Some settings, such as a smaller store, no server takes while it runs.
+    // Some settings, such as a smaller store, cannot be reloaded and need a new server.
     private async Task<ServerProcess?> TryTakeOverAsync(CancellationToken cancellationToken)
     {
         if (await _launcher.TryAdoptAsync(cancellationToken) is not { } server)
@@ -230,7 +224,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
         }
     }
 
-    // A full disk makes nats-server 2.9.10 wait for itself for ever: it lives, but only a new process helps.
+    // A full disk deadlocks nats-server 2.9.10: the process stays alive, but only a restart helps.
     private async Task ProbeAsync(ServerProcess server, CancellationToken cancellationToken)
     {
         if (_time.GetElapsedTime(_lastProbe) < ProbeInterval)
@@ -248,7 +242,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
         }
     }
 
-    // Who is trusted no longer is let go of, and a new certificate of ours is shown.
+    // Reloads the server to drop users that are no longer trusted and to present a renewed certificate.
     private async Task FollowTrustAsync(ServerProcess server, CancellationToken cancellationToken)
     {
         bool isDue = _time.GetElapsedTime(_lastCount) >= CountInterval;
@@ -262,7 +256,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
         await _telling.WaitAsync(cancellationToken);
         try
         {
-            // Whoever let somebody in meanwhile may have told it.
+            // A concurrent admission may have reloaded it already.
             if (!KnowsAll(isDue))
             {
                 await TellAsync(server, cancellationToken);
@@ -274,7 +268,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
         }
         catch (SwarmException)
         {
-            // It was said before, and is tried again at the next look.
+            // Already logged; the next check retries.
         }
         finally
         {
@@ -297,7 +291,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
 
     private IReadOnlyList<BrokerUser> Tell()
     {
-        // By the certificate of now: the one before runs out.
+        // Always register the current certificate, because the previous one will expire.
         _users.Admit(_door.Identity.Verdict);
         long admitted = Interlocked.Read(ref _admitted);
         IReadOnlyList<BrokerUser> users = _users.Good();
@@ -315,7 +309,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
             _server = null;
         }
 
-        // Whoever is let in meanwhile waits, and is told of to the new one.
+        // Concurrent admissions wait for the lock and then reload the new server.
         await _telling.WaitAsync(cancellationToken);
         try
         {

@@ -2,18 +2,16 @@ using Swarm.Agent.Identity;
 
 namespace Swarm.Agent.Broker;
 
-/// <summary>
-/// Somebody who may use the child broker: a key, and the certificates by which it was found to be an agent's.
-/// </summary>
+/// <summary>A user of the embedded broker.</summary>
 /// <param name="Agent">The agent's name.</param>
-/// <param name="Key">The digest of its key, in hexadecimal digits: the broker knows it by that.</param>
-/// <param name="Chain">The certificates it showed last.</param>
+/// <param name="Key">The hexadecimal digest of its key, which identifies it to the broker.</param>
+/// <param name="Chain">The certificate chain that it last presented.</param>
 internal sealed record BrokerUser(string Agent, string Key, IReadOnlyList<CertificateFacts> Chain)
 {
-    /// <summary>The user that an accepted certificate makes.</summary>
+    /// <summary>Creates the user for an accepted certificate.</summary>
     internal static BrokerUser Of(CertificateVerdict verdict) =>
         new(verdict.Who!.Name, verdict.Key.ToString(), verdict.Chain);
 
-    /// <summary>Whether its certificate is good still.</summary>
+    /// <summary>Whether the user's certificate is still valid.</summary>
     internal bool IsGood(TrustStore trust) => trust.WhyNot(new CertificateVerdict(Chain, default, null)) is null;
 }

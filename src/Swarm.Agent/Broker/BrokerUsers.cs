@@ -4,8 +4,8 @@ using Swarm.Agent.Identity;
 namespace Swarm.Agent.Broker;
 
 /// <summary>
-/// Who may use the child broker. It is kept beside the broker, so that those who were let in once find it again after a
-/// restart; who was revoked or has run out is left out.
+/// The embedded broker's users, persisted so that they can reconnect after a restart. Users with revoked or expired
+/// certificates are excluded.
 /// </summary>
 internal sealed class BrokerUsers(string path, TrustStore trust)
 {
@@ -15,7 +15,7 @@ internal sealed class BrokerUsers(string path, TrustStore trust)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, BrokerUser> _users = [];
 
-    /// <summary>Those who may, in order.</summary>
+    /// <summary>The users with valid certificates, sorted.</summary>
     internal IReadOnlyList<BrokerUser> Good()
     {
         lock (_gate)
@@ -29,7 +29,7 @@ internal sealed class BrokerUsers(string path, TrustStore trust)
         }
     }
 
-    /// <summary>Reads who was let in before.</summary>
+    /// <summary>Loads the persisted users.</summary>
     internal void Load()
     {
         try
@@ -43,13 +43,13 @@ internal sealed class BrokerUsers(string path, TrustStore trust)
         catch (Exception e) when (e is JsonException or IOException or UnauthorizedAccessException)
         {
             throw new SwarmException(
-                ErrorCode.BrokerUnavailable, $"'{path}' cannot be read ({e.Message}): remove it, agents ask anew", e);
+                ErrorCode.BrokerUnavailable, $"'{path}' cannot be read ({e.Message}): remove it, and agents will request access again", e);
         }
     }
 
-    /// <summary>Lets somebody in.</summary>
-    /// <returns>Whether the broker has to be told: false when it knows that key already.</returns>
-    /// <exception cref="SwarmException">There are too many.</exception>
+    /// <summary>Adds or updates a user.</summary>
+    /// <returns>Whether the broker needs a reload; false if it already knows the key.</returns>
+    /// <exception cref="SwarmException">There are too many users.</exception>
     internal bool Admit(CertificateVerdict verdict)
     {
         lock (_gate)
@@ -74,7 +74,7 @@ internal sealed class BrokerUsers(string path, TrustStore trust)
         if (_users.Count >= Capacity && !_users.ContainsKey(user.Key))
         {
             throw new SwarmException(
-                ErrorCode.BrokerRefused, $"the broker has {Capacity} users already: use one of your own with pool.url");
+                ErrorCode.BrokerRefused, $"the broker has {Capacity} users already: use an external broker with pool.url");
         }
 
         BrokerUser[] next = [.. _users.Values.Where(one => one.Key != user.Key), user];

@@ -1,13 +1,13 @@
 namespace Swarm.Agent.Broker;
 
 /// <summary>
-/// Makes a folder keep what is written into it across a power cut, and proves it: by the synchronous attribute, which
-/// files and folders made inside inherit.
+/// Makes writes to a directory durable by setting the inherited synchronous attribute (<c>chattr +S</c>), and verifies
+/// it.
 /// </summary>
 /// <remarks>
-/// nats-server before 2.10 acknowledges a message before it is on the disk and has no switch for it. With the
-/// attribute the kernel does not let it go on before the bytes, and the names in folders, are on the disk. Only the
-/// ext family is trusted here: that is where the power-cut test was passed.
+/// nats-server before 2.10 acknowledges a message before it is on disk and has no option to change that. With the
+/// attribute, the kernel blocks until data and directory entries are on disk. Only the ext family is trusted, because
+/// only it has passed the power-cut test.
 /// </remarks>
 internal static class DurableFolder
 {
@@ -34,8 +34,8 @@ internal static class DurableFolder
         [0x2FC12FC1] = "ZFS",
     };
 
-    /// <summary>Sets the attribute on a folder and all it holds, and reads it back.</summary>
-    /// <returns>Null when it is proven, else why not.</returns>
+    /// <summary>Sets the attribute recursively and reads it back.</summary>
+    /// <returns>Null on success, otherwise the reason for the failure.</returns>
     internal static string? Prove(string folder)
     {
         try
@@ -43,14 +43,14 @@ internal static class DurableFolder
             using OpenInode root = new(folder);
             if (WhyNotHere(root.FileSystem()) is { } reason)
             {
-                return $"{folder} lies on {reason}";
+                return $"{folder} is on {reason}";
             }
 
             MakeSynchronous(folder);
             root.SyncFileSystem();
             return root.IsSynchronous && IsInherited(folder)
                 ? null
-                : $"the synchronous attribute does not stay on {folder}";
+                : $"the synchronous attribute does not persist on {folder}";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -65,14 +65,14 @@ internal static class DurableFolder
         return inode.IsSynchronous;
     }
 
-    /// <summary>Why not even a server that syncs every write keeps what it writes here; null where it does.</summary>
+    /// <summary>The reason why even synced writes to this directory are volatile; null if they are not.</summary>
     internal static string? WhyForgotten(string folder)
     {
         try
         {
             using OpenInode root = new(folder);
             long fileSystem = root.FileSystem();
-            return Memory.Contains(fileSystem) ? $"{folder} lies on {Known[fileSystem]}" : null;
+            return Memory.Contains(fileSystem) ? $"{folder} is on {Known[fileSystem]}" : null;
         }
         catch (IOException e)
         {
@@ -80,12 +80,12 @@ internal static class DurableFolder
         }
     }
 
-    /// <summary>Why nothing can be proven on a kind of file system; null where it can.</summary>
+    /// <summary>The reason why durability cannot be proven on a file system type; null if it can.</summary>
     internal static string? WhyNotHere(long fileSystem) =>
         fileSystem == Ext
             ? null
-            : Known.GetValueOrDefault(fileSystem, $"a file system of kind 0x{fileSystem:X}")
-                + ", where the synchronous attribute proves nothing";
+            : Known.GetValueOrDefault(fileSystem, $"a file system of type 0x{fileSystem:X}")
+                + ", where the synchronous attribute does not guarantee durability";
 
     private static void MakeSynchronous(string folder)
     {
@@ -101,7 +101,7 @@ internal static class DurableFolder
         }
     }
 
-    // A running server may remove a file between the listing and the call; what is gone needs no attribute.
+    // A running server may delete a file after it was listed; ignore that.
     private static void Set(string path)
     {
         try

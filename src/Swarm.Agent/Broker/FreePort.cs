@@ -4,8 +4,8 @@ using System.Net.Sockets;
 namespace Swarm.Agent.Broker;
 
 /// <summary>
-/// Finds a loopback port to keep. It lies below the range from which the kernel takes ports for outgoing connections,
-/// so that none of them sits on it while the broker is away.
+/// Finds a loopback port to reuse across restarts. It is below the ephemeral range, so no outgoing connection can take
+/// it while the broker is down.
 /// </summary>
 internal static class FreePort
 {
@@ -30,7 +30,7 @@ internal static class FreePort
             ErrorCode.BrokerUnavailable, $"no free port was found between {First} and {Last} on 127.0.0.1");
     }
 
-    /// <summary>Whether nobody listens on a loopback port.</summary>
+    /// <summary>Whether a loopback port can be bound.</summary>
     internal static bool IsFree(int port)
     {
         using Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swarm.Agent.Broker;
 
-/// <summary>What this folder logs, with event ids from 1200 on.</summary>
+/// <summary>Log messages of the broker supervisor; event ids start at 1200.</summary>
 internal static partial class Log
 {
     [LoggerMessage(1200, LogLevel.Information, "broker started: nats-server {Version}, process {Pid}, {Url}")]
@@ -17,7 +17,7 @@ internal static partial class Log
     [LoggerMessage(1203, LogLevel.Warning, "broker is {Durability}")]
     internal static partial void NotDurable(ILogger log, string durability);
 
-    [LoggerMessage(1204, LogLevel.Warning, "broker process {Pid} ended unasked, it is started again: {LastWords}")]
+    [LoggerMessage(1204, LogLevel.Warning, "broker process {Pid} exited unexpectedly, restarting: {LastWords}")]
     internal static partial void Died(ILogger log, int pid, string lastWords);
 
     [LoggerMessage(1205, LogLevel.Error, "broker does not start: {Reason}")]
@@ -29,21 +29,21 @@ internal static partial class Log
     [LoggerMessage(1207, LogLevel.Warning, "broker did not stop within {LimitSeconds} s and was killed")]
     internal static partial void Killed(ILogger log, double limitSeconds);
 
-    [LoggerMessage(1208, LogLevel.Information, "broker goes on without this agent: {Users} still use it")]
+    [LoggerMessage(1208, LogLevel.Information, "broker keeps running without this agent: {Users} still use it")]
     internal static partial void LeftRunning(ILogger log, string users);
 
     [LoggerMessage(1209, LogLevel.Warning, "broker process {Pid} is replaced: {Reason}")]
     internal static partial void Replaced(ILogger log, int pid, string reason);
 
-    [LoggerMessage(1210, LogLevel.Error, "broker process {Pid} answers nothing any more and is killed")]
+    [LoggerMessage(1210, LogLevel.Error, "broker process {Pid} is unresponsive, killing it")]
     internal static partial void Stuck(ILogger log, int pid);
 
-    [LoggerMessage(1211, LogLevel.Warning, "broker ended while the stream {Stream} was changed: that change is undone")]
+    [LoggerMessage(1211, LogLevel.Warning, "broker exited while stream {Stream} was being updated; the update was rolled back")]
     internal static partial void ChangeUndone(ILogger log, string stream);
 
-    [LoggerMessage(1213, LogLevel.Error, "broker is told later whom to let in and whom not: {Reason}")]
+    [LoggerMessage(1213, LogLevel.Error, "broker user list could not be reloaded, will retry: {Reason}")]
     internal static partial void UsersNotChanged(ILogger log, string reason);
 
-    [LoggerMessage(1212, LogLevel.Information, "broker lets in {Count} agents now")]
+    [LoggerMessage(1212, LogLevel.Information, "broker now authorizes {Count} agents")]
     internal static partial void UsersChanged(ILogger log, int count);
 }

@@ -1,6 +1,8 @@
 namespace Swarm.Agent.Broker;
 
-/// <summary>A file or folder held open, to ask about its disk and to set its attributes (see chattr(1)).</summary>
+/// <summary>
+/// An open file or directory, for querying its file system and setting its attributes (see chattr(1)).
+/// </summary>
 internal sealed class OpenInode : IDisposable
 {
     private const int SynchronousUpdates = 0x8;
@@ -23,17 +25,17 @@ internal sealed class OpenInode : IDisposable
         }
     }
 
-    /// <summary>Whether every write to it, and to what is made in it from now on, waits for the disk.</summary>
+    /// <summary>Whether the synchronous attribute is set. New children inherit it.</summary>
     internal bool IsSynchronous => (Flags() & SynchronousUpdates) != 0;
 
-    /// <summary>The number by which the kernel knows the kind of file system it lies on.</summary>
+    /// <summary>The file system's magic number (see statfs(2)).</summary>
     internal long FileSystem()
     {
         long[] statfs = new long[StatfsLongs];
-        return Libc.FileSystemOf(_descriptor, statfs) == 0 ? statfs[0] : throw Failed("ask the file system of");
+        return Libc.FileSystemOf(_descriptor, statfs) == 0 ? statfs[0] : throw Failed("query the file system of");
     }
 
-    /// <summary>Makes every write to it wait for the disk.</summary>
+    /// <summary>Sets the synchronous attribute.</summary>
     internal void MakeSynchronous()
     {
         long flags = Flags() | SynchronousUpdates;
@@ -43,7 +45,7 @@ internal sealed class OpenInode : IDisposable
         }
     }
 
-    /// <summary>Waits until everything written to its file system so far is on the disk.</summary>
+    /// <summary>Flushes the whole file system to disk.</summary>
     internal void SyncFileSystem()
     {
         if (Libc.SyncFileSystem(_descriptor) != 0)
@@ -52,7 +54,7 @@ internal sealed class OpenInode : IDisposable
         }
     }
 
-    /// <summary>Waits until it is on the disk; of a folder, the names in it.</summary>
+    /// <summary>Flushes the file, or the directory's entries, to disk.</summary>
     internal void Sync()
     {
         if (Libc.Sync(_descriptor) != 0)
@@ -61,7 +63,6 @@ internal sealed class OpenInode : IDisposable
         }
     }
 
-    /// <summary>Closes it.</summary>
     public void Dispose() => _ = Libc.Close(_descriptor);
 
     private long Flags()

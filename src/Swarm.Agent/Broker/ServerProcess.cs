@@ -5,8 +5,8 @@ using Swarm.Agent.Execution;
 namespace Swarm.Agent.Broker;
 
 /// <summary>
-/// A nats-server in a session of its own: neither a terminal's Ctrl-C nor its agent's death reaches it. It is known by
-/// process id and start time, so that a number given to another process is never mistaken for it.
+/// A nats-server in its own session, unaffected by Ctrl-C or by the agent's exit. It is identified by process id and
+/// start time to guard against PID reuse.
 /// </summary>
 internal sealed class ServerProcess : IDisposable
 {
@@ -14,7 +14,7 @@ internal sealed class ServerProcess : IDisposable
     private static readonly TimeSpan StopPoll = TimeSpan.FromMilliseconds(20);
     private static readonly string[] KeptVariables = ["PATH", "HOME", "TMPDIR", "TZ", "GOMAXPROCS", "GOMEMLIMIT"];
 
-    // Only for a child of ours: the framework reaps it as long as this is there.
+    // Set only for a child process; the runtime reaps the child as long as this object is alive.
     private readonly Process? _child;
     private readonly long? _start;
 
@@ -25,17 +25,16 @@ internal sealed class ServerProcess : IDisposable
         _child = child;
     }
 
-    /// <summary>Its process id.</summary>
     internal int Pid { get; }
 
-    /// <summary>Whether it is gone; a zombie that nobody reaps is gone.</summary>
+    /// <summary>Whether the process has exited; a zombie counts as exited.</summary>
     internal bool HasEnded => StartOf(Pid) is not { } start || start != _start;
 
     /// <summary>Starts a server.</summary>
     /// <exception cref="SwarmException">It cannot be started.</exception>
     internal static ServerProcess Start(string executable, BrokerFiles files)
     {
-        // The shell is there for the redirection alone; it becomes the server, so the process id stays.
+        // The shell only redirects output; exec keeps the process id.
         ProcessStartInfo start = new("setsid")
         {
             WorkingDirectory = files.Folder,
@@ -67,15 +66,15 @@ internal sealed class ServerProcess : IDisposable
         }
     }
 
-    /// <summary>Takes over a server that runs with these files, or null if none does.</summary>
+    /// <summary>Adopts the server running with these files; null if there is none.</summary>
     internal static ServerProcess? TryAdopt(BrokerFiles files) =>
         files.Pid() is { } pid && StartOf(pid) is { } start && Serves(pid, files.Config)
             ? new ServerProcess(pid, start, child: null)
             : null;
 
-    /// <summary>Asks it to end, kills it when it does not, and returns when it is gone.</summary>
-    /// <returns>Whether it ended by itself.</returns>
-    /// <exception cref="SwarmException">It stays although it was killed.</exception>
+    /// <summary>Sends SIGTERM, then SIGKILL after the timeout, and waits for the exit.</summary>
+    /// <returns>Whether SIGTERM sufficed.</returns>
+    /// <exception cref="SwarmException">The process survived SIGKILL.</exception>
     internal async Task<bool> StopAsync(TimeSpan limit, TimeProvider time, CancellationToken cancellationToken)
     {
         Signal(Libc.SignalTerminate);
@@ -89,11 +88,11 @@ internal sealed class ServerProcess : IDisposable
             ? false
             : throw new SwarmException(
                 ErrorCode.BrokerUnavailable,
-                $"the broker (process {Pid}) was killed and is still there, as when its disk does not answer: see "
+                $"the broker (process {Pid}) was killed but has not exited, possibly because its disk hangs: see "
                 + "'dmesg'");
     }
 
-    /// <summary>Waits until something has ended, and no longer than a limit.</summary>
+    /// <summary>Polls until a process has exited; false on timeout.</summary>
     internal static async Task<bool> IsGoneAsync(
         Func<bool> hasEnded, TimeSpan limit, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -111,13 +110,13 @@ internal sealed class ServerProcess : IDisposable
         return true;
     }
 
-    /// <summary>Lets it read its configuration anew.</summary>
+    /// <summary>Makes the server reload its configuration.</summary>
     internal void Reload() => Signal(Libc.SignalHangUp);
 
-    /// <summary>Ends it at once, as a crash would; what it acknowledged is on the disk.</summary>
+    /// <summary>Sends SIGKILL. Acknowledged writes are already on disk.</summary>
     internal void Kill() => Signal(Libc.SignalKill);
 
-    /// <summary>Lets go of it; it runs on.</summary>
+    /// <summary>Releases the handle and leaves the server running.</summary>
     public void Dispose() => _child?.Dispose();
 
     private void Signal(int signal)

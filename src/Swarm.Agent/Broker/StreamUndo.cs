@@ -1,38 +1,37 @@
 namespace Swarm.Agent.Broker;
 
 /// <summary>
-/// Keeps what defines a stream while that is changed, and puts it back if the change did not end: nats-server writes a
-/// definition in place, two files one after the other, and comes up without the stream and all that is in it when it
-/// was killed, or the power cut, in between.
+/// An undo log for stream definitions. nats-server rewrites a definition in place, as two files; a crash or power cut
+/// between the writes loses the whole stream.
 /// </summary>
 /// <remarks>
-/// As the undo log of a database: kept before the change, forgotten once the server confirmed it, put back before the
-/// next start if it is still there. The older definition is always a sound one; who wanted the change asks again.
+/// The definition is saved before an update, deleted once the server confirms the update, and otherwise restored before
+/// the next start. The old definition is always valid, and the caller retries the update.
 /// </remarks>
 internal sealed class StreamUndo
 {
     private const string Draft = ".draft";
 
-    // The second is the checksum of the first, and has no line ends.
+    // meta.sum is the checksum of meta.inf and contains no line breaks.
     private const string Definition = "meta.inf";
     private const string Checksum = "meta.sum";
 
     private readonly string _store;
     private readonly string _folder;
 
-    /// <summary>Keeps the definitions of a server's streams beside its store.</summary>
+    /// <summary>Creates an undo log next to the server's store.</summary>
     internal StreamUndo(string storeFolder)
     {
         _store = storeFolder;
         _folder = Path.Combine(Path.GetDirectoryName(storeFolder)!, "undo");
     }
 
-    /// <summary>Whether a change of a stream began and is not known to have ended.</summary>
+    /// <summary>Whether an update of the stream began and has not been confirmed.</summary>
     internal bool Holds(string stream) => File.Exists(PathOf(stream));
 
     /// <summary>
-    /// Keeps a stream's definition, durably; one that is kept already stays. A server that keeps its definitions
-    /// elsewhere is let be.
+    /// Saves a stream's definition durably. Does nothing if one is already saved or the server stores definitions
+    /// elsewhere.
     /// </summary>
     /// <exception cref="SwarmException">It cannot be read or written.</exception>
     internal void Keep(string stream)
@@ -52,12 +51,12 @@ internal sealed class StreamUndo
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw Failed($"the stream {stream} is not changed, as its definition cannot be kept", e);
+            throw Failed($"the stream {stream} was not updated because its definition cannot be backed up", e);
         }
     }
 
-    /// <summary>The server confirmed the change.</summary>
-    /// <exception cref="SwarmException">The folder cannot be written.</exception>
+    /// <summary>Deletes the saved definition after the server confirmed the update.</summary>
+    /// <exception cref="SwarmException">The directory cannot be written.</exception>
     internal void Forget(string stream)
     {
         try
@@ -70,9 +69,9 @@ internal sealed class StreamUndo
         }
     }
 
-    /// <summary>Puts back what is kept, while the server does not run.</summary>
+    /// <summary>Restores all saved definitions. The server must be stopped.</summary>
     /// <returns>The streams whose definitions had changed.</returns>
-    /// <exception cref="SwarmException">One cannot be put back.</exception>
+    /// <exception cref="SwarmException">A definition cannot be restored.</exception>
     internal IReadOnlyList<string> Restore()
     {
         try
@@ -83,7 +82,7 @@ internal sealed class StreamUndo
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw Failed("the definition of a stream cannot be put back", e);
+            throw Failed("the definition of a stream cannot be restored", e);
         }
     }
 
@@ -126,5 +125,5 @@ internal sealed class StreamUndo
     }
 
     private SwarmException Failed(string what, Exception e) => new(
-        ErrorCode.BrokerUnavailable, $"{what} ('{_folder}': {e.Message}): give it to this user, or free some space", e);
+        ErrorCode.BrokerUnavailable, $"{what} ('{_folder}': {e.Message}): make it writable for this user, or free some space", e);
 }

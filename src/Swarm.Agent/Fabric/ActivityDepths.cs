@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Swarm.Agent.Fabric;
 
-/// <summary>The depth of each activity in its graph: an activity is deeper than all that it waits for.</summary>
+/// <summary>The depth of each activity in its DAG, which exceeds that of all its dependencies.</summary>
 internal static class ActivityDepths
 {
     private static readonly ConditionalWeakTable<CampaignGraph, int[]> s_depths = [];

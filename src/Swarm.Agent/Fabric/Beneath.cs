@@ -1,10 +1,10 @@
 namespace Swarm.Agent.Fabric;
 
-/// <summary>Finds and makes places below a root, and never leaves it: not by '..', not by a link.</summary>
+/// <summary>Resolves and creates paths below a root, rejecting escapes through '..' or symbolic links.</summary>
 internal static class Beneath
 {
-    /// <summary>The real path of what is at a place below the root; null when nothing is there.</summary>
-    /// <exception cref="SwarmException">It leads out of the root.</exception>
+    /// <summary>The real path of an entry below the root; null if it does not exist.</summary>
+    /// <exception cref="SwarmException">The path escapes the root.</exception>
     internal static string? Find(string root, string path)
     {
         Check(path);
@@ -14,8 +14,8 @@ internal static class Beneath
             : null;
     }
 
-    /// <summary>Makes the folders above a place below the root, and gives the place.</summary>
-    /// <exception cref="SwarmException">It leads out of the root, or a file is in the way.</exception>
+    /// <summary>Creates the parent directories of a path below the root and returns its full path.</summary>
+    /// <exception cref="SwarmException">The path escapes the root, or a parent is a file.</exception>
     internal static string Prepare(string root, string path)
     {
         Check(path);
@@ -35,8 +35,8 @@ internal static class Beneath
         return Path.Combine(folder, segments[^1]);
     }
 
-    /// <summary>Refuses what is no plain path below a root: <c>..</c>, empty segments, control characters.</summary>
-    /// <exception cref="SwarmException">It is none.</exception>
+    /// <summary>Requires a normalized relative path without <c>..</c>, empty segments or control characters.</summary>
+    /// <exception cref="SwarmException">The path is invalid.</exception>
     internal static void Check(string path)
     {
         try
@@ -53,7 +53,7 @@ internal static class Beneath
 
         throw new SwarmException(
             ErrorCode.BadReference,
-            $"'{Printable.Of(path)}' is no plain path; write it without '.', '..' and doubled '/'");
+            $"'{Printable.Of(path)}' is not a normalized path; write it without '.', '..' and doubled '/'");
     }
 
     private static string Enter(string folder, string path)
@@ -70,7 +70,7 @@ internal static class Beneath
             ? real
             : throw new SwarmException(
                 ErrorCode.BadReference,
-                $"'{Printable.Of(path)}' goes through '{Printable.Of(folder)}', which is no folder");
+                $"'{Printable.Of(path)}' goes through '{Printable.Of(folder)}', which is not a folder");
     }
 
     private static SwarmException Escape(string path) =>

@@ -3,7 +3,7 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Agent.Fabric;
 
-/// <summary>Has a second agent keep a copy of a checkpoint, so that it survives the loss of this one.</summary>
+/// <summary>Replicates a checkpoint to a second agent, so that it survives the loss of this one.</summary>
 /// <param name="tools">The services of the attempt.</param>
 /// <param name="peers">Lists the agents to try for an order, best first.</param>
 internal sealed class CheckpointReplicator(

@@ -3,16 +3,17 @@ using Microsoft.Extensions.Logging;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Keeps the content store within its budget: whoever puts content there asks for room first, and what was used least
-/// recently goes to make it, as far as it can be fetched or made again.
+/// Keeps the content store within its size limit. Writers reserve space first, which evicts the least recently used
+/// blobs that can be fetched or recomputed.
 /// </summary>
 internal sealed class ContentBudget(
     FabricOptions options, ContentShelf shelf, ContentProtection protection, TimeProvider time, ILogger logger)
 {
-    // One look at the shelves makes room for many; one that made none is not repeated at once for each who asks.
+    // A sweep frees an extra tenth of the budget, so that it serves many reservations. A fruitless sweep is not
+    // repeated immediately.
     private const int SpareShare = 10;
 
-    // What of the disk is left to runs and to others when no budget is set.
+    // The part of the disk left to tasks and other programs when no budget is set.
     private const int ReserveShare = 8;
     private const long MaxReserveBytes = 1L << 30;
 
@@ -24,13 +25,13 @@ internal sealed class ContentBudget(
     private long? _lookedInVain;
 
     /// <summary>
-    /// Whether a budget is set. Otherwise the disk is one, and the times of reading that it keeps itself, exact to a
-    /// day, say what was used least recently: to set them costs a call for each of many small files.
+    /// Whether a budget is configured. Otherwise the disk size is the limit and eviction uses the file system's own
+    /// access times (accurate to a day), which saves a system call per small file.
     /// </summary>
     internal bool IsLimited => options.ContentMaxBytes is not null;
 
-    /// <summary>Makes room for content; the room counts as taken until the reservation is disposed of.</summary>
-    /// <exception cref="SwarmException">The budget has none, and nothing more may be removed.</exception>
+    /// <summary>Reserves space until the result is disposed of.</summary>
+    /// <exception cref="SwarmException">The budget is exhausted and nothing can be evicted.</exception>
     internal async ValueTask<IDisposable?> ReserveAsync(long sizeBytes, CancellationToken cancellationToken)
     {
         long maxBytes = MaxBytes;
@@ -38,7 +39,7 @@ internal sealed class ContentBudget(
         {
             if (sizeBytes > maxBytes || !MayLook() || !await LookAsync(sizeBytes, maxBytes, cancellationToken))
             {
-                // Without a budget the reserve may be used: the disk itself says when it is full.
+                // Without a budget the reserve may be used; the write fails if the disk is really full.
                 return IsLimited ? throw NoRoom(sizeBytes, maxBytes) : null;
             }
 
@@ -62,13 +63,14 @@ internal sealed class ContentBudget(
         }
     }
 
-    // Whoever needs room at the same time shares the look; those who get none of it look again.
+    // Concurrent callers share one sweep; those that get no space from it sweep again.
     private async ValueTask<bool> LookAsync(long sizeBytes, long maxBytes, CancellationToken cancellationToken)
     {
         long wantedBytes = Taken + sizeBytes - maxBytes + (maxBytes / SpareShare);
         long freedBytes = await _sweeps.GetAsync(true, () => SweepAsync(wantedBytes), cancellationToken);
 
-        // Others may have made room or let go of theirs meanwhile. A disk that shares blocks may have got nothing back.
+        // Other callers may have freed or released space meanwhile. With shared blocks, an eviction may free no disk
+        // space.
         bool isPromising = (IsLimited && freedBytes > 0) || sizeBytes <= MaxBytes - Taken;
         lock (_gate)
         {
@@ -88,9 +90,9 @@ internal sealed class ContentBudget(
 
     private SwarmException NoRoom(long sizeBytes, long maxBytes) => new(
         ErrorCode.DiskFull,
-        $"there is no room for {sizeBytes} bytes: the content store keeps {shelf.Usage.Bytes} bytes, {maxBytes} are "
-        + "allowed, and what is there is in use or needed by campaigns that have not ended; raise "
-        + "fabric.contentMaxBytes, or wait until some have");
+        $"there is no room for {sizeBytes} bytes: the content store holds {shelf.Usage.Bytes} bytes, {maxBytes} are "
+        + "allowed, and all of it is in use or needed by unfinished campaigns; raise "
+        + "fabric.contentMaxBytes, or wait until some finish");
 
     private long Taken => shelf.Usage.Bytes + Interlocked.Read(ref _reservedBytes);
 
@@ -104,8 +106,8 @@ internal sealed class ContentBudget(
         }
     }
 
-    /// <summary>Removes intermediate outputs that nobody reads any more.</summary>
-    /// <returns>How many files went, how long they were, and whether there will be more of them.</returns>
+    /// <summary>Deletes intermediate outputs that have no remaining consumers.</summary>
+    /// <returns>The number and total size of the deleted files, and whether more will become deletable.</returns>
     internal async ValueTask<(int Files, long Bytes, bool IsMoreLeft)> RemoveSpentAsync(
         CancellationToken cancellationToken)
     {
@@ -155,12 +157,12 @@ internal sealed class ContentBudget(
         return freedBytes;
     }
 
-    // The disk gets nothing back for a file that has another name, as published ones do.
+    // Deleting a file that has other hard links, such as a published one, frees no disk space.
     private bool GivesRoom(Digest digest) => IsLimited || !shelf.IsShared(digest);
 
     private FileStream? Open(Digest digest) => shelf.Find(digest) is { } path ? File.OpenRead(path) : null;
 
-    /// <summary>Room that is about to be taken.</summary>
+    /// <summary>Space reserved for a pending write.</summary>
     private sealed class Reservation(ContentBudget budget, long sizeBytes) : IDisposable
     {
         public void Dispose()

@@ -4,28 +4,30 @@ using Swarm.Core.Fabric;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Fetches content from whoever offers it: the need goes to the core, the core answers with offers, best first, and the
-/// first holder that gives the right bytes ends it. Runs that need the same share one transfer.
+/// Fetches blobs from peers. The core answers each request with offers, best first, and holders are tried until one
+/// delivers the right bytes. Concurrent requests for the same blob share one transfer.
 /// </summary>
 internal sealed class ContentFetcher(
     DiskContentStore store, FabricPorts ports, OfferDesk desk, TrafficBook traffic, CancellationToken stopping)
 {
     private readonly SharedWork<string, FetchOutcome> _flights = new();
 
-    /// <summary>Fetches what is needed.</summary>
-    /// <param name="need">What; it is numbered here.</param>
-    /// <param name="campaign">For whom; of several who share a transfer the first one counts.</param>
-    /// <param name="cancellationToken">Gives up waiting; the transfer goes on.</param>
+    /// <summary>Fetches content.</summary>
+    /// <param name="need">The request; its number is assigned here.</param>
+    /// <param name="campaign">The campaign to charge; a shared transfer is charged to the first.</param>
+    /// <param name="cancellationToken">Cancels the wait; the transfer continues.</param>
     internal Task<FetchOutcome> FetchAsync(DataNeed need, string campaign, CancellationToken cancellationToken) =>
         _flights.GetAsync(
             need.Digest?.ToString() ?? need.At!.ToString(), () => FlyAsync(need, campaign), cancellationToken);
 
-    /// <summary>Fetches content of which nothing is known but its digest, and perhaps its length.</summary>
+    /// <summary>Fetches a blob by digest and, if known, length.</summary>
     internal Task<FetchOutcome> FetchAsync(
         Digest digest, long sizeBytes, string campaign, CancellationToken cancellationToken) =>
         FetchAsync(new DataNeed(0, digest, null, sizeBytes), campaign, cancellationToken);
 
-    /// <summary>Fetches a file that a campaign carries: from the pool, where it is durable, else from a peer.</summary>
+    /// <summary>
+    /// Fetches a file bundled with a campaign: from the broker, which stores it durably, or else from a peer.
+    /// </summary>
     internal async Task<FetchOutcome> FetchCarriedAsync(
         CarriedFile file, string campaign, CancellationToken cancellationToken)
     {
@@ -36,7 +38,7 @@ internal sealed class ContentFetcher(
             : outcome;
     }
 
-    /// <summary>Fetches content from the pool; it is missing also when the pool cannot give it now.</summary>
+    /// <summary>Fetches a blob from the broker. A broker failure is reported as a missing input.</summary>
     internal Task<FetchOutcome> FetchFromPoolAsync(
         Digest digest, long sizeBytes, CancellationToken cancellationToken) =>
         _flights.GetAsync(
@@ -45,12 +47,12 @@ internal sealed class ContentFetcher(
                 sizeBytes is >= 0 and <= SmallContents.MaxBytes, () => FlyFromPoolAsync(digest, sizeBytes), stopping),
             cancellationToken);
 
-    /// <summary>Waits until all transfers have ended; what came of them stays for the next process.</summary>
+    /// <summary>Waits for all transfers to end. Partial downloads are kept for the next process.</summary>
     internal Task WhenAllAsync() => _flights.WhenAllAsync();
 
     private async Task<FetchOutcome> FlyFromPoolAsync(Digest digest, long sizeBytes)
     {
-        // Whoever looked just before it came asks for it all the same.
+        // It may have arrived since the caller checked.
         if (store.SizeOf(digest) is not null)
         {
             return new FetchOutcome(ErrorCode.None, digest, 0, "");
@@ -84,7 +86,7 @@ internal sealed class ContentFetcher(
         }
 
         return new FetchOutcome(
-            ErrorCode.InputMissing, default, 0, "no agent that is here offers it, and the broker does not give it");
+            ErrorCode.InputMissing, default, 0, "no reachable agent offers it, and the broker cannot provide it");
     }
 
     private async Task<FetchOutcome> FlyAsync(DataNeed need, string campaign)
@@ -93,7 +95,7 @@ internal sealed class ContentFetcher(
         Effect.Fetch answer = await desk.AskAsync(need, stopping);
         if (answer.Offers.Count == 0)
         {
-            return new FetchOutcome(ErrorCode.InputMissing, default, 0, "no agent that is here offers it")
+            return new FetchOutcome(ErrorCode.InputMissing, default, 0, "no reachable agent offers it")
             {
                 IsDenied = answer.IsDenied,
             };

@@ -1,12 +1,12 @@
 namespace Swarm.Agent.Fabric;
 
-/// <summary>Lets one at a time take in a content; whoever takes in another one does not wait.</summary>
+/// <summary>An asynchronous lock per digest, so that each blob has one writer at a time.</summary>
 internal sealed class ContentGates
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<Digest, Gate> _gates = [];
 
-    /// <summary>Waits until nobody else takes in this content; the turn ends when it is disposed of.</summary>
+    /// <summary>Acquires the lock of a digest; disposing of the result releases it.</summary>
     internal async ValueTask<IDisposable> EnterAsync(Digest digest, CancellationToken cancellationToken)
     {
         Gate gate = Join(digest);
@@ -23,7 +23,7 @@ internal sealed class ContentGates
         return new Entered(this, digest, gate);
     }
 
-    /// <summary>A turn for who would not wait for it; null when somebody takes in this content.</summary>
+    /// <summary>Acquires the lock without waiting; null if it is held.</summary>
     internal IDisposable? TryEnter(Digest digest)
     {
         lock (_lock)
@@ -65,7 +65,7 @@ internal sealed class ContentGates
         }
     }
 
-    /// <summary>The gate of one content, as long as somebody is in it or waits before it.</summary>
+    /// <summary>The lock of one digest, which exists while it has a holder or waiters.</summary>
     private sealed class Gate
     {
         internal SemaphoreSlim Turn { get; } = new(1, 1);
@@ -73,7 +73,7 @@ internal sealed class ContentGates
         internal int Users { get; set; }
     }
 
-    /// <summary>A turn.</summary>
+    /// <summary>Releases the lock on disposal.</summary>
     private sealed class Entered(ContentGates gates, Digest digest, Gate gate) : IDisposable
     {
         public void Dispose()

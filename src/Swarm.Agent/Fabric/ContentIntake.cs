@@ -4,23 +4,23 @@ using Microsoft.Win32.SafeHandles;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Takes in content that comes from elsewhere. What came stays when a transfer breaks off, and the next one goes on
-/// from there; nothing is taken for content before its digest is right.
+/// Receives blobs into partial files. An interrupted transfer resumes where it stopped, and a file is accepted only if
+/// its digest matches.
 /// </summary>
 internal sealed class ContentIntake
 {
-    /// <summary>The length of content whose length nobody told.</summary>
+    /// <summary>The length of a blob whose size is unknown.</summary>
     internal const long UnknownSize = -1;
 
     private const int ChunkSizeBytes = 256 * 1024;
     private const int ChunksAtOnce = 4;
     private const int WorthAnotherThread = 64 * 1024;
 
-    // Whoever wanted it has it from elsewhere by now, or does not want it any more.
+    // A partial file this old has been fetched elsewhere or is no longer wanted.
     private static readonly TimeSpan s_forgotten = TimeSpan.FromDays(1);
     private static readonly TimeSpan s_betweenLooks = TimeSpan.FromHours(1);
 
-    // A mover may have given a folder a mode that keeps us out.
+    // A mover may have created directories that we cannot enter.
     private static readonly EnumerationOptions s_allBelow = new()
     {
         RecurseSubdirectories = true,
@@ -44,7 +44,7 @@ internal sealed class ContentIntake
         RemoveForgotten();
     }
 
-    /// <summary>Lets one at a time take in a content, and removes now and then what nobody goes on with.</summary>
+    /// <summary>Acquires the lock of a digest, and periodically deletes abandoned partial files.</summary>
     internal async ValueTask<IDisposable> EnterAsync(Digest digest, CancellationToken cancellationToken)
     {
         IDisposable turn = await _gates.EnterAsync(digest, cancellationToken);
@@ -66,9 +66,11 @@ internal sealed class ContentIntake
         }
     }
 
-    /// <summary>Receives content to its end.</summary>
-    /// <returns>The path of a file that has the digest.</returns>
-    /// <exception cref="SwarmException">It has another, it broke off, or the disk is full.</exception>
+    /// <summary>Receives a blob completely.</summary>
+    /// <returns>The path of the verified file.</returns>
+    /// <exception cref="SwarmException">
+    /// The digest does not match, the transfer was interrupted, or the disk is full.
+    /// </exception>
     internal async ValueTask<string> ReceiveAsync(
         Digest digest,
         long sizeBytes,
@@ -82,7 +84,7 @@ internal sealed class ContentIntake
             File.Delete(path);
             throw new SwarmException(
                 ErrorCode.ChecksumMismatch,
-                $"content named {digest} came with the digest {received}; it was thrown away");
+                $"content named {digest} arrived with the digest {received} and was discarded");
         }
 
         return path;
@@ -99,14 +101,14 @@ internal sealed class ContentIntake
             }
             catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
             {
-                // Its transfer ended after it was listed here, or it resists: then it stays for the next time.
+                // Its transfer finished after the listing, or it cannot be deleted now; the next sweep retries.
             }
         }
     }
 
     private void RemoveIfForgotten(FileSystemInfo partial, DateTime limit)
     {
-        // Partials have the names under which their transfers enter.
+        // A partial file is named after the digest that its transfer locks.
         _ = Digest.TryParse(partial.Name, out Digest name);
         using IDisposable? turn = _gates.TryEnter(name);
         if (turn is null || LastWrittenUtc(partial) >= limit)
@@ -124,7 +126,7 @@ internal sealed class ContentIntake
         }
     }
 
-    // The time of a folder tells only when a name was added to it, not what came to the files below.
+    // A directory's own time does not reflect writes to the files in it.
     private static DateTime LastWrittenUtc(FileSystemInfo partial) => partial is DirectoryInfo folder
         ? folder.EnumerateFileSystemInfos("*", s_allBelow).Append(folder).Max(one => one.LastWriteTimeUtc)
         : partial.LastWriteTimeUtc;
@@ -145,7 +147,7 @@ internal sealed class ContentIntake
         {
             if (DiskFailure.IsFull(failure))
             {
-                // What came is worth less than the room it takes.
+                // Free the space rather than keep the partial download.
                 File.Delete(path);
             }
 
@@ -153,7 +155,7 @@ internal sealed class ContentIntake
         }
     }
 
-    // What is not opened in time is told to stop, and closed if it opens all the same: nobody else would.
+    // Cancels an open that times out, and closes the stream if it opens anyway, because nothing else would.
     private async ValueTask<Stream> OpenAsync(ValueTask<Stream> coming, CancellationTokenSource opening)
     {
         Task<Stream> opened = coming.AsTask();
@@ -185,12 +187,12 @@ internal sealed class ContentIntake
         catch (TimeoutException)
         {
             throw new SwarmException(
-                ErrorCode.TransferFailed, $"a transfer brought nothing for {_stallTimeout.TotalSeconds} s");
+                ErrorCode.TransferFailed, $"a transfer received no data for {_stallTimeout.TotalSeconds} s");
         }
         catch (IOException broken)
         {
             throw new SwarmException(
-                ErrorCode.TransferFailed, $"a transfer broke off: {Printable.Of(broken.Message)}", broken);
+                ErrorCode.TransferFailed, $"a transfer was interrupted: {Printable.Of(broken.Message)}", broken);
         }
     }
 
@@ -233,7 +235,7 @@ internal sealed class ContentIntake
         private async ValueTask TakeAsync(
             Stream content, byte[] chunk, DigestBuilder hash, CancellationToken cancellationToken)
         {
-            // While some chunks are written and hashed, the next ones come: so neither side waits for the other.
+            // Pipelining: the next chunks are received while earlier ones are written and hashed.
             byte[]?[] chunks = new byte[ChunksAtOnce][];
             Task[] kept = [.. Enumerable.Repeat(Task.CompletedTask, ChunksAtOnce)];
             Task last = Task.CompletedTask;
@@ -271,7 +273,7 @@ internal sealed class ContentIntake
             {
                 throw new SwarmException(
                     ErrorCode.TransferFailed,
-                    $"a transfer ended after {_length} of {sizeBytes} bytes; it goes on from there");
+                    $"a transfer ended after {_length} of {sizeBytes} bytes; it will resume from there");
             }
         }
 
@@ -288,8 +290,8 @@ internal sealed class ContentIntake
             hash.Append(bytes.Span);
         }
 
-        // As much as there is room for: handing over each of the small pieces that a connection gives costs more than
-        // hashing it. What came before a transfer broke off is kept first.
+        // Fills the whole buffer, because dispatching each small network read costs more than hashing it. Data received
+        // before a failure is returned first.
         private async ValueTask<int> FillAsync(Stream content, byte[] chunk, CancellationToken cancellationToken)
         {
             int filled = 0;

@@ -1,18 +1,18 @@
 namespace Swarm.Agent.Fabric;
 
-/// <summary>What the log says about content.</summary>
+/// <summary>The content that the log requires this agent to retain.</summary>
 /// <param name="Manifests">
-/// Outputs of unfinished campaigns that this agent made, or whose maker is gone: nobody else may have them.
+/// Outputs of unfinished campaigns that this agent produced or whose producer is gone. This may be the only copy.
 /// </param>
 /// <param name="Uploads">
-/// Files that unfinished campaigns carry and that are too large for the broker: two agents have them.
+/// Files bundled with unfinished campaigns that are too large for the broker and are held by two agents.
 /// </param>
 internal sealed record ContentNeeds(IReadOnlyList<OutputManifest> Manifests, IReadOnlySet<Digest> Uploads)
 {
     /// <summary>Superseded checkpoints, and intermediate outputs whose readers have all completed.</summary>
     internal IReadOnlyList<OutputManifest> Spent { get; init; } = [];
 
-    /// <summary>All other outputs, those of ended campaigns too: people may still ask for them.</summary>
+    /// <summary>All other outputs, including those of finished campaigns, which users may still fetch.</summary>
     internal IReadOnlyList<OutputManifest> Shown { get; init; } = [];
 
     /// <summary>
@@ -20,10 +20,10 @@ internal sealed record ContentNeeds(IReadOnlyList<OutputManifest> Manifests, IRe
     /// </summary>
     internal IReadOnlyList<OutputManifest> Checkpoints { get; init; } = [];
 
-    /// <summary>Whether there are others of that kind that are still needed.</summary>
+    /// <summary>Whether some intermediate outputs are still needed.</summary>
     internal bool HasIntermediates { get; init; }
 
-    /// <summary>The longest file that is durable in the broker, in bytes; longer ones lie at two agents.</summary>
+    /// <summary>The size limit for files stored at the broker. Larger ones are replicated on two agents.</summary>
     internal const long MaxInBrokerBytes = 64L << 20;
 
     /// <summary>Nothing is needed.</summary>

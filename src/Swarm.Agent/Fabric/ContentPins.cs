@@ -1,20 +1,20 @@
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Content that somebody here is using and that is therefore not removed. Whoever pins first and looks afterwards finds
-/// the content, or finds that it is gone; it does not go in between.
+/// Reference counts that protect blobs in use from eviction. Pin first and then look up: a blob that is found cannot
+/// disappear while it is pinned.
 /// </summary>
 internal sealed class ContentPins
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<Digest, int> _users = [];
 
-    /// <summary>Begins a use, which ends when it is disposed of.</summary>
-    /// <param name="look">What is done with each content when it is pinned, before anybody looks for it.</param>
+    /// <summary>Starts a pin scope.</summary>
+    /// <param name="look">Called for each digest when it is pinned.</param>
     internal Use Begin(Action<Digest>? look = null) => new(this, look);
 
-    /// <summary>Removes content unless somebody uses it.</summary>
-    /// <returns>What the removal gives; 0 when it was not done.</returns>
+    /// <summary>Removes a blob unless it is pinned.</summary>
+    /// <returns>The result of <paramref name="remove"/>; 0 if the blob is pinned.</returns>
     internal long RemoveUnlessUsed(Digest digest, Func<long> remove)
     {
         lock (_gate)
@@ -42,13 +42,13 @@ internal sealed class ContentPins
         }
     }
 
-    /// <summary>What one attempt or one request uses.</summary>
+    /// <summary>The pins of one attempt or request.</summary>
     internal sealed class Use(ContentPins pins, Action<Digest>? look) : IDisposable
     {
         private readonly HashSet<Digest> _used = [];
         private bool _isOver;
 
-        /// <summary>Pins content, whether or not it is here yet.</summary>
+        /// <summary>Pins a blob, whether or not it is stored yet.</summary>
         internal void Pin(Digest digest)
         {
             lock (_used)
@@ -61,7 +61,7 @@ internal sealed class ContentPins
             }
         }
 
-        /// <summary>Lets go of all of it.</summary>
+        /// <summary>Releases all pins.</summary>
         public void Dispose()
         {
             lock (_used)

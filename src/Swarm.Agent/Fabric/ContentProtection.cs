@@ -3,20 +3,21 @@ using Swarm.Agent.Execution;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// What is kept although the store is full: what runs use, what waits to be published, what was put and is not
-/// submitted yet, and what the log says that nobody else may have. Everything else can be fetched or made again.
+/// Determines which blobs must not be evicted: those in use, awaiting publication, uploaded but not yet submitted, or
+/// possibly the only copy according to the log. All others can be fetched or recomputed.
 /// </summary>
 internal sealed class ContentProtection(AgentFolders folders, IContentNeeds needs, TimeProvider time)
 {
-    /// <summary>What is in use.</summary>
+    /// <summary>The blobs in use.</summary>
     internal ContentPins Pins { get; } = new();
 
-    /// <summary>What was put here.</summary>
+    /// <summary>The blobs uploaded to this agent.</summary>
     internal UploadMarks Uploads { get; } = new(folders, time);
 
-    /// <summary>What must stay beside what is in use; null when that is not known at present.</summary>
-    /// <param name="open">Opens content of this agent, or gives null.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>
+    /// The blobs to retain in addition to the pinned ones; null if currently unknown. <paramref name="open"/> opens a
+    /// local blob or returns null.
+    /// </summary>
     internal async ValueTask<IReadOnlySet<Digest>?> AskAsync(
         Func<Digest, Stream?> open, CancellationToken cancellationToken)
     {
@@ -29,10 +30,8 @@ internal sealed class ContentProtection(AgentFolders folders, IContentNeeds need
     }
 
     /// <summary>
-    /// What was intermediate and may go now, and whether more of it will follow; null when that is not known now.
+    /// The intermediate blobs that can be deleted now, and whether more will follow; null if currently unknown.
     /// </summary>
-    /// <param name="open">Opens content of this agent, or gives null.</param>
-    /// <param name="cancellationToken">Ends it.</param>
     internal async ValueTask<(IReadOnlySet<Digest> Spent, bool IsMoreLeft)?> AskSpentAsync(
         Func<Digest, Stream?> open, CancellationToken cancellationToken)
     {
@@ -43,7 +42,7 @@ internal sealed class ContentProtection(AgentFolders folders, IContentNeeds need
 
         HashSet<Digest> spent = [.. needed.Spent.SelectMany(manifest => NamedBy(manifest, open))];
         spent.ExceptWith(Stays(needed, open));
-        // One file may be both: an activity that passes on what it read shows the same bytes.
+        // A blob can be both intermediate and final, when an activity outputs its input unchanged.
         spent.ExceptWith(needed.Shown.SelectMany(manifest => NamedBy(manifest, open)));
         return (spent, needed.HasIntermediates);
     }
@@ -55,7 +54,7 @@ internal sealed class ContentProtection(AgentFolders folders, IContentNeeds need
         .. needed.Manifests.SelectMany(manifest => NamedBy(manifest, open)),
     ];
 
-    /// <summary>The contents that a manifest names, and its own list of them.</summary>
+    /// <summary>The digests of a manifest's files and of the manifest itself.</summary>
     internal static IEnumerable<Digest> NamedBy(OutputManifest manifest, Func<Digest, Stream?> open) =>
         (manifest.Files ?? Listed(manifest.Digest, open)).Select(file => file.Digest).Append(manifest.Digest);
 

@@ -4,23 +4,20 @@ using Microsoft.Win32.SafeHandles;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Shows that kept content was not written since: the fraction of the second in its time of writing is made from its
-/// digest and its length. Any write sets the time to now and so breaks the seal; it needs no record, and outlives
-/// restarts.
+/// Detects modified blobs without hashing. The sub-second part of a file's modification time is derived from its digest
+/// and length, so any write breaks this seal. It needs no separate record and survives restarts.
 /// </summary>
 /// <remarks>
-/// The length is part of it because of power cuts: a disk may come back with the name and the time of a file, and only
-/// the first of its bytes.
-/// A seal that holds by chance is one in ten million. Whoever sets the time back on purpose is not kept out: that
-/// needs the rights of the agent's own user. A disk that keeps whole seconds only breaks every seal, and each use
-/// then hashes the content again: slow, never wrong.
+/// The length is included because a power cut can leave a truncated file with the right name and time. A false match
+/// has a probability of one in ten million. It does not stop deliberate tampering by the agent's own user. On a file
+/// system with whole-second times every seal is broken and each use rehashes the blob, which is slow but correct.
 /// </remarks>
 internal static class ContentSeal
 {
     private const string QuarantineTime = "yyyyMMddHHmmssfff";
     private const long TicksPerSecond = TimeSpan.TicksPerSecond;
 
-    // Odd and without a pattern, so that lengths that are near each other give fractions that are not.
+    // An odd mixing constant, so that similar lengths give unrelated fractions.
     private const ulong Spread = 0x9E37_79B9_7F4A_7C15;
 
     /// <summary>Seals a file.</summary>
@@ -43,15 +40,15 @@ internal static class ContentSeal
     internal static long LatestTime(long nanos, Digest digest, long sizeBytes) =>
         nanos - ((nanos - (FractionOf(digest, sizeBytes) * TimeSpan.NanosecondsPerTick)) % 1_000_000_000);
 
-    /// <summary>Whether the seal of a file holds.</summary>
+    /// <summary>Whether a file's seal is intact.</summary>
     internal static bool Holds(FileFacts facts, Digest digest) =>
         facts.IsFile && facts.WrittenNanos % 1_000_000_000 / 100 == FractionOf(digest, facts.SizeBytes);
 
-    /// <summary>The name of a file in quarantine: what it was, and when it was found.</summary>
+    /// <summary>The name of a quarantined file: its digest and the time of detection.</summary>
     internal static string QuarantineName(Digest digest, DateTimeOffset found) =>
         $"{digest}.{found.UtcDateTime.ToString(QuarantineTime, CultureInfo.InvariantCulture)}";
 
-    /// <summary>Reads such a name.</summary>
+    /// <summary>Parses a quarantine file name.</summary>
     internal static bool TryReadQuarantine(string name, out Digest digest, out DateTimeOffset found)
     {
         string[] words = name.Split('.');
@@ -62,7 +59,7 @@ internal static class ContentSeal
                 words[1], QuarantineTime, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out found);
     }
 
-    // Never 0: that is what a disk shows that keeps no fractions.
+    // Never 0, which is what a file system without sub-second times reports.
     private static long FractionOf(Digest digest, long sizeBytes) =>
         (long)(unchecked(digest.Prefix + ((ulong)sizeBytes * Spread)) % (TicksPerSecond - 1)) + 1;
 }

@@ -5,11 +5,11 @@ using Swarm.Agent.Execution;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// The shelves of the content store: finds a file by its digest, puts one there in one step, counts them.
+/// The content store's directory: looks up files by digest, adds them atomically and tracks their total size.
 /// </summary>
 internal sealed class ContentShelf
 {
-    // The most files that one look for the least used remembers: a few MiB, whatever the store holds.
+    // Bounds the memory of an LRU scan to a few MiB, regardless of the store's size.
     private const int MaxLeastUsed = 65_536;
     private const string Plain = "";
     private const string Runnable = ".x";
@@ -37,20 +37,18 @@ internal sealed class ContentShelf
             }
             else
             {
-                // An earlier process was ended while it put this here.
+                // A temporary file left by a process that was killed.
                 file.Delete();
             }
         }
     }
 
-    /// <summary>How much is kept.</summary>
+    /// <summary>The number and total size of the stored files.</summary>
     internal ContentUsage Usage => new(Interlocked.Read(ref _files), Interlocked.Read(ref _bytes));
 
-    /// <summary>
-    /// Where the content is, after a look whether it still is what its name says; null when it is not here.
-    /// </summary>
-    /// <param name="digest">The content.</param>
-    /// <param name="runnable">Which of its files is looked at first, if there are two.</param>
+    /// <summary>The path of a blob, after an integrity check; null if it is not stored.</summary>
+    /// <param name="digest">The blob.</param>
+    /// <param name="runnable">Whether to prefer the executable copy if there are two.</param>
     internal string? Find(Digest digest, bool runnable = false)
     {
         foreach (string suffix in runnable ? [Runnable, Plain] : s_suffixes)
@@ -66,9 +64,7 @@ internal sealed class ContentShelf
         return null;
     }
 
-    /// <summary>
-    /// Hashes what is here of a content, whether or not somebody wrote to it; what is damaged goes to quarantine.
-    /// </summary>
+    /// <summary>Rehashes a blob regardless of its seal, and quarantines it if it is corrupt.</summary>
     internal void Verify(Digest digest)
     {
         foreach (string path in s_suffixes.Select(suffix => PathOf(digest, suffix)).Where(File.Exists))
@@ -77,7 +73,7 @@ internal sealed class ContentShelf
         }
     }
 
-    /// <summary>What was found damaged here, with the moment of the first time; the newest last.</summary>
+    /// <summary>The quarantined blobs with their detection times, newest last.</summary>
     internal IReadOnlyList<(Digest Digest, DateTimeOffset Found)> Quarantined()
     {
         List<(Digest, DateTimeOffset Found)> damaged = [];
@@ -92,17 +88,17 @@ internal sealed class ContentShelf
         return [.. damaged.OrderBy(one => one.Found)];
     }
 
-    /// <summary>Whether a file of the content has another name elsewhere.</summary>
+    /// <summary>Whether a blob has a hard link outside the store.</summary>
     internal bool IsShared(Digest digest) =>
         s_suffixes.Any(suffix => FileCalls.FactsOf(PathOf(digest, suffix), follow: false) is { Links: > 1 });
 
-    /// <summary>Takes note that content is used now: what was not used for longest goes first.</summary>
+    /// <summary>Updates the access time used for LRU eviction.</summary>
     internal void Touch(string path) => FileCalls.SetAccessTime(path, _time.GetUtcNow());
 
-    /// <summary>The files that were used least recently among those that may go, first the one to go first.</summary>
+    /// <summary>The evictable files, least recently used first.</summary>
     internal IEnumerable<ShelvedFile> LeastUsed(Predicate<Digest> mayGo)
     {
-        // The queue gives back the most recently used first, so what is left in it in the end is the least used.
+        // The queue drops the most recently used first, so the least recently used remain.
         PriorityQueue<ShelvedFile, long> least = new();
         DirectoryInfo shelves = new(_folders.Content);
         foreach (FileInfo file in shelves.EnumerateFiles("*", SearchOption.AllDirectories))
@@ -120,14 +116,14 @@ internal sealed class ContentShelf
         return least.UnorderedItems.Select(item => item.Element).OrderBy(file => file.UsedTicks);
     }
 
-    /// <summary>Takes a content off its shelves.</summary>
-    /// <returns>How long its files were together.</returns>
+    /// <summary>Deletes all copies of a blob.</summary>
+    /// <returns>Their total size.</returns>
     internal long Remove(Digest digest) => s_suffixes.Sum(suffix =>
         new FileInfo(PathOf(digest, suffix)) is { Exists: true } file
             ? Remove(new ShelvedFile(digest, suffix == Runnable, file.Length, 0)) : 0);
 
-    /// <summary>Takes a file off its shelf.</summary>
-    /// <returns>How long it was; 0 when it was gone already.</returns>
+    /// <summary>Deletes one file.</summary>
+    /// <returns>Its size; 0 if it was already gone.</returns>
     internal long Remove(ShelvedFile file)
     {
         string path = PathOf(file.Digest, file.IsRunnable ? Runnable : Plain);
@@ -142,7 +138,7 @@ internal sealed class ContentShelf
         return file.SizeBytes;
     }
 
-    /// <summary>Puts content on its shelf: it is made under a name of its own, then renamed.</summary>
+    /// <summary>Adds a blob by creating it under a temporary name and renaming it.</summary>
     internal async ValueTask<string> AddAsync(Digest digest, string suffix, Func<string, ValueTask> make)
     {
         string path = PathOf(digest, suffix);
@@ -217,7 +213,7 @@ internal sealed class ContentShelf
         }
         catch (IOException)
         {
-            // Somebody else found it at the same moment.
+            // Another thread quarantined it concurrently.
         }
 
         return false;

@@ -1,6 +1,4 @@
 namespace Swarm.Agent.Fabric;
 
-/// <summary>How much content is kept.</summary>
-/// <param name="Files">How many files.</param>
-/// <param name="Bytes">How long they are together.</param>
+/// <summary>The number and total size of the files in the content store.</summary>
 internal readonly record struct ContentUsage(long Files, long Bytes);

@@ -7,12 +7,12 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Brings data to the attempts that need it, keeps what they leave, and answers peers who need it. Lazy: nothing
-/// travels before an attempt that was given to this agent needs it.
+/// The data plane: stages inputs, stores outputs and serves content to peers. Data moves lazily, only when an attempt
+/// assigned to this agent needs it.
 /// </summary>
 internal sealed class DataFabric : IAsyncDisposable
 {
-    /// <summary>Less than this fits in buffers on the way and says nothing about the link.</summary>
+    /// <summary>Smaller transfers fit into network buffers and do not measure bandwidth.</summary>
     private const long MinServedBytes = 8L << 20;
 
     private readonly AgentFacts _facts;
@@ -49,28 +49,26 @@ internal sealed class DataFabric : IAsyncDisposable
         _sender = new RemoteSender(ports, Traffic);
         _reuse = new ReuseBook(store, _outside, ports.Time);
         _intermediates = new SpentIntermediates(store, ports, _looks, _stopping.Token);
-        // An earlier process may have left some.
+        // A previous process may have left spent intermediates.
         _intermediates.Begin();
     }
 
-    /// <summary>Where everything lies below the agent's root.</summary>
+    /// <summary>The directory layout below the agent's root.</summary>
     internal AgentFolders Folders => _store.Folders;
 
-    /// <summary>What passed over which link.</summary>
+    /// <summary>Transfer limits and statistics.</summary>
     internal TrafficBook Traffic { get; }
 
-    /// <summary>The movers to places outside the swarm.</summary>
+    /// <summary>The movers for external locations.</summary>
     internal IReadOnlyList<IDataMover> Movers => _ports.Movers.Movers;
 
-    /// <summary>Begins a use of content by an attempt.</summary>
+    /// <summary>Starts the pin scope of an attempt.</summary>
     internal ContentPins.Use BeginUse() => _store.Begin();
 
     /// <summary>How many contents are being served to peers and clients.</summary>
     internal int ActiveTransfers => Volatile.Read(ref _served);
 
-    /// <summary>
-    /// Completes with the first failure that nobody foresaw: a bug of ours, for the process to end by.
-    /// </summary>
+    /// <summary>Completes with the first unexpected exception, which is a bug and ends the process.</summary>
     internal Task<Exception> Failed => _looks.Failed;
 
     /// <summary>The digests of files that are read in place.</summary>
@@ -96,10 +94,10 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <summary>Starts removing superseded checkpoints and spent intermediate outputs.</summary>
     internal void CollectGarbage() => _intermediates.Begin();
 
-    /// <summary>Brings an attempt's inputs into its workspace.</summary>
-    /// <param name="workspace">Where they are to lie; it is on disk.</param>
-    /// <param name="announce">Called once if something has to travel.</param>
-    /// <param name="cancellationToken">Ends it; transfers that others wait for go on.</param>
+    /// <summary>Stages an attempt's inputs in its workspace.</summary>
+    /// <param name="workspace">The workspace, which must exist on disk.</param>
+    /// <param name="announce">Called once if a transfer is needed.</param>
+    /// <param name="cancellationToken">Cancels staging; shared transfers continue.</param>
     /// <exception cref="SwarmException">The disk is full, or a reference is not allowed here.</exception>
     internal async ValueTask<Staging> MaterialiseAsync(
         Workspace workspace, Func<ValueTask> announce, CancellationToken cancellationToken)
@@ -139,9 +137,9 @@ internal sealed class DataFabric : IAsyncDisposable
         }
     }
 
-    /// <summary>Takes what an attempt left behind into the store, and outside the swarm what belongs there.</summary>
+    /// <summary>Imports an attempt's outputs into the store and uploads those with external destinations.</summary>
     /// <exception cref="SwarmException">
-    /// An output is missing or of a kind that is not kept, did not arrive, or the disk is full.
+    /// An output is missing or of an unsupported type, an upload failed, or the disk is full.
     /// </exception>
     internal async ValueTask<OutputManifest> KeepAsync(Workspace workspace, CancellationToken cancellationToken)
     {
@@ -161,7 +159,7 @@ internal sealed class DataFabric : IAsyncDisposable
         return manifest;
     }
 
-    /// <summary>Takes what the same activity left here before; null when it has to be run.</summary>
+    /// <summary>Reuses the cached outputs of an identical activity; null if it must run.</summary>
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal async ValueTask<OutputManifest?> KeepAgainAsync(Workspace workspace, CancellationToken cancellationToken)
     {
@@ -174,17 +172,15 @@ internal sealed class DataFabric : IAsyncDisposable
         return await _keeper.TellAsync(kept, workspace, cancellationToken);
     }
 
-    /// <summary>Makes what an attempt kept visible at its places below the agent's root.</summary>
-    /// <exception cref="SwarmException">A place leads out of the root, is taken, or the disk is full.</exception>
+    /// <summary>Publishes an attempt's stored outputs at their paths below the agent's root.</summary>
+    /// <exception cref="SwarmException">A path escapes the root or is taken, or the disk is full.</exception>
     internal ValueTask PublishAsync(string runFolder, CancellationToken cancellationToken) =>
         _publisher.PublishAsync(PublishItem.Read(runFolder), cancellationToken);
 
-    /// <summary>The core's answer to a need: who offers it, best first; empty when nobody does.</summary>
+    /// <summary>Receives the core's offers for a request, best first; possibly none.</summary>
     internal void OnFetch(Effect.Fetch fetch) => _desk.OnOffers(fetch);
 
-    /// <summary>
-    /// Brings content here from whoever holds it, a peer or the pool, for somebody who asked for it by its digest.
-    /// </summary>
+    /// <summary>Fetches a blob by digest from a peer or the broker, on a client's request.</summary>
     internal async Task<FetchOutcome> FetchAsync(Digest digest, long sizeBytes, CancellationToken cancellationToken)
     {
         FetchOutcome outcome = await _fetcher.FetchAsync(digest, sizeBytes, "", cancellationToken);
@@ -193,8 +189,8 @@ internal sealed class DataFabric : IAsyncDisposable
             : outcome;
     }
 
-    /// <summary>Brings content here that lies at too few agents, and keeps it for the swarm.</summary>
-    /// <exception cref="SwarmException">Nobody gave it, or there is no room.</exception>
+    /// <summary>Fetches and retains a replica of an under-replicated blob.</summary>
+    /// <exception cref="SwarmException">No holder delivered it, or there is no space.</exception>
     internal async ValueTask KeepCopyAsync(Digest digest, long sizeBytes, CancellationToken cancellationToken)
     {
         using ContentPins.Use use = _store.Begin();
@@ -214,8 +210,8 @@ internal sealed class DataFabric : IAsyncDisposable
         _intermediates.Begin();
     }
 
-    /// <summary>Brings content here that somebody asked for by its path at an agent, unless it lies here.</summary>
-    /// <exception cref="SwarmException">The path is one of this agent, and may not or cannot be read.</exception>
+    /// <summary>Resolves a path at an agent for a client, fetching the content unless it is local.</summary>
+    /// <exception cref="SwarmException">The path is local and is forbidden or unreadable.</exception>
     internal async Task<FetchOutcome> FetchAsync(DataRef.At at, CancellationToken cancellationToken)
     {
         DataNeed need = new(0, null, at, 0);
@@ -235,14 +231,16 @@ internal sealed class DataFabric : IAsyncDisposable
             : new FetchOutcome(ErrorCode.None, own.Digest, own.SizeBytes, "");
     }
 
-    /// <summary>Looks whether this agent has what a peer needs, and posts the answer.</summary>
+    /// <summary>
+    /// Checks in the background whether this agent can offer what a peer needs, and posts the result.
+    /// </summary>
     internal void Look(MemberKey asker, DataNeed need)
     {
         Log.Asked(_ports.Logger, asker.Agent, need);
         _looks.Start(() => LookAsync(asker, need));
     }
 
-    /// <summary>Opens content for a peer or a client from an offset on; null when it is not here.</summary>
+    /// <summary>Opens a blob at an offset for a peer or client; null if it is not stored.</summary>
     internal Stream? OpenBlob(Digest digest, long offsetBytes)
     {
         Stream? content = _store.TryOpen(digest) ?? _outside.TryOpen(digest);
@@ -257,11 +255,11 @@ internal sealed class DataFabric : IAsyncDisposable
         return new ServedStream(content, _ => Interlocked.Decrement(ref _served));
     }
 
-    /// <summary>Opens what is here of some small contents, each once.</summary>
+    /// <summary>Opens those of the given small blobs that are stored here.</summary>
     internal IEnumerable<Stream> ServeSmall(IReadOnlyList<Digest> digests) =>
         digests.Select(digest => OpenBlob(digest, 0)).OfType<Stream>();
 
-    /// <summary>The same for a peer, by which is measured how fast content leaves this agent.</summary>
+    /// <summary>Opens a blob for a peer and measures the upload bandwidth.</summary>
     internal Stream? ServeBlob(Digest digest, long offsetBytes)
     {
         long start = _ports.Time.GetTimestamp();
@@ -275,7 +273,7 @@ internal sealed class DataFabric : IAsyncDisposable
         });
     }
 
-    /// <summary>Ends transfers and answers.</summary>
+    /// <summary>Cancels transfers and pending lookups.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
@@ -298,7 +296,7 @@ internal sealed class DataFabric : IAsyncDisposable
             Log.NotOffered(_ports.Logger, need.At?.ToString() ?? need.Digest.ToString()!, failure.Message);
             if (need.At is not null && !IsDenial(failure))
             {
-                // It may be there: to say no would end for good what needs it.
+                // The file may exist, and a denial would permanently fail the activity that needs it.
                 return;
             }
 
@@ -308,7 +306,7 @@ internal sealed class DataFabric : IAsyncDisposable
         await _ports.Mailbox.PostAsync(new AgentInput.DataLooked(asker, need.Number, offer), _stopping.Token);
     }
 
-    // All else passes: a disk that is full or fails, a file that changes or vanishes while it is read.
+    // All other failures are transient: a full or failing disk, or a file that changes while it is read.
     private static bool IsDenial(Exception failure) =>
         failure is UnauthorizedAccessException or SwarmException { Code: ErrorCode.BadReference };
 

@@ -5,20 +5,20 @@ using Swarm.Agent.Ports;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Content under its digest, on the agent's own disk: read-only files, sealed, and looked at before every use. What was
-/// edited in place goes to quarantine and is not here any more; it is never served.
+/// The content store on the agent's local disk. Blobs are read-only, sealed files that are checked before each use; a
+/// modified one is quarantined and never served.
 /// </summary>
 /// <remarks>
-/// Where the disk shares blocks (btrfs, xfs) nobody has a second name for a kept file. Elsewhere an output is kept as a
-/// hard link to where it was made, and published as another: nothing is stored twice. Its mode keeps programs from
-/// writing it, except those of root, whose edits the seal shows. Inputs are hard links too, but copies for programs of
-/// root: they may write them. A content with more names than the disk allows (65,000 on ext4) is copied.
+/// File systems with reflinks (btrfs, XFS) need no hard links. Elsewhere an output is stored and published by hard
+/// link, so nothing is stored twice. The file mode stops writes except by root, whose edits break the seal. Inputs are
+/// hard links too, but tasks that run as root get copies. A blob that reaches the link limit (65,000 on ext4) is
+/// copied.
 /// </remarks>
 internal sealed class DiskContentStore : IContentStore
 {
     private const string RunnableSuffix = ".x";
 
-    // Made at once as it is to be: of many small files each further call to the system is felt.
+    // Creates the file with its final mode, because each extra system call matters with many small files.
     private static readonly FileStreamOptions s_small = new()
     {
         Mode = FileMode.CreateNew,
@@ -50,49 +50,43 @@ internal sealed class DiskContentStore : IContentStore
         WriteOrder = new WriteOrder(_sharing);
     }
 
-    /// <summary>Where everything lies.</summary>
+    /// <summary>The directory layout.</summary>
     internal AgentFolders Folders { get; }
 
     /// <summary>Orders the modification times of files that come from here.</summary>
     internal WriteOrder WriteOrder { get; }
 
-    /// <summary>How much is kept.</summary>
+    /// <summary>The number and total size of the stored files.</summary>
     internal ContentUsage Usage => _shelf.Usage;
 
-    /// <summary>What was found damaged here: not used any more, and kept to be looked at.</summary>
+    /// <summary>Corrupt blobs, which are no longer used but are kept for inspection.</summary>
     internal IReadOnlyList<(Digest Digest, DateTimeOffset Found)> Quarantined => _shelf.Quarantined();
 
-    /// <summary>
-    /// Begins a use of content: what is pinned by it stays until it is over, if it is here when it is looked for after.
-    /// </summary>
+    /// <summary>Starts a pin scope. A blob that is found after being pinned stays until the scope ends.</summary>
     internal ContentPins.Use Begin() => _protection.Pins.Begin(_look);
 
-    /// <summary>
-    /// Takes note that content is among the few copies there are before the log knows what it is needed for.
-    /// </summary>
+    /// <summary>Protects an uploaded blob from eviction until the log refers to it.</summary>
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal void MarkUpload(Digest digest) => _protection.Uploads.Add(digest);
 
-    /// <summary>Makes room for content that comes; it counts as taken until the reservation is disposed of.</summary>
-    /// <exception cref="SwarmException">There is none.</exception>
+    /// <summary>Reserves space until the result is disposed of.</summary>
+    /// <exception cref="SwarmException">There is no space.</exception>
     internal ValueTask<IDisposable?> ReserveAsync(long sizeBytes, CancellationToken cancellationToken) =>
         _budget.ReserveAsync(sizeBytes, cancellationToken);
 
-    /// <summary>
-    /// Lets one at a time bring what grows in the folder of partial content under this name, and keeps it there.
-    /// </summary>
+    /// <summary>Locks a partial download, which also protects it from cleanup.</summary>
     internal ValueTask<IDisposable> EnterPartialAsync(Digest name, CancellationToken cancellationToken) =>
         _intake.EnterAsync(name, cancellationToken);
 
-    /// <summary>Removes intermediate outputs that nobody reads any more.</summary>
-    /// <returns>How many files went, how long they were, and whether there will be more of them.</returns>
+    /// <summary>Deletes intermediate outputs that have no remaining consumers.</summary>
+    /// <returns>The number and total size of the deleted files, and whether more will become deletable.</returns>
     internal ValueTask<(int Files, long Bytes, bool IsMoreLeft)> RemoveSpentAsync(
         CancellationToken cancellationToken) => _budget.RemoveSpentAsync(cancellationToken);
 
     /// <inheritdoc/>
     public long? SizeOf(Digest digest) => Find(digest) is { } path ? new FileInfo(path).Length : null;
 
-    /// <summary>Whether one of the files that are kept of a content may be executed.</summary>
+    /// <summary>Whether the store has an executable copy of a blob.</summary>
     internal bool IsRunnable(Digest digest) =>
         Find(digest, executable: true)?.EndsWith(RunnableSuffix, StringComparison.Ordinal) == true;
 
@@ -118,7 +112,7 @@ internal sealed class DiskContentStore : IContentStore
         return (await TakeAsync(path, use, cancellationToken)).Digest;
     }
 
-    /// <summary>Takes in bytes that are in memory.</summary>
+    /// <summary>Imports a blob from memory.</summary>
     internal async ValueTask<Digest> ImportAsync(byte[] content, CancellationToken cancellationToken)
     {
         Digest digest = Digest.Of(content);
@@ -130,7 +124,7 @@ internal sealed class DiskContentStore : IContentStore
         return digest;
     }
 
-    /// <summary>Takes in a small content that is in memory and was verified.</summary>
+    /// <summary>Stores a small, already verified blob from memory.</summary>
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal async ValueTask AddSmallAsync(
         Digest digest, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
@@ -146,7 +140,7 @@ internal sealed class DiskContentStore : IContentStore
     }
 
     /// <summary>
-    /// Takes a file in for a use. One in an attempt's folder stays there, read-only, and shares what was taken in.
+    /// Imports and pins a file. A file in a workspace stays there, read-only, and shares its data with the store.
     /// </summary>
     internal async ValueTask<OutputFile> TakeAsync(
         string path, ContentPins.Use use, CancellationToken cancellationToken)
@@ -178,9 +172,7 @@ internal sealed class DiskContentStore : IContentStore
         Digest digest, Func<long, CancellationToken, ValueTask<Stream>> openAt, CancellationToken cancellationToken) =>
         ReceiveAsync(digest, ContentIntake.UnknownSize, openAt, cancellationToken);
 
-    /// <summary>
-    /// Takes in what a stream brings when its length is known: an end before it is a broken transfer.
-    /// </summary>
+    /// <summary>Receives a blob of known length. A shorter stream counts as an interrupted transfer.</summary>
     internal async ValueTask ReceiveAsync(
         Digest digest,
         long sizeBytes,
@@ -204,7 +196,7 @@ internal sealed class DiskContentStore : IContentStore
             return ValueTask.CompletedTask;
         });
 
-        // Somebody may have put the same content there meanwhile.
+        // The partial file remains if the same blob was added concurrently.
         File.Delete(partial);
     }
 
@@ -225,7 +217,9 @@ internal sealed class DiskContentStore : IContentStore
         FileCalls.SetMode(path, executable ? FileFacts.Runnable : FileFacts.ReadOnly);
     }
 
-    /// <summary>Links content also for programs of root; the caller protects it by a read-only mount.</summary>
+    /// <summary>
+    /// Links a blob even for tasks that run as root; the caller must protect it with a read-only mount.
+    /// </summary>
     internal async ValueTask ShareIntoAsync(
         Digest digest, string path, bool executable, CancellationToken cancellationToken)
     {
@@ -233,7 +227,7 @@ internal sealed class DiskContentStore : IContentStore
         FileCalls.SetMode(path, executable ? FileFacts.Runnable : FileFacts.ReadOnly);
     }
 
-    /// <summary>The file of a content; null when it is not here.</summary>
+    /// <summary>The path of a blob; null if it is not stored.</summary>
     internal string? PathOf(Digest digest, bool executable) => Find(digest, executable);
 
     /// <summary>Stores the empty content if a list has empty folders, so every digest in the list is here.</summary>
@@ -247,11 +241,11 @@ internal sealed class DiskContentStore : IContentStore
         }
     }
 
-    /// <summary>Copies a file that is not ours and may be written: a reflink, else a copy.</summary>
+    /// <summary>Copies a file that its owner may still modify: by reflink if possible.</summary>
     internal ValueTask CopyAsync(string source, string target, CancellationToken cancellationToken) =>
         _sharing.CopyAsync(source, target, cancellationToken);
 
-    /// <summary>Makes the content visible at a place where there may be something else, in one step.</summary>
+    /// <summary>Atomically creates or replaces a path with a blob.</summary>
     internal async ValueTask PublishAsync(
         Digest digest, string path, bool executable, CancellationToken cancellationToken)
     {
@@ -269,13 +263,14 @@ internal sealed class DiskContentStore : IContentStore
         }
         finally
         {
-            // Renaming one name of a file over another of the same does nothing, and leaves both.
+            // Renaming one hard link over another of the same file does nothing and leaves both.
             File.Delete(beside);
         }
     }
 
     /// <summary>
-    /// A hidden name beside a place, to be renamed to it: so the step works where the place is a disk of its own.
+    /// A hidden temporary name in the same directory, so that the rename works even if that directory is a separate
+    /// mount.
     /// </summary>
     internal static string NameBeside(string place) =>
         Path.Combine(Path.GetDirectoryName(place)!, $"{AgentFolders.Hidden}-{Guid.NewGuid():N}");
@@ -311,7 +306,7 @@ internal sealed class DiskContentStore : IContentStore
     private async ValueTask PutAsync(
         string path, string place, Digest digest, bool executable, CancellationToken cancellationToken)
     {
-        // A file outside our own folder, or with a second name somewhere, is somebody's: neither sealed nor shared.
+        // A file outside the agent's directory, or with another hard link, is not ours to seal or share.
         if (!RefPath.IsWithin(path, _own) || FileCalls.FactsOf(path, follow: false) is { Links: > 1 })
         {
             await _sharing.CopyAsync(path, place, cancellationToken);
@@ -324,12 +319,12 @@ internal sealed class DiskContentStore : IContentStore
         Seal(place, digest, executable);
     }
 
-    // One file cannot be executable for some and not for others, so such content may be kept twice, mostly scripts.
+    // Hard links share their mode, so a blob may be stored twice: once executable and once not.
     private async ValueTask<string> WithMode(Digest digest, bool executable, CancellationToken cancellationToken)
     {
         string suffix = executable ? RunnableSuffix : "";
         string source = Find(digest, executable)
-            ?? throw new SwarmException(ErrorCode.InputMissing, $"content {digest.Short} is not kept here any more");
+            ?? throw new SwarmException(ErrorCode.InputMissing, $"content {digest.Short} is no longer in the store");
         if (source.EndsWith(RunnableSuffix, StringComparison.Ordinal) != executable)
         {
             long sizeBytes = new FileInfo(source).Length;

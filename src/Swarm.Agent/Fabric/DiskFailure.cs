@@ -2,25 +2,25 @@ using System.Runtime.InteropServices;
 
 namespace Swarm.Agent.Fabric;
 
-/// <summary>Says what a failing disk means for people.</summary>
+/// <summary>Translates disk errors into user-facing exceptions.</summary>
 internal static class DiskFailure
 {
     private const int NoSpace = 28;
     private const int OverQuota = 122;
     private const long AlmostNothingBytes = 1 << 20;
 
-    /// <summary>Whether there was no room.</summary>
+    /// <summary>Whether the error is ENOSPC or EDQUOT.</summary>
     internal static bool IsFull(IOException failure) => failure.HResult is NoSpace or OverQuota;
 
-    /// <summary>Whether the disk of a path has no room left to speak of.</summary>
+    /// <summary>Whether the disk of a path has less than 1 MiB free.</summary>
     internal static bool IsOutOfRoom(string path) => FreeBytes(path) < AlmostNothingBytes;
 
-    /// <summary>Whether a program's words say, as the C library does, that there was no room.</summary>
+    /// <summary>Whether a program's output contains the C library's message for ENOSPC or EDQUOT.</summary>
     internal static bool IsNamedIn(string words) =>
         words.Contains(Marshal.GetPInvokeErrorMessage(NoSpace), StringComparison.OrdinalIgnoreCase)
         || words.Contains(Marshal.GetPInvokeErrorMessage(OverQuota), StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>The failure as one that names its path and the remedy.</summary>
+    /// <summary>Creates an exception that names the path and the remedy.</summary>
     internal static SwarmException Of(IOException failure, string path) =>
         IsFull(failure)
             ? new SwarmException(

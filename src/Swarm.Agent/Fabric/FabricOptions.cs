@@ -1,69 +1,69 @@
 namespace Swarm.Agent.Fabric;
 
-/// <summary>Where an agent keeps data and how it moves it.</summary>
+/// <summary>Settings of the data plane: where an agent stores data and how it transfers it.</summary>
 public sealed record FabricOptions
 {
     /// <summary>
-    /// The agent's root: <c>AGENT://path</c> lies below it, and so do campaigns' folders and kept content. It is to be
-    /// a local disk with room for what activities make.
+    /// The agent's root directory. It contains <c>AGENT://path</c> references, campaign folders and the content store.
+    /// Use a local disk with space for the activities' outputs.
     /// </summary>
     public required string Root { get; init; }
 
     /// <summary>
-    /// Whether <c>AGENT:///path</c> may name any file that the agent's user can read. Default no. It spares copying
-    /// data below the root; every user of the swarm can then read those files.
+    /// Whether <c>AGENT:///path</c> may name any file that the agent's user can read. Default false. It avoids copying
+    /// data below the root, but lets every user of the swarm read those files.
     /// </summary>
     public bool AllowAbsolute { get; init; }
 
     /// <summary>
-    /// Folders whose files <c>file:///path</c> may name. Default none but the root. Each one listed is open to every
-    /// campaign.
+    /// The folders, besides the root, whose files <c>file:///path</c> may name. Default: none. Every campaign can read
+    /// the listed folders.
     /// </summary>
     public IReadOnlyList<string> AllowedFileRoots { get; init; } = [];
 
     /// <summary>
-    /// The most bytes of content that are kept; what was used least recently goes to make room. Default: what the disk
-    /// holds, less an eighth of it or 1 GiB. What is in use stays, and so do the outputs of this agent in campaigns
-    /// that have not ended: where nothing may go, attempts fail and are tried elsewhere. Less saves disk; more spares
-    /// fetching and making things again.
+    /// The size limit of the content store in bytes, enforced by LRU eviction. Default: the disk's capacity, less an
+    /// eighth of it or 1 GiB, whichever is smaller. Content in use and this agent's outputs of unfinished campaigns are
+    /// never evicted; if nothing can be, attempts fail and are retried elsewhere. A higher limit uses more disk and
+    /// avoids refetching and recomputing.
     /// </summary>
     public long? ContentMaxBytes { get; init; }
 
     /// <summary>
-    /// When kept content is hashed again before an activity reads it: <c>changed</c>, if its modification time
-    /// has changed, or <c>always</c>. Default <c>changed</c>. <c>always</c> also finds bits that flipped on
-    /// the disk by themselves, and costs each use a read of the whole file: seconds for some GiB.
+    /// When stored content is rehashed before an activity reads it: <c>changed</c>, if its modification time has
+    /// changed, or <c>always</c>. Default <c>changed</c>. <c>always</c> also detects bit rot, but reads the whole file
+    /// on each use, which takes seconds for a few GiB.
     /// </summary>
     public VerifyContent Verify { get; init; } = VerifyContent.Changed;
 
     /// <summary>
-    /// How many transfers come in at a time, and how many outputs go to places outside the swarm beside them. Default 4
-    /// each. More fill long links better and leave each less bandwidth.
+    /// The maximum number of concurrent downloads and, separately, of concurrent uploads to external locations. Default
+    /// 4 each. More use high-latency links better but leave each transfer less bandwidth.
     /// </summary>
     public int TransferSlots { get; init; } = 4;
 
     /// <summary>
-    /// How many of both go over one link at a time, that is from one agent, or from and to one host outside the
-    /// swarm. Default: as many as there are. Fewer spare a weak host; its files then wait for each other.
+    /// The maximum number of concurrent transfers per link, that is, from one agent or from and to one external host.
+    /// Default: no separate limit. A lower value protects a weak host, and its files queue.
     /// </summary>
     public int? LinkTransfers { get; init; }
 
     /// <summary>
-    /// The most bytes a second that go over one link. Default: what it brings. N bytes then take N / this seconds at
-    /// least; programs such as rsync get an equal part for each transfer that may run, and Globus heeds none. Less
-    /// leaves room for others on a shared line, and activities wait longer for their data.
+    /// The bandwidth limit per link, in bytes per second. Default: unlimited. External tools such as rsync get an equal
+    /// share per possible transfer; Globus ignores the limit. A lower value leaves bandwidth for others on a shared
+    /// network, and activities wait longer for data.
     /// </summary>
     public long? LinkBytesPerSecond { get; init; }
 
     /// <summary>
-    /// How long a need waits for the swarm's offers. Default 30 s, above the time in which a silent agent is left out.
-    /// Shorter fails sooner when no agent has the data; too short fails while an agent is only slow.
+    /// How long a request for data waits for offers. Default 30 s, which exceeds the time to remove a failed agent from
+    /// the view. A lower value fails sooner when no agent has the data, but may also fail when an agent is merely slow.
     /// </summary>
     public TimeSpan OfferTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How long a transfer may bring nothing before it counts as broken. Default 30 s. Shorter turns to another holder
-    /// sooner; too short breaks transfers over poor links, which then go on where they ended.
+    /// How long a transfer may receive nothing before it is aborted. Default 30 s. A lower value switches holders
+    /// sooner, but may interrupt transfers on poor links, which then resume.
     /// </summary>
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(30);
 }

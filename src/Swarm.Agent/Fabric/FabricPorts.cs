@@ -4,16 +4,16 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Agent.Fabric;
 
-/// <summary>What the fabric needs of the rest of the agent.</summary>
-/// <param name="Pool">Holds the files that campaigns carry along.</param>
-/// <param name="Peers">Opens content at other agents.</param>
-/// <param name="Mailbox">Takes needs, answers and measurements to the core.</param>
-/// <param name="Time">The time.</param>
-/// <param name="Logger">Where it says things.</param>
+/// <summary>The data plane's dependencies.</summary>
+/// <param name="Pool">Stores the files bundled with campaigns.</param>
+/// <param name="Peers">Reads content from other agents.</param>
+/// <param name="Mailbox">Delivers requests, replies and measurements to the core.</param>
+/// <param name="Time">The clock.</param>
+/// <param name="Logger">The logger.</param>
 internal sealed record FabricPorts(
     IJobPool Pool, IBlobSource Peers, AgentMailbox Mailbox, TimeProvider Time, ILogger Logger)
 {
-    /// <summary>Moves files between here and places outside the swarm.</summary>
+    /// <summary>The movers for external locations.</summary>
     internal MoverCatalog Movers { get; init; } = MoverCatalog.None;
 
     /// <summary>The swarm's active protocol version.</summary>

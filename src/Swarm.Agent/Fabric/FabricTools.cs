@@ -1,17 +1,17 @@
 namespace Swarm.Agent.Fabric;
 
-/// <summary>What bringing the inputs of one attempt together works with.</summary>
-/// <param name="Store">Where content is kept.</param>
-/// <param name="Fetcher">Fetches what is not here.</param>
-/// <param name="Ports">The rest of the agent.</param>
-/// <param name="Travel">What travels for this attempt.</param>
-/// <param name="InUse">What this attempt uses: pinned before it is looked for.</param>
+/// <summary>The services that stage the inputs of one attempt.</summary>
+/// <param name="Store">The content store.</param>
+/// <param name="Fetcher">Fetches missing content.</param>
+/// <param name="Ports">The data plane's dependencies.</param>
+/// <param name="Travel">Tracks the attempt's transfers.</param>
+/// <param name="InUse">The attempt's pins; pin a blob before looking it up.</param>
 internal sealed record FabricTools(
     DiskContentStore Store, ContentFetcher Fetcher, FabricPorts Ports, Travel Travel, ContentPins.Use InUse)
 {
-    /// <summary>Fetches many small contents at once.</summary>
+    /// <summary>Fetches small blobs in batches.</summary>
     internal required SmallContents Small { get; init; }
 
-    /// <summary>Fetches what lies outside the swarm.</summary>
+    /// <summary>Fetches from external locations.</summary>
     internal required RemoteFetcher Remote { get; init; }
 }

@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Swarm.Agent.Fabric;
 
-/// <summary>The system calls of the fabric that .NET does not offer.</summary>
+/// <summary>File system calls that .NET does not offer.</summary>
 internal static class FileCalls
 {
     private const int Exists = 17;
@@ -17,7 +17,7 @@ internal static class FileCalls
     private const long LeaveTime = (1 << 30) - 2;
     private const nuint CloneRequest = 0x40049409;
 
-    /// <summary>What a path is; null when there is nothing.</summary>
+    /// <summary>The status of a path; null if it does not exist.</summary>
     internal static FileFacts? FactsOf(string path, bool follow)
     {
         byte[] status = new byte[StatusSizeBytes];
@@ -35,7 +35,7 @@ internal static class FileCalls
             Nanoseconds(status.AsSpan(96)));
     }
 
-    /// <summary>The path without links, or null when it leads nowhere.</summary>
+    /// <summary>The path with all links resolved; null if it does not exist.</summary>
     internal static string? RealPath(string path)
     {
         nint resolved = RealPath(path, 0);
@@ -49,21 +49,21 @@ internal static class FileCalls
         return text;
     }
 
-    /// <summary>Gives a file a second name; false when the disk cannot, for example across two of them.</summary>
+    /// <summary>Creates a hard link; false on failure, for example across file systems.</summary>
     internal static bool TryLink(string existing, string added) => Link(existing, added) == 0;
 
     /// <summary>
-    /// Gives a file another name if that is free; false when it is not, or the disk cannot do both in one step.
+    /// Renames without replacing; false if the target exists or the file system cannot do this atomically.
     /// </summary>
     internal static bool TryRename(string old, string added) =>
         Rename(CurrentFolder, old, CurrentFolder, added, NoReplace) == 0;
 
-    /// <summary>Makes a file share another's blocks until one of them is written; false when the disk cannot.</summary>
+    /// <summary>Creates a reflink; false if the file system cannot.</summary>
     internal static bool TryClone(SafeFileHandle source, SafeFileHandle target) =>
         CloneFile(target, CloneRequest, source) == 0;
 
-    /// <summary>Makes one folder in an existing one; false when there is something already.</summary>
-    /// <exception cref="IOException">It cannot be made.</exception>
+    /// <summary>Creates one directory; false if the path already exists.</summary>
+    /// <exception cref="IOException">It cannot be created.</exception>
     internal static bool TryMakeFolder(string path)
     {
         if (MakeFolder(path, FileFacts.UsualFolder) == 0)
@@ -91,7 +91,7 @@ internal static class FileCalls
         }
     }
 
-    /// <summary>Sets when a file was last used, and nothing else: its time of writing is a seal.</summary>
+    /// <summary>Sets only the access time, because the modification time is the seal.</summary>
     internal static void SetAccessTime(string path, DateTimeOffset time)
     {
         long ticks = time.UtcTicks - DateTimeOffset.UnixEpoch.Ticks;
@@ -103,7 +103,7 @@ internal static class FileCalls
             LeaveTime,
         ];
 
-        // A file that is gone, or a disk that keeps no such times, only spoils the order in which content goes.
+        // A failure only affects the eviction order.
         _ = SetTimes(CurrentFolder, path, times, NoFollow);
     }
 

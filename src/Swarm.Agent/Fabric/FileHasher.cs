@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Hashes files, as many at a time as there are cores; small ones at once, large ones without holding a thread.
+/// Hashes files: small ones synchronously, large ones asynchronously and at most one per core at a time.
 /// </summary>
 internal static class FileHasher
 {
@@ -13,7 +13,7 @@ internal static class FileHasher
 
     private static readonly SemaphoreSlim s_slots = new(Environment.ProcessorCount);
 
-    /// <summary>The digest of a file and how long it is.</summary>
+    /// <summary>The digest and length of a file.</summary>
     internal static async ValueTask<(Digest Digest, long SizeBytes)> HashAsync(
         string path, CancellationToken cancellationToken)
     {
@@ -45,7 +45,7 @@ internal static class FileHasher
         }
     }
 
-    /// <summary>The digest of an open file and how long it is, on this thread.</summary>
+    /// <summary>The digest and length of an open file, computed synchronously.</summary>
     internal static (Digest Digest, long SizeBytes) Hash(SafeFileHandle file)
     {
         byte[] chunk = ArrayPool<byte>.Shared.Rent(SmallSizeBytes);

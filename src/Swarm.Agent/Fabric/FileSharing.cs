@@ -2,21 +2,23 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Swarm.Agent.Fabric;
 
-/// <summary>Makes a file appear a second time, as cheaply and as safely as the disk allows.</summary>
+/// <summary>Duplicates files by the cheapest safe method that the file system supports.</summary>
 internal sealed class FileSharing
 {
     private const int AlreadyExists = 17;
 
-    // Shorter ones are copied sooner than another thread has begun.
+    // Smaller files are copied faster than a thread switch.
     private const int SmallBytes = 64 * 1024;
 
-    /// <summary>How root's programs see modes: not at all, so a hard link would let them edit what it shares.</summary>
+    /// <summary>
+    /// Whether tasks run as root, which ignores file modes and could modify a blob through a hard link.
+    /// </summary>
     internal static bool IgnoresModes { get; } = Environment.IsPrivilegedProcess;
 
-    // Learned from the first refusal: a root lies on one disk.
+    // Cleared at the first failure, because the agent's root is on one file system.
     private volatile bool _canClone = true;
 
-    /// <summary>A file that shares blocks or nothing: a reflink, else a copy.</summary>
+    /// <summary>Creates an independent copy, by reflink if possible.</summary>
     internal async ValueTask CopyAsync(string source, string target, CancellationToken cancellationToken)
     {
         try

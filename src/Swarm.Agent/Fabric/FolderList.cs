@@ -3,19 +3,18 @@ using System.Text;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// The files of a folder at an agent as a content of its own: who asked for the folder gets this, and then the files by
-/// their digests. It begins with a digest that no other content begins with by chance.
+/// The listing of a folder at an agent, stored as a blob. A requester fetches it first and then the files by digest. A
+/// magic digest at the start distinguishes it from ordinary content.
 /// </summary>
 internal static class FolderList
 {
     private static readonly byte[] s_mark = Digest.Of(Encoding.UTF8.GetBytes("swarm folder list 1")).ToArray();
 
-    /// <summary>The bytes of a list.</summary>
     internal static byte[] Encode(IEnumerable<OutputFile> files) =>
         [.. s_mark, .. OutputManifest.Encode([.. files.OrderBy(file => file.Path, StringComparer.Ordinal)])];
 
-    /// <summary>Reads a list; null when the content is none.</summary>
-    /// <exception cref="FormatException">It begins like one and is unusable.</exception>
+    /// <summary>Parses a listing; null if the content is not one.</summary>
+    /// <exception cref="FormatException">It has the magic prefix but is malformed.</exception>
     internal static async ValueTask<IReadOnlyList<OutputFile>?> ReadAsync(
         Stream content, CancellationToken cancellationToken)
     {

@@ -3,12 +3,10 @@ using System.Diagnostics;
 
 namespace Swarm.Agent.Fabric;
 
-/// <summary>Removes folders whose modes somebody else chose.</summary>
+/// <summary>Deletes directory trees regardless of their permissions.</summary>
 internal static class FolderRemoval
 {
-    /// <summary>
-    /// Removes a folder and all in it; links are removed, not followed. What resists stays for the next time.
-    /// </summary>
+    /// <summary>Deletes a tree without following links. Returns false if some of it remains.</summary>
     internal static bool Remove(string folder)
     {
         try
@@ -32,7 +30,7 @@ internal static class FolderRemoval
         {
             Open(folder);
 
-            // Only a program that takes names as bytes can remove those that are no UTF-8.
+            // .NET cannot delete names that are not valid UTF-8, but rm can.
             using Process remove = Process.Start("rm", ["-rf", "--", folder]);
             remove.WaitForExit();
             return remove.ExitCode == 0;

@@ -1,6 +1,6 @@
 namespace Swarm.Agent.Fabric;
 
-/// <summary>A stream that is read once, from its beginning to its end, and only asynchronously.</summary>
+/// <summary>A forward-only, asynchronous read stream.</summary>
 internal abstract class ForwardStream : Stream
 {
     /// <inheritdoc/>

@@ -4,8 +4,8 @@ using Swarm.Core.Fabric;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Brings one content from those who offer it: a long one from several of them at the same time, else from the best,
-/// and from the next when that one fails.
+/// Downloads one blob from the agents that offer it. A large blob is striped across several holders; otherwise they are
+/// tried in order, best first.
 /// </summary>
 internal sealed class HolderTransfer(
     DiskContentStore store, FabricPorts ports, TrafficBook traffic, string campaign, CancellationToken stopping)
@@ -13,12 +13,11 @@ internal sealed class HolderTransfer(
     private const int MaxTransfersOfOneOffer = 3;
     private const int MaxHolders = 4;
 
-    // Less is over before a second holder has begun.
+    // A smaller transfer finishes before a second holder has started.
     private const long MinSpreadBytes = 32L << 20;
 
     private readonly MovedBytes _moved = new();
 
-    /// <summary>Brings it here.</summary>
     internal async Task<FetchOutcome> RunAsync(IReadOnlyList<DataOffer> offers)
     {
         DataOffer best = offers[0];
@@ -45,7 +44,7 @@ internal sealed class HolderTransfer(
 
         return new FetchOutcome(code, default, 0, string.Join("; ", reasons));
 
-        // Of those who hold the same, one may have it only as plain data.
+        // Only some holders of a blob may have it marked executable.
         FetchOutcome Here(DataOffer came) => new(ErrorCode.None, came.Digest, came.SizeBytes, "")
         {
             Executable = offers.Any(offer => offer.Executable && offer.Digest == came.Digest),
@@ -53,7 +52,8 @@ internal sealed class HolderTransfer(
         };
     }
 
-    // When it fails, also by a wrong digest, they are tried one by one: so it shows who lies, and what came stays.
+    // On any failure, including a digest mismatch, the holders are tried one by one. That identifies a faulty holder
+    // and reuses the received bytes.
     private async Task<bool> TrySpreadAsync(DataOffer[] offers)
     {
         try
@@ -105,7 +105,7 @@ internal sealed class HolderTransfer(
         });
     }
 
-    // The link's turn comes first: a holder whose link is busy is not a silent one.
+    // Acquire the link first, so that waiting for a busy link does not count towards the stall timeout.
     private async ValueTask ReceiveAsync(DataOffer offer)
     {
         using TrafficBook.Flow flow = await traffic.BeginAsync(offer.Holder.Text, campaign, stopping);
@@ -128,7 +128,7 @@ internal sealed class HolderTransfer(
             }
             catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
             {
-                last = new SwarmException(ErrorCode.TransferFailed, "the transfer was given up by its source");
+                last = new SwarmException(ErrorCode.TransferFailed, "the transfer was aborted by its source");
             }
             catch (SwarmException failure) when (failure.Code != ErrorCode.DiskFull)
             {

@@ -1,8 +1,8 @@
 namespace Swarm.Agent.Fabric;
 
-/// <summary>Says which content the swarm may need of this agent.</summary>
+/// <summary>Reports which content this agent must retain.</summary>
 internal interface IContentNeeds
 {
-    /// <summary>What is needed now; null while that is not known, and then nothing is removed.</summary>
+    /// <summary>The current needs; null while they are unknown, in which case nothing is evicted.</summary>
     ValueTask<ContentNeeds?> AskAsync(CancellationToken cancellationToken);
 }

@@ -3,7 +3,7 @@ using Swarm.Plugins;
 
 namespace Swarm.Agent.Fabric;
 
-/// <summary>Puts the files of inputs at their places below an attempt's working directory.</summary>
+/// <summary>Places the files of an attempt's inputs in its working directory.</summary>
 internal sealed class InputPlacer(
     Workspace workspace, DiskContentStore store, IReadOnlyList<IReadOnlyList<PlannedFile>> plans, TimeProvider time)
 {
@@ -82,7 +82,7 @@ internal sealed class InputPlacer(
         }
         else
         {
-            // Files of one folder go there together: it is looked for once.
+            // Group by folder, so that each is resolved once.
             foreach (IGrouping<string, PlannedFile> folder in files.GroupBy(FolderOf, StringComparer.Ordinal))
             {
                 string place = Path.GetDirectoryName(Beneath.Prepare(workspace.WorkingDir, folder.First().Target))!;
@@ -128,7 +128,7 @@ internal sealed class InputPlacer(
         workspace.Mounts.Add(new InputMount(source, workspace.PathOf(input.Name)));
     }
 
-    // Of a file that is read in place the copy is hashed: its owner may write to the file at any time.
+    // For a file that is read in place, hash the copy, because its owner may modify the original at any time.
     private async ValueTask CheckDigestAsync(
         ActivityInput input, IReadOnlyList<PlannedFile> files, CancellationToken cancellationToken)
     {
@@ -136,7 +136,7 @@ internal sealed class InputPlacer(
         {
             throw StagingEndedException.Failed(
                 ErrorCode.BadReference,
-                $"'{Printable.Of(input.Ref.Redacted, 200)}' is a folder and has no digest; take '#sha256=…' out");
+                $"'{Printable.Of(input.Ref.Redacted, 200)}' is a folder and has no digest; remove '#sha256=…'");
         }
 
         Digest found = file.Digest
@@ -165,7 +165,7 @@ internal sealed class InputPlacer(
         {
             throw new SwarmException(
                 ErrorCode.BadReference,
-                $"two inputs bring '{Printable.Of(file.Target)}'; give one another name with .As(\"name\")");
+                $"two inputs provide '{Printable.Of(file.Target)}'; give one another name with .As(\"name\")");
         }
 
         if (file.IsDirectory)

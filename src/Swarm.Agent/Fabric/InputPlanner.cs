@@ -5,8 +5,8 @@ using Swarm.Core.Fabric;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Brings the inputs of one attempt together: finds out which files they are, fetches what is not here, and says where
-/// each belongs. What cannot be had ends it with a <see cref="StagingEndedException"/>.
+/// Resolves the inputs of one attempt to files, fetches the missing ones and assigns their target paths. An unavailable
+/// input throws <see cref="StagingEndedException"/>.
 /// </summary>
 internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles local, FabricTools tools)
 {
@@ -59,7 +59,7 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
 
     private StagingEndedException NotHere(DataRef reference) => StagingEndedException.Failed(
         ErrorCode.InputMissing,
-        $"'{Printable.Of(reference.ToString())}' does not exist on agent '{facts.Agent}'; make it there, or let the "
+        $"'{Printable.Of(reference.ToString())}' does not exist on agent '{facts.Agent}'; create it there, or let the "
         + "activity run where it is");
 
     private string? FindInCampaign(DataRef.Folder folder)
@@ -85,7 +85,7 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
         ];
     }
 
-    // The files are in ordinal order: those of a folder follow each other from the first behind its name and a '/'.
+    // The files are in ordinal order, so those of a folder are contiguous, starting at its name plus '/'.
     private IEnumerable<CarriedFile> FilesAt(string path)
     {
         int exact = FirstFrom(path);
@@ -114,7 +114,7 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
         -1,
         () => tools.Fetcher.FetchCarriedAsync(file, _campaign, cancellationToken));
 
-    // Tells whether it had to come.
+    // Returns whether the blob had to be fetched.
     private async Task<bool> Ensure(Digest digest, string what, int producer, Func<Task<FetchOutcome>> fetch)
     {
         tools.InUse.Pin(digest);
@@ -135,7 +135,7 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
         if (!order.Inputs.TryGetValue(producer, out ProducedOutput? made))
         {
             throw StagingEndedException.Released(
-                ErrorCode.InputMissing, $"'{Printable.Of(output.Activity)}' has left nothing behind", producer);
+                ErrorCode.InputMissing, $"'{Printable.Of(output.Activity)}' produced no outputs", producer);
         }
 
         IReadOnlyList<OutputFile> all = made.Manifest.Files ?? await Listed(made, producer, cancellationToken);
@@ -163,7 +163,7 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
         PlannedFile list = new("", made.Manifest.Digest, 0, false);
         await EnsureProduced(list, made, producer, cancellationToken);
         using Stream content = tools.Store.TryOpen(made.Manifest.Digest)
-            ?? throw new SwarmException(ErrorCode.InputMissing, "a list of files was here and is no more");
+            ?? throw new SwarmException(ErrorCode.InputMissing, "a manifest is no longer in the store");
         if (content.Length > MaxListBytes)
         {
             throw BadList(producer, $"has {content.Length} bytes");
@@ -183,7 +183,7 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
 
     private StagingEndedException BadList(int producer, string why) => StagingEndedException.Failed(
         ErrorCode.InputMissing,
-        $"the list of what '{Printable.Of(_graph.Activities[producer].Name)}' left is unusable: {why}");
+        $"the output manifest of '{Printable.Of(_graph.Activities[producer].Name)}' is unusable: {why}");
 
     private static List<PlannedFile> Chosen(
         DataRef.Output output, ActivityInput input, IReadOnlyList<OutputFile> all, ActivitySpec producer)
@@ -201,7 +201,7 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
             ? chosen
             : throw StagingEndedException.Failed(
                 ErrorCode.BadReference,
-                $"'{Printable.Of(output.Activity)}' left no '{Printable.Of(output.Path)}'; it left "
+                $"'{Printable.Of(output.Activity)}' did not produce '{Printable.Of(output.Path)}'; it produced "
                 + Printable.Of(string.Join(", ", all.Take(5).Select(file => file.Path)), 200));
     }
 
@@ -247,8 +247,8 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
         {
             throw StagingEndedException.Failed(
                 ErrorCode.InputMissing,
-                $"no agent offers '{Printable.Of(at.ToString())}'; see that it is below the root of an agent called "
-                + $"'{at.Place}' and that this agent is here");
+                $"no agent offers '{Printable.Of(at.ToString())}'; check that it is below the root of an agent called "
+                + $"'{at.Place}' and that this agent is running");
         }
 
         Settle(outcome, $"'{Printable.Of(at.ToString())}'", -1);
@@ -270,7 +270,7 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
         Digest digest, DataRef.At at, CancellationToken cancellationToken)
     {
         using Stream content = tools.Store.TryOpen(digest)
-            ?? throw new SwarmException(ErrorCode.InputMissing, $"'{at}' was here and is no more");
+            ?? throw new SwarmException(ErrorCode.InputMissing, $"'{at}' is no longer in the store");
         try
         {
             return await FolderList.ReadAsync(content, cancellationToken);
@@ -312,7 +312,7 @@ internal sealed class InputPlanner(RunOrder order, AgentFacts facts, LocalFiles 
         bool nobody = outcome.Code == ErrorCode.InputMissing;
         throw StagingEndedException.Released(
             outcome.Code,
-            nobody ? $"no agent that is here holds {what}" : $"{what} did not come: {outcome.Why}",
+            nobody ? $"no reachable agent holds {what}" : $"{what} could not be fetched: {outcome.Why}",
             nobody ? producer : -1);
     }
 

@@ -4,8 +4,8 @@ using Swarm.Core;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Reads what is needed from the ledger, between two steps of the loop. As long as this agent is no member it may not
-/// have read all of the log, and does not know.
+/// Reads the content needs from the ledger, between two steps of the agent loop. They are unknown until this agent is a
+/// member, because it may not have read the whole log.
 /// </summary>
 internal sealed class LedgerNeeds(AgentId self, Func<AgentLoop?> loop, TimeProvider time) : IContentNeeds
 {

@@ -1,9 +1,9 @@
 namespace Swarm.Agent.Fabric;
 
-/// <summary>Says which paths of this machine references may name, and what lies there.</summary>
+/// <summary>Resolves references to local paths and enforces which paths they may name.</summary>
 internal sealed class LocalFiles(FabricOptions options, string root)
 {
-    /// <summary>The real path of what a reference to this agent names; null when nothing is there.</summary>
+    /// <summary>The real path of a reference to this agent; null if it does not exist.</summary>
     /// <exception cref="SwarmException">The reference is not allowed here.</exception>
     internal string? Find(DataRef.At at)
     {
@@ -14,7 +14,7 @@ internal sealed class LocalFiles(FabricOptions options, string root)
                 : Allowed(RefPath.IsWithin(at.Path, RefPath.Campaigns) ? found : BesideCampaigns(found, at));
         }
 
-        // What a link leads to counts, not where the link lies.
+        // Check a link's target, not the link's own location.
         string path = "/" + at.Path;
         string? real = FileCalls.RealPath(path);
         return options.AllowAbsolute || IsBelowRoot(real ?? path)
@@ -25,7 +25,7 @@ internal sealed class LocalFiles(FabricOptions options, string root)
                 + "fabric.allowAbsolute: true in that agent's YAML");
     }
 
-    /// <summary>The real path of what a <c>file://</c> reference names; null when nothing is there.</summary>
+    /// <summary>The real path of a <c>file://</c> reference; null if it does not exist.</summary>
     /// <exception cref="SwarmException">The reference is not allowed here.</exception>
     internal string? Find(DataRef.Uri uri)
     {
@@ -40,9 +40,8 @@ internal sealed class LocalFiles(FabricOptions options, string root)
                 + "the agent's YAML");
     }
 
-    /// <summary>All files of what is at a path that was found, without an agent's own and those of campaigns.
-    /// </summary>
-    /// <exception cref="SwarmException">There is something that is no file, or a file vanished.</exception>
+    /// <summary>All files below a resolved path, excluding agents' internal and campaign folders.</summary>
+    /// <exception cref="SwarmException">An entry is a special file, or a file vanished.</exception>
     internal static IEnumerable<FoundFile> Walk(string path) =>
         new TreeWalk(path, ErrorCode.BadReference) { LeavesOutOwn = true }.Files(path);
 
@@ -64,7 +63,7 @@ internal sealed class LocalFiles(FabricOptions options, string root)
 
     private bool IsBelowRoot(string path) => IsBelow(path, root);
 
-    // Whose a campaign's folder is, is judged by its name below the root: no other name may lead there.
+    // Access to a campaign's folder is authorized by its name below the root, so no other path may lead into it.
     private static string BesideCampaigns(string real, DataRef reference) =>
         Execution.AgentFolders.EntersCampaigns("/", real)
             ? throw new SwarmException(

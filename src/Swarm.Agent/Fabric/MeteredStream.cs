@@ -1,6 +1,6 @@
 namespace Swarm.Agent.Fabric;
 
-/// <summary>Content as it comes over a link, counted and held back to what the link may bring.</summary>
+/// <summary>A download stream that counts bytes and enforces the link's bandwidth limit.</summary>
 internal sealed class MeteredStream(Stream content, TrafficBook.Flow flow, Action ended) : ForwardStream
 {
     private Action? _ended = ended;

@@ -3,13 +3,13 @@ using Swarm.Plugins;
 
 namespace Swarm.Agent.Fabric;
 
-/// <summary>The movers of this agent, and which of them is tried first for a place outside the swarm.</summary>
+/// <summary>This agent's movers, ordered by cost for each external location.</summary>
 internal sealed class MoverCatalog(IReadOnlyList<IDataMover> movers, TimeProvider? time = null)
 {
-    /// <summary>An agent that reaches nothing outside the swarm.</summary>
+    /// <summary>An empty catalog.</summary>
     internal static MoverCatalog None { get; } = new([]);
 
-    /// <summary>All of them, each behind its boundary.</summary>
+    /// <summary>All movers, each wrapped in a <see cref="GuardedMover"/>.</summary>
     internal IReadOnlyList<IDataMover> Movers { get; } =
         [.. movers.Select(mover => GuardedMover.Of(mover, time ?? TimeProvider.System))];
 
@@ -17,11 +17,11 @@ internal sealed class MoverCatalog(IReadOnlyList<IDataMover> movers, TimeProvide
     internal static DataOwner OwnerOf(RunOrder order) =>
         order.Owner is { Doubt: null } owner ? new DataOwner(owner.Name, owner.Groups) : DataOwner.Anonymous;
 
-    /// <summary>Those that fetch from a place, the cheapest for so many files first.</summary>
+    /// <summary>The movers that can fetch from a location, cheapest first for that number of files.</summary>
     internal IReadOnlyList<IDataMover> Fetching(DataRef.Uri remote, int files) =>
         [.. Movers.Where(mover => mover.Schemes.Contains(remote.Scheme)).OrderBy(mover => mover.CostOf(files))];
 
-    /// <summary>Those that send to a place, the cheapest for so many files first.</summary>
+    /// <summary>The movers that can send to a location, cheapest first for that number of files.</summary>
     internal IReadOnlyList<IDataMover> Sending(DataRef.Uri remote, int files) =>
         [.. Fetching(remote, files).Where(mover => mover.CanSend)];
 }

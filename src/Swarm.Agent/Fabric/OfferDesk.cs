@@ -4,17 +4,17 @@ using Swarm.Core.Fabric;
 
 namespace Swarm.Agent.Fabric;
 
-/// <summary>Asks the swarm, through the core, who has something; the core answers with offers, best first.</summary>
+/// <summary>Asks the swarm, through the core, which agents hold some content.</summary>
 internal sealed class OfferDesk(FabricOptions options, FabricPorts ports) : IDisposable
 {
-    // Enough offers to keep the slots busy; an activity with many inputs does not ask for all of them at once.
+    // Enough concurrent queries to keep the transfer slots busy, without asking for all inputs at once.
     private const int AsksPerSlot = 4;
 
     private readonly ConcurrentDictionary<long, TaskCompletionSource<Effect.Fetch>> _asked = new();
     private readonly SemaphoreSlim _asks = new(options.TransferSlots * AsksPerSlot);
     private long _numbers;
 
-    /// <summary>The core's answer to a need: who offers it, best first.</summary>
+    /// <summary>Completes a query with the core's offers, best first.</summary>
     internal void OnOffers(Effect.Fetch answer)
     {
         if (_asked.TryRemove(answer.Number, out TaskCompletionSource<Effect.Fetch>? asked))
@@ -23,14 +23,14 @@ internal sealed class OfferDesk(FabricOptions options, FabricPorts ports) : IDis
         }
     }
 
-    /// <summary>Waits for its turn to ask; the turn ends when it is disposed of.</summary>
+    /// <summary>Acquires a query slot; disposing of the result releases it.</summary>
     internal async ValueTask<IDisposable> EnterAsync(CancellationToken cancellationToken)
     {
         await _asks.WaitAsync(cancellationToken);
         return new Turn(_asks);
     }
 
-    /// <summary>Who offers something; nobody when no answer comes in time.</summary>
+    /// <summary>The offers for some content; none if the query times out.</summary>
     internal async Task<Effect.Fetch> AskAsync(DataNeed need, CancellationToken cancellationToken)
     {
         long number = Interlocked.Increment(ref _numbers);
@@ -56,7 +56,7 @@ internal sealed class OfferDesk(FabricOptions options, FabricPorts ports) : IDis
     /// <inheritdoc/>
     public void Dispose() => _asks.Dispose();
 
-    /// <summary>A turn to ask.</summary>
+    /// <summary>Releases a query slot on disposal.</summary>
     private sealed class Turn(SemaphoreSlim asks) : IDisposable
     {
         public void Dispose() => asks.Release();

@@ -21,7 +21,7 @@ internal sealed class OutputFinder(Workspace workspace)
     private readonly ActivitySpec _spec = workspace.Order.Spec;
 
     /// <summary>The files and empty folders, by their paths in the manifest.</summary>
-    /// <exception cref="SwarmException">A required output is missing, or one is of a kind that is not kept.</exception>
+    /// <exception cref="SwarmException">A required output is missing, or one has an unsupported file type.</exception>
     internal Dictionary<string, FoundFile> Find()
     {
         // An output that links to the empty placeholder of a mount must not pass for the input.

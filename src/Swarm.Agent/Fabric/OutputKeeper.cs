@@ -3,15 +3,15 @@ using Swarm.Agent.Execution;
 
 namespace Swarm.Agent.Fabric;
 
-/// <summary>Takes what an attempt left behind into the content store, and makes its manifest.</summary>
+/// <summary>Imports an attempt's outputs into the content store and builds their manifest.</summary>
 internal sealed class OutputKeeper(DiskContentStore store, FabricPorts ports)
 {
-    // PATH_MAX of Linux, less the zero at the end and the name that stands beside a place while it is made.
+    // Linux's PATH_MAX, less the terminator and the length of a temporary sibling name.
     private const int MaxDiskPathBytes = 4095 - 48;
 
-    /// <summary>Keeps all declared outputs; no byte leaves the machine.</summary>
+    /// <summary>Imports all declared outputs into the local store.</summary>
     /// <exception cref="SwarmException">
-    /// An output is missing or of a kind that is not kept, or the disk is full.
+    /// An output is missing or has an unsupported file type, or the disk is full.
     /// </exception>
     internal async ValueTask<IReadOnlyList<OutputFile>> TakeAsync(
         Workspace workspace, CancellationToken cancellationToken)
@@ -55,7 +55,9 @@ internal sealed class OutputKeeper(DiskContentStore store, FabricPorts ports)
         return ports.Readable(ranked);
     }
 
-    /// <summary>Notes where what is kept is to be seen when the result stands, and makes its manifest.</summary>
+    /// <summary>
+    /// Records where the outputs will be published once the result is accepted, and builds their manifest.
+    /// </summary>
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal async ValueTask<OutputManifest> TellAsync(
         IReadOnlyList<OutputFile> kept, Workspace workspace, CancellationToken cancellationToken)
@@ -77,7 +79,7 @@ internal sealed class OutputKeeper(DiskContentStore store, FabricPorts ports)
         return await NameAsync(kept, workspace, cancellationToken);
     }
 
-    // Its readers and its place below the root take no other paths, and after its result stands it is too late.
+    // Check now: consumers and publishing reject such paths, and an accepted result can no longer fail.
     private void RefuseUnusable(string path, string shownAs)
     {
         int length = Encoding.UTF8.GetByteCount(Path.Combine(store.Folders.Root, path));
@@ -113,7 +115,7 @@ internal sealed class OutputKeeper(DiskContentStore store, FabricPorts ports)
         }
     }
 
-    // A manifest too large for the log is a file itself, so that whoever needs it can fetch it by its digest.
+    // A manifest that is too large for the log is stored as a blob, which consumers fetch by digest.
     private async ValueTask<OutputManifest> NameAsync(
         IReadOnlyList<OutputFile> kept, Workspace workspace, CancellationToken cancellationToken)
     {

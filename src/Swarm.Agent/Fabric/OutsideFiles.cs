@@ -3,10 +3,10 @@ using System.Collections.Concurrent;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Files of people below an agent's root that were offered to peers: they stay where they are, are hashed once, and
-/// count as content only as long as the disk shows that nobody touched them.
+/// A digest cache for user files that are offered to peers in place. Each file is hashed once and is served only while
+/// its status is unchanged.
 /// </summary>
-/// <param name="maxFiles">How many it remembers, at some 400 bytes each; a folder may have as many.</param>
+/// <param name="maxFiles">The capacity, at about 400 bytes per entry; also the limit for one folder.</param>
 internal sealed class OutsideFiles(int maxFiles = 262_144)
 {
     private readonly ConcurrentDictionary<string, Entry> _byPath = new(StringComparer.Ordinal);
@@ -23,12 +23,12 @@ internal sealed class OutsideFiles(int maxFiles = 262_144)
             entry = await _hashing.GetAsync(path, () => HashAsync(path), cancellationToken);
         }
 
-        // Also when it is known: an equal file may have taken its place under the digest, and be another by now.
+        // Also on a cache hit: an identical file may have replaced it in the digest index and changed since.
         Remember(entry);
         return (entry.Digest, entry.Facts.SizeBytes);
     }
 
-    /// <summary>Describes all files of a folder; they are remembered together.</summary>
+    /// <summary>Hashes all files of a folder and caches them together.</summary>
     /// <exception cref="SwarmException">There are too many.</exception>
     /// <exception cref="IOException">One cannot be read.</exception>
     internal async ValueTask<IReadOnlyList<OutputFile>> DescribeAsync(
@@ -41,7 +41,7 @@ internal sealed class OutsideFiles(int maxFiles = 262_144)
                 $"the folder has {folder.Count} files, more than {maxFiles}; name its parts, or pack it");
         }
 
-        // Room is made before: whoever gets the list asks for all of them afterwards.
+        // Make room first, because the recipient of the listing will request all of these files.
         if (_byPath.Count + folder.Count(file => !_byPath.ContainsKey(file.Path)) > maxFiles)
         {
             Forget();
@@ -57,7 +57,7 @@ internal sealed class OutsideFiles(int maxFiles = 262_144)
         return files;
     }
 
-    /// <summary>Opens a file that was described and has not changed; null when there is none.</summary>
+    /// <summary>Opens an unchanged cached file by digest; null if there is none.</summary>
     internal FileStream? TryOpen(Digest digest)
     {
         if (!_byDigest.TryGetValue(digest, out Entry? entry) || !entry.IsUnchanged)

@@ -1,15 +1,15 @@
 namespace Swarm.Agent.Fabric;
 
-/// <summary>A file that an attempt is to find below its working directory.</summary>
-/// <param name="Target">Its path below the working directory.</param>
-/// <param name="Digest">Its content in the store; null when it is taken from a path of this machine.</param>
+/// <summary>A file to stage in an attempt's working directory.</summary>
+/// <param name="Target">Its path relative to the working directory.</param>
+/// <param name="Digest">Its blob; null if it comes from a local path.</param>
 /// <param name="SizeBytes">Its length.</param>
 /// <param name="Executable">Whether it is made executable.</param>
-/// <param name="LocalPath">The absolute path it is copied from, or null.</param>
+/// <param name="LocalPath">The absolute source path, or null.</param>
 internal sealed record PlannedFile(
     string Target, Digest? Digest, long SizeBytes, bool Executable, string? LocalPath = null)
 {
-    /// <summary>When what it is copied from was last written, in nanoseconds since 1970.</summary>
+    /// <summary>The source's modification time, in nanoseconds since 1970.</summary>
     internal long WrittenNanos { get; init; }
 
     /// <summary>Whether it is an empty folder; its digest is then that of no bytes.</summary>

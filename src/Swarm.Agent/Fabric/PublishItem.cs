@@ -5,13 +5,13 @@ using Swarm.Agent.Execution;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// A kept file and where it is to be seen. The list of them lies in the attempt's folder before its result is told, so
-/// that a restarted agent can still publish what an earlier process of it made.
+/// A stored output file and its publication path. The list is saved in the attempt's folder before the result is
+/// reported, so that a restarted agent can still publish it.
 /// </summary>
-/// <param name="Place">The published path of its declared output, below the agent's root.</param>
-/// <param name="Below">Its path from there; empty when the output is the file itself.</param>
-/// <param name="Content">Its digest in hexadecimal digits.</param>
-/// <param name="Executable">Whether it may be executed.</param>
+/// <param name="Place">The published path of its declared output, relative to the agent's root.</param>
+/// <param name="Below">Its path below that; empty if the output is the file itself.</param>
+/// <param name="Content">Its hexadecimal digest.</param>
+/// <param name="Executable">Whether it is executable.</param>
 internal sealed record PublishItem(string Place, string Below, string Content, bool Executable)
 {
     private const string FileName = "kept.json";
@@ -28,13 +28,13 @@ internal sealed record PublishItem(string Place, string Below, string Content, b
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public WriteWindow Window { get; init; }
 
-    /// <summary>The path below the agent's root at which the file is seen.</summary>
+    /// <summary>The publication path, relative to the agent's root.</summary>
     internal string Target => RefPath.Join(Place, Below);
 
     /// <summary>Whether an attempt left a list.</summary>
     internal static bool IsIn(string runFolder) => File.Exists(Path.Combine(runFolder, FileName));
 
-    /// <summary>Where a kept file of an attempt is to be seen.</summary>
+    /// <summary>Creates the item for an output file.</summary>
     internal static PublishItem Of(Workspace workspace, OutputFile file, WriteWindow window)
     {
         (string place, string below) = Locate(workspace, file.Path);

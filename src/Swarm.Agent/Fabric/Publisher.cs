@@ -1,15 +1,14 @@
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Makes kept outputs visible where people look for them, each in one step: a reader sees all of a file or nothing,
-/// and all of a new folder or nothing.
+/// Publishes stored outputs at their user-visible paths. Each file, and each new folder, appears atomically.
 /// </summary>
 internal sealed class Publisher(DiskContentStore store)
 {
     private readonly string _own = FileCalls.RealPath(store.Folders.Own) ?? store.Folders.Own;
 
     /// <summary>Publishes the outputs of an attempt.</summary>
-    /// <exception cref="SwarmException">A place leads out of the root, is taken, or the disk is full.</exception>
+    /// <exception cref="SwarmException">A path escapes the root or is taken, or the disk is full.</exception>
     internal async ValueTask PublishAsync(IReadOnlyList<PublishItem> items, CancellationToken cancellationToken)
     {
         foreach (IGrouping<string, PublishItem> output in items.GroupBy(item => item.Place, StringComparer.Ordinal))
@@ -44,7 +43,7 @@ internal sealed class Publisher(DiskContentStore store)
         }
     }
 
-    // False when somebody else made the folder meanwhile: then its files go there one by one.
+    // Returns false if the folder was created concurrently; its files are then published one by one.
     private async ValueTask<bool> TryPublishFolderAsync(
         IEnumerable<PublishItem> items, string place, CancellationToken cancellationToken)
     {
@@ -100,7 +99,7 @@ internal sealed class Publisher(DiskContentStore store)
     }
 
     private static Digest DigestOf(PublishItem item) => Digest.TryParse(item.Content, out Digest digest) ? digest
-        : throw new SwarmException(ErrorCode.TransferFailed, $"'{Printable.Of(item.Content)}' is no digest");
+        : throw new SwarmException(ErrorCode.TransferFailed, $"'{Printable.Of(item.Content)}' is not a digest");
 
     private static async ValueTask<bool> IsSameAsync(
         string path, FileFacts facts, Digest digest, CancellationToken cancellationToken) =>

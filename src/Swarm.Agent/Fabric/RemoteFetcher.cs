@@ -3,13 +3,13 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Brings files from places outside the swarm into the content store, with the cheapest mover that works on both sides.
-/// Runs that need the same place share one transfer, unless it uses the credentials of one owner.
+/// Downloads external files into the content store with the cheapest mover that works. Concurrent requests for one
+/// location share a transfer, unless it uses an owner's credentials.
 /// </summary>
 internal sealed class RemoteFetcher(
     DiskContentStore store, FabricPorts ports, TrafficBook traffic, CancellationToken stopping)
 {
-    // What a place has is known after it was asked; until then it is taken for a folder of this many files.
+    // The file count assumed for ranking movers, before the location has been listed.
     private const int UsualFiles = 100;
 
     private readonly SharedWork<string, RemoteOutcome> _flights = new();
@@ -29,7 +29,7 @@ internal sealed class RemoteFetcher(
         return _flights.GetAsync(scope + place, () => FlyAsync(place, campaign, movers, scope), cancellationToken);
     }
 
-    /// <summary>Waits until all transfers have ended; what came of them stays for the next process.</summary>
+    /// <summary>Waits for all transfers to end. Partial downloads are kept for the next process.</summary>
     internal Task WhenAllAsync() => _flights.WhenAllAsync();
 
     private async Task<RemoteOutcome> FlyAsync(DataRef.Uri place, string campaign, IDataMover[] movers, string scope)

@@ -3,13 +3,13 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Brings inputs from places outside the swarm. One whose digest the author told is taken from whoever in the swarm has
-/// it, before its place is asked.
+/// Stages inputs from external locations. An input with a declared digest is fetched from a peer if one has it, before
+/// the external source is contacted.
 /// </summary>
 internal sealed class RemoteInputs(AgentFacts facts, FabricTools tools, string campaign, DataOwner owner)
 {
-    /// <summary>The files of an input; all of them are in the store.</summary>
-    /// <exception cref="StagingEndedException">They cannot be had.</exception>
+    /// <summary>The files of an input, all in the store.</summary>
+    /// <exception cref="StagingEndedException">They are unavailable.</exception>
     internal async Task<IReadOnlyList<PlannedFile>> PlanAsync(
         DataRef.Uri reference, ActivityInput input, CancellationToken cancellationToken)
     {
@@ -34,7 +34,7 @@ internal sealed class RemoteInputs(AgentFacts facts, FabricTools tools, string c
             ? new PlannedFile(
                 RefPath.Join(input.Name, file.Path), file.Digest, file.SizeBytes, input.Executable || file.Executable)
             : throw StagingEndedException.Released(
-                ErrorCode.TransferFailed, $"'{Printable.Of(file.Path)}' was here and had to make room", -1);
+                ErrorCode.TransferFailed, $"'{Printable.Of(file.Path)}' was evicted from the content store", -1);
     }
 
     private void RequireMover(DataRef.Uri reference)
@@ -43,13 +43,13 @@ internal sealed class RemoteInputs(AgentFacts facts, FabricTools tools, string c
         {
             throw StagingEndedException.Failed(
                 ErrorCode.BadReference,
-                $"no plugin of agent '{facts.Agent}' moves '{Printable.Of(reference.Redacted)}'; "
+                $"no plugin of agent '{facts.Agent}' can transfer '{Printable.Of(reference.Redacted)}'; "
                 + (reference.Scheme == "s3" ? "configure movers.s3, or " : "")
                 + "put the data below an agent's root and write AGENT://path");
         }
     }
 
-    // The place is not asked whether it may be executed there: it may be here if it may where it was found.
+    // The external source is not consulted, so the executable bit comes from the copy that was found.
     private async Task<PlannedFile?> FindAsync(
         Digest digest, ActivityInput input, CancellationToken cancellationToken)
     {

@@ -1,10 +1,10 @@
 namespace Swarm.Agent.Fabric;
 
-/// <summary>How fetching from a place outside the swarm ended.</summary>
-/// <param name="Code"><see cref="ErrorCode.None"/> when all of it is in the store now.</param>
-/// <param name="Files">Its files, when it is here; the path of a single one is empty.</param>
-/// <param name="Bytes">How much travelled for it.</param>
-/// <param name="Why">Why it is not here.</param>
+/// <summary>The result of a download from an external location.</summary>
+/// <param name="Code"><see cref="ErrorCode.None"/> if all files are now in the store.</param>
+/// <param name="Files">The files, on success; a single file has an empty path.</param>
+/// <param name="Bytes">The bytes transferred.</param>
+/// <param name="Why">The reason for a failure.</param>
 internal sealed record RemoteOutcome(ErrorCode Code, IReadOnlyList<OutputFile> Files, long Bytes, string Why)
 {
     /// <summary>The same bytes, for one of the attempts that share the transfer.</summary>

@@ -4,13 +4,13 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Takes outputs that are declared outside the swarm there, after they were kept and before their result is told: a
-/// result that stands means that they arrived.
+/// Uploads outputs with external destinations. This precedes reporting the result, so an accepted result implies that
+/// they arrived.
 /// </summary>
 internal sealed class RemoteSender(FabricPorts ports, TrafficBook traffic)
 {
-    /// <summary>Sends all outputs of an attempt that belong elsewhere.</summary>
-    /// <exception cref="SwarmException">One did not arrive.</exception>
+    /// <summary>Uploads all external outputs of an attempt.</summary>
+    /// <exception cref="SwarmException">An upload failed.</exception>
     internal async ValueTask SendAsync(Workspace workspace, CancellationToken cancellationToken)
     {
         string campaign = workspace.Order.Activity.Campaign.Text;

@@ -7,8 +7,8 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// One place outside the swarm, fetched by one mover into a folder of its own and taken into the store file by file.
-/// What came stays there when it breaks off, also for a later process; nothing counts before it was verified.
+/// Downloads one external location with one mover into its own folder, and imports each file after verifying it. A
+/// partial download survives interruptions and restarts.
 /// </summary>
 internal sealed class RemoteTransfer(
     IDataMover mover, DataRef.Uri place, DiskContentStore store, RemoteVersions versions, FabricPorts ports)
@@ -27,7 +27,7 @@ internal sealed class RemoteTransfer(
 
     private readonly ConcurrentDictionary<string, OutputFile> _here = new(StringComparer.Ordinal);
 
-    /// <summary>The transfer as its link sees it.</summary>
+    /// <summary>The transfer's accounting on its link.</summary>
     internal required TrafficBook.Flow Flow { get; init; }
 
     /// <summary>Whose credentials the mover uses; nothing is shared between scopes.</summary>
@@ -36,11 +36,11 @@ internal sealed class RemoteTransfer(
     /// <summary>The contents that were downloaded with an owner's credentials.</summary>
     internal required ProtectedContent Protected { get; init; }
 
-    /// <summary>How many bytes a second may come; 0 for as many as can.</summary>
+    /// <summary>The bandwidth limit; 0 for none.</summary>
     internal long MaxBytesPerSecond { get; init; }
 
-    /// <summary>Fetches what is not here.</summary>
-    /// <exception cref="SwarmException">Not all of it came, or there is no room.</exception>
+    /// <summary>Downloads the files that are not yet stored.</summary>
+    /// <exception cref="SwarmException">The download is incomplete, or there is no space.</exception>
     internal async Task<RemoteOutcome> RunAsync(CancellationToken cancellationToken)
     {
         IReadOnlyList<RemoteFile> files = await mover.ListAsync(place, cancellationToken);
@@ -80,7 +80,7 @@ internal sealed class RemoteTransfer(
             : files.Count > MaxFiles ? $"has more than {MaxFiles} files; fetch parts of it"
             : isFile ? null
             : files.FirstOrDefault(file => !RefPath.IsPlain(file.Path) || !paths.Add(file.Path)) is { } odd
-                ? $"has a file '{Printable.Of(odd.Path, 60)}', whose name cannot be kept here" : null;
+                ? $"has a file '{Printable.Of(odd.Path, 60)}', whose name is not supported" : null;
         if (wrong is not null)
         {
             throw new SwarmException(ErrorCode.InputMissing, $"'{Printable.Of(place.Redacted)}' {wrong}");
@@ -142,7 +142,7 @@ internal sealed class RemoteTransfer(
             Directory.CreateDirectory(above);
         }
 
-        // What is read-only was taken already, and shares its bytes with the store: nobody may write to it.
+        // A read-only file was already imported and shares its data with the store, so it must not be written.
         foreach (string taken in move.Files.Select(move.PathOf).Where(
             path => FileCalls.FactsOf(path, follow: false) is { IsWritable: false }))
         {
@@ -165,7 +165,8 @@ internal sealed class RemoteTransfer(
             move.Files, cancellationToken, async (file, token) => await TakeAsync(move, file, use, token));
     }
 
-    // A tool can only say that it failed. What came is worth less than the room it takes.
+    // An external tool reports only that it failed, so check for a full disk, and free the space of the partial
+    // download.
     private static SwarmException? OutOfRoom(string folder)
     {
         if (!DiskFailure.IsOutOfRoom(folder))
@@ -186,10 +187,10 @@ internal sealed class RemoteTransfer(
         if (FileCalls.FactsOf(path, follow: false) is not { IsFile: true } facts
             || (file.SizeBytes >= 0 && facts.SizeBytes != file.SizeBytes))
         {
-            throw new SwarmException(ErrorCode.TransferFailed, $"'{shown}' did not come whole");
+            throw new SwarmException(ErrorCode.TransferFailed, $"'{shown}' was not transferred completely");
         }
 
-        // The store makes it read-only when it has it. Until then the next try may have to go on from it.
+        // Keep it writable until the store has it, so that a retry can resume it.
         ushort mode = file.Executable ? FileFacts.Runnable : FileFacts.ReadOnly;
         FileCalls.SetMode(path, (ushort)(mode | FileFacts.OwnerWrites));
         OutputFile taken = await store.TakeAsync(path, use, cancellationToken);
@@ -203,14 +204,14 @@ internal sealed class RemoteTransfer(
             File.Delete(path);
             throw new SwarmException(
                 ErrorCode.ChecksumMismatch,
-                $"'{shown}' came with the digest {taken.Digest}, but its source says {told}; it was thrown away");
+                $"'{shown}' arrived with the digest {taken.Digest}, but its source reports {told}; it was discarded");
         }
 
         versions.Add(Scope + place, file, taken.Digest);
         _here[file.Path] = taken with { Path = file.Path, Executable = file.Executable };
     }
 
-    // The same place with the same files goes on where it ended; one that changed begins anew beside it.
+    // Names the partial folder. An unchanged source resumes; a changed one starts in a new folder.
     private Digest NameOf(IReadOnlyList<RemoteFile> files)
     {
         StringBuilder all = new(Scope + place);

@@ -4,8 +4,7 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Remembers which content a file outside the swarm had: as long as the place shows the same length and version, it is
-/// not fetched again.
+/// Caches the digests of external files, so that a file with the same length and version is not downloaded again.
 /// </summary>
 internal sealed class RemoteVersions
 {
@@ -13,11 +12,11 @@ internal sealed class RemoteVersions
 
     private readonly ConcurrentDictionary<(string, RemoteFile), Digest> _seen = new();
 
-    /// <summary>The content of a file as its place describes it; null when that is not known.</summary>
+    /// <summary>The digest of a listed file; null if it is unknown.</summary>
     internal Digest? Find(string source, RemoteFile file) =>
         file.Digest ?? (_seen.TryGetValue((source, file), out Digest digest) ? digest : null);
 
-    /// <summary>Takes note of what came.</summary>
+    /// <summary>Records a downloaded file.</summary>
     internal void Add(string source, RemoteFile file, Digest digest)
     {
         if (file.Version.Length == 0)

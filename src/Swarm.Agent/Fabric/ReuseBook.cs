@@ -3,8 +3,8 @@ using System.Text;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Remembers what repeatable activities left, under a digest of all that is known of how it was made: the command, the
-/// inputs' contents, the variables and the programs.
+/// Caches the outputs of repeatable activities, keyed by a digest of the command, input contents, environment and
+/// programs.
 /// </summary>
 internal sealed class ReuseBook
 {
@@ -26,7 +26,7 @@ internal sealed class ReuseBook
         }
     }
 
-    /// <summary>The key of an attempt; null when its outputs are not to be used again.</summary>
+    /// <summary>The cache key of an attempt; null if its outputs are not reusable.</summary>
     internal async ValueTask<Digest?> KeyOfAsync(
         ActivitySpec spec, IReadOnlyList<IReadOnlyList<PlannedFile>> inputs, CancellationToken cancellationToken)
     {
@@ -64,7 +64,7 @@ internal sealed class ReuseBook
         return Digest.Of(Encoding.UTF8.GetBytes(all.ToString()));
     }
 
-    /// <summary>What was left before; null when that is not known, or not here any more.</summary>
+    /// <summary>The cached outputs, pinned; null on a miss or if a blob was evicted.</summary>
     internal IReadOnlyList<OutputFile>? Find(Digest key, ContentPins.Use use)
     {
         string path = PathOf(key);
@@ -88,7 +88,7 @@ internal sealed class ReuseBook
         return null;
     }
 
-    /// <summary>Takes note of what an attempt left.</summary>
+    /// <summary>Caches an attempt's outputs.</summary>
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal void Add(Digest key, IReadOnlyList<OutputFile> files)
     {

@@ -1,6 +1,6 @@
 namespace Swarm.Agent.Fabric;
 
-/// <summary>Content on its way to somebody; tells when that ends and how many bytes went.</summary>
+/// <summary>A blob being served. On disposal it reports how many bytes were read.</summary>
 internal sealed class ServedStream(Stream content, Action<long> ended) : Stream
 {
     private readonly long _begin = content.Position;

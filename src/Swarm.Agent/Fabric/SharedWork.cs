@@ -4,8 +4,8 @@ using Swarm.Agent.Execution;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Does the same work once for all who want it at the same time. It is nobody's own: whoever waits may give up, the
-/// others still get the result.
+/// Deduplicates concurrent work by key (single flight). A caller that cancels stops waiting, but the work continues for
+/// the others.
 /// </summary>
 internal sealed class SharedWork<TKey, TResult>
     where TKey : notnull
@@ -13,7 +13,7 @@ internal sealed class SharedWork<TKey, TResult>
     private readonly ConcurrentDictionary<TKey, TaskCompletionSource<TResult>> _flights = new();
     private readonly TaskSet _tasks = new();
 
-    /// <summary>The result of the work of this name: begun now, or before by somebody else.</summary>
+    /// <summary>Starts the work for a key, or joins the one in progress.</summary>
     internal Task<TResult> GetAsync(TKey key, Func<Task<TResult>> work, CancellationToken cancellationToken)
     {
         TaskCompletionSource<TResult> mine = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -1,8 +1,8 @@
 namespace Swarm.Agent.Fabric;
 
-/// <summary>A file on the shelves of the content store.</summary>
-/// <param name="Digest">Its content.</param>
-/// <param name="IsRunnable">Whether it is the copy that may be executed.</param>
+/// <summary>A file in the content store.</summary>
+/// <param name="Digest">Its digest.</param>
+/// <param name="IsRunnable">Whether it is the executable copy.</param>
 /// <param name="SizeBytes">Its length.</param>
-/// <param name="UsedTicks">When it was last used, in ticks of UTC.</param>
+/// <param name="UsedTicks">Its last access, in UTC ticks.</param>
 internal readonly record struct ShelvedFile(Digest Digest, bool IsRunnable, long SizeBytes, long UsedTicks);

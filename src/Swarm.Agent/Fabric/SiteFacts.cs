@@ -4,15 +4,15 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// What an activity finds on this machine, as far as a few looks at the disk tell it apart: its variables, the programs
-/// that run it, and the packages of their Python.
+/// A cheap fingerprint of an activity's environment on this host: its variables, its programs and their Python
+/// packages.
 /// </summary>
 internal static class SiteFacts
 {
-    // Where a program keeps its things, and who runs it, does not decide what it makes: HOME, USER and TMPDIR are out.
+    // HOME, USER and TMPDIR are omitted, because they should not affect a program's output.
     private static readonly string[] s_variables = ["PATH", "LANG", "LC_ALL", "TZ"];
 
-    // What runs an activity whose first argument is a script or a workflow.
+    // The interpreter of each plugin whose first argument is a script or workflow.
     private static readonly Dictionary<string, string> s_tools = new(StringComparer.Ordinal)
     {
         ["python"] = "python3",
@@ -23,12 +23,12 @@ internal static class SiteFacts
         ["cwltool"] = "cwltool",
     };
 
-    // By default it passes over what this user may not read.
+    // The default options skip inaccessible entries.
     private static readonly EnumerationOptions s_readable = new();
 
     private static string Home => Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
 
-    /// <summary>The same words as long as nothing of it changed.</summary>
+    /// <summary>Strings that stay the same as long as the environment is unchanged.</summary>
     internal static IEnumerable<string> Of(ActivitySpec spec)
     {
         Dictionary<string, string> variables = s_variables.ToDictionary(
@@ -60,7 +60,7 @@ internal static class SiteFacts
         string? Option(string name) => spec.Options.GetValueOrDefault(name) is { Length: > 0 } value ? value : null;
     }
 
-    // Where conda makes an environment that has only a name, unless its settings say otherwise.
+    // Conda's default locations for a named environment.
     private static string? CondaHome(string name, Dictionary<string, string> variables)
     {
         string? conda = Find("conda", variables) is { } path ? FileCalls.RealPath(path) : null;
@@ -71,7 +71,7 @@ internal static class SiteFacts
                 .FirstOrDefault(Directory.Exists);
     }
 
-    // What is named by a relative path came as an input, and is known by its content.
+    // A program with a relative path is an input, which is already identified by its content.
     private static string? Find(string program, Dictionary<string, string> variables) =>
         program.Length == 0 || (program.Contains('/') && !Path.IsPathRooted(program)) ? null
             : ProgramFinder.Find(new ProcessSpec
@@ -81,7 +81,7 @@ internal static class SiteFacts
                 Environment = variables,
             });
 
-    // Installers add and remove something in these folders, whatever they do to a package.
+    // Any package change adds or removes an entry in these folders, and so changes their modification times.
     private static IEnumerable<string> PackagesOf(string program)
     {
         string prefix = PrefixOf(program);

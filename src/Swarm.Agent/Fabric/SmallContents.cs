@@ -3,26 +3,26 @@ using Swarm.Core.Fabric;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Brings many small contents from one holder at once: asked for one by one, most of the time would go by with asking.
-/// What it does not bring is fetched one by one afterwards.
+/// Fetches small blobs from a holder in batches, to avoid a round trip per blob. Those it misses are fetched
+/// individually afterwards.
 /// </summary>
 internal sealed class SmallContents(DiskContentStore store, FabricPorts ports, OfferDesk desk, TrafficBook traffic)
 {
-    /// <summary>The longest content that comes this way.</summary>
+    /// <summary>The size limit of a small blob.</summary>
     internal const int MaxBytes = 64 * 1024;
 
-    /// <summary>The most contents that are asked for at once.</summary>
+    /// <summary>The maximum batch size.</summary>
     internal const int MaxAtOnce = 1024;
 
     private const int WorthIt = 8;
     private const int MaxHolders = 3;
 
-    /// <summary>Brings those that are not here.</summary>
-    /// <param name="contents">What is needed, and how long each is.</param>
-    /// <param name="madeBy">The activity that left them, if that is known.</param>
-    /// <param name="travel">Told that something travels, and how much.</param>
-    /// <param name="campaign">For whom.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>Fetches the missing small blobs.</summary>
+    /// <param name="contents">The needed blobs and their lengths.</param>
+    /// <param name="madeBy">The producing activity, if known.</param>
+    /// <param name="travel">Tracks the attempt's transfers.</param>
+    /// <param name="campaign">The campaign to charge.</param>
+    /// <param name="cancellationToken">Cancels the fetch.</param>
     internal async Task FetchAsync(
         IEnumerable<(Digest Digest, long SizeBytes)> contents,
         ActivityId? madeBy,

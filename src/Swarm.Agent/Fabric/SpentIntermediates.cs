@@ -3,8 +3,7 @@ using Swarm.Agent.Execution;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Removes intermediate outputs whose readers have all ended well. It looks now and then while there are some here, and
-/// never otherwise.
+/// Deletes intermediate outputs whose consumers have all succeeded. It polls only while such outputs remain.
 /// </summary>
 internal sealed class SpentIntermediates(
     DiskContentStore store, FabricPorts ports, TaskSet tasks, CancellationToken stopping)
@@ -13,7 +12,7 @@ internal sealed class SpentIntermediates(
 
     private int _isLooking;
 
-    /// <summary>There is something to look after.</summary>
+    /// <summary>Starts polling unless it is already running.</summary>
     internal void Begin()
     {
         if (Interlocked.Exchange(ref _isLooking, 1) == 0)

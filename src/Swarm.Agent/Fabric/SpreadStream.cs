@@ -4,12 +4,12 @@ using Swarm.Core.Fabric;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// One content that several holders send at the same time: each the next segment that nobody sends yet, read here in
-/// order. A holder that fails leaves its segment to the others.
+/// Reads one blob in order while several holders send its segments in parallel. A failed holder's segment is reassigned
+/// to the others.
 /// </summary>
 internal sealed class SpreadStream : ForwardStream
 {
-    // Small ones show early that a holder is slow; of a very long content there are not too many.
+    // Small segments reveal a slow holder early; the size grows for very large blobs to bound their number.
     private const long MinSegmentBytes = 1L << 20;
     private const long MaxSegmentBytes = 64L << 20;
     private const long MaxSegments = 65_536;
@@ -30,10 +30,10 @@ internal sealed class SpreadStream : ForwardStream
     private byte[] _bytes = [];
     private int _at;
 
-    /// <summary>Begins to fetch.</summary>
-    /// <param name="offers">Who has it; all offer the same.</param>
-    /// <param name="offsetBytes">How much of it is here already.</param>
-    /// <param name="open">Opens a part of it at a holder: from where on, and how many bytes.</param>
+    /// <summary>Starts the download.</summary>
+    /// <param name="offers">The holders, which all offer the same blob.</param>
+    /// <param name="offsetBytes">The number of bytes already received.</param>
+    /// <param name="open">Opens a range at a holder, by offset and length.</param>
     internal SpreadStream(
         IReadOnlyList<DataOffer> offers,
         long offsetBytes,
@@ -101,7 +101,7 @@ internal sealed class SpreadStream : ForwardStream
 
     private async Task SendAsync(DataOffer holder)
     {
-        string why = "they are done";
+        string why = "all holders have finished";
         try
         {
             await _room.WaitAsync(_stop.Token);
@@ -122,7 +122,7 @@ internal sealed class SpreadStream : ForwardStream
         {
             foreach (TaskCompletionSource<byte[]> open in _segments.Where(one => !one.Task.IsCompleted))
             {
-                open.TrySetException(new IOException($"no holder is left that sends it: {why}"));
+                open.TrySetException(new IOException($"no holder is left to send it: {why}"));
                 _ = open.Task.Exception;
             }
         }

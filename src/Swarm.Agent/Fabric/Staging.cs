@@ -3,22 +3,24 @@ using Swarm.Plugins;
 
 namespace Swarm.Agent.Fabric;
 
-/// <summary>How bringing an attempt's inputs together ended.</summary>
-/// <param name="Inputs">Where they lie, in the order in which they are declared.</param>
-/// <param name="StagedBytes">How much travelled here for it.</param>
-/// <param name="Ended">Why the attempt cannot run here; null when it can.</param>
+/// <summary>The result of staging an attempt's inputs.</summary>
+/// <param name="Inputs">Their locations, in declaration order.</param>
+/// <param name="StagedBytes">The bytes transferred.</param>
+/// <param name="Ended">Why the attempt cannot run here; null if it can.</param>
 internal sealed record Staging(IReadOnlyList<StagedInput> Inputs, long StagedBytes, ActivityOutcome? Ended)
 {
-    /// <summary>There was nothing to bring.</summary>
+    /// <summary>The result for an attempt without inputs.</summary>
     internal static Staging Nothing { get; } = new([], 0, null);
 
-    /// <summary>Differs when an input is another than it was for an earlier attempt.</summary>
+    /// <summary>Changes when any input differs from an earlier attempt's.</summary>
     internal string Key { get; init; } = "";
 
     /// <summary>The files of each declared input.</summary>
     internal IReadOnlyList<IReadOnlyList<PlannedFile>> Plans { get; init; } = [];
 
-    /// <summary>The key of some files. To hash those that are read in place would cost a read of each.</summary>
+    /// <summary>
+    /// Computes <see cref="Key"/>. Files read in place are identified by size and time, to avoid hashing them.
+    /// </summary>
     internal static string KeyOf(IEnumerable<PlannedFile> files)
     {
         using DigestBuilder key = new();

@@ -1,13 +1,13 @@
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Knows what passes over which link and for whom, and keeps each link within what the operator allows.
+/// Enforces the concurrency and bandwidth limits of transfers, and records traffic per link and campaign.
 /// </summary>
 internal sealed class TrafficBook(FabricOptions options, TimeProvider time)
 {
     private const int MaxRows = 4096;
 
-    // With a small content most of the time goes by with asking: so many take the place of another.
+    // Small transfers are dominated by latency, so this many count as one.
     private const int SmallPerSlot = 16;
 
     private readonly Lock _gate = new();
@@ -19,10 +19,10 @@ internal sealed class TrafficBook(FabricOptions options, TimeProvider time)
 
     private SemaphoreSlim SmallSlots { get; } = new(options.TransferSlots * SmallPerSlot);
 
-    // Nobody's inputs wait for the outputs of others, which an archive may take all day to take.
+    // Uploads have their own slots, so that a slow archive cannot block input staging.
     private SemaphoreSlim SendSlots { get; } = new(options.TransferSlots);
 
-    /// <summary>What passed, the most bytes first.</summary>
+    /// <summary>The traffic statistics, by descending bytes.</summary>
     internal IReadOnlyList<TrafficRow> Rows
     {
         get
@@ -34,24 +34,23 @@ internal sealed class TrafficBook(FabricOptions options, TimeProvider time)
         }
     }
 
-    /// <summary>How many bytes a second one of the transfers over a link may move; 0 for as many as can.</summary>
+    /// <summary>One transfer's share of its link's bandwidth limit; 0 for unlimited.</summary>
     internal long ShareBytesPerSecond =>
         options.LinkBytesPerSecond is { } all ? Math.Max(1, all / SlotsOfLink) : 0;
 
     private int SlotsOfLink => Math.Max(1, Math.Min(options.LinkTransfers ?? int.MaxValue, options.TransferSlots));
 
-    /// <summary>The link to a place outside the swarm.</summary>
+    /// <summary>The link name of an external location.</summary>
     internal static string LinkOf(DataRef.Uri place)
     {
-        // Without the user and the port: several logins at one host share its line.
+        // Omit the user and port, because all logins at one host share its network path.
         string host = place.Rest.Split('/', '?', '#')[0];
         return $"{place.Scheme}://{host[(host.LastIndexOf('@') + 1)..].Split(':')[0]}";
     }
 
-    /// <summary>Does what brings data when there is a slot for it: all links share them.</summary>
-    /// <param name="isSmall">Whether it is known to bring no more than one small content.</param>
-    /// <param name="transfer">What is done.</param>
-    /// <param name="cancellationToken">Gives up waiting for a slot.</param>
+    /// <summary>
+    /// Runs a download in a slot shared by all links. A transfer known to be one small blob uses the small slots.
+    /// </summary>
     internal async Task<T> InSlotAsync<T>(
         bool isSmall, Func<Task<T>> transfer, CancellationToken cancellationToken)
     {
@@ -67,20 +66,19 @@ internal sealed class TrafficBook(FabricOptions options, TimeProvider time)
         }
     }
 
-    /// <summary>Begins a transfer from an agent when the link has a place for it.</summary>
+    /// <summary>Starts a transfer from an agent once its link has a free slot.</summary>
     internal ValueTask<Flow> BeginAsync(string link, string campaign, CancellationToken cancellationToken) =>
         BeginAsync(link, campaign, options.LinkTransfers is null ? [] : [SlotsOf(link)], cancellationToken);
 
-    /// <summary>Begins a transfer with a place outside the swarm, when its link and a slot are free.</summary>
-    /// <param name="place">The place.</param>
-    /// <param name="isSent">Whether data goes there; else it comes from there.</param>
-    /// <param name="campaign">For whom.</param>
-    /// <param name="cancellationToken">Gives up waiting.</param>
+    /// <summary>
+    /// Starts an upload (<paramref name="isSent"/>) or download with an external location, once its link and a slot are
+    /// free.
+    /// </summary>
     internal ValueTask<Flow> BeginAsync(
         DataRef.Uri place, bool isSent, string campaign, CancellationToken cancellationToken)
     {
-        // The link comes first: who waits for a busy one takes no slot from those who go elsewhere. Where bytes are
-        // limited, no more transfers may run than have a share of them.
+        // Acquire the link first, so that waiting for a busy one holds no global slot. Under a bandwidth limit, only as
+        // many transfers run as there are shares.
         string link = LinkOf(place);
         SemaphoreSlim slots = isSent ? SendSlots : Slots;
         bool isLimited = options.LinkTransfers is not null || options.LinkBytesPerSecond is not null;
@@ -118,7 +116,7 @@ internal sealed class TrafficBook(FabricOptions options, TimeProvider time)
         }
     }
 
-    // Bytes take their turn on the link: whoever comes while it is taken waits for what was before.
+    // Reserves the link's time for some bytes, first come first served, and returns how long to wait.
     private TimeSpan Reserve(string link, long bytes)
     {
         if (options.LinkBytesPerSecond is not { } limit)
@@ -142,7 +140,7 @@ internal sealed class TrafficBook(FabricOptions options, TimeProvider time)
         {
             if (_rows.Count >= MaxRows && !_rows.ContainsKey((link, campaign)))
             {
-                // Of so many campaigns the sum is kept.
+                // The table is full, so further campaigns are aggregated into one row.
                 campaign = "";
             }
 
@@ -163,16 +161,15 @@ internal sealed class TrafficBook(FabricOptions options, TimeProvider time)
         private long _bytes;
         private int _isOver;
 
-        /// <summary>How much came.</summary>
+        /// <summary>The bytes transferred.</summary>
         internal long Bytes => Interlocked.Read(ref _bytes);
 
-        /// <summary>How long it has lasted.</summary>
         internal TimeSpan Elapsed => book.Since(_start);
 
-        /// <summary>Takes note of bytes that came by themselves.</summary>
+        /// <summary>Counts bytes without throttling.</summary>
         internal void Add(long bytes) => Interlocked.Add(ref _bytes, bytes);
 
-        /// <summary>Takes note of bytes that came, and waits until the link may bring more.</summary>
+        /// <summary>Counts bytes and waits as long as the bandwidth limit requires.</summary>
         internal ValueTask PassAsync(long bytes, CancellationToken cancellationToken)
         {
             Add(bytes);
@@ -181,7 +178,7 @@ internal sealed class TrafficBook(FabricOptions options, TimeProvider time)
                 ? new ValueTask(book.WaitAsync(due, cancellationToken)) : ValueTask.CompletedTask;
         }
 
-        /// <summary>It ended, well or not; only the first time counts.</summary>
+        /// <summary>Releases the slots and records the transfer. Idempotent.</summary>
         public void Dispose()
         {
             if (Interlocked.Exchange(ref _isOver, 1) == 0)

@@ -3,8 +3,8 @@ using Swarm.Agent.Execution;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Finds all files of a folder. A link counts as what it leads to, if that lies within the boundary; one that leads
-/// out, a device, a socket, a pipe or a name that cannot be told to others is refused.
+/// Lists the files of a directory tree. Symbolic links are followed within the boundary. Links that escape it, special
+/// files and unrepresentable names are rejected.
 /// </summary>
 internal sealed class TreeWalk(string boundary, ErrorCode refusal)
 {
@@ -12,7 +12,7 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
 
     private readonly string _boundary = FileCalls.RealPath(boundary) ?? boundary;
 
-    /// <summary>Whether to leave out what is an agent's own, and its folder of campaigns.</summary>
+    /// <summary>Whether to skip agents' internal and campaign folders.</summary>
     internal bool LeavesOutOwn { get; init; }
 
     /// <summary>Whether empty folders are found too.</summary>
@@ -27,8 +27,8 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
     /// </summary>
     internal bool IsRelocatable { get; private set; } = true;
 
-    /// <summary>All files at and below a path, in no order.</summary>
-    /// <exception cref="SwarmException">Something there is refused.</exception>
+    /// <summary>All files at and below a path, unordered.</summary>
+    /// <exception cref="SwarmException">An entry is rejected.</exception>
     internal IEnumerable<FoundFile> Files(string start)
     {
         string above = FileCalls.RealPath(Path.GetDirectoryName(start)!) ?? "/";
@@ -56,7 +56,7 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
 
             if (next.Depth == MaxDepth)
             {
-                throw Refuse(next.Path, $"is nested deeper than {MaxDepth} folders, or a link leads in a circle");
+                throw Refuse(next.Path, $"is nested deeper than {MaxDepth} folders, or links form a cycle");
             }
 
             bool isEmpty = true;
@@ -88,7 +88,7 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
 
     private (string Real, FileFacts Facts) Look(string path)
     {
-        // The next time it is there or not: no reason to give up for good.
+        // A retry may succeed, so report a transient failure.
         FileFacts facts = FileCalls.FactsOf(path, follow: false)
             ?? throw new SwarmException(
                 ErrorCode.TransferFailed, $"'{Printable.Of(path)}' vanished while its folder was read");
@@ -96,8 +96,8 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
         if (facts.IsLink)
         {
             IsRelocatable &= new FileInfo(path).LinkTarget is [not '/', ..] target && !target.Split('/').Contains("..");
-            real = FileCalls.RealPath(path) ?? throw Refuse(path, "is a link that leads nowhere");
-            facts = FileCalls.FactsOf(real, follow: false) ?? throw Refuse(path, "is a link that leads nowhere");
+            real = FileCalls.RealPath(path) ?? throw Refuse(path, "is a broken link");
+            facts = FileCalls.FactsOf(real, follow: false) ?? throw Refuse(path, "is a broken link");
             if (!RefPath.IsWithin(real, _boundary))
             {
                 throw Refuse(path, $"is a link that leads out, to '{Printable.Of(real)}'; copy the file instead");
@@ -114,7 +114,7 @@ internal sealed class TreeWalk(string boundary, ErrorCode refusal)
         string name = Path.GetFileName(entry);
         if (name.Any(char.IsControl) || name.Contains('\ufffd'))
         {
-            throw Refuse(entry, "has a name with control characters or bytes that are no UTF-8; rename it");
+            throw Refuse(entry, "has a name with control characters or bytes that are not UTF-8; rename it");
         }
 
         return name;

@@ -3,15 +3,14 @@ using Swarm.Agent.Execution;
 namespace Swarm.Agent.Fabric;
 
 /// <summary>
-/// Remembers which content was put here because the broker takes nothing so large: this agent and one other may be the
-/// only ones that have it. An empty file of its name says so beyond a restart, until a campaign is known that carries
-/// it, or nobody has submitted one for a day.
+/// Marks uploaded blobs that are too large for the broker and may exist only here and at one other agent. A marker file
+/// protects each across restarts, until a campaign refers to it or a day has passed.
 /// </summary>
 internal sealed class UploadMarks(AgentFolders folders, TimeProvider time)
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromDays(1);
 
-    /// <summary>Marks content, anew if it was marked before.</summary>
+    /// <summary>Creates or refreshes a mark.</summary>
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal void Add(Digest digest)
     {
@@ -21,7 +20,7 @@ internal sealed class UploadMarks(AgentFolders folders, TimeProvider time)
             Directory.CreateDirectory(folders.Uploads);
             using (File.Create(path))
             {
-                // Its name is all it says.
+                // The marker is an empty file.
             }
 
             File.SetLastWriteTimeUtc(path, time.GetUtcNow().UtcDateTime);
@@ -32,7 +31,7 @@ internal sealed class UploadMarks(AgentFolders folders, TimeProvider time)
         }
     }
 
-    /// <summary>What is marked, and for how long it was not marked anew.</summary>
+    /// <summary>The marked blobs and the age of each mark.</summary>
     internal IReadOnlyDictionary<Digest, TimeSpan> Read()
     {
         Dictionary<Digest, TimeSpan> marked = [];
@@ -50,10 +49,10 @@ internal sealed class UploadMarks(AgentFolders folders, TimeProvider time)
         return marked;
     }
 
-    /// <summary>Takes away marks that are of no use, and gives the others.</summary>
+    /// <summary>Deletes obsolete marks and returns the rest.</summary>
     /// <param name="needed">
-    /// What unfinished campaigns carry: from here on the log says how long it is needed. One that has ended says
-    /// nothing of the next that carries the same.
+    /// The blobs of unfinished campaigns, whose retention the log now governs. Finished campaigns do not count, because
+    /// a new one may bundle the same blob.
     /// </param>
     internal IEnumerable<Digest> Settle(IReadOnlySet<Digest> needed)
     {

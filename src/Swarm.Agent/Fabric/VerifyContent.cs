@@ -1,11 +1,11 @@
 namespace Swarm.Agent.Fabric;
 
-/// <summary>When kept content is hashed again before an activity of this agent reads it.</summary>
+/// <summary>When stored content is rehashed before an activity reads it.</summary>
 public enum VerifyContent
 {
-    /// <summary>When its time of writing shows that somebody wrote to it.</summary>
+    /// <summary>When its modification time has changed.</summary>
     Changed = 0,
 
-    /// <summary>Always.</summary>
+    /// <summary>Before every use.</summary>
     Always = 1,
 }

@@ -7,8 +7,8 @@ using Swarm.Core.Authorisation;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// Who this agent is to others: its certificate with its key, and whom it trusts. The certificate changes while the
-/// agent runs, before it runs out or when its operator puts another into the folder; the next connection shows it.
+/// This agent's certificate, key and trust store. The certificate can change at run time, by renewal or because the
+/// operator replaced the file; new connections use the new one.
 /// </summary>
 internal sealed class AgentIdentity : IDisposable
 {
@@ -33,42 +33,40 @@ internal sealed class AgentIdentity : IDisposable
         LookAtDelegation();
     }
 
-    /// <summary>Where it is kept.</summary>
+    /// <summary>The directory that stores the identity.</summary>
     internal IdentityFolder Folder { get; }
 
-    /// <summary>Whom this agent trusts.</summary>
     internal TrustStore Trust { get; }
 
-    /// <summary>Ends what goes on with others once their certificates are good no longer.</summary>
+    /// <summary>Cancels sessions with peers whose certificates become invalid.</summary>
     internal CertificateWatch Callers { get; }
 
-    /// <summary>The agent.</summary>
     internal AgentId Agent => AgentId.Parse(_shown.Verdict.Who!.Name);
 
-    /// <summary>What its certificate says.</summary>
+    /// <summary>The validation result of the current certificate.</summary>
     internal CertificateVerdict Verdict => _shown.Verdict;
 
-    /// <summary>Until when it is good, with all that lead to the authority.</summary>
+    /// <summary>The earliest expiry in the certificate chain.</summary>
     internal DateTimeOffset NotAfter => _shown.Verdict.Chain.Min(one => one.NotAfter);
 
     /// <summary>The digest of its certificate.</summary>
     internal Digest Fingerprint => _shown.Fingerprint;
 
-    /// <summary>What it shows; another one after a renewal.</summary>
+    /// <summary>The TLS certificate context, replaced on renewal.</summary>
     internal SslStreamCertificateContext Context => _shown.Context;
 
-    /// <summary>Enrols others; null where this agent may not.</summary>
+    /// <summary>Issues certificates to others; null if this agent may not.</summary>
     internal EnrolmentDesk? Desk => _authority ?? _delegation?.Desk;
 
-    /// <summary>By which key the swarm knows an agent of some name; who enrols others here asks it.</summary>
+    /// <summary>Looks up the key that the swarm has on record for an agent name. Used during enrolment.</summary>
     internal Func<string, Digest?> KeyInSwarm { get; set; } = _ => null;
 
-    /// <summary>Whether it is time for another certificate.</summary>
+    /// <summary>Whether the certificate is due for renewal.</summary>
     internal bool IsDue => _time.GetUtcNow() >= _shown.RenewAt;
 
-    /// <summary>Reads an agent's identity.</summary>
+    /// <summary>Loads an agent's identity.</summary>
     /// <exception cref="SwarmException">
-    /// It cannot be read, is another agent's, has run out or was revoked; the message names the remedy.
+    /// It is unreadable, belongs to another agent, has expired or was revoked.
     /// </exception>
     internal static AgentIdentity Load(IdentityFolder folder, AgentId agent, ILogger log, TimeProvider time)
     {
@@ -78,7 +76,7 @@ internal sealed class AgentIdentity : IDisposable
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"the certificate in '{folder.Folder}' is of {shown.Verdict.Who}, not of agent {agent}: start it with "
+                $"the certificate in '{folder.Folder}' belongs to {shown.Verdict.Who}, not to agent {agent}: start it with "
                 + "that name, or enrol this one with 'swarm ca join'");
         }
 
@@ -86,17 +84,17 @@ internal sealed class AgentIdentity : IDisposable
         return new AgentIdentity(folder, trust, shown, log, time);
     }
 
-    /// <summary>Lets it enrol with an authority that is this agent's own.</summary>
+    /// <summary>Makes this agent issue certificates with its own CA.</summary>
     internal void Use(EnrolmentDesk authority)
     {
         authority.KeyInSwarm = name => KeyInSwarm(name);
         _authority = authority;
     }
 
-    /// <summary>Makes the request for another certificate.</summary>
+    /// <summary>Creates a certificate signing request for renewal.</summary>
     internal byte[] RequestRenewal() => WithKey(CertificateKeys.Request);
 
-    /// <summary>Signs something as this agent.</summary>
+    /// <summary>Signs a statement as this agent.</summary>
     internal OwnerProof Prove(ReadOnlySpan<byte> statement)
     {
         using AgentKey own = AgentKey.LoadOrCreate(Folder.KeyFile, _log);
@@ -104,8 +102,8 @@ internal sealed class AgentIdentity : IDisposable
             [.. Folder.ReadCertificates().Select(one => one.RawDataMemory)], own.Sign(statement));
     }
 
-    /// <summary>Takes a new certificate.</summary>
-    /// <exception cref="SwarmException">It is not good.</exception>
+    /// <summary>Installs a renewed certificate.</summary>
+    /// <exception cref="SwarmException">It is invalid or does not extend the validity.</exception>
     internal void Renew(Enrolled enrolled)
     {
         CertificateVerdict next = WithKey(key => EnrolmentCheck.Accept(
@@ -114,7 +112,7 @@ internal sealed class AgentIdentity : IDisposable
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"the delegation of who renews it ends at {NotAfter:u} too: the operator renews that with 'swarm ca "
+                $"the issuer's delegation also expires at {NotAfter:u}: the operator must renew it with 'swarm ca "
                 + "token --issuer'");
         }
 
@@ -123,7 +121,7 @@ internal sealed class AgentIdentity : IDisposable
         Look();
     }
 
-    /// <summary>Looks whether there is a new certificate or a newer list of whom to trust in the folder.</summary>
+    /// <summary>Reloads the certificate, delegation and trust list if their files changed.</summary>
     internal void Look()
     {
         lock (_gate)
@@ -149,7 +147,7 @@ internal sealed class AgentIdentity : IDisposable
         }
     }
 
-    /// <summary>Forgets the key.</summary>
+    /// <summary>Releases the private keys.</summary>
     public void Dispose()
     {
         _shown.Leaf.Dispose();
@@ -157,7 +155,7 @@ internal sealed class AgentIdentity : IDisposable
         _authority?.Dispose();
     }
 
-    // The one before may be in use; its key is forgotten with the process.
+    // The previous issuer may still be in use, so it is not disposed.
     private void LookAtDelegation()
     {
         DateTime stamp = File.GetLastWriteTimeUtc(Folder.DelegationFile);
@@ -187,7 +185,7 @@ internal sealed class AgentIdentity : IDisposable
         CertificateVerdict verdict = trust.Judge(certificates[0], others);
         if (verdict.Reason is { } reason)
         {
-            throw new SwarmException(ErrorCode.PeerRefused, $"this agent's own certificate is not good: {reason}");
+            throw new SwarmException(ErrorCode.PeerRefused, $"this agent's own certificate is invalid: {reason}");
         }
 
         using AgentKey own = AgentKey.LoadOrCreate(folder.KeyFile, log);
@@ -196,7 +194,7 @@ internal sealed class AgentIdentity : IDisposable
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"the key '{folder.KeyFile}' is not that of the certificate in '{folder.Folder}': enrol again with "
+                $"the key '{folder.KeyFile}' does not match the certificate in '{folder.Folder}': enrol again with "
                 + "'swarm ca join'");
         }
 

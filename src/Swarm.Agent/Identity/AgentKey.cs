@@ -5,12 +5,12 @@ using Swarm.Core.Membership;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// The key of this agent: it signs what the agent votes for and asks for its certificate with it. It is made here, is
-/// kept in a file that only its owner may read, and never leaves this host.
+/// This agent's private key, which signs its votes and certificate requests. It is generated locally, stored in an
+/// owner-only file and never leaves the host.
 /// </summary>
 internal sealed class AgentKey : IDisposable
 {
-    /// <summary>The length of a signature in bytes: the two numbers of ECDSA, one after the other.</summary>
+    /// <summary>The length of an ECDSA signature in bytes: r followed by s.</summary>
     internal const int SignatureBytes = 64;
 
     private const int CoordinateBytes = 32;
@@ -24,14 +24,14 @@ internal sealed class AgentKey : IDisposable
         PublicKey = new PublicKey([4, .. point.X!, .. point.Y!]);
     }
 
-    /// <summary>What others check its signatures by.</summary>
     internal PublicKey PublicKey { get; }
 
-    /// <summary>Makes a key that no file holds.</summary>
+    /// <summary>Generates an in-memory key.</summary>
     internal static AgentKey New() => new(ECDsa.Create(ECCurve.NamedCurves.nistP256));
 
-    /// <summary>Reads the key (PKCS#8, PEM), and makes it first if there is none yet.</summary>
-    /// <exception cref="SwarmException">The file cannot be made or read, is open to others, or holds no such key.
+    /// <summary>Loads the key (PKCS#8, PEM), generating it first if the file is missing.</summary>
+    /// <exception cref="SwarmException">
+    /// The file cannot be created or read, is accessible to other users, or holds no P-256 key.
     /// </exception>
     internal static AgentKey LoadOrCreate(string path, ILogger log)
     {
@@ -56,7 +56,7 @@ internal sealed class AgentKey : IDisposable
             key.Dispose();
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"the agent's key '{path}' is no P-256 key in PEM ({e.Message}): remove it, and the agent makes "
+                $"the agent's key '{path}' is not a P-256 key in PEM ({e.Message}): remove it, and the agent generates "
                 + "another and joins as a new process",
                 e);
         }
@@ -65,22 +65,19 @@ internal sealed class AgentKey : IDisposable
     /// <summary>Signs a message: ECDSA over its SHA-256.</summary>
     internal byte[] Sign(ReadOnlySpan<byte> message) => Sign(Digest.Of(message));
 
-    /// <summary>Signs what has this digest.</summary>
     internal byte[] Sign(Digest statement) =>
         _key.SignHash(statement.ToArray(), DSASignatureFormat.IeeeP1363FixedFieldConcatenation);
 
-    /// <summary>Whether a signature over a message is right; false, too, for a key that is no point of the curve.
-    /// </summary>
+    /// <summary>Verifies a signature over a message. Also false if the key is not a point on the curve.</summary>
     internal static bool Verify(PublicKey key, ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature) =>
         new VerifyingKey(key).Holds(Digest.Of(message), signature);
 
-    /// <summary>The key in the form in which requests for certificates and TLS take it; the caller disposes of it.
-    /// </summary>
+    /// <summary>A copy of the key for certificate requests and TLS. The caller disposes of it.</summary>
     internal ECDsa ExportForCertificate() => ECDsa.Create(_key.ExportParameters(includePrivateParameters: true));
 
     /// <inheritdoc/>
     public void Dispose() => _key.Dispose();
 
-    /// <summary>Says nothing about the secret part.</summary>
+    /// <summary>Shows only the public key.</summary>
     public override string ToString() => $"key {PublicKey}";
 }

@@ -2,24 +2,22 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Swarm.Agent.Identity;
 
-/// <summary>What an operator does with a swarm's authority, in the folder where its key is.</summary>
+/// <summary>Operator commands on a swarm's CA directory.</summary>
 public static class Authority
 {
-    /// <summary>Makes an authority, in a folder that nobody else can enter.</summary>
-    /// <exception cref="SwarmException">There is one already, or the folder cannot be written.</exception>
+    /// <summary>Creates a CA in an owner-only directory.</summary>
+    /// <exception cref="SwarmException">A CA already exists there, or the directory cannot be written.</exception>
     public static void Create(string folder, string title, TimeProvider time)
     {
         using AuthorityFolder made =
             AuthorityFolder.Create(folder, title, isThrowaway: false, NullLogger.Instance, time);
     }
 
-    /// <summary>Revokes one certificate, by its serial number, or all that a name got until now.</summary>
-    /// <param name="folder">The authority's folder.</param>
-    /// <param name="kind">Agent or user.</param>
-    /// <param name="nameOrSerial">Which.</param>
-    /// <param name="why">The reason, which whoever is refused gets to read.</param>
-    /// <param name="time">The time.</param>
-    /// <exception cref="SwarmException">There is no authority, or the text is neither name nor number.</exception>
+    /// <summary>
+    /// Revokes one certificate by serial number, or all certificates issued to a name so far. Refused callers are shown
+    /// <paramref name="why"/>.
+    /// </summary>
+    /// <exception cref="SwarmException">There is no CA, or the text is neither a name nor a serial number.</exception>
     public static void Revoke(string folder, PrincipalKind kind, string nameOrSerial, string why, TimeProvider time)
     {
         using AuthorityFolder opened = AuthorityFolder.OpenToChange(folder, NullLogger.Instance, time);
@@ -38,10 +36,12 @@ public static class Authority
     }
 
     /// <summary>
-    /// Begins to change the authority's key: both are trusted from now on, and the new one signs. Or ends it: the old
-    /// one is forgotten, and what it signed counts no longer.
+    /// Starts or finishes a CA key rotation. During a rotation both keys are trusted and the new one signs. Finishing
+    /// deletes the old key and invalidates the certificates it signed.
     /// </summary>
-    /// <exception cref="SwarmException">There is no authority, or its key is (not) being changed already.</exception>
+    /// <exception cref="SwarmException">
+    /// There is no CA, or the rotation has already started (or, when finishing, has not).
+    /// </exception>
     public static void Rotate(string folder, bool finish, TimeProvider time)
     {
         using AuthorityFolder opened = AuthorityFolder.OpenToChange(folder, NullLogger.Instance, time);
@@ -56,21 +56,19 @@ public static class Authority
     }
 
     /// <summary>
-    /// Hands the list of whom the swarm trusts to agents of this host; they hand it on to all others.
+    /// Copies the trust list to agents on this host, which gossip it to the rest. State folders of other swarms are
+    /// skipped.
     /// </summary>
-    /// <param name="folder">The authority's folder.</param>
-    /// <param name="stateFolders">The state folders of agents, of whatever swarm.</param>
-    /// <param name="time">The time.</param>
-    /// <returns>The folders of those who belong to the swarm and have the list now.</returns>
-    /// <exception cref="SwarmException">There is no authority.</exception>
+    /// <returns>The state folders that now have the list.</returns>
+    /// <exception cref="SwarmException">There is no CA.</exception>
     public static IReadOnlyList<string> HandOn(string folder, IEnumerable<string> stateFolders, TimeProvider time)
     {
         using AuthorityFolder opened = AuthorityFolder.Open(folder, NullLogger.Instance, time);
         return [.. stateFolders.Where(state => TryHandTo(IdentityFolder.OfAgent(state), opened, time))];
     }
 
-    /// <summary>Hands the list of whom the swarm trusts to a user, if the folder is of one of the swarm.</summary>
-    /// <exception cref="SwarmException">There is no authority, or what the user has cannot be read.</exception>
+    /// <summary>Copies the trust list to a user's directory if the user belongs to this swarm.</summary>
+    /// <exception cref="SwarmException">There is no CA, or the user's files cannot be read.</exception>
     public static void HandToUser(string folder, string userFolder, TimeProvider time)
     {
         using AuthorityFolder opened = AuthorityFolder.Open(folder, NullLogger.Instance, time);

@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// A swarm's authority in its operator's folder: its key, which never leaves it, whom the swarm trusts, and what was
-/// signed here. Opened by commands of the operator; no agent needs it.
+/// A swarm's CA directory: the private key, which never leaves it, the trust list and the issuance records. Operator
+/// commands open it; agents do not need it.
 /// </summary>
 internal sealed class AuthorityFolder : IDisposable
 {
@@ -33,24 +33,24 @@ internal sealed class AuthorityFolder : IDisposable
         Book = new DeskBook(folder, time);
     }
 
-    /// <summary>Whom the swarm trusts.</summary>
+    /// <summary>The current trust list.</summary>
     internal TrustBundle Bundle => _trust.Bundle;
 
-    /// <summary>The same, to hand on.</summary>
+    /// <summary>The signed, serialized trust list.</summary>
     internal string TrustText => _trust.Text;
 
-    /// <summary>What was given and signed here.</summary>
+    /// <summary>The tokens and certificates issued here.</summary>
     internal DeskBook Book { get; }
 
-    /// <summary>Whether the key is being changed.</summary>
+    /// <summary>Whether a key rotation is in progress.</summary>
     internal bool IsRotating => Bundle.Roots.Count > 1;
 
     /// <summary>Whether a folder holds an authority.</summary>
     internal static bool Exists(string folder) =>
         File.Exists(Path.Combine(folder, KeyName)) || File.Exists(Path.Combine(folder, NextKeyName));
 
-    /// <summary>Makes an authority.</summary>
-    /// <exception cref="SwarmException">There is one already, or the folder cannot be written.</exception>
+    /// <summary>Creates a CA.</summary>
+    /// <exception cref="SwarmException">One already exists, or the directory cannot be written.</exception>
     internal static AuthorityFolder Create(
         string folder, string title, bool isThrowaway, ILogger log, TimeProvider time)
     {
@@ -80,33 +80,30 @@ internal sealed class AuthorityFolder : IDisposable
         return made;
     }
 
-    /// <summary>Opens an authority.</summary>
-    /// <exception cref="SwarmException">There is none, or it cannot be read.</exception>
+    /// <summary>Opens a CA.</summary>
+    /// <exception cref="SwarmException">It is missing or unreadable.</exception>
     internal static AuthorityFolder Open(string folder, ILogger log, TimeProvider time)
     {
         if (!Exists(folder))
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"there is no authority in '{folder}': make one with 'swarm ca init', or name its --folder");
+                $"there is no authority in '{folder}': create one with 'swarm ca init', or name its --folder");
         }
 
         SignedTrust trust = ReadTrust(folder);
         return new AuthorityFolder(folder, trust, LoadKeys(folder, trust.Bundle), log, time);
     }
 
-    /// <summary>
-    /// Opens an authority for one command alone: the next one begins with what this one leaves, and nothing that was
-    /// revoked is lost.
-    /// </summary>
-    /// <exception cref="SwarmException">There is none, it cannot be read, or another command keeps it.</exception>
+    /// <summary>Opens a CA under an exclusive lock, so that concurrent commands cannot lose a revocation.</summary>
+    /// <exception cref="SwarmException">It is missing, unreadable or locked by another command.</exception>
     internal static AuthorityFolder OpenToChange(string folder, ILogger log, TimeProvider time)
     {
         FileStream? taken = null;
         if (Exists(folder) && !SpinWait.SpinUntil(() => (taken = TryTake(folder)) is not null, s_lockLimit))
         {
             throw new SwarmException(
-                ErrorCode.NotReady, $"another command changes the authority in '{folder}': try again in a moment");
+                ErrorCode.NotReady, $"another command is changing the authority in '{folder}': try again in a moment");
         }
 
         try
@@ -122,7 +119,7 @@ internal sealed class AuthorityFolder : IDisposable
         }
     }
 
-    /// <summary>Enrols with the newest key.</summary>
+    /// <summary>Opens an issuer that signs with the newest key.</summary>
     internal EnrolmentDesk OpenDesk()
     {
         X509Certificate2 signer = Bundle.Roots[^1].CopyWithPrivateKey(_keys[^1]);
@@ -130,7 +127,7 @@ internal sealed class AuthorityFolder : IDisposable
         return new EnrolmentDesk(authority, Book, () => TrustText, _log, _time);
     }
 
-    /// <summary>Adds to what is revoked.</summary>
+    /// <summary>Adds a revocation to the trust list.</summary>
     internal void Revoke(Revocation revocation)
     {
         Revocation[] kept = [.. Bundle.Revocations.Where(one => !IsReplacedBy(one, revocation)), revocation];
@@ -139,20 +136,20 @@ internal sealed class AuthorityFolder : IDisposable
             throw new SwarmException(
                 ErrorCode.PeerRefused,
                 $"more than {TrustBundle.MaxRevocations} certificates are revoked: change the authority's key with "
-                + "'swarm ca rotate', and none of them counts any more");
+                + "'swarm ca rotate', which invalidates them all");
         }
 
         Sign(Bundle with { Revocations = kept });
     }
 
-    /// <summary>Makes a second key: from now on it signs, and both are trusted.</summary>
+    /// <summary>Generates a second key. It signs from now on, and both keys are trusted.</summary>
     internal void BeginRotation()
     {
         if (IsRotating)
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                "the authority's key is being changed already: 'swarm ca rotate --finish' ends it once every agent has "
+                "the authority's key is already being rotated: run 'swarm ca rotate --finish' once every agent has "
                 + "a new certificate");
         }
 
@@ -164,28 +161,28 @@ internal sealed class AuthorityFolder : IDisposable
     }
 
     /// <summary>
-    /// Forgets the first key: what it signed is trusted no longer, and need not be revoked. What was revoked since the
-    /// second one was made may have been signed by that, and stays revoked.
+    /// Deletes the old key, which invalidates its certificates without revocations. Revocations made since the rotation
+    /// began are kept, because they may cover certificates of the new key.
     /// </summary>
     internal void FinishRotation()
     {
         if (!IsRotating)
         {
             throw new SwarmException(
-                ErrorCode.PeerRefused, "the authority's key is not being changed: 'swarm ca rotate' begins it");
+                ErrorCode.PeerRefused, "the authority's key is not being rotated: start with 'swarm ca rotate'");
         }
 
         X509Certificate2 next = Bundle.Roots[^1];
         DateTimeOffset since = CertificateAuthority.MadeAt(next);
 
-        // Signed by both, so that who trusts only the old one can still take it.
+        // Signed with both keys, so that an agent that trusts only the old one can still adopt it.
         Sign(Bundle with { Roots = [next], Revocations = [.. Bundle.Revocations.Where(one => one.At >= since)] });
         File.Move(Path.Combine(_folder, NextKeyName), Path.Combine(_folder, KeyName), overwrite: true);
         _keys[0].Dispose();
         _keys.RemoveAt(0);
     }
 
-    /// <summary>Forgets the keys.</summary>
+    /// <summary>Releases the keys and the lock.</summary>
     public void Dispose()
     {
         foreach (ECDsa key in _keys)
@@ -196,8 +193,8 @@ internal sealed class AuthorityFolder : IDisposable
         _taken?.Dispose();
     }
 
-    // What lies there is of a change that was broken off: at its beginning a key that nobody trusts, at its end the
-    // authority's own, which did not get its name.
+    // Cleans up after an interrupted rotation. The leftover file is either a key that was never trusted, or the current
+    // key that was not yet renamed.
     private void MakeRoomForNext()
     {
         string next = Path.Combine(_folder, NextKeyName);
@@ -236,8 +233,8 @@ internal sealed class AuthorityFolder : IDisposable
         DurableFile.Replace(Path.Combine(_folder, TrustName), TrustText);
     }
 
-    // The keys of the certificates that are trusted, in their order. A change of keys that was broken off left one more
-    // file, or one under its former name: what was signed decides which of them count.
+    // Loads the keys of the trusted roots, in order. An interrupted rotation may have left an extra or misnamed file,
+    // so the signed list decides which keys count.
     private static List<ECDsa> LoadKeys(string folder, TrustBundle bundle)
     {
         List<ECDsa> found = [];
@@ -292,7 +289,7 @@ internal sealed class AuthorityFolder : IDisposable
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new SwarmException(
-                ErrorCode.PeerRefused, $"the folder '{folder}' cannot be made ({e.Message}): name another --folder", e);
+                ErrorCode.PeerRefused, $"the folder '{folder}' cannot be created ({e.Message}): name another --folder", e);
         }
     }
 }

@@ -1,14 +1,14 @@
 namespace Swarm.Agent.Identity;
 
-/// <summary>What is to be seen of an authority or of a delegation; nothing of it is secret.</summary>
-/// <param name="Folder">Where it is.</param>
-/// <param name="Title">What its operator calls the swarm.</param>
+/// <summary>Public information about a CA or a delegation.</summary>
+/// <param name="Folder">Its directory.</param>
+/// <param name="Title">The swarm's display name.</param>
 /// <param name="Swarm">The trust domain: 32 hexadecimal digits.</param>
-/// <param name="Fingerprint">The digest of the authority's newest certificate, in hexadecimal digits.</param>
-/// <param name="IsAuthority">Whether its key is here; else it is an agent's delegation.</param>
-/// <param name="IsRotating">Whether the authority's key is being changed.</param>
-/// <param name="TrustVersion">The number of the list of whom the swarm trusts.</param>
-/// <param name="NotAfter">Until when it can enrol.</param>
+/// <param name="Fingerprint">The hexadecimal digest of the newest root certificate.</param>
+/// <param name="IsAuthority">True for the CA itself, false for an agent's delegation.</param>
+/// <param name="IsRotating">Whether a key rotation is in progress.</param>
+/// <param name="TrustVersion">The version of the trust list.</param>
+/// <param name="NotAfter">When it can no longer issue certificates.</param>
 public sealed record AuthorityReport(
     string Folder,
     string Title,

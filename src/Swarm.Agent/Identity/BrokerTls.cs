@@ -2,13 +2,14 @@ using System.Net.Security;
 
 namespace Swarm.Agent.Identity;
 
-/// <summary>How an agent connects to the broker: it shows its certificate, and looks at the broker's.</summary>
+/// <summary>Mutual TLS settings for the broker connection.</summary>
 internal static class BrokerTls
 {
-    /// <summary>Sets up one attempt to connect.</summary>
-    /// <param name="identity">Who this agent is.</param>
+    /// <summary>Creates the callback that configures each connection attempt.</summary>
+    /// <param name="identity">This agent.</param>
     /// <param name="host">
-    /// The agent that runs the broker; null for a broker of others, which may have a certificate that this host trusts.
+    /// The agent that hosts the broker; null for an external broker, which may also use a certificate that the
+    /// operating system trusts.
     /// </param>
     internal static Func<SslClientAuthenticationOptions, ValueTask> Secure(AgentIdentity identity, AgentId? host) =>
         options =>

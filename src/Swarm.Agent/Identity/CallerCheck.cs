@@ -6,14 +6,12 @@ using Swarm.Agent.Rpc;
 
 namespace Swarm.Agent.Identity;
 
-/// <summary>Says who asks, by the certificate of the connection, and why it may not.</summary>
+/// <summary>Authenticates callers by the client certificate of their connection.</summary>
 internal sealed class CallerCheck(AgentIdentity identity, ILogger log)
 {
-    /// <summary>Whether the caller shows a good certificate of some kind.</summary>
-    /// <param name="call">The call.</param>
-    /// <param name="kind">Agent or user.</param>
-    /// <param name="caller">The certificate.</param>
-    /// <param name="refusal">What the caller is told; it is logged here, once for a connection.</param>
+    /// <summary>
+    /// Whether the caller presented a valid certificate of the given kind. A refusal is logged once per connection.
+    /// </summary>
     internal bool IsGood(
         HttpContext call,
         PrincipalKind kind,
@@ -23,7 +21,7 @@ internal sealed class CallerCheck(AgentIdentity identity, ILogger log)
             new Inquiry(
                 call.ConnectionItems(), call.CallerAddress(), call.MethodPath()), kind, out caller, out refusal);
 
-    /// <summary>The same of whoever asks by other means.</summary>
+    /// <summary>The same check for a request that is not a gRPC call.</summary>
     internal bool IsGood(
         Inquiry inquiry,
         PrincipalKind kind,
@@ -35,8 +33,8 @@ internal sealed class CallerCheck(AgentIdentity identity, ILogger log)
         caller = note?.Verdict;
         refusal = caller is null ? "this connection is not secured"
             : identity.Trust.WhyNot(caller)
-                ?? (caller.Who!.Kind == kind ? null : $"{caller.Who} may not ask this; a certificate of another kind "
-                    + "may");
+                ?? (caller.Who!.Kind == kind ? null : $"{caller.Who} may not make this request; it requires a certificate of another "
+                    + " kind");
         if (refusal is not null && note?.IsFirstRefusal() != false)
         {
             Log.CallerRefused(log, inquiry.Caller, inquiry.What, refusal);
@@ -45,9 +43,9 @@ internal sealed class CallerCheck(AgentIdentity identity, ILogger log)
         return refusal is null;
     }
 
-    /// <summary>The agent that calls; its certificate was found good before.</summary>
+    /// <summary>The agent named by a validated certificate.</summary>
     internal static AgentId AgentOf(CertificateVerdict caller) => AgentId.Parse(caller.Who!.Name);
 
-    /// <summary>The status by which a caller is refused.</summary>
+    /// <summary>The gRPC status for a refused caller.</summary>
     internal static Status Refuse(string reason) => new(StatusCode.Unauthenticated, reason);
 }

@@ -4,15 +4,15 @@ using System.Security.Cryptography.X509Certificates;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// Signs certificates: the swarm's own authority, whose key stays in its operator's folder, or the delegation of an
-/// agent, which is good for some days and can enrol but not delegate further.
+/// Signs certificates, either as the swarm's root CA or as an agent's delegation. A delegation is a short-lived
+/// intermediate CA that cannot delegate further.
 /// </summary>
 internal sealed class CertificateAuthority : IDisposable
 {
-    /// <summary>How long the authority itself is good, and so the longest that anything is.</summary>
+    /// <summary>The root's validity period, and thus the upper bound for all certificates.</summary>
     internal static readonly TimeSpan RootValidity = TimeSpan.FromDays(3650);
 
-    // Clocks differ: what was made just now is good everywhere. What is signed lies within what signs it.
+    // Certificates are backdated to tolerate clock skew. Each validity period lies within that of its issuer.
     private static readonly TimeSpan s_backdate = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan s_issuerBackdate = TimeSpan.FromHours(1);
     private static readonly TimeSpan s_rootBackdate = TimeSpan.FromDays(1);
@@ -27,11 +27,7 @@ internal sealed class CertificateAuthority : IDisposable
     private readonly X509Certificate2 _signer;
     private readonly TimeProvider _time;
 
-    /// <summary>Takes over a certificate with its key.</summary>
-    /// <param name="swarm">The trust domain.</param>
-    /// <param name="signer">The certificate that signs, with its key.</param>
-    /// <param name="isRoot">Whether it is the authority itself.</param>
-    /// <param name="time">The time.</param>
+    /// <summary>Takes ownership of a signing certificate that includes its private key.</summary>
     internal CertificateAuthority(string swarm, X509Certificate2 signer, bool isRoot, TimeProvider time)
     {
         Swarm = swarm;
@@ -43,27 +39,26 @@ internal sealed class CertificateAuthority : IDisposable
     /// <summary>The trust domain.</summary>
     internal string Swarm { get; }
 
-    /// <summary>Whether it is the authority itself, which alone can delegate.</summary>
+    /// <summary>Whether this is the root CA, which alone can delegate.</summary>
     internal bool IsRoot { get; }
 
-    /// <summary>The agent whose delegation it is; null for the authority itself.</summary>
+    /// <summary>The agent that holds this delegation; null for the root CA.</summary>
     internal string? Delegate => CertificateNames.TryRead(_signer, out Principal? who) ? who.Name : null;
 
-    /// <summary>Until when it can sign.</summary>
+    /// <summary>When the signing certificate expires.</summary>
     internal DateTimeOffset NotAfter => _signer.NotAfter.ToUniversalTime();
 
-    /// <summary>The certificate that signs.</summary>
     internal X509Certificate2 Certificate => _signer;
 
-    /// <summary>How much earlier than it was made a certificate begins to be good.</summary>
+    /// <summary>How far a certificate of this kind is backdated.</summary>
     internal static TimeSpan BackdateOf(PrincipalKind kind) =>
         kind == PrincipalKind.Issuer ? s_issuerBackdate : s_backdate;
 
-    /// <summary>The trust domain of a swarm whose first authority has a key.</summary>
+    /// <summary>The trust domain derived from a swarm's first CA key.</summary>
     internal static string SwarmOf(ECDsa key) =>
         Digest.Of(key.ExportSubjectPublicKeyInfo()).ToString()[..Principal.SwarmLength];
 
-    /// <summary>Makes the certificate of an authority, without its key.</summary>
+    /// <summary>Creates a self-signed root certificate, without the private key attached.</summary>
     internal static X509Certificate2 NewRoot(ECDsa key, string swarm, TimeProvider time)
     {
         CertificateRequest request = new($"CN=authority {swarm}", key, HashAlgorithmName.SHA256);
@@ -75,16 +70,16 @@ internal sealed class CertificateAuthority : IDisposable
         return X509CertificateLoader.LoadCertificate(signed.RawData);
     }
 
-    /// <summary>When the certificate of an authority was made, to the second.</summary>
+    /// <summary>When a root certificate was created, to the second.</summary>
     internal static DateTimeOffset MadeAt(X509Certificate2 root) => root.NotBefore.ToUniversalTime() + s_rootBackdate;
 
-    /// <summary>Signs a certificate for a key.</summary>
-    /// <param name="who">For whom.</param>
-    /// <param name="key">The key.</param>
-    /// <param name="valid">How long it is to be good; it ends with what signs it at the latest.</param>
-    /// <param name="groups">The groups of a user.</param>
-    /// <param name="enrolledAt">When a token let it in, if this renews what that gave.</param>
-    /// <exception cref="SwarmException">What signs is good no longer, or may not sign this.</exception>
+    /// <summary>Issues a certificate.</summary>
+    /// <param name="who">The subject.</param>
+    /// <param name="key">The subject's public key.</param>
+    /// <param name="valid">The validity period, capped at the issuer's expiry.</param>
+    /// <param name="groups">A user's groups.</param>
+    /// <param name="enrolledAt">For a renewal, the time of the original enrolment.</param>
+    /// <exception cref="SwarmException">The issuer has expired or may not sign this.</exception>
     internal X509Certificate2 Issue(
         Principal who,
         PublicKey key,
@@ -97,7 +92,7 @@ internal sealed class CertificateAuthority : IDisposable
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"what enrols here ran out at {NotAfter:u}: renew it with 'swarm ca token --issuer' by the operator "
+                $"the issuing certificate expired at {NotAfter:u}: renew it with 'swarm ca token --issuer' by the operator "
                 + "and 'swarm ca join' here");
         }
 
@@ -117,7 +112,6 @@ internal sealed class CertificateAuthority : IDisposable
         return request.Create(_signer, from, until, NewSerial());
     }
 
-    /// <summary>Forgets the key.</summary>
     public void Dispose() => _signer.Dispose();
 
     private void AddExtensions(CertificateRequest request, Principal who, IReadOnlyList<string> groups)

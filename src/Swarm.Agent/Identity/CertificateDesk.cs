@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// Where enrolment is prepared: the authority's folder, or the delegation of an agent of this host. It gives tokens and
-/// shows what was given and signed; it signs nothing itself.
+/// Creates enrolment tokens and lists issued tokens and certificates, for a CA directory or a local agent's delegation.
+/// It signs nothing itself.
 /// </summary>
 public sealed class CertificateDesk
 {
@@ -22,10 +22,10 @@ public sealed class CertificateDesk
         _time = time;
     }
 
-    /// <summary>The longest that a certificate is good; it ends with the authority's own anyway.</summary>
+    /// <summary>The maximum certificate validity, which is that of the root.</summary>
     public static TimeSpan LongestValidity => CertificateAuthority.RootValidity;
 
-    /// <summary>What is to be seen of it.</summary>
+    /// <summary>Public information about the CA or delegation.</summary>
     public AuthorityReport Report => new(
         _folder,
         _trust.Bundle.Title,
@@ -36,7 +36,7 @@ public sealed class CertificateDesk
         _trust.Bundle.Version,
         NotAfter());
 
-    /// <summary>The tokens that have not run out.</summary>
+    /// <summary>The unexpired tokens.</summary>
     public IReadOnlyList<TokenReport> Tokens =>
     [
         .. _book.ReadTokens().Select(token => new TokenReport(
@@ -44,7 +44,7 @@ public sealed class CertificateDesk
             string.Join(", ", token.Bearers.Select(bearer => bearer.Name)))),
     ];
 
-    /// <summary>The certificates that have not run out.</summary>
+    /// <summary>The unexpired certificates.</summary>
     public IReadOnlyList<CertificateReport> Certificates =>
         [.. _book.ReadCertificates().OrderBy(one => one.Name, StringComparer.Ordinal).Select(Describe)];
 
@@ -52,15 +52,15 @@ public sealed class CertificateDesk
 
     private IdentityFolder Agent => new(_folder, KeyFile: "");
 
-    /// <summary>Opens the authority's folder.</summary>
-    /// <exception cref="SwarmException">There is none.</exception>
+    /// <summary>Opens a CA directory.</summary>
+    /// <exception cref="SwarmException">There is no CA.</exception>
     public static CertificateDesk OfAuthority(string folder, TimeProvider time)
     {
         using AuthorityFolder opened = AuthorityFolder.Open(folder, NullLogger.Instance, time);
         return new CertificateDesk(folder, SignedTrust.Parse(opened.TrustText), time);
     }
 
-    /// <summary>Opens an agent's delegation, by the agent's state folder; null when it has none.</summary>
+    /// <summary>Opens the delegation in an agent's state folder; null if there is none.</summary>
     /// <exception cref="SwarmException">It cannot be read.</exception>
     public static CertificateDesk? OfAgent(string stateFolder, TimeProvider time)
     {
@@ -73,19 +73,16 @@ public sealed class CertificateDesk
             : null;
     }
 
-    /// <summary>
-    /// Opens whatever an agent lets others in by: its delegation, or the authority that it made for itself; null when
-    /// it may not.
-    /// </summary>
+    /// <summary>Opens an agent's delegation, or else its throwaway CA; null if it has neither.</summary>
     /// <exception cref="SwarmException">It cannot be read.</exception>
     public static CertificateDesk? OfIssuer(string stateFolder, TimeProvider time) =>
         OfAgent(stateFolder, time)
         ?? (IdentityArrival.AuthorityOf(stateFolder) is var own && AuthorityFolder.Exists(own)
             ? OfAuthority(own, time) : null);
 
-    /// <summary>Gives a token.</summary>
-    /// <returns>The token itself: it is shown once and kept nowhere.</returns>
-    /// <exception cref="SwarmException">This desk cannot enrol that, or can enrol no more.</exception>
+    /// <summary>Creates a token.</summary>
+    /// <returns>The token text, which is not stored and cannot be shown again.</returns>
+    /// <exception cref="SwarmException">This issuer may not create such a token, or has expired.</exception>
     public async Task<string> NewTokenAsync(TokenOrder order, CancellationToken cancellationToken)
     {
         if ((order.Kind == PrincipalKind.Issuer || order.Groups.Count > 0) && !IsAuthority)
@@ -100,7 +97,7 @@ public sealed class CertificateDesk
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"this delegation ran out at {end:u}: renew it with 'swarm ca token --issuer' by the operator and "
+                $"this delegation expired at {end:u}: renew it with 'swarm ca token --issuer' by the operator and "
                 + "'swarm ca join' here");
         }
 

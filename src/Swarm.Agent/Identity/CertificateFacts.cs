@@ -2,18 +2,17 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Swarm.Agent.Identity;
 
-/// <summary>What is to be known of one certificate after its signature was checked.</summary>
-/// <param name="Who">For whom it speaks.</param>
-/// <param name="Serial">Its serial number in upper-case hexadecimal digits.</param>
-/// <param name="IssuedAt">When it was made, to the second.</param>
-/// <param name="NotAfter">Until when it is good.</param>
+/// <summary>The fields of a certificate whose signature was verified.</summary>
+/// <param name="Who">The subject.</param>
+/// <param name="Serial">The serial number in upper-case hexadecimal.</param>
+/// <param name="IssuedAt">When it was issued, to the second.</param>
+/// <param name="NotAfter">When it expires.</param>
 internal sealed record CertificateFacts(
     Principal Who, string Serial, DateTimeOffset IssuedAt, DateTimeOffset NotAfter)
 {
-    /// <summary>When a token let it in, where this is a renewal of what that gave.</summary>
+    /// <summary>For a renewal, the time of the original enrolment.</summary>
     public DateTimeOffset? EnrolledAt { get; init; }
 
-    /// <summary>Reads them.</summary>
     internal static CertificateFacts Of(X509Certificate2 certificate, Principal who) => new(
         who,
         certificate.SerialNumber,

@@ -3,12 +3,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Swarm.Agent.Identity;
 
-/// <summary>
-/// Keys on the way to a certificate: the request that proves that its sender holds one, and its digest.
-/// </summary>
+/// <summary>Key generation, certificate signing requests and key digests.</summary>
 internal static class CertificateKeys
 {
-    /// <summary>The most bytes a request may have.</summary>
+    /// <summary>The maximum size of a signing request.</summary>
     internal const int MaxRequestBytes = 4096;
 
     private const string Curve = "1.2.840.10045.3.1.7";
@@ -17,8 +15,8 @@ internal static class CertificateKeys
     /// <summary>A new key on the curve P-256.</summary>
     internal static ECDsa New() => ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
-    /// <summary>Reads a key from PKCS#8 in PEM.</summary>
-    /// <exception cref="SwarmException">The file cannot be read, is open to others, or holds no such key.</exception>
+    /// <summary>Loads a PKCS#8 PEM key.</summary>
+    /// <exception cref="SwarmException">The file is unreadable, accessible to other users, or holds no key.</exception>
     internal static ECDsa Load(OwnerOnlyFile file)
     {
         ECDsa key = ECDsa.Create();
@@ -31,18 +29,17 @@ internal static class CertificateKeys
         {
             key.Dispose();
             throw new SwarmException(
-                ErrorCode.PeerRefused, $"{file.What} '{file.Path}' is no key in PEM: restore it from your backup", e);
+                ErrorCode.PeerRefused, $"{file.What} '{file.Path}' is not a PEM key: restore it from your backup", e);
         }
     }
 
-    /// <summary>A request for a certificate, signed by the key that it is to be for.</summary>
+    /// <summary>Creates a certificate signing request.</summary>
     internal static byte[] Request(ECDsa key) =>
         new CertificateRequest("CN=request", key, HashAlgorithmName.SHA256).CreateSigningRequest();
 
-    /// <summary>
-    /// Takes the key out of a request, and nothing else: who it is for, the token says and not the request.
-    /// </summary>
-    /// <exception cref="FormatException">It is no request, its signature is wrong, or the key is of another curve.
+    /// <summary>Extracts only the public key from a signing request; the token determines the subject.</summary>
+    /// <exception cref="FormatException">
+    /// The request is malformed, has a bad signature, or uses another curve.
     /// </exception>
     internal static PublicKey ReadRequest(ReadOnlySpan<byte> request)
     {
@@ -50,7 +47,7 @@ internal static class CertificateKeys
         {
             if (request.Length > MaxRequestBytes)
             {
-                throw new FormatException($"a request for a certificate has at most {MaxRequestBytes} bytes");
+                throw new FormatException($"a certificate request may have at most {MaxRequestBytes} bytes");
             }
 
             PublicKey key = CertificateRequest.LoadSigningRequest(
@@ -58,11 +55,11 @@ internal static class CertificateKeys
             using ECDsa? point = key.GetECDsaPublicKey();
             return point?.ExportParameters(includePrivateParameters: false).Curve.Oid.Value == Curve
                 ? key
-                : throw new FormatException("the key of a certificate is on the curve P-256");
+                : throw new FormatException("the key of a certificate must be on the curve P-256");
         }
         catch (CryptographicException e)
         {
-            throw new FormatException($"the request for a certificate is none, or is not signed by its key", e);
+            throw new FormatException($"the certificate request is malformed or not signed by its key", e);
         }
     }
 
@@ -73,14 +70,14 @@ internal static class CertificateKeys
         return DigestOf(key);
     }
 
-    /// <summary>The digest of a key: of 4, X, Y.</summary>
+    /// <summary>The digest of a key's uncompressed point (0x04, X, Y).</summary>
     internal static Digest DigestOf(PublicKey key)
     {
         using ECDsa? point = key.GetECDsaPublicKey();
         return DigestOf(point);
     }
 
-    /// <summary>The digest of a key: of 4, X, Y; nothing for none.</summary>
+    /// <summary>The digest of a key's uncompressed point (0x04, X, Y); the default digest for null.</summary>
     internal static Digest DigestOf(ECDsa? key)
     {
         if (key is null)

@@ -5,9 +5,9 @@ using System.Security.Cryptography.X509Certificates;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// The names in a certificate: its principal, for what is no issuer also its key, by which the broker knows a user, and
-/// for a user the groups that the authority gave.
-/// Nothing else may stand there: a broker would look at an e-mail address or a host's name first.
+/// A certificate's subject alternative names: the principal, the key digest by which the broker identifies the user
+/// (except for issuers), and a user's groups. No other name is allowed, because the broker would prefer an e-mail
+/// address or DNS name.
 /// </summary>
 internal static class CertificateNames
 {
@@ -15,10 +15,10 @@ internal static class CertificateNames
 
     private static readonly Asn1Tag s_uri = new(TagClass.ContextSpecific, 6);
 
-    /// <summary>The name by which the broker knows the holder of a key.</summary>
+    /// <summary>The broker user name of a key.</summary>
     internal static string OfKey(string swarm, Digest key) => $"swarm://{swarm}/key/{key}";
 
-    /// <summary>The extension with the names of a certificate.</summary>
+    /// <summary>Builds the subject alternative name extension.</summary>
     internal static X509Extension Write(Principal principal, Digest? key, IReadOnlyList<string> groups)
     {
         SubjectAlternativeNameBuilder names = new();
@@ -41,7 +41,7 @@ internal static class CertificateNames
         TryRead(certificate, out Principal? principal)
             ? [.. Uris(certificate).Skip(KeyedNames).Select(uri => uri[OfGroup(principal.Swarm, "").Length..])] : [];
 
-    /// <summary>Reads the principal; false when a name is missing, is none of ours, or is one too many.</summary>
+    /// <summary>Reads the principal; false if a name is missing, foreign or superfluous.</summary>
     internal static bool TryRead(X509Certificate2 certificate, [NotNullWhen(true)] out Principal? principal)
     {
         principal = null;
@@ -95,7 +95,7 @@ internal static class CertificateNames
         return uris;
     }
 
-    // A name of another kind stands in the list as one that is not expected.
+    // Other kinds of name become an empty string, which fails validation.
     private static string Skip(AsnReader reader)
     {
         reader.ReadEncodedValue();

@@ -1,17 +1,14 @@
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// What goes on with holders of certificates, such as links: it is ended when a certificate runs out or is revoked.
-/// Who looks is the agent's upkeep, once a second.
+/// Cancels sessions, such as peer links, when the peer's certificate expires or is revoked.
+/// <see cref="IdentityUpkeep"/> runs the check once a second.
 /// </summary>
 internal sealed class CertificateWatch(TrustStore trust)
 {
     private readonly Lock _gate = new();
     private readonly List<Watched> _watched = [];
 
-    /// <summary>Begins to watch.</summary>
-    /// <param name="verdict">The certificate.</param>
-    /// <param name="cancellationToken">What else ends it.</param>
     internal Watched Begin(CertificateVerdict verdict, CancellationToken cancellationToken)
     {
         Watched watched = new(this, verdict, cancellationToken);
@@ -23,7 +20,7 @@ internal sealed class CertificateWatch(TrustStore trust)
         return watched;
     }
 
-    /// <summary>Ends what is to end.</summary>
+    /// <summary>Cancels the sessions whose certificates are no longer valid.</summary>
     internal void Look()
     {
         Watched[] all;
@@ -41,7 +38,7 @@ internal sealed class CertificateWatch(TrustStore trust)
         }
     }
 
-    /// <summary>One thing that goes on; disposed of at its end.</summary>
+    /// <summary>A monitored session. Dispose of it when the session ends.</summary>
     internal sealed class Watched : IDisposable
     {
         private readonly CertificateWatch _owner;
@@ -56,13 +53,12 @@ internal sealed class CertificateWatch(TrustStore trust)
             Token = _ending.Token;
         }
 
-        /// <summary>The certificate.</summary>
         internal CertificateVerdict Verdict { get; }
 
-        /// <summary>Canceled when it is to end.</summary>
+        /// <summary>Canceled when the session must end.</summary>
         internal CancellationToken Token { get; }
 
-        /// <summary>Why it was ended; null while the certificate is good.</summary>
+        /// <summary>Why the session was canceled; null while the certificate is valid.</summary>
         internal string? Reason => _reason;
 
         /// <inheritdoc/>

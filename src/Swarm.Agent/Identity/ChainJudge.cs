@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Swarm.Agent.Identity;
 
-/// <summary>Follows a certificate up to the swarm's authority and says in words what is wrong with it.</summary>
+/// <summary>Validates a certificate chain against the swarm's roots and explains any failure.</summary>
 internal sealed class ChainJudge(TrustBundle trust, TimeProvider time)
 {
     private const int MaxOthers = 4;
@@ -12,11 +12,11 @@ internal sealed class ChainJudge(TrustBundle trust, TimeProvider time)
         X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot
         | X509ChainStatusFlags.NotSignatureValid;
 
-    /// <summary>Judges a certificate as it is now; what was revoked is not looked at here.</summary>
+    /// <summary>Validates a chain at the current time. Does not check revocations.</summary>
     internal CertificateVerdict Judge(X509Certificate2 shown, X509Certificate2Collection others) =>
         Judge(shown, others, time.GetUtcNow());
 
-    /// <summary>Judges a certificate as it was then.</summary>
+    /// <summary>Validates a chain at a given time. Does not check revocations.</summary>
     internal CertificateVerdict Judge(
         X509Certificate2 shown, X509Certificate2Collection others, DateTimeOffset at)
     {
@@ -28,12 +28,12 @@ internal sealed class ChainJudge(TrustBundle trust, TimeProvider time)
         return ((wrong & Foreign) != 0, isGood) switch
         {
             (true, _) => CertificateVerdict.Refused(
-                $"the certificate {NameOf(shown)} is not of this swarm's authority ({trust.Swarm[..8]}): enrol with "
-                + "'swarm ca join' and a token of this swarm's operator"),
+                $"the certificate {NameOf(shown)} was not issued by this swarm's authority ({trust.Swarm[..8]}): enrol with "
+                + "'swarm ca join' and a token from this swarm's operator"),
             (_, false) when wrong == X509ChainStatusFlags.NotTimeValid => OutOfTime(certificates, at),
-            (_, false) => CertificateVerdict.Refused($"the certificate {NameOf(shown)} is wrong ({wrong})"),
+            (_, false) => CertificateVerdict.Refused($"the certificate {NameOf(shown)} is invalid ({wrong})"),
             _ when certificates.Length == 1 => CertificateVerdict.Refused(
-                "the certificate that was shown is the authority's own, which speaks for nobody"),
+                "the presented certificate is the authority's root, which identifies no agent or user"),
             _ => Read(certificates[..^1]) with { Root = TrustBundle.FingerprintOf(certificates[^1]) },
         };
     }
@@ -44,13 +44,13 @@ internal sealed class ChainJudge(TrustBundle trust, TimeProvider time)
             one => one.NotBefore.ToUniversalTime() > now || one.NotAfter.ToUniversalTime() < now);
         return CertificateVerdict.Refused(
             first.NotBefore.ToUniversalTime() > now
-                ? $"the certificate {NameOf(first)} is good from {first.NotBefore.ToUniversalTime():u} only: set the "
+                ? $"the certificate {NameOf(first)} is not valid until {first.NotBefore.ToUniversalTime():u}: synchronize the "
                     + "clocks of both sides"
                 : $"the certificate {NameOf(first)} expired at {first.NotAfter.ToUniversalTime():u}: enrol it again "
                     + "with 'swarm ca join'");
     }
 
-    // Below the authority: first who shows it, then delegations only.
+    // The chain below the root must be a leaf followed only by delegations.
     private CertificateVerdict Read(X509Certificate2[] certificates)
     {
         List<CertificateFacts> facts = [];
@@ -61,7 +61,7 @@ internal sealed class ChainJudge(TrustBundle trust, TimeProvider time)
                 || isFirst == (who.Kind == PrincipalKind.Issuer))
             {
                 return CertificateVerdict.Refused(
-                    $"the certificate {NameOf(certificate)} has no name that this swarm knows");
+                    $"the certificate {NameOf(certificate)} has no valid name for this swarm");
             }
 
             facts.Add(CertificateFacts.Of(certificate, who));
@@ -71,8 +71,8 @@ internal sealed class ChainJudge(TrustBundle trust, TimeProvider time)
         return groups.Count == 0 || certificates.Length == 1
             ? new CertificateVerdict(facts, CertificateKeys.DigestOf(certificates[0]), Reason: null) { Groups = groups }
             : CertificateVerdict.Refused(
-                $"the certificate {NameOf(certificates[0])} has groups, which the authority itself gives and no agent "
-                + "that enrols: get another with 'swarm ca user' where the authority's folder is");
+                $"the certificate {NameOf(certificates[0])} has groups, which only the authority may grant, not a delegated "
+                + "issuer: get another with 'swarm ca user' where the authority's folder is");
     }
 
     private X509ChainPolicy Policy(X509Certificate2Collection others, DateTimeOffset at)
@@ -99,7 +99,7 @@ internal sealed class ChainJudge(TrustBundle trust, TimeProvider time)
         }
         catch (CryptographicException)
         {
-            return "that was shown";
+            return "that was presented";
         }
     }
 }

@@ -1,8 +1,8 @@
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// What is to be known of one connection, common to all calls on it, which come on many threads: so it is put there
-/// once, before the first of them.
+/// Authentication state shared by all calls on one connection. Calls run concurrently, so it is attached before the
+/// first call.
 /// </summary>
 internal sealed class ConnectionNote
 {
@@ -10,16 +10,16 @@ internal sealed class ConnectionNote
     private volatile bool _wasAsked;
     private int _wasTold;
 
-    /// <summary>What the caller has shown; null before the handshake is over.</summary>
+    /// <summary>The validation result of the client certificate; null until the handshake completes.</summary>
     internal CertificateVerdict? Verdict { get => _verdict; set => _verdict = value; }
 
-    /// <summary>Whether the caller has asked anything.</summary>
+    /// <summary>Whether the caller has made a request.</summary>
     internal bool WasAsked { get => _wasAsked; set => _wasAsked = value; }
 
-    /// <summary>Whether it is told for the first time now that somebody is turned away here.</summary>
+    /// <summary>True only for the first refusal on this connection, which is the one that gets logged.</summary>
     internal bool IsFirstRefusal() => Interlocked.Exchange(ref _wasTold, 1) == 0;
 
-    /// <summary>The note among what is known of a connection; null where the connection is not secured.</summary>
+    /// <summary>The state attached to a connection; null if the connection is not secured.</summary>
     internal static ConnectionNote? In(IDictionary<object, object?> connection) =>
         connection.TryGetValue(typeof(ConnectionNote), out object? item) ? (ConnectionNote?)item : null;
 }

@@ -4,15 +4,14 @@ using System.Security.Cryptography;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// Seals datagrams with a key that only the two ends of a link know: nobody else can make or read one, and none counts
-/// twice. A key is for one direction.
+/// Authenticated encryption (AES-GCM) with replay protection for a link's datagrams. Each key is used in one direction
+/// only.
 /// </summary>
 internal sealed class DatagramSeal : IDisposable
 {
-    /// <summary>How long a key is.</summary>
     internal const int KeyBytes = 32;
 
-    /// <summary>How much longer a datagram is than its message.</summary>
+    /// <summary>The overhead per datagram.</summary>
     internal const int AddedBytes = NumberBytes + TagBytes;
 
     private const int NumberBytes = sizeof(long);
@@ -22,15 +21,15 @@ internal sealed class DatagramSeal : IDisposable
 
     private readonly AesGcm _cipher;
 
-    // Bit i: the number i below the highest one was heard.
+    // The replay window: bit i is set if the sequence number i below the highest was received.
     private ulong _heard;
 
     internal DatagramSeal(ReadOnlySpan<byte> key) => _cipher = new AesGcm(key, TagBytes);
 
-    /// <summary>The highest number that was sealed or opened.</summary>
+    /// <summary>The highest sequence number sent or received.</summary>
     internal long Number { get; private set; }
 
-    /// <summary>Seals a message under the next number.</summary>
+    /// <summary>Encrypts a message under the next sequence number.</summary>
     internal byte[] Seal(ReadOnlySpan<byte> message)
     {
         byte[] datagram = new byte[message.Length + AddedBytes];
@@ -41,7 +40,7 @@ internal sealed class DatagramSeal : IDisposable
         return datagram;
     }
 
-    /// <summary>Opens a datagram; null when it is forged, was opened before, or is so old that nobody knows.</summary>
+    /// <summary>Decrypts a datagram; null if it is forged, replayed or older than the replay window.</summary>
     internal byte[]? Open(ReadOnlySpan<byte> datagram)
     {
         if (datagram.Length < AddedBytes)
@@ -71,7 +70,6 @@ internal sealed class DatagramSeal : IDisposable
         return message;
     }
 
-    /// <summary>Forgets the key.</summary>
     public void Dispose() => _cipher.Dispose();
 
     private bool IsHeard(long number) => (_heard >> (int)(Number - number) & 1) == 1;

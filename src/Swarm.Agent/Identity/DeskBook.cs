@@ -3,15 +3,15 @@ using System.Text.Json;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// What one who enrols remembers: tokens that are out, by the digests of their secrets, and certificates that were
-/// signed. A command and an agent may write at the same time: each change takes the folder's lock.
+/// An issuer's records: outstanding tokens, by the digest of their secret, and issued certificates. Each change takes a
+/// file lock, because a command and an agent may write concurrently.
 /// </summary>
 internal sealed class DeskBook(string folder, TimeProvider time)
 {
     private const int MaxTokens = 10_000;
     private const int MaxCertificates = 100_000;
 
-    // Of many who come at once, each has its turn: only another process makes anybody try again.
+    // Serializes callers in this process, so that only other processes cause lock retries.
     private static readonly SemaphoreSlim s_turn = new(1);
     private static readonly TimeSpan s_lockLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
@@ -21,15 +21,15 @@ internal sealed class DeskBook(string folder, TimeProvider time)
 
     private string Certificates => Path.Combine(folder, "issued.jsonl");
 
-    /// <summary>The tokens that are good still, and those that were used and would be.</summary>
+    /// <summary>The unexpired tokens, including used ones.</summary>
     internal IReadOnlyList<IssuedToken> ReadTokens() =>
         [.. Read<IssuedToken>(Tokens).Where(token => token.Until > time.GetUtcNow())];
 
-    /// <summary>The certificates that were signed here and have not run out.</summary>
+    /// <summary>The unexpired certificates issued here.</summary>
     internal IReadOnlyList<IssuedCertificate> ReadCertificates() =>
         [.. Read<IssuedCertificate>(Certificates).Where(one => one.NotAfter > time.GetUtcNow())];
 
-    /// <summary>Remembers a token.</summary>
+    /// <summary>Records a token.</summary>
     internal Task AddAsync(IssuedToken token, CancellationToken cancellationToken) =>
         ChangeAsync(
             () =>
@@ -39,7 +39,7 @@ internal sealed class DeskBook(string folder, TimeProvider time)
             },
             cancellationToken);
 
-    /// <summary>Remembers a certificate.</summary>
+    /// <summary>Records a certificate.</summary>
     internal Task AddAsync(IssuedCertificate certificate, CancellationToken cancellationToken) =>
         ChangeAsync(
             () =>
@@ -50,13 +50,13 @@ internal sealed class DeskBook(string folder, TimeProvider time)
             },
             cancellationToken);
 
-    /// <summary>Uses a token up for a key and a name, unless that is refused: then it stays as it was.</summary>
-    /// <param name="hash">The digest of its secret.</param>
+    /// <summary>Redeems a token for a key and name. A refused request leaves the token unchanged.</summary>
+    /// <param name="hash">The digest of the token's secret.</param>
     /// <param name="key">The digest of the key.</param>
-    /// <param name="name">The name that is asked for.</param>
-    /// <param name="require">Refuses by an exception.</param>
-    /// <param name="cancellationToken">Ends the wait for the book.</param>
-    /// <returns>The token; null when it is not known, has run out, or others used it up.</returns>
+    /// <param name="name">The requested name.</param>
+    /// <param name="require">Throws to refuse the request.</param>
+    /// <param name="cancellationToken">Cancels the wait for the lock.</param>
+    /// <returns>The token; null if it is unknown, expired or used up.</returns>
     internal Task<IssuedToken?> UseAsync(
         Digest hash, Digest key, string name, Action<IssuedToken> require, CancellationToken cancellationToken) =>
         ChangeAsync(

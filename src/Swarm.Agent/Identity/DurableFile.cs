@@ -1,11 +1,11 @@
 namespace Swarm.Agent.Identity;
 
-/// <summary>Writes a file as a whole or not at all, and only its owner may read or change it.</summary>
+/// <summary>Writes owner-only files atomically and durably.</summary>
 internal static class DurableFile
 {
     private const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    /// <summary>Puts a file in the place of what was there.</summary>
+    /// <summary>Creates or replaces a file.</summary>
     /// <exception cref="SwarmException">It cannot be written.</exception>
     internal static void Replace(string path, string text)
     {
@@ -17,16 +17,16 @@ internal static class DurableFile
         {
             throw new SwarmException(
                 ErrorCode.DiskFull,
-                $"'{path}' cannot be written ({e.Message}): free space, or give it to this user",
+                $"'{path}' cannot be written ({e.Message}): free space, or make it writable for this user",
                 e);
         }
     }
 
-    /// <summary>Makes a folder that nobody but its owner can enter; one that is there stays as it is.</summary>
+    /// <summary>Creates an owner-only directory. An existing one is left unchanged.</summary>
     internal static void CreateFolder(string path) => Directory.CreateDirectory(path, Owner | UnixFileMode.UserExecute);
 
-    /// <summary>Gives a file its content before its name, so that nobody ever reads half of it.</summary>
-    /// <exception cref="IOException">It cannot be written, or is there and shall not be overwritten.</exception>
+    /// <summary>Writes a temporary file and renames it, so that readers never see partial content.</summary>
+    /// <exception cref="IOException">It cannot be written, or exists and may not be overwritten.</exception>
     internal static void Put(string path, ReadOnlySpan<byte> content, bool overwrite)
     {
         string draft = $"{path}.{RandomBytes.NewHex(4)}";
@@ -38,7 +38,7 @@ internal static class DurableFile
         }
         catch
         {
-            // What is left of it may be a secret, and takes room where there is none.
+            // The partial file may contain a secret, and the disk may be full.
             File.Delete(draft);
             throw;
         }

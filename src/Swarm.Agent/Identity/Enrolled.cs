@@ -1,7 +1,7 @@
 namespace Swarm.Agent.Identity;
 
-/// <summary>What an enrolment gives.</summary>
-/// <param name="Certificates">The certificate in PEM, then those that lead from it to below the authority.</param>
-/// <param name="Delegation">The certificate of the delegation in PEM; null when none was given.</param>
-/// <param name="Trust">Whom the swarm trusts, as <see cref="SignedTrust.Text"/>.</param>
+/// <summary>The result of an enrolment.</summary>
+/// <param name="Certificates">The certificate and its intermediates, in PEM.</param>
+/// <param name="Delegation">The delegation certificate in PEM; null if none was issued.</param>
+/// <param name="Trust">The trust list, as <see cref="SignedTrust.Text"/>.</param>
 internal sealed record Enrolled(string Certificates, string? Delegation, string Trust);

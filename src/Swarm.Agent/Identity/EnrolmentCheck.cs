@@ -4,13 +4,11 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Swarm.Agent.Identity;
 
-/// <summary>Looks at what an enrolment gave before it is kept: an answer may come from anybody.</summary>
+/// <summary>Validates an untrusted enrolment reply before it is stored.</summary>
 internal static class EnrolmentCheck
 {
-    /// <summary>
-    /// Demands that the pinned authority signed whom to trust, and that the certificate is of it and for this key.
-    /// </summary>
-    /// <exception cref="SwarmException">It is not so.</exception>
+    /// <summary>Requires that the pinned CA signed the trust list and issued the certificate for this key.</summary>
+    /// <exception cref="SwarmException">Validation failed.</exception>
     internal static CertificateVerdict Accept(Enrolled enrolled, Digest authority, ECDsa key, TimeProvider time)
     {
         TrustStore trust = Pin(enrolled.Trust, authority, time);
@@ -22,16 +20,16 @@ internal static class EnrolmentCheck
             CertificateVerdict verdict = trust.Judge(own, [.. certificates.Skip(1)]);
             return verdict.Reason is null && verdict.Key == CertificateKeys.DigestOf(key)
                 ? verdict
-                : throw Refuse($"the certificate that came back is not good here ({verdict.Reason ?? "another key"})");
+                : throw Refuse($"the issued certificate is invalid ({verdict.Reason ?? "it is for another key"})");
         }
         catch (CryptographicException e)
         {
-            throw Refuse($"the certificate that came back cannot be read ({e.Message})");
+            throw Refuse($"the issued certificate cannot be read ({e.Message})");
         }
     }
 
-    /// <summary>The authority that an answer names, where who answers was believed for another reason.</summary>
-    /// <exception cref="SwarmException">The answer cannot be read.</exception>
+    /// <summary>The CA fingerprint in a reply whose sender was authenticated by other means.</summary>
+    /// <exception cref="SwarmException">The reply is malformed.</exception>
     internal static Digest AuthorityOf(Enrolled enrolled)
     {
         try
@@ -40,12 +38,12 @@ internal static class EnrolmentCheck
         }
         catch (FormatException e)
         {
-            throw Refuse($"what came back cannot be read ({e.Message})");
+            throw Refuse($"the reply cannot be read ({e.Message})");
         }
     }
 
-    /// <summary>Reads whom to trust from an answer, if the authority that a token names has signed it.</summary>
-    /// <exception cref="SwarmException">Another authority answers.</exception>
+    /// <summary>Parses a trust list and requires that the pinned CA signed it.</summary>
+    /// <exception cref="SwarmException">It is malformed or from another CA.</exception>
     internal static TrustStore Pin(string text, Digest authority, TimeProvider time)
     {
         try
@@ -55,11 +53,11 @@ internal static class EnrolmentCheck
                 trust.Bundle.Roots.FirstOrDefault(one => TrustBundle.FingerprintOf(one) == authority);
             return root is not null && trust.IsSignedBy([root])
                 ? TrustStore.Of(trust, NullLogger.Instance, time)
-                : throw Refuse("whoever answers is not of the authority that the token names");
+                : throw Refuse("the server does not belong to the authority that the token names");
         }
         catch (FormatException e)
         {
-            throw Refuse($"what came back cannot be read ({e.Message})");
+            throw Refuse($"the reply cannot be read ({e.Message})");
         }
     }
 

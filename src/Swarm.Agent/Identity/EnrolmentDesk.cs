@@ -4,34 +4,30 @@ using Microsoft.Extensions.Logging;
 
 namespace Swarm.Agent.Identity;
 
-/// <summary>
-/// Enrols: takes a token and a key, and gives a certificate. The key never comes here, only the proof that the asker
-/// has it.
-/// </summary>
-/// <param name="authority">Signs.</param>
-/// <param name="book">Remembers tokens and certificates.</param>
-/// <param name="trust">Whom the swarm trusts at present, as it is handed on.</param>
-/// <param name="log">Where it is said who was enrolled.</param>
-/// <param name="time">The time.</param>
+/// <summary>Issues certificates in exchange for a token and a signing request. It never sees the private key.</summary>
+/// <param name="authority">Signs the certificates.</param>
+/// <param name="book">Records tokens and certificates.</param>
+/// <param name="trust">Returns the current serialized trust list.</param>
+/// <param name="log">The logger.</param>
+/// <param name="time">The clock.</param>
 internal sealed class EnrolmentDesk(
     CertificateAuthority authority, DeskBook book, Func<string> trust, ILogger log, TimeProvider time) : IDisposable
 {
-    /// <summary>How long a certificate is good unless its token says otherwise; an agent renews its own.</summary>
+    /// <summary>The certificate validity unless the token specifies one. Agents renew automatically.</summary>
     internal static readonly TimeSpan DefaultValidity = TimeSpan.FromDays(30);
 
     /// <summary>
-    /// By which key the swarm knows an agent of some name: others may have enrolled it, whose books are not seen here.
+    /// Looks up the key that the swarm has on record for an agent name, which another issuer may have enrolled.
     /// </summary>
     internal Func<string, Digest?> KeyInSwarm { get; set; } = _ => null;
 
-    /// <summary>Whether it may delegate.</summary>
     internal bool CanDelegate => authority.IsRoot;
 
-    /// <summary>Until when it can enrol.</summary>
+    /// <summary>When the signing certificate expires.</summary>
     internal DateTimeOffset NotAfter => authority.NotAfter;
 
-    /// <summary>Enrols whoever brings a token.</summary>
-    /// <exception cref="SwarmException">The token is not good, or the request is not what it is for.</exception>
+    /// <summary>Enrols the bearer of a token.</summary>
+    /// <exception cref="SwarmException">The token is invalid or does not cover the request.</exception>
     internal async Task<Enrolled> EnrolAsync(
         ReadOnlyMemory<byte> secret, EnrolmentRequest request, CancellationToken cancellationToken)
     {
@@ -40,13 +36,13 @@ internal sealed class EnrolmentDesk(
         IssuedToken token = await book.UseAsync(
                 Digest.Of(secret.Span), digest, request.Name, one => Require(one, request, digest), cancellationToken)
             ?? throw Refuse(
-                "the token is not known here, is for another name, has run out or was used: ask for a new one "
+                "the token is unknown here, is for another name, has expired or was already used: ask for a new one "
                 + "('swarm ca token')");
         return await SignAsync(token, key, request, cancellationToken);
     }
 
-    /// <summary>Enrols an agent that has shown by other means that it belongs to the swarm.</summary>
-    /// <exception cref="SwarmException">The name belongs to another key, or the request is none.</exception>
+    /// <summary>Enrols an agent that has proven its membership by other means.</summary>
+    /// <exception cref="SwarmException">The name belongs to another key, or the request is malformed.</exception>
     internal Task<Enrolled> AdmitAsync(EnrolmentRequest request, CancellationToken cancellationToken)
     {
         PrincipalKind kind = request.DelegationRequest is null ? PrincipalKind.Agent : PrincipalKind.Issuer;
@@ -59,10 +55,9 @@ internal sealed class EnrolmentDesk(
         return SignAsync(token, key, request, cancellationToken);
     }
 
-    /// <summary>Gives who has a good certificate another for the same name and key, good as long as that one was.
-    /// </summary>
+    /// <summary>Renews a valid certificate with the same name, key and validity period.</summary>
     /// <exception cref="SwarmException">
-    /// The request is for another key, another delegation let it in, or the next one would end no later.
+    /// The request is for another key, another delegation issued the certificate, or a renewal would not extend it.
     /// </exception>
     internal async Task<Enrolled> RenewAsync(
         CertificateVerdict shown, byte[] request, CancellationToken cancellationToken)
@@ -71,22 +66,22 @@ internal sealed class EnrolmentDesk(
         Invariant.That(shown.Who is not null, "a certificate was accepted before it is renewed");
         if (CertificateKeys.DigestOf(key) != shown.Key)
         {
-            throw Refuse("a renewal is for the key that asks: enrol another key with 'swarm ca join'");
+            throw Refuse("a renewal must use the caller's current key: enrol another key with 'swarm ca join'");
         }
 
         Principal who = shown.Who! with { Swarm = authority.Swarm };
         if (IsOfAnother(shown, out string? above))
         {
             throw Refuse(
-                $"agent {above} let {who.Name} in or renewed it last, and alone renews it: start that agent, or "
+                $"agent {above} issued the certificate of {who.Name}, and only it can renew it: start that agent, or "
                 + "enrol this one again with 'swarm ca join'");
         }
 
         if (shown.Chain.Min(one => one.NotAfter) >= authority.NotAfter)
         {
             throw Refuse(
-                $"what enrols here ends at {authority.NotAfter:u}, and what is to be renewed no earlier: the operator "
-                + "renews that with 'swarm ca token --issuer'");
+                $"the issuing certificate expires at {authority.NotAfter:u}, no later than the one to renew: the operator "
+                + "must renew it with 'swarm ca token --issuer'");
         }
 
         CertificateFacts own = shown.Chain[0];
@@ -96,8 +91,9 @@ internal sealed class EnrolmentDesk(
         return new Enrolled(text, Delegation: null, trust());
     }
 
-    // Who falls with a delegation does not get out from under it. Its holder falls by its own name, whoever signed; and
-    // to a throw-away authority everybody comes by the secret, with delegations that nobody renews.
+    // A certificate must not escape the revocation of its delegation by renewing elsewhere. Two exceptions: the
+    // delegation's holder is revoked by name regardless of issuer, and with a throwaway CA all agents enrol by the
+    // secret and delegations are never renewed.
     private bool IsOfAnother(CertificateVerdict shown, [NotNullWhen(true)] out string? above)
     {
         above = shown.Chain.Count > 1 ? shown.Chain[1].Who.Name : null;
@@ -107,7 +103,7 @@ internal sealed class EnrolmentDesk(
             && !SignedTrust.Parse(trust()).Bundle.IsThrowaway;
     }
 
-    // The end of a delegation may have cut it short, which the next certificate is not to inherit.
+    // The delegation's expiry may have shortened the certificate; the renewal must not inherit that.
     private TimeSpan ValidityOf(CertificateVerdict shown)
     {
         CertificateFacts own = shown.Chain[0];
@@ -116,7 +112,6 @@ internal sealed class EnrolmentDesk(
             ?? (isCut ? DefaultValidity : own.NotAfter - own.IssuedAt);
     }
 
-    /// <summary>Forgets the key.</summary>
     public void Dispose() => authority.Dispose();
 
     private async Task<Enrolled> SignAsync(
@@ -173,7 +168,7 @@ internal sealed class EnrolmentDesk(
     private static PrincipalKind KindOf(IssuedToken token) =>
         token.Kind == PrincipalKind.Issuer ? PrincipalKind.Agent : token.Kind;
 
-    // Before anything is signed, and before a token is used up by a request that can be mended.
+    // Runs before signing and before the token is consumed, so that a fixable request does not waste it.
     private void Require(IssuedToken token, EnrolmentRequest request, Digest key)
     {
         string? wrong =
@@ -182,7 +177,7 @@ internal sealed class EnrolmentDesk(
             : token.Kind == PrincipalKind.Issuer && request.DelegationRequest is null
                 ? "a delegation needs a request for a key of its own"
             : !AgentId.TryParse(request.Name, out _)
-                ? $"'{Printable.Of(request.Name, 60)}' is no name: use a-z, 0-9, '-' and '_'"
+                ? $"'{Printable.Of(request.Name, 60)}' is not a valid name: use a-z, 0-9, '-' and '_'"
             : WasRevokedSince(token, request.Name)
                 ? $"{request.Name} was revoked after this token was made: ask for a new one ('swarm ca token')"
             : token.Name is null && IsTaken(KindOf(token), request.Name, key.ToString())
@@ -200,7 +195,7 @@ internal sealed class EnrolmentDesk(
             revoked.Serial is null && revoked.Kind == KindOf(token) && revoked.Name == name
             && revoked.At > token.MadeAt);
 
-    // Whoever may choose a name may not choose that of another, nor one that another is just getting.
+    // A token for any name may not claim one that another key has, or is in the process of getting.
     private bool IsTaken(PrincipalKind kind, string name, string key) =>
         book.ReadCertificates().Any(one => one.Kind == kind && one.Name == name && one.Key != key)
         || book.ReadTokens().Any(token => KindOf(token) == kind

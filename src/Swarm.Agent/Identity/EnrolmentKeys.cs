@@ -4,8 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// The asker's side of an enrolment: its key, which stays here, the request by which it shows that it has it, and a
-/// look at what comes back before that is kept.
+/// The client side of an enrolment: holds the private keys, creates the signing requests and validates the reply.
 /// </summary>
 internal sealed class EnrolmentKeys : IDisposable
 {
@@ -14,8 +13,8 @@ internal sealed class EnrolmentKeys : IDisposable
     private readonly ECDsa? _delegation;
     private readonly TimeProvider _time;
 
-    /// <summary>Reads the key, or makes it, and makes one for a delegation if that is wanted.</summary>
-    /// <exception cref="SwarmException">The key cannot be read or made.</exception>
+    /// <summary>Loads or generates the key, and generates a delegation key if requested.</summary>
+    /// <exception cref="SwarmException">The key cannot be read or created.</exception>
     internal EnrolmentKeys(IdentityFolder folder, bool delegates, ILogger log, TimeProvider time)
     {
         using AgentKey own = AgentKey.LoadOrCreate(folder.KeyFile, log);
@@ -25,14 +24,13 @@ internal sealed class EnrolmentKeys : IDisposable
         _delegation = delegates ? CertificateKeys.New() : null;
     }
 
-    /// <summary>What is asked.</summary>
     internal EnrolmentRequest Request(string name) => new(
         name,
         CertificateKeys.Request(_key),
         _delegation is null ? null : CertificateKeys.Request(_delegation));
 
-    /// <summary>Keeps what came back, if the authority that was pinned signed it and it is for this key.</summary>
-    /// <exception cref="SwarmException">It is not so, or the folder cannot be written.</exception>
+    /// <summary>Stores the reply if the pinned CA signed it for this key.</summary>
+    /// <exception cref="SwarmException">Validation failed, or the directory cannot be written.</exception>
     internal CertificateVerdict Keep(Enrolled enrolled, Digest authority)
     {
         CertificateVerdict verdict = EnrolmentCheck.Accept(enrolled, authority, _key, _time);
@@ -40,7 +38,6 @@ internal sealed class EnrolmentKeys : IDisposable
         return verdict;
     }
 
-    /// <summary>Forgets the keys.</summary>
     public void Dispose()
     {
         _key.Dispose();

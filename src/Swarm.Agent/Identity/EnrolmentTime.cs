@@ -4,9 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// When a token let somebody in, as renewed certificates tell it: who renews may not have heard yet that a name was
-/// revoked, and what it signs is to fall with what it renews. It is said by the standard's extension for the time since
-/// which a key is used.
+/// The original enrolment time, carried in renewed certificates as the private key usage period extension. The renewing
+/// issuer may not yet know that the name was revoked, and the revocation must also cover the renewal.
 /// </summary>
 internal static class EnrolmentTime
 {
@@ -14,7 +13,6 @@ internal static class EnrolmentTime
 
     private static readonly Asn1Tag s_notBefore = new(TagClass.ContextSpecific, 0);
 
-    /// <summary>Writes it.</summary>
     internal static X509Extension Write(DateTimeOffset enrolledAt)
     {
         AsnWriter writer = new(AsnEncodingRules.DER);
@@ -26,7 +24,7 @@ internal static class EnrolmentTime
         return new X509Extension(KeyUsagePeriod, writer.Encode(), critical: false);
     }
 
-    /// <summary>Reads it; null where a certificate does not tell.</summary>
+    /// <summary>The enrolment time; null if the extension is missing or malformed.</summary>
     internal static DateTimeOffset? Of(X509Certificate2 certificate)
     {
         if (certificate.Extensions[KeyUsagePeriod] is not { } found)

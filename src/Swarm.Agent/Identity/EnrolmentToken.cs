@@ -4,15 +4,12 @@ using System.Text;
 
 namespace Swarm.Agent.Identity;
 
-/// <summary>
-/// What an operator gives to whoever is to enrol: where to ask, which authority answers there, and a secret that is
-/// good once and for some minutes. It pins the authority, so that nobody on the way can answer in its place.
-/// </summary>
-/// <param name="Kind">What it enrols.</param>
-/// <param name="Name">For whom; null when the asker may choose a name that is free.</param>
-/// <param name="Authority">The digest of the authority's certificate.</param>
+/// <summary>A short-lived enrolment token. It pins the CA, which prevents a man-in-the-middle attack.</summary>
+/// <param name="Kind">The role it enrols.</param>
+/// <param name="Name">The name it is for; null if the bearer may choose any free name.</param>
+/// <param name="Authority">The fingerprint of the root certificate.</param>
 /// <param name="Secret">Sixteen random bytes.</param>
-/// <param name="Place">Who answers: <c>host:port</c>, or a folder of this host.</param>
+/// <param name="Place">The issuer: <c>host:port</c>, or a local directory.</param>
 internal sealed record EnrolmentToken(
     PrincipalKind Kind, string? Name, Digest Authority, ReadOnlyMemory<byte> Secret, string Place)
 {
@@ -26,10 +23,10 @@ internal sealed record EnrolmentToken(
     private const int FixedBytes = 2 + Digest.SizeBytes + SecretBytes + 1;
     private const int MaxBytes = 1024;
 
-    /// <summary>Whether it is answered by a folder of this host.</summary>
+    /// <summary>Whether the issuer is a local directory.</summary>
     internal bool IsFolder => Place.StartsWith('/');
 
-    /// <summary>The token as its bearer gets it.</summary>
+    /// <summary>The encoded token.</summary>
     internal string Text
     {
         get
@@ -44,15 +41,15 @@ internal sealed record EnrolmentToken(
         }
     }
 
-    /// <summary>Reads a token.</summary>
-    /// <exception cref="FormatException">It is none, or was cut off.</exception>
+    /// <summary>Parses a token.</summary>
+    /// <exception cref="FormatException">It is malformed or truncated.</exception>
     internal static EnrolmentToken Parse(string text) =>
         TryParse(text, out EnrolmentToken? read)
             ? read
             : throw new FormatException(
-                $"This is no token, or not all of it: it begins with '{Prefix}' and 'swarm ca token' prints it.");
+                $"The token is malformed or truncated. Tokens begin with '{Prefix}' and are printed by 'swarm ca token'.");
 
-    /// <summary>Reads a token; false when it is none, or was cut off.</summary>
+    /// <summary>Parses a token; false if it is malformed or truncated.</summary>
     internal static bool TryParse(string text, [NotNullWhen(true)] out EnrolmentToken? token)
     {
         token = null;
@@ -81,6 +78,6 @@ internal sealed record EnrolmentToken(
         return name.Length == 0 || AgentId.TryParse(name, out _);
     }
 
-    /// <summary>Whom it is for and where to ask; never the secret.</summary>
+    /// <summary>Describes the token without its secret.</summary>
     public override string ToString() => $"token for {Principal.WordOf(Kind)} {Name ?? "(any)"} at {Place}";
 }

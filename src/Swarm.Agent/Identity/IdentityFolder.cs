@@ -5,22 +5,19 @@ using Microsoft.Extensions.Logging;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// Where an agent or a user keeps what it is: its certificate, whom it trusts, and an agent's delegation if it has one.
-/// The key lies beside or within, and all of it is for its owner only.
+/// The owner-only files of an agent's or user's identity: certificate, trust list, key and optional delegation.
 /// </summary>
-/// <param name="Folder">The folder.</param>
-/// <param name="KeyFile">Where the key is.</param>
 internal sealed record IdentityFolder(string Folder, string KeyFile)
 {
     private const string Name = "identity";
 
-    /// <summary>The certificate, and those that lead to the authority, in PEM.</summary>
+    /// <summary>The certificate and its intermediates, in PEM.</summary>
     internal string CertificateFile => Path.Combine(Folder, "certificate.pem");
 
-    /// <summary>Whom the swarm trusts, signed.</summary>
+    /// <summary>The signed trust list.</summary>
     internal string TrustFile => Path.Combine(Folder, "trust.json");
 
-    /// <summary>The authority's certificates in PEM, for programs that know nothing of ours.</summary>
+    /// <summary>The root certificates in PEM, for other programs such as nats-server.</summary>
     internal string RootsFile => Path.Combine(Folder, "roots.pem");
 
     /// <summary>The delegation's key.</summary>
@@ -35,14 +32,14 @@ internal sealed record IdentityFolder(string Folder, string KeyFile)
     /// <summary>Whether there is a delegation.</summary>
     internal bool HasDelegation => File.Exists(DelegationFile) && File.Exists(DelegationKeyFile);
 
-    /// <summary>That of an agent.</summary>
     internal static IdentityFolder OfAgent(string stateFolder) =>
         new(Path.Combine(stateFolder, Name), Path.Combine(stateFolder, "agent.key"));
 
-    /// <summary>That of a user.</summary>
     internal static IdentityFolder OfUser(string folder) => new(folder, Path.Combine(folder, "user.key"));
 
-    /// <summary>Keeps what an enrolment gave; the certificate comes last, for it makes the rest count.</summary>
+    /// <summary>
+    /// Stores an enrolment. The certificate is written last, because its presence marks the identity as complete.
+    /// </summary>
     internal void Keep(Enrolled enrolled, ECDsa? delegationKey)
     {
         SignedTrust trust = SignedTrust.Parse(enrolled.Trust);
@@ -57,13 +54,13 @@ internal sealed record IdentityFolder(string Folder, string KeyFile)
         DurableFile.Replace(CertificateFile, enrolled.Certificates);
     }
 
-    /// <summary>Writes the authority's certificates for programs that know nothing of ours.</summary>
+    /// <summary>Writes <see cref="RootsFile"/>.</summary>
     internal void KeepRoots(TrustBundle trust) =>
         DurableFile.Replace(
             RootsFile, string.Concat(trust.Roots.Select(root => root.ExportCertificatePem() + "\n")));
 
-    /// <summary>Reads the certificate and those that lead to the authority.</summary>
-    /// <exception cref="SwarmException">There is none, or it cannot be read.</exception>
+    /// <summary>Reads the certificate and its intermediates.</summary>
+    /// <exception cref="SwarmException">The file is missing or unreadable.</exception>
     internal X509Certificate2Collection ReadCertificates()
     {
         try
@@ -81,13 +78,13 @@ internal sealed record IdentityFolder(string Folder, string KeyFile)
         }
     }
 
-    /// <summary>Whom the certificate names; null when it names nobody.</summary>
-    /// <exception cref="SwarmException">There is none, or it cannot be read.</exception>
+    /// <summary>The certificate's subject; null if it has no valid name.</summary>
+    /// <exception cref="SwarmException">The file is missing or unreadable.</exception>
     internal Principal? Principal() =>
         CertificateNames.TryRead(ReadCertificates()[0], out Principal? principal) ? principal : null;
 
-    /// <summary>Judges the certificate as others would.</summary>
-    /// <exception cref="SwarmException">There is none, or it cannot be read.</exception>
+    /// <summary>Validates the certificate as a peer would.</summary>
+    /// <exception cref="SwarmException">The file is missing or unreadable.</exception>
     internal CertificateVerdict Judge(TrustStore trust)
     {
         X509Certificate2Collection certificates = ReadCertificates();

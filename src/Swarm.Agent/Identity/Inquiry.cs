@@ -1,7 +1,7 @@
 namespace Swarm.Agent.Identity;
 
-/// <summary>Somebody wants something of this agent.</summary>
-/// <param name="Connection">What is known of the connection.</param>
-/// <param name="Caller">Its other end, for people.</param>
-/// <param name="What">What is asked, for people.</param>
+/// <summary>An incoming request to authenticate.</summary>
+/// <param name="Connection">The connection's items.</param>
+/// <param name="Caller">The remote address, for logging.</param>
+/// <param name="What">The method or path, for logging.</param>
 internal readonly record struct Inquiry(IDictionary<object, object?> Connection, string Caller, string What);

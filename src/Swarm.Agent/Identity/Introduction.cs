@@ -3,13 +3,12 @@ using System.Text;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// One meeting of two agents that show each other that they know the swarm's secret: what each proves is bound to both
-/// nonces, both names and the certificate of the connection, so that no proof is of use in another meeting or to who
-/// stands between them (proto/swarm/v1/peer.proto).
+/// A mutual challenge-response proof of the swarm's secret (proto/swarm/v1/peer.proto). Each proof is bound to both
+/// nonces, both names and the TLS certificate, which prevents replay and man-in-the-middle attacks.
 /// </summary>
-/// <param name="NonceA">What the caller gave; fresh.</param>
-/// <param name="NonceB">What the callee gave; fresh.</param>
-/// <param name="Certificate">The digest of the certificate that the callee shows on the connection.</param>
+/// <param name="NonceA">The caller's fresh nonce.</param>
+/// <param name="NonceB">The callee's fresh nonce.</param>
+/// <param name="Certificate">The fingerprint of the callee's TLS certificate.</param>
 /// <param name="Caller">The caller's name.</param>
 /// <param name="Callee">The callee's name.</param>
 internal sealed record Introduction(
@@ -21,14 +20,14 @@ internal sealed record Introduction(
     /// <summary>The callee's proof.</summary>
     internal byte[] ProveHello(SwarmSecret secret) => secret.Prove(Statement(HelloWords));
 
-    /// <summary>Whether the callee's proof is right.</summary>
+    /// <summary>Verifies the callee's proof.</summary>
     internal bool AcceptsHello(SwarmSecret secret, ReadOnlySpan<byte> proof) =>
         secret.Accepts(proof, Statement(HelloWords));
 
     /// <summary>The caller's proof.</summary>
     internal byte[] ProveEnter(SwarmSecret secret) => secret.Prove(Statement(EnterWords));
 
-    /// <summary>Whether the caller's proof is right.</summary>
+    /// <summary>Verifies the caller's proof.</summary>
     internal bool AcceptsEnter(SwarmSecret secret, ReadOnlySpan<byte> proof) =>
         secret.Accepts(proof, Statement(EnterWords));
 

@@ -1,15 +1,15 @@
 namespace Swarm.Agent.Identity;
 
-/// <summary>A certificate as the one who signed it remembers it.</summary>
-/// <param name="Serial">Its serial number in upper-case hexadecimal digits.</param>
-/// <param name="Kind">What it lets its holder be.</param>
-/// <param name="Name">Whose it is.</param>
-/// <param name="Key">The digest of its key, in hexadecimal digits.</param>
-/// <param name="IssuedAt">When it was signed.</param>
-/// <param name="NotAfter">Until when it is good.</param>
+/// <summary>The issuer's record of a certificate.</summary>
+/// <param name="Serial">The serial number in upper-case hexadecimal.</param>
+/// <param name="Kind">The subject's role.</param>
+/// <param name="Name">The subject's name.</param>
+/// <param name="Key">The hexadecimal digest of its key.</param>
+/// <param name="IssuedAt">When it was issued.</param>
+/// <param name="NotAfter">When it expires.</param>
 internal sealed record IssuedCertificate(
     string Serial, PrincipalKind Kind, string Name, string Key, DateTimeOffset IssuedAt, DateTimeOffset NotAfter)
 {
-    /// <summary>How long it was to be good, had what signed it not ended before; null in books of before.</summary>
+    /// <summary>The requested validity, before capping at the issuer's expiry; null in older records.</summary>
     public TimeSpan? Valid { get; init; }
 }

@@ -1,25 +1,23 @@
 namespace Swarm.Agent.Identity;
 
-/// <summary>A token as the one who gave it remembers it: its secret is known by its digest only.</summary>
-/// <param name="Hash">The digest of the secret, in hexadecimal digits.</param>
-/// <param name="Kind">What it enrols.</param>
-/// <param name="Name">For whom; null for any name that is free.</param>
-/// <param name="Until">Until when it is good.</param>
-/// <param name="Valid">How long what it gives is good.</param>
+/// <summary>The issuer's record of a token. Only the digest of the secret is stored.</summary>
+/// <param name="Hash">The hexadecimal digest of the secret.</param>
+/// <param name="Kind">The role it enrols.</param>
+/// <param name="Name">The name it is for; null for any free name.</param>
+/// <param name="Until">When the token expires.</param>
+/// <param name="Valid">The validity of the certificates it yields.</param>
 internal sealed record IssuedToken(
     string Hash, PrincipalKind Kind, string? Name, DateTimeOffset Until, TimeSpan Valid)
 {
-    /// <summary>When it was made: it does not let in whom a revocation has put out since.</summary>
+    /// <summary>When the token was created. It cannot enrol a name that was revoked later.</summary>
     public DateTimeOffset MadeAt { get; init; }
 
     /// <summary>The groups of the user that it enrols.</summary>
     public IReadOnlyList<string> Groups { get; init; } = [];
 
-    /// <summary>How many it lets in.</summary>
+    /// <summary>How many enrolments it allows.</summary>
     public int Uses { get; init; } = 1;
 
-    /// <summary>
-    /// Whom it let in. The same key may ask again for the same name, for the answer may have been lost on its way.
-    /// </summary>
+    /// <summary>The enrolments so far. The same key and name may retry, because the reply may have been lost.</summary>
     public IReadOnlyList<TokenBearer> Bearers { get; init; } = [];
 }

@@ -6,11 +6,11 @@ using Swarm.Core.Authorisation;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// Whom the swarm trusts by the log alone, and so whose orders stand: every agent that has read as far finds the same,
-/// whatever it heard of newer lists elsewhere. A swarm that was founded without an authority has no such list; there an
-/// agent's word is enough.
+/// Authenticates user orders against the trust list in the log. All agents at the same log position get the same
+/// result, even if they know newer lists from gossip. A swarm founded without a CA has no such list and accepts
+/// unsigned orders from agents.
 /// </summary>
-/// <remarks>The log's reader checks entries in order; any thread may ask.</remarks>
+/// <remarks>The log reader checks entries in order; queries are thread-safe.</remarks>
 internal sealed class LogTrust(ILogger log, TimeProvider time)
 {
     private const string Purpose = "swarm-order-1";
@@ -20,10 +20,10 @@ internal sealed class LogTrust(ILogger log, TimeProvider time)
     private volatile TrustStore? _trust;
     private bool _isFounded;
 
-    /// <summary>The version of the list in the log; null where orders need not be signed.</summary>
+    /// <summary>The version of the trust list in the log; null if orders need no signature.</summary>
     internal long? Version => _trust?.Bundle.Version;
 
-    /// <summary>Looks at the signatures of users in the next entry, or of the authority.</summary>
+    /// <summary>Verifies the user or CA signatures in the next log entry.</summary>
     internal PoolEvent Check(PoolEvent says, long brokerMicros)
     {
         switch (says)
@@ -41,10 +41,10 @@ internal sealed class LogTrust(ILogger log, TimeProvider time)
         }
     }
 
-    /// <summary>Who asked, as the log tells; with a doubt where the signature does not hold.</summary>
-    /// <param name="wish">What was asked for.</param>
-    /// <param name="said">What the asker shows.</param>
-    /// <param name="brokerMicros">When the entry was written, or will be.</param>
+    /// <summary>Authenticates the requester of an order. The result carries a doubt if verification fails.</summary>
+    /// <param name="wish">The signed description of the order.</param>
+    /// <param name="said">The claimed requester and its proof.</param>
+    /// <param name="brokerMicros">When the entry was, or will be, written.</param>
     internal Asker Judge(string wish, Asker said, long brokerMicros)
     {
         if (_trust is not { } trust)
@@ -55,9 +55,9 @@ internal sealed class LogTrust(ILogger log, TimeProvider time)
         DateTimeOffset at = DateTimeOffset.UnixEpoch.AddMicroseconds(brokerMicros);
         CampaignOwner found =
             said.Who.Proof is not { } proof
-                ? ProofJudge.Doubted("nobody signed the order: give it with a user's certificate", out _)
+                ? ProofJudge.Doubted("the order is unsigned: send it with a user's certificate", out _)
             : Math.Abs(said.AtMicros - brokerMicros) > s_apart.TotalMicroseconds
-                ? ProofJudge.Doubted("the order was signed ten minutes earlier or later: set the clocks", out _)
+                ? ProofJudge.Doubted("the order was signed more than ten minutes from the broker's time: synchronize the clocks", out _)
             : _judge.Judge(
                 proof,
                 ProofJudge.Statement(Purpose, wish, said.AtMicros.ToString(CultureInfo.InvariantCulture)),
@@ -70,7 +70,7 @@ internal sealed class LogTrust(ILogger log, TimeProvider time)
         verdict.Reason is not null ? verdict
         : trust.WhyRevoked(verdict) is { } revoked ? CertificateVerdict.Refused(revoked)
         : verdict.Who!.Kind == PrincipalKind.User ? verdict
-        : CertificateVerdict.Refused($"the certificate is of {verdict.Who}, and orders are of users");
+        : CertificateVerdict.Refused($"the certificate belongs to {verdict.Who}, but only users may give orders");
 
     private TrustStore? Begin(string list)
     {
@@ -90,5 +90,5 @@ internal sealed class LogTrust(ILogger log, TimeProvider time)
     private string? WhyNot(string list) =>
         _trust is not { } trust ? "the swarm was founded without an authority"
         : trust.TryAdopt(list) ? null
-        : "it is no newer than the one before, or no authority signed it that was trusted";
+        : "it is not newer than the current list, or is not signed by a trusted authority";
 }

@@ -6,11 +6,10 @@ using Swarm.Core.Authorisation;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// Finds out whose campaigns are, and who asks, by signatures of users; and signs for the one owner of a swarm that has
-/// no authority but its founder's own. That a certificate ran out counts when a campaign is submitted, that it was
-/// revoked at any time.
+/// Authenticates campaign owners and API callers by their signatures, and signs for the single user of a swarm with a
+/// throwaway CA. Expiry is checked at submission time; revocation applies at any time.
 /// </summary>
-/// <remarks>Any thread may ask.</remarks>
+/// <remarks>Thread-safe.</remarks>
 internal sealed class OwnerBook(AgentIdentity identity, ILogger log, TimeProvider time)
 {
     private const int MaxKnown = 1_024;
@@ -23,21 +22,21 @@ internal sealed class OwnerBook(AgentIdentity identity, ILogger log, TimeProvide
     private readonly Dictionary<(Digest Certificates, long Trust), CertificateVerdict> _known = [];
     private readonly Dictionary<CampaignId, CertificateVerdict> _campaigns = [];
 
-    /// <summary>Whether all who use this swarm are one: it has no authority but its founder's own.</summary>
+    /// <summary>Whether the swarm has a throwaway CA, and thus a single user.</summary>
     internal bool IsLocal => identity.Trust.Bundle.IsThrowaway;
 
-    /// <summary>Looks at the proof of a campaign that is in the log.</summary>
-    /// <returns>The same, with a doubt where it is not believed.</returns>
+    /// <summary>Verifies the owner of a campaign in the log.</summary>
+    /// <returns>The entry, with a doubt attached if verification fails.</returns>
     internal PoolEvent.CampaignSubmitted Check(PoolEvent.CampaignSubmitted submitted, long brokerMicros)
     {
         CampaignOwner said = submitted.Owner;
         CampaignOwner found = said.Proof is { } proof
             ? Judge(proof, submitted.Body, DateTimeOffset.UnixEpoch.AddMicroseconds(brokerMicros), out var verdict)
-            : ProofJudge.Doubted("nobody signed the campaign", out verdict);
+            : ProofJudge.Doubted("the campaign is unsigned", out verdict);
         if (found.Doubt is null && (found.Name != said.Name || !found.Groups.SequenceEqual(said.Groups)))
         {
             found = ProofJudge.Doubted(
-                $"it says that it is of {Printable.Of(said.Name, 60)}, and {found} signed it", out verdict);
+                $"it names {Printable.Of(said.Name, 60)} as its owner, but {found} signed it", out verdict);
         }
 
         if (found.Doubt is not null)
@@ -54,14 +53,14 @@ internal sealed class OwnerBook(AgentIdentity identity, ILogger log, TimeProvide
         return submitted;
     }
 
-    /// <summary>Looks at the proof of a campaign that somebody submits.</summary>
+    /// <summary>Authenticates the owner of a campaign being submitted.</summary>
     internal CampaignOwner Judge(OwnerProof proof, Digest campaign) =>
         Judge(proof, campaign, time.GetUtcNow(), out _) with { Proof = proof };
 
-    /// <summary>Looks at what a caller shows.</summary>
-    /// <param name="certificates">The certificates, each in DER.</param>
-    /// <param name="method">The path of the method that is called.</param>
-    /// <param name="atMicros">When the caller says that it signed.</param>
+    /// <summary>Authenticates a signed API call.</summary>
+    /// <param name="certificates">The caller's chain, each certificate in DER.</param>
+    /// <param name="method">The path of the called method.</param>
+    /// <param name="atMicros">The claimed signing time.</param>
     /// <param name="signature">The signature.</param>
     internal CampaignOwner Judge(
         IReadOnlyList<ReadOnlyMemory<byte>> certificates, string method, long atMicros, ReadOnlyMemory<byte> signature)
@@ -69,7 +68,7 @@ internal sealed class OwnerBook(AgentIdentity identity, ILogger log, TimeProvide
         long apart = Math.Abs((time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond
             - atMicros);
         return apart > s_late.TotalMicroseconds
-            ? ProofJudge.Doubted("what you show was signed too long ago: set the clocks of both sides", out _)
+            ? ProofJudge.Doubted("the request was signed too long ago: synchronize the clocks of both sides", out _)
             : Judge(
                 new OwnerProof(certificates, signature),
                 ProofJudge.Statement(CallPurpose, method, atMicros.ToString(CultureInfo.InvariantCulture)),
@@ -77,7 +76,7 @@ internal sealed class OwnerBook(AgentIdentity identity, ILogger log, TimeProvide
                 out _);
     }
 
-    /// <summary>Signs a campaign for the one owner of a swarm that has no authority but its founder's own.</summary>
+    /// <summary>Signs a campaign for the single user of a swarm with a throwaway CA.</summary>
     internal CampaignOwner Sign(Digest campaign)
     {
         Invariant.That(IsLocal, "an agent signs for its user where all users are one");
@@ -87,7 +86,7 @@ internal sealed class OwnerBook(AgentIdentity identity, ILogger log, TimeProvide
         };
     }
 
-    /// <summary>Why a campaign is not run any more although its owner was believed; null when it is.</summary>
+    /// <summary>The reason why a campaign's verified owner has since been revoked; null if not revoked.</summary>
     internal string? WhyNot(CampaignId campaign)
     {
         CertificateVerdict? verdict;
@@ -107,7 +106,7 @@ internal sealed class OwnerBook(AgentIdentity identity, ILogger log, TimeProvide
         OwnerProof proof, byte[] statement, DateTimeOffset at, out CertificateVerdict verdict) =>
         _judge.Judge(proof, statement, shown => Judge(shown, at), out verdict);
 
-    // The same user submits many: the way to the authority is followed once for each list of whom the swarm trusts.
+    // A user submits many campaigns, so cache the chain validation per trust list version.
     private CertificateVerdict Judge(ShownCertificates shown, DateTimeOffset at)
     {
         (Digest, long) name = (shown.Name, identity.Trust.Bundle.Version);
@@ -126,7 +125,7 @@ internal sealed class OwnerBook(AgentIdentity identity, ILogger log, TimeProvide
         return verdict.Reason is not null ? verdict
             : identity.Trust.WhyRevoked(verdict) is { } revoked ? CertificateVerdict.Refused(revoked)
             : verdict.Who!.Kind == PrincipalKind.User || IsLocal ? verdict
-            : CertificateVerdict.Refused($"the certificate is of {verdict.Who}, and campaigns are of users");
+            : CertificateVerdict.Refused($"the certificate belongs to {verdict.Who}, but only users may own campaigns");
     }
 
     private void Remember((Digest, long) name, CertificateVerdict verdict)

@@ -1,20 +1,20 @@
 namespace Swarm.Agent.Identity;
 
-/// <summary>A file that holds something secret: only its owner may read it, and nobody ever reads half of it.</summary>
-/// <param name="Path">Where it is.</param>
-/// <param name="What">What it is, in words for people.</param>
+/// <summary>A secret file that only its owner may read. It is written atomically.</summary>
+/// <param name="Path">Its path.</param>
+/// <param name="What">Its description in error messages.</param>
 internal sealed record OwnerOnlyFile(string Path, string What)
 {
     private const UnixFileMode Others =
         UnixFileMode.GroupRead | UnixFileMode.GroupWrite | UnixFileMode.GroupExecute
         | UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
-    /// <summary>Reads it as text.</summary>
-    /// <exception cref="SwarmException">It cannot be read, or others can read it too.</exception>
+    /// <summary>Reads the file as text.</summary>
+    /// <exception cref="SwarmException">It is unreadable, or accessible to other users.</exception>
     internal string Read() => System.Text.Encoding.UTF8.GetString(ReadBytes());
 
-    /// <summary>Reads it.</summary>
-    /// <exception cref="SwarmException">It cannot be read, or others can read it too.</exception>
+    /// <summary>Reads the file.</summary>
+    /// <exception cref="SwarmException">It is unreadable, or accessible to other users.</exception>
     internal byte[] ReadBytes()
     {
         try
@@ -28,11 +28,11 @@ internal sealed record OwnerOnlyFile(string Path, string What)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw Refuse($"{What} '{Path}' cannot be read ({e.Message}): give it to this user", e);
+            throw Refuse($"{What} '{Path}' cannot be read ({e.Message}): make it readable for this user", e);
         }
     }
 
-    /// <summary>Writes it, unless somebody else was faster: then what they wrote stays.</summary>
+    /// <summary>Creates the file. If another process created it first, that content is kept.</summary>
     /// <exception cref="SwarmException">It cannot be written.</exception>
     internal void Create(ReadOnlySpan<byte> content)
     {
@@ -42,15 +42,15 @@ internal sealed record OwnerOnlyFile(string Path, string What)
         }
         catch (IOException) when (File.Exists(Path))
         {
-            // They have the same right to it.
+            // Another process won the race, and its content is equally valid.
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw Refuse($"{What} '{Path}' cannot be made ({e.Message}): name another state folder", e);
+            throw Refuse($"{What} '{Path}' cannot be created ({e.Message}): name another state folder", e);
         }
     }
 
-    /// <summary>Writes a key, unless somebody else was faster.</summary>
+    /// <summary>Writes a key unless the file already exists.</summary>
     /// <exception cref="SwarmException">It cannot be written.</exception>
     internal void Create(System.Security.Cryptography.ECDsa key) =>
         Create(System.Text.Encoding.UTF8.GetBytes(key.ExportPkcs8PrivateKeyPem() + "\n"));

@@ -1,6 +1,6 @@
 namespace Swarm.Agent.Identity;
 
-/// <summary>Introductions that wait for the caller's proof: each is good once and for ten seconds.</summary>
+/// <summary>Handshakes that await the caller's proof. Each can be completed once, within ten seconds.</summary>
 internal sealed class PendingIntroductions(TimeProvider time)
 {
     private const int Capacity = 256;
@@ -10,7 +10,7 @@ internal sealed class PendingIntroductions(TimeProvider time)
     private readonly Dictionary<Digest, (Introduction Introduction, long Since)> _pending = [];
     private readonly Queue<Digest> _order = new();
 
-    /// <summary>Begins one; the oldest gives way when there are too many.</summary>
+    /// <summary>Starts a handshake, evicting the oldest if the table is full.</summary>
     internal Introduction Begin(Digest nonceA, Digest certificate, AgentId caller, AgentId callee)
     {
         Introduction introduction = new(nonceA, RandomBytes.NewNonce(), certificate, caller, callee);
@@ -28,7 +28,7 @@ internal sealed class PendingIntroductions(TimeProvider time)
         return introduction;
     }
 
-    /// <summary>Takes the one of a nonce out; null when there is none, or it waited too long.</summary>
+    /// <summary>Removes and returns the handshake of a nonce; null if it is unknown or expired.</summary>
     internal Introduction? Take(Digest nonceB)
     {
         lock (_gate)

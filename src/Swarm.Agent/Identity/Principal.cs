@@ -3,12 +3,12 @@ using System.Diagnostics.CodeAnalysis;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// Who a certificate speaks for, as its only name: <c>swarm://SWARM/agent/NAME</c>. Hosts' names stand in no
-/// certificate: agents move, are reached through tunnels, and are asked for by name.
+/// A certificate's subject, as <c>swarm://SWARM/agent/NAME</c>. Certificates contain no host names, because agents
+/// move, are reached through tunnels and are addressed by name.
 /// </summary>
-/// <param name="Swarm">The trust domain: 32 hexadecimal digits that follow from the first authority's key.</param>
-/// <param name="Kind">What it may be.</param>
-/// <param name="Name">Its name; for an issuer, that of the agent that holds the delegation.</param>
+/// <param name="Swarm">The trust domain: 32 hexadecimal digits derived from the first CA key.</param>
+/// <param name="Kind">The role.</param>
+/// <param name="Name">The name; for an issuer, that of the agent that holds the delegation.</param>
 internal sealed record Principal(string Swarm, PrincipalKind Kind, string Name)
 {
     /// <summary>The length of a trust domain in characters.</summary>
@@ -17,13 +17,12 @@ internal sealed record Principal(string Swarm, PrincipalKind Kind, string Name)
     private const string Scheme = "swarm://";
     private const int Parts = 3;
 
-    /// <summary>As the certificate has it.</summary>
+    /// <summary>The URI in the certificate.</summary>
     internal string Uri => $"{Scheme}{Swarm}/{WordOf(Kind)}/{Name}";
 
-    /// <summary>As people see it.</summary>
     public override string ToString() => $"{WordOf(Kind)} {Name}";
 
-    /// <summary>The kind as a word of the command line and of certificates.</summary>
+    /// <summary>The role's name on the command line and in certificates.</summary>
     internal static string WordOf(PrincipalKind kind) => kind switch
     {
         PrincipalKind.Agent => "agent",
@@ -32,11 +31,11 @@ internal sealed record Principal(string Swarm, PrincipalKind Kind, string Name)
         _ => throw Invariant.Unreachable(kind),
     };
 
-    /// <summary>The kind of a word.</summary>
+    /// <summary>Parses a role's name; null if it is unknown.</summary>
     internal static PrincipalKind? KindOf(string word) =>
         Enum.GetValues<PrincipalKind>().Where(kind => WordOf(kind) == word).Cast<PrincipalKind?>().FirstOrDefault();
 
-    /// <summary>Reads what a certificate says; false when it is no name of ours.</summary>
+    /// <summary>Parses a certificate URI; false if it is not a valid principal.</summary>
     internal static bool TryParse(string uri, [NotNullWhen(true)] out Principal? principal)
     {
         principal = null;

@@ -5,22 +5,22 @@ using Swarm.Core.Authorisation;
 
 namespace Swarm.Agent.Identity;
 
-/// <summary>Holds what somebody shows of who they are against the statement that they are to have signed.</summary>
+/// <summary>Verifies a certificate chain and its holder's signature over a statement.</summary>
 internal sealed class ProofJudge
 {
     private const int MaxKnown = 1_024;
 
     private readonly ConcurrentDictionary<Digest, ShownCertificates> _known = [];
 
-    /// <summary>The bytes that are signed: lines of text.</summary>
+    /// <summary>The signed bytes: the lines joined by newlines.</summary>
     internal static byte[] Statement(params ReadOnlySpan<string> lines) =>
         Encoding.UTF8.GetBytes(string.Join('\n', lines));
 
-    /// <summary>Who signed a statement; nobody, with a doubt, where that does not hold.</summary>
-    /// <param name="proof">What is shown.</param>
-    /// <param name="statement">What is to be signed.</param>
-    /// <param name="follow">Follows the certificates to an authority.</param>
-    /// <param name="verdict">What was found of them.</param>
+    /// <summary>Identifies the signer of a statement. On failure, returns no owner and a doubt.</summary>
+    /// <param name="proof">The certificates and signature.</param>
+    /// <param name="statement">The signed bytes.</param>
+    /// <param name="follow">Validates the chain.</param>
+    /// <param name="verdict">The validation result.</param>
     internal CampaignOwner Judge(
         OwnerProof proof,
         byte[] statement,
@@ -38,7 +38,7 @@ internal sealed class ProofJudge
 
             if (!shown.HasSigned(statement, proof.Signature.Span))
             {
-                return Doubted($"the signature of {verdict.Who} is wrong", out verdict);
+                return Doubted($"the signature of {verdict.Who} is invalid", out verdict);
             }
 
             Keep(shown);
@@ -50,7 +50,7 @@ internal sealed class ProofJudge
         }
     }
 
-    // The same user shows the same ones again and again, and reading them takes longer than checking what they signed.
+    // Parsing certificates costs more than verifying a signature, and users repeat them, so they are cached.
     private ShownCertificates Read(IReadOnlyList<ReadOnlyMemory<byte>> certificates)
     {
         Digest name = Digest.Of([.. certificates.SelectMany(one => Digest.Of(one.Span).ToArray())]);
@@ -58,7 +58,7 @@ internal sealed class ProofJudge
             ? known : new ShownCertificates(name, certificates);
     }
 
-    // Of somebody who proved to be trusted, so that no stranger can fill it.
+    // Only verified chains are cached, so that an unauthenticated caller cannot fill the cache.
     private void Keep(ShownCertificates shown)
     {
         if (_known.Count >= MaxKnown)
@@ -69,11 +69,11 @@ internal sealed class ProofJudge
         _known.TryAdd(shown.Name, shown);
     }
 
-    /// <summary>Who a certificate says that somebody is.</summary>
+    /// <summary>The owner that a validated certificate identifies.</summary>
     internal static CampaignOwner OwnerOf(CertificateVerdict verdict) => verdict.Who!.Kind == PrincipalKind.User
         ? new CampaignOwner(verdict.Who.Name, verdict.Groups) : CampaignOwner.Local;
 
-    /// <summary>Nobody, and why.</summary>
+    /// <summary>An unverified owner, with the reason.</summary>
     internal static CampaignOwner Doubted(string reason, out CertificateVerdict verdict)
     {
         verdict = CertificateVerdict.Refused(reason);

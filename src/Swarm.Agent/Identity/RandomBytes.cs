@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace Swarm.Agent.Identity;
 
-/// <summary>Bytes that nobody can guess.</summary>
+/// <summary>Cryptographically secure random bytes.</summary>
 internal static class RandomBytes
 {
     /// <summary>New random bytes.</summary>

@@ -1,18 +1,20 @@
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// That certificates are good no longer: one, by its serial number, or all that a name got until a point in time. One
-/// that the name gets later by a new token is good again; a renewal is not.
+/// Revokes one certificate by serial number, or all certificates issued to a name up to a point in time. A later
+/// enrolment with a new token is valid; a renewal is not.
 /// </summary>
-/// <param name="Kind">Agent or user; an agent's delegation falls with it.</param>
-/// <param name="Name">Whose.</param>
-/// <param name="Serial">The one certificate, as upper-case hexadecimal digits; null for all until then.</param>
-/// <param name="At">When it was said.</param>
-/// <param name="Why">The reason, for people.</param>
+/// <param name="Kind">Agent or user. Revoking an agent also revokes its delegation.</param>
+/// <param name="Name">The subject's name.</param>
+/// <param name="Serial">
+/// The serial number in upper-case hexadecimal; null for all certificates up to <paramref name="At"/>.
+/// </param>
+/// <param name="At">The time of revocation.</param>
+/// <param name="Why">The reason, for display.</param>
 internal sealed record Revocation(
     PrincipalKind Kind, string Name, string? Serial, DateTimeOffset At, string Why)
 {
-    /// <summary>Whether it is about a certificate.</summary>
+    /// <summary>Whether this revokes a certificate.</summary>
     internal bool Covers(CertificateFacts certificate) =>
         Serial is not null
             ? certificate.Serial == Serial

@@ -4,8 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// Judges who answers at an address. It must be the agent that is meant, or, where none is, the same one for as long as
-/// this check lasts: a second connection that leads to somebody else is refused.
+/// Validates a peer's server certificate. The peer must be the expected agent; if none is expected, the first one is
+/// pinned and later connections must reach the same one.
 /// </summary>
 internal sealed class ServerCheck
 {
@@ -20,29 +20,27 @@ internal sealed class ServerCheck
         _expected = expected;
     }
 
-    /// <summary>What was found of whoever answered last; null before.</summary>
+    /// <summary>The last accepted validation result; null before the first.</summary>
     internal CertificateVerdict? Found { get; private set; }
 
-    /// <summary>Why whoever answered last was refused; null when nobody was.</summary>
+    /// <summary>Why the last server was rejected; null if it was accepted.</summary>
     internal string? Refusal { get; private set; }
 
-    /// <summary>The certificate that was shown last, and those that came with it.</summary>
+    /// <summary>The last presented certificate and its intermediates.</summary>
     internal X509Certificate2Collection Shown { get; private set; } = [];
 
-    /// <summary>The digest of the certificate that was shown last.</summary>
+    /// <summary>The fingerprint of the last presented certificate.</summary>
     internal Digest Fingerprint => TrustBundle.FingerprintOf(Shown[0]);
 
-    /// <summary>Lets an agent of the swarm answer.</summary>
-    /// <param name="trust">Whom this agent trusts.</param>
-    /// <param name="expected">The agent that is meant; null for any.</param>
+    /// <summary>
+    /// Accepts the expected agent of the swarm, or any of its agents if <paramref name="expected"/> is null.
+    /// </summary>
     internal static ServerCheck OfMember(TrustStore trust, AgentId? expected) => new(trust, expected);
 
-    /// <summary>
-    /// Lets anybody answer, and then nobody else: who it was is found out by what it says and proves.
-    /// </summary>
+    /// <summary>Accepts and pins any certificate. The caller must authenticate the server by other means.</summary>
     internal static ServerCheck OfAnybody() => new(null, null);
 
-    /// <summary>Forgets what was found; who is meant stays.</summary>
+    /// <summary>Clears the last result but keeps the expected agent.</summary>
     internal void Forget()
     {
         lock (_gate)
@@ -51,18 +49,18 @@ internal sealed class ServerCheck
         }
     }
 
-    /// <summary>As TLS asks.</summary>
+    /// <summary>The TLS certificate validation callback.</summary>
     internal bool Accepts(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         lock (_gate)
         {
             Shown = [.. CopyOf(certificate, chain)];
-            Refusal = Shown.Count == 0 ? "it shows no certificate" : _trust is null ? Pin() : Judge(_trust);
+            Refusal = Shown.Count == 0 ? "it presented no certificate" : _trust is null ? Pin() : Judge(_trust);
             return Refusal is null;
         }
     }
 
-    /// <summary>Copies what was shown: what TLS gives is gone after the handshake.</summary>
+    /// <summary>Copies the presented chain, because TLS disposes of it after the handshake.</summary>
     internal static IEnumerable<X509Certificate2> CopyOf(X509Certificate? certificate, X509Chain? chain) =>
         certificate is null
             ? []
@@ -76,7 +74,7 @@ internal sealed class ServerCheck
     {
         Digest shown = TrustBundle.FingerprintOf(Shown[0]);
         _pinned ??= shown;
-        return _pinned == shown ? null : "another one answers now than before";
+        return _pinned == shown ? null : "the server's certificate changed between connections";
     }
 
     private string? Judge(TrustStore trust)
@@ -89,7 +87,7 @@ internal sealed class ServerCheck
 
         if (verdict.Who is not { Kind: PrincipalKind.Agent } who)
         {
-            return $"{verdict.Who} is no agent";
+            return $"{verdict.Who} is not an agent";
         }
 
         AgentId agent = AgentId.Parse(who.Name);

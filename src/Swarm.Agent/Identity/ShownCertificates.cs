@@ -3,17 +3,17 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Swarm.Agent.Identity;
 
-/// <summary>The certificates that somebody shows, read: the own one, and others on the way to an authority.</summary>
-/// <remarks>Any thread may ask.</remarks>
+/// <summary>A parsed certificate chain that a caller presented.</summary>
+/// <remarks>Thread-safe.</remarks>
 internal sealed class ShownCertificates
 {
     private readonly Lock _gate = new();
     private readonly ECDsa? _key;
 
-    /// <summary>Reads them.</summary>
-    /// <param name="name">The digest of all of them.</param>
-    /// <param name="certificates">Each in DER, the own one first.</param>
-    /// <exception cref="CryptographicException">One of them cannot be read.</exception>
+    /// <summary>Parses a chain.</summary>
+    /// <param name="name">The digest of the whole chain.</param>
+    /// <param name="certificates">The DER certificates, leaf first.</param>
+    /// <exception cref="CryptographicException">A certificate is malformed.</exception>
     internal ShownCertificates(Digest name, IReadOnlyList<ReadOnlyMemory<byte>> certificates)
     {
         Name = name;
@@ -22,16 +22,14 @@ internal sealed class ShownCertificates
         _key = Own.GetECDsaPublicKey();
     }
 
-    /// <summary>The digest of all of them.</summary>
+    /// <summary>The digest of the whole chain.</summary>
     internal Digest Name { get; }
 
-    /// <summary>That of whoever shows them.</summary>
     internal X509Certificate2 Own { get; }
 
-    /// <summary>Those between it and an authority.</summary>
     internal X509Certificate2Collection Others { get; }
 
-    /// <summary>Whether the holder of the own one signed these bytes.</summary>
+    /// <summary>Verifies a signature with the leaf's key.</summary>
     internal bool HasSigned(byte[] statement, ReadOnlySpan<byte> signature)
     {
         lock (_gate)

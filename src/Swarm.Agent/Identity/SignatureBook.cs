@@ -4,8 +4,8 @@ using Swarm.Core.Signing;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// Checks signatures (ECDSA, P-256) and remembers those that held: a vote that was checked on a link costs nothing when
-/// it comes again in a certificate. Any thread may ask.
+/// Verifies ECDSA P-256 signatures and caches the valid ones, so that a vote verified on a link is not verified again
+/// in a certificate. Thread-safe.
 /// </summary>
 internal sealed class SignatureBook : ISignatures
 {
@@ -18,7 +18,7 @@ internal sealed class SignatureBook : ISignatures
     private readonly Queue<Digest> _order = new();
     private long _checks;
 
-    /// <summary>How many signatures it had to compute with; the others it knew.</summary>
+    /// <summary>The number of cache misses that needed a verification.</summary>
     internal long Checks => Interlocked.Read(ref _checks);
 
     /// <inheritdoc/>
@@ -41,7 +41,7 @@ internal sealed class SignatureBook : ISignatures
             key = KeyOf(claim.Key);
         }
 
-        // The same vote may come over several links at once: whoever waited for the key looks again.
+        // The same vote may arrive on several links at once, so check the cache again under the key's lock.
         lock (key.Gate)
         {
             if (IsKnown(name))
@@ -60,7 +60,7 @@ internal sealed class SignatureBook : ISignatures
         }
     }
 
-    /// <summary>Takes note of a signature that was made here.</summary>
+    /// <summary>Caches a signature that this agent made.</summary>
     internal void Add(in Claim claim) => Keep(NameOf(claim));
 
     private static Digest NameOf(in Claim claim)

@@ -6,15 +6,15 @@ using System.Text.Json;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// A bundle with the signatures of the authority's keys, as it lies in files and travels between agents. Whoever trusts
-/// one of the keys that signed it can take it, from anybody.
+/// A trust list with the CA's signatures, as stored and gossiped. An agent that trusts one of the signing keys can
+/// accept it from any source.
 /// </summary>
 internal sealed class SignedTrust
 {
-    /// <summary>The most characters it may have.</summary>
+    /// <summary>The maximum length in characters.</summary>
     internal const int MaxLength = 4 * 1024 * 1024;
 
-    // Two while the authority changes its key.
+    // There are two signatures during a key rotation.
     private const int MaxSignatures = 4;
 
     private static readonly byte[] s_purpose = Encoding.UTF8.GetBytes("swarm trust\0");
@@ -30,14 +30,13 @@ internal sealed class SignedTrust
         _signatures = signatures;
     }
 
-    /// <summary>What was signed.</summary>
     internal TrustBundle Bundle { get; }
 
-    /// <summary>As it lies in a file.</summary>
+    /// <summary>The serialized form.</summary>
     internal string Text => JsonSerializer.Serialize(
         new Envelope(Convert.ToBase64String(_document), [.. _signatures.Select(Convert.ToBase64String)]), s_json);
 
-    /// <summary>Signs a bundle with every key that somebody may trust.</summary>
+    /// <summary>Signs a trust list with every key that an agent may still trust.</summary>
     internal static SignedTrust Sign(TrustBundle bundle, IEnumerable<ECDsa> keys)
     {
         byte[] document = TrustDocument.Write(bundle);
@@ -46,8 +45,8 @@ internal sealed class SignedTrust
             bundle, document, [.. keys.Select(key => key.SignData(statement, HashAlgorithmName.SHA256))]);
     }
 
-    /// <summary>Reads one; who signed it is not looked at yet.</summary>
-    /// <exception cref="FormatException">It is none.</exception>
+    /// <summary>Parses a signed trust list without verifying the signatures.</summary>
+    /// <exception cref="FormatException">It is malformed.</exception>
     internal static SignedTrust Parse(string text)
     {
         try
@@ -65,11 +64,11 @@ internal sealed class SignedTrust
         }
         catch (Exception e) when (e is JsonException or FormatException)
         {
-            throw new FormatException($"this is no list of whom a swarm trusts ({e.Message})", e);
+            throw new FormatException($"this is not a valid trust list ({e.Message})", e);
         }
     }
 
-    /// <summary>Whether one of these authorities signed it.</summary>
+    /// <summary>Whether one of these roots signed the list.</summary>
     internal bool IsSignedBy(IEnumerable<X509Certificate2> roots) => roots.Any(IsSignedBy);
 
     private bool IsSignedBy(X509Certificate2 root)

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// What everybody in a swarm knows and nobody else: 32 random bytes in a file that only its owner may read. It is
-/// never on a command line, in a log or on the wire; what travels is a proof of knowing it.
+/// The swarm's shared secret: 32 random bytes in an owner-only file. It never appears on a command line, in a log or on
+/// the wire; only proofs of it are sent.
 /// </summary>
 internal sealed class SwarmSecret
 {
@@ -24,8 +24,10 @@ internal sealed class SwarmSecret
         _bytes = bytes.ToArray();
     }
 
-    /// <summary>Reads the secret from its file.</summary>
-    /// <exception cref="SwarmException">The file is missing, open to others, or of another length.</exception>
+    /// <summary>Loads the secret.</summary>
+    /// <exception cref="SwarmException">
+    /// The file is missing, accessible to other users, or has the wrong length.
+    /// </exception>
     internal static SwarmSecret Load(string path)
     {
         if (!File.Exists(path))
@@ -40,8 +42,8 @@ internal sealed class SwarmSecret
                 $"the secret file '{path}' does not have exactly {SizeBytes} bytes: copy it again, byte for byte");
     }
 
-    /// <summary>Reads the secret, and makes it first if there is none yet.</summary>
-    /// <exception cref="SwarmException">The file cannot be made or read.</exception>
+    /// <summary>Loads the secret, generating it first if the file is missing.</summary>
+    /// <exception cref="SwarmException">The file cannot be created or read.</exception>
     internal static SwarmSecret LoadOrCreate(string path, ILogger log)
     {
         if (!File.Exists(path))
@@ -53,14 +55,14 @@ internal sealed class SwarmSecret
         return Load(path);
     }
 
-    /// <summary>The proof of knowing the secret, over some bytes: HMAC-SHA256.</summary>
+    /// <summary>The HMAC-SHA256 of a statement under the secret.</summary>
     internal byte[] Prove(ReadOnlySpan<byte> statement) => HMACSHA256.HashData(_bytes, statement);
 
-    /// <summary>Whether a proof over some bytes is right, in a time that tells nothing about it.</summary>
+    /// <summary>Verifies a proof in constant time.</summary>
     internal bool Accepts(ReadOnlySpan<byte> proof, ReadOnlySpan<byte> statement) =>
         CryptographicOperations.FixedTimeEquals(Prove(statement), proof);
 
-    /// <summary>Says nothing about it.</summary>
+    /// <summary>Does not reveal the secret.</summary>
     public override string ToString() => "secret";
 
     private static OwnerOnlyFile FileAt(string path) => new(path, "the secret file");

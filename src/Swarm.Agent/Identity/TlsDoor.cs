@@ -11,24 +11,24 @@ using Microsoft.Extensions.Logging;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// The agent's port: TLS with this agent's certificate, and a look at the caller's. Who shows none or a bad one gets as
-/// far as a sentence that says so, and to the one question that is open to strangers: to be enrolled.
+/// Mutual TLS on the agent's port. A caller without a valid certificate completes the handshake, but gets an
+/// explanatory refusal for everything except enrolment.
 /// </summary>
 internal static class TlsDoor
 {
     private static readonly TimeSpan s_handshakeLimit = TimeSpan.FromSeconds(10);
 
-    /// <summary>What connections choose while they are secured (ALPN) to become links; all others speak HTTP.</summary>
+    /// <summary>The ALPN protocol of peer links. Connections without a Swarm protocol use HTTP.</summary>
     internal static SslApplicationProtocol Link { get; } = new("swarm-link");
 
-    /// <summary>The same, to become lines over which this agent lets others reach the caller.</summary>
+    /// <summary>The ALPN protocol of relay connections, through which others reach the caller via this agent.</summary>
     internal static SslApplicationProtocol Relay { get; } = new("swarm-relay");
 
-    /// <summary>Secures a port.</summary>
-    /// <param name="listen">The port.</param>
-    /// <param name="identity">Who this agent is; asked for each connection.</param>
-    /// <param name="log">Where it is said who was turned away.</param>
-    /// <param name="others">Takes connections that do not speak HTTP, by what they chose.</param>
+    /// <summary>Adds TLS to a listener.</summary>
+    /// <param name="listen">The listener.</param>
+    /// <param name="identity">Returns the current identity; called for each connection.</param>
+    /// <param name="log">The logger.</param>
+    /// <param name="others">The handlers of non-HTTP connections, by ALPN protocol.</param>
     internal static void Secure(
         ListenOptions listen,
         Func<AgentIdentity> identity,
@@ -66,7 +66,7 @@ internal static class TlsDoor
                 IsNoted(connection, identity.Trust, ServerCheck.CopyOf(certificate, chain)),
         };
 
-    // A bad certificate does not end the handshake: each call is refused, in words that the caller can read.
+    // An invalid certificate does not abort the handshake, so that each call can be refused with a readable reason.
     private static bool IsNoted(
         BaseConnectionContext connection, TrustStore trust, IEnumerable<X509Certificate2> shown)
     {
@@ -76,7 +76,7 @@ internal static class TlsDoor
         return note is not null;
     }
 
-    // A caller that does not believe us leaves without a word; it says why on its own side only.
+    // A caller that rejects our certificate just disconnects, and logs the reason only on its own side.
     private static async Task FollowAsync(ConnectionDelegate next, ConnectionContext connection, ILogger log)
     {
         ConnectionNote note = new();
@@ -87,7 +87,7 @@ internal static class TlsDoor
         }
         catch (NotSupportedException) when (note.Verdict is null)
         {
-            // It spoke TLS, but did not greet: SslStream then misses a certificate that nobody has asked for yet.
+            // The peer sent a TLS record other than ClientHello; SslStream then reports a missing server certificate.
         }
 
         if (!note.WasAsked)

@@ -1,6 +1,6 @@
 namespace Swarm.Agent.Identity;
 
-/// <summary>Somebody whom a token let in.</summary>
-/// <param name="Key">The digest of the key, in hexadecimal digits.</param>
-/// <param name="Name">The name that was asked for.</param>
+/// <summary>An enrolment made with a token.</summary>
+/// <param name="Key">The hexadecimal digest of the key.</param>
+/// <param name="Name">The requested name.</param>
 internal sealed record TokenBearer(string Key, string Name);

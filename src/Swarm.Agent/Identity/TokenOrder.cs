@@ -1,20 +1,20 @@
 namespace Swarm.Agent.Identity;
 
-/// <summary>What a token is to be.</summary>
-/// <param name="Kind">What it enrols; a delegation makes an agent that can enrol others.</param>
-/// <param name="Name">For whom; null for any name that is free.</param>
-/// <param name="Valid">How long the token is good.</param>
-/// <param name="CertificateValid">How long what it gives is good; for a delegation, how long that is.</param>
-/// <param name="Place">Who answers: <c>host:port</c> of an agent that enrols, or the folder itself.</param>
+/// <summary>The parameters of a new token.</summary>
+/// <param name="Kind">The role it enrols; an issuer is an agent that can enrol others.</param>
+/// <param name="Name">The name it is for; null for any free name.</param>
+/// <param name="Valid">The token's validity.</param>
+/// <param name="CertificateValid">The validity of the certificate or delegation that it yields.</param>
+/// <param name="Place">The issuer: an agent's <c>host:port</c>, or the CA directory.</param>
 public sealed record TokenOrder(
     PrincipalKind Kind, string? Name, TimeSpan Valid, TimeSpan CertificateValid, string Place)
 {
-    /// <summary>The most that one token lets in.</summary>
+    /// <summary>The maximum number of enrolments per token.</summary>
     public const int MostUses = 1_000;
 
-    /// <summary>How many it lets in, each with a name and a key of its own.</summary>
+    /// <summary>How many enrolments it allows, each with its own name and key.</summary>
     public int Uses { get; init; } = 1;
 
-    /// <summary>The groups of the user that it enrols; only the authority itself can give any.</summary>
+    /// <summary>The groups of the enrolled user. Only the root CA can grant groups.</summary>
     public IReadOnlyList<string> Groups { get; init; } = [];
 }

@@ -5,12 +5,11 @@ using System.Text.Json;
 
 namespace Swarm.Agent.Identity;
 
-/// <summary>The bytes of a bundle, over which the authority signs: JSON with the certificates in PEM.</summary>
+/// <summary>The signed encoding of a trust list: JSON with the certificates in PEM.</summary>
 internal static class TrustDocument
 {
     private static readonly JsonSerializerOptions s_json = new(JsonSerializerDefaults.Web);
 
-    /// <summary>Writes a bundle.</summary>
     internal static byte[] Write(TrustBundle bundle) => JsonSerializer.SerializeToUtf8Bytes(
         new Document(
             bundle.Swarm,
@@ -21,8 +20,8 @@ internal static class TrustDocument
             [.. bundle.Revocations.Select(Write)]),
         s_json);
 
-    /// <summary>Reads a bundle.</summary>
-    /// <exception cref="FormatException">It is none.</exception>
+    /// <summary>Parses a trust list.</summary>
+    /// <exception cref="FormatException">It is malformed.</exception>
     internal static TrustBundle Read(ReadOnlySpan<byte> bytes)
     {
         try
@@ -39,7 +38,7 @@ internal static class TrustDocument
                     Roots = [.. read.Roots.Select(pem => X509Certificate2.CreateFromPem(pem))],
                     Revocations = [.. read.Revocations.Select(Read)],
                 }
-                : throw new FormatException("it names no authority, or revokes too much");
+                : throw new FormatException("it names no authority, or has too many revocations");
         }
         catch (Exception e) when (e is JsonException or CryptographicException or ArgumentException
             or NullReferenceException)
@@ -52,7 +51,7 @@ internal static class TrustDocument
         Principal.WordOf(one.Kind), one.Name, one.Serial, one.At.ToString("O", CultureInfo.InvariantCulture), one.Why);
 
     private static Revocation Read(Line line) => new(
-        Principal.KindOf(line.Kind) ?? throw new FormatException($"'{line.Kind}' is no kind of certificate"),
+        Principal.KindOf(line.Kind) ?? throw new FormatException($"'{line.Kind}' is not a certificate kind"),
         line.Name,
         line.Serial,
         DateTimeOffset.Parse(line.At, CultureInfo.InvariantCulture),

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 namespace Swarm.Agent.Identity;
 
 /// <summary>
-/// Whom this agent trusts now. Newer bundles come from its operator, who puts them into its folder, and from peers; one
-/// is taken if an authority that is trusted already has signed it.
+/// This agent's current trust list. A newer list, from the operator's file or from a peer, is adopted if an already
+/// trusted root signed it.
 /// </summary>
 internal sealed class TrustStore
 {
@@ -25,17 +25,17 @@ internal sealed class TrustStore
         _time = time;
     }
 
-    /// <summary>Raised when a newer bundle was kept, on the thread that kept it.</summary>
+    /// <summary>Raised after a newer list was saved, on the saving thread.</summary>
     internal event Action? Changed;
 
-    /// <summary>What holds now.</summary>
+    /// <summary>The current trust list.</summary>
     internal TrustBundle Bundle => _signed.Bundle;
 
-    /// <summary>The same, to hand on.</summary>
+    /// <summary>The signed, serialized trust list.</summary>
     internal string Text => _signed.Text;
 
-    /// <summary>Reads the bundle that an agent keeps.</summary>
-    /// <exception cref="SwarmException">There is none, or it cannot be read.</exception>
+    /// <summary>Loads a trust list file.</summary>
+    /// <exception cref="SwarmException">It is missing or unreadable.</exception>
     internal static TrustStore Load(string path, ILogger log, TimeProvider time)
     {
         TrustStore store = new(path, ReadFile(path), log, time);
@@ -43,29 +43,27 @@ internal sealed class TrustStore
         return store;
     }
 
-    /// <summary>Trusts what was checked elsewhere, and keeps it nowhere.</summary>
+    /// <summary>Creates an in-memory store from a list that was verified elsewhere.</summary>
     internal static TrustStore Of(SignedTrust signed, ILogger log, TimeProvider time) => new(null, signed, log, time);
 
-    /// <summary>Judges a certificate that somebody shows.</summary>
-    /// <param name="shown">The certificate; null when none is shown.</param>
-    /// <param name="others">The certificates that came with it.</param>
+    /// <summary>Validates a presented certificate, which may be null, including expiry and revocation.</summary>
     internal CertificateVerdict Judge(X509Certificate2? shown, X509Certificate2Collection others)
     {
         if (shown is null)
         {
-            return CertificateVerdict.Refused("it shows no certificate: enrol it with 'swarm ca join'");
+            return CertificateVerdict.Refused("it presented no certificate: enrol it with 'swarm ca join'");
         }
 
         CertificateVerdict verdict = new ChainJudge(Bundle, _time).Judge(shown, others);
         return WhyNot(verdict) is { } reason ? CertificateVerdict.Refused(reason) : verdict;
     }
 
-    /// <summary>Judges a certificate as it was then; what was revoked is not looked at here.</summary>
+    /// <summary>Validates a chain at a given time. Does not check revocations.</summary>
     internal CertificateVerdict JudgeAt(
         X509Certificate2 shown, X509Certificate2Collection others, DateTimeOffset at) =>
         new ChainJudge(Bundle, _time).Judge(shown, others, at);
 
-    /// <summary>Why what was accepted once is not any longer; null when it still is.</summary>
+    /// <summary>The reason why a previously accepted certificate is now invalid; null if it is still valid.</summary>
     internal string? WhyNot(CertificateVerdict verdict)
     {
         DateTimeOffset now = _time.GetUtcNow();
@@ -81,7 +79,7 @@ internal sealed class TrustStore
     }
 
     /// <summary>
-    /// Who revoked what was accepted once, by name or with the authority's key that signed it; null when nobody did.
+    /// The reason why a certificate is revoked, directly or because its root was retired; null if it is not.
     /// </summary>
     internal string? WhyRevoked(CertificateVerdict verdict)
     {
@@ -103,8 +101,8 @@ internal sealed class TrustStore
         return null;
     }
 
-    /// <summary>Takes what somebody hands on, if it is newer and an authority that is trusted signed it.</summary>
-    /// <returns>Whether it was taken.</returns>
+    /// <summary>Adopts a list if it is newer and signed by a trusted root.</summary>
+    /// <returns>Whether it was adopted.</returns>
     internal bool TryAdopt(string text)
     {
         SignedTrust offered;
@@ -131,7 +129,7 @@ internal sealed class TrustStore
                 return false;
             }
 
-            // Whom it revokes is out at once, also where the disk has no room for the list.
+            // Revocations take effect immediately, even if the list cannot be saved.
             _signed = offered;
             _isKept = false;
         }
@@ -149,8 +147,8 @@ internal sealed class TrustStore
         return true;
     }
 
-    /// <summary>Writes what holds into its file, unless it is there.</summary>
-    /// <exception cref="SwarmException">It cannot be written; it holds all the same.</exception>
+    /// <summary>Saves the current list if it has not been saved yet.</summary>
+    /// <exception cref="SwarmException">It cannot be written; the list stays active.</exception>
     internal void Keep()
     {
         lock (_gate)
@@ -171,7 +169,7 @@ internal sealed class TrustStore
         }
     }
 
-    /// <summary>Looks whether the operator has put a newer bundle into the folder.</summary>
+    /// <summary>Retries a failed save, and adopts a newer list if the file changed.</summary>
     internal void Look()
     {
         try
@@ -185,7 +183,7 @@ internal sealed class TrustStore
         }
         catch (SwarmException)
         {
-            // It was told when the list came; the next look tries again.
+            // Already logged on adoption; the next refresh retries.
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

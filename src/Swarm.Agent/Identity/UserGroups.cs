@@ -2,12 +2,12 @@ using Swarm.Core.Authorisation;
 
 namespace Swarm.Agent.Identity;
 
-/// <summary>The groups of users that mean something by themselves.</summary>
+/// <summary>User groups with built-in meaning.</summary>
 public static class UserGroups
 {
-    /// <summary>Those who founded the swarm: agents that say nothing else run their campaigns alone.</summary>
+    /// <summary>The swarm's founders. By default, agents run only their campaigns.</summary>
     public const string Founders = CampaignOwner.Founders;
 
-    /// <summary>Those who may end, retry and read what others own.</summary>
+    /// <summary>Users who may cancel, retry and read other users' campaigns.</summary>
     public const string Operators = CampaignOwner.Operators;
 }

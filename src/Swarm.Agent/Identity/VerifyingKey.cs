@@ -3,7 +3,7 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Agent.Identity;
 
-/// <summary>Somebody's public key, made ready to check with. One thread at a time uses it, any others wait.</summary>
+/// <summary>A public key prepared for verification. Calls are serialized by a lock.</summary>
 internal sealed class VerifyingKey
 {
     private const int CoordinateBytes = 32;
@@ -28,14 +28,14 @@ internal sealed class VerifyingKey
         }
         catch (CryptographicException)
         {
-            // It is no point of the curve: nothing it is said to have signed holds, and everybody finds the same.
+            // Not a point on the curve: all its signatures are invalid, on every agent.
         }
     }
 
-    /// <summary>Held while it is used.</summary>
+    /// <summary>The lock held during verification.</summary>
     internal Lock Gate => _gate;
 
-    /// <summary>Whether its holder signed what has this digest.</summary>
+    /// <summary>Verifies a signature over a digest.</summary>
     internal bool Holds(Digest statement, ReadOnlySpan<byte> signature)
     {
         Span<byte> hash = stackalloc byte[Digest.SizeBytes];

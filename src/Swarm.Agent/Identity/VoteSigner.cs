@@ -3,13 +3,12 @@ using Swarm.Core.Signing;
 
 namespace Swarm.Agent.Identity;
 
-/// <summary>Signs what this agent votes for.</summary>
+/// <summary>Signs this agent's votes.</summary>
 /// <param name="key">This agent's key.</param>
-/// <param name="book">Takes note of what was signed, so that it need not be checked when it is read again.</param>
-/// <param name="count">Hears what was signed.</param>
+/// <param name="book">Caches each signature, so that it is not verified when it is read back.</param>
+/// <param name="count">Called for each signed message.</param>
 internal sealed class VoteSigner(AgentKey key, SignatureBook book, Action<PeerMessage> count)
 {
-    /// <summary>Signs what is wanted.</summary>
     internal AgentInput.Signed Sign(Effect.Sign wanted)
     {
         byte[] signature = key.Sign(wanted.Statement);

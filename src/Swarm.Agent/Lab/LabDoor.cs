@@ -6,19 +6,18 @@ using Swarm.Agent.Peers;
 namespace Swarm.Agent.Lab;
 
 /// <summary>
-/// Makes the connections of other agents long, and the datagrams beside them. It stands between the server and its
-/// encryption: nothing above knows of it, neither links nor transfers nor the pings that find a dead peer. Datagrams do
-/// not come through it, so it leaves a <see cref="DatagramWay"/> for them, which they take before they are unsealed:
-/// what is lost there was never heard.
+/// Connection middleware that adds emulated latency and loss to incoming peer connections, transparently to links,
+/// transfers and pings. Datagrams bypass it, so it attaches a <see cref="DatagramWay"/> that delays or drops them
+/// before decryption.
 /// </summary>
 internal static class LabDoor
 {
-    // What is still said at the end of a connection has this long to arrive.
+    // How long data in flight may take to drain when a connection closes.
     private static readonly TimeSpan s_farewell = TimeSpan.FromSeconds(3);
 
-    /// <summary>Lengthens connections whose callers have shown who they are.</summary>
-    /// <param name="next">Serves them.</param>
-    /// <param name="network">The network; null while the lab is off.</param>
+    /// <summary>Wraps the connections of authenticated agents.</summary>
+    /// <param name="next">The next middleware.</param>
+    /// <param name="network">Returns the emulated network; null if emulation is off.</param>
     /// <param name="time">The clock.</param>
     internal static ConnectionDelegate Lengthen(
         ConnectionDelegate next, Func<LabNetwork?> network, TimeProvider time) =>

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Swarm.Agent.Lab;
 
-/// <summary>What share is lost from one agent to another: rules of which the last that fits counts.</summary>
+/// <summary>Emulated packet loss between agents, as rules of which the last match applies.</summary>
 internal sealed class LabLosses
 {
     private const string Anybody = "*";
@@ -12,11 +12,11 @@ internal sealed class LabLosses
 
     private LabLosses((string From, string To, double Share)[] rules) => _rules = rules;
 
-    /// <summary>Nothing is lost.</summary>
+    /// <summary>No loss.</summary>
     internal static LabLosses None { get; } = new([]);
 
-    /// <summary>Reads the rules of a file.</summary>
-    /// <exception cref="FormatException">It cannot be used; the message names the line.</exception>
+    /// <summary>Parses a rule file.</summary>
+    /// <exception cref="FormatException">It is unreadable or malformed; the message names the line.</exception>
     internal static LabLosses Read(string file)
     {
         try
@@ -36,7 +36,7 @@ internal sealed class LabLosses
         }
     }
 
-    /// <summary>The share that is lost between two agents, each with its site.</summary>
+    /// <summary>The loss fraction from one agent to another.</summary>
     internal double Of((string Agent, string Site) from, (string Agent, string Site) to) => Array.FindLast(
         _rules, rule => Fits(rule.From, from) && Fits(rule.To, to)).Share;
 

@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Swarm.Agent.Lab;
 
 /// <summary>
-/// The network that an agent plays to be in. Whoever accepts a connection makes it long in both directions, so each is
-/// lengthened once; the two sides need to know nothing of each other but their names.
+/// The emulated wide-area network. The accepting side delays both directions, so each connection is delayed once and
+/// the two sides need only know each other's names.
 /// </summary>
 internal sealed class LabNetwork
 {
@@ -20,7 +20,7 @@ internal sealed class LabNetwork
     private DateTime _lossesWritten;
     private long _looked;
 
-    /// <summary>Reads what the options name; they were looked at before.</summary>
+    /// <summary>Loads the files that the validated options name.</summary>
     internal LabNetwork(LabOptions options, string self, ILogger log, TimeProvider time)
     {
         _options = options;
@@ -34,10 +34,10 @@ internal sealed class LabNetwork
         Log.IsPlaying(log, Text);
     }
 
-    /// <summary>Where this agent plays to be, for people.</summary>
+    /// <summary>This agent's emulated site, for display.</summary>
     internal string Text { get; }
 
-    /// <summary>The way from another agent to this one, and the way back; null for who is at no site.</summary>
+    /// <summary>The inbound and outbound paths to another agent; null if it has no site.</summary>
     internal (LabWay Here, LabWay Back)? With(string other)
     {
         int there = _sites.SiteOf(other);
@@ -64,7 +64,7 @@ internal sealed class LabNetwork
         return Volatile.Read(ref _losses);
     }
 
-    // A file that is being written is read again the next time; until then the rules before go on.
+    // A partly written file is read again after its next change; until then the old rules apply.
     private void LookAtLosses()
     {
         lock (_gate)

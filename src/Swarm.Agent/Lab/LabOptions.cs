@@ -1,35 +1,30 @@
 namespace Swarm.Agent.Lab;
 
-/// <summary>
-/// How an agent plays that it is far away, to try things out on one machine. A swarm in earnest leaves it off.
-/// </summary>
+/// <summary>Emulates wide-area latency and packet loss for tests on one machine. Leave it off in production.</summary>
 public sealed record LabOptions
 {
     /// <summary>
-    /// A matrix of one-way latencies between sites, in milliseconds, with a header line and a first column of names.
-    /// The agent is at the site that it is called after, as <c>tokyo</c> or <c>tokyo-2</c>. Default none: the lab is
-    /// off.
+    /// A matrix of one-way latencies between sites, in milliseconds, with a header line and a first column of names. An
+    /// agent's name selects its site, as in <c>tokyo</c> or <c>tokyo-2</c>. Default: none, which disables emulation.
     /// </summary>
     public string? Latencies { get; init; }
 
-    /// <summary>
-    /// By how much of the latency each piece may come later, drawn anew for each: 0.1 is up to a tenth. Default 0.
-    /// </summary>
+    /// <summary>Random extra delay per chunk, as a fraction of the latency (0 to 1). Default 0.</summary>
     public double Jitter { get; init; }
 
     /// <summary>
-    /// A file of what is lost on the way, read again when it changes: a line <c>FROM TO PERCENT</c> for each rule, with
-    /// agents, sites or <c>*</c>; the last that fits counts. Default none: nothing is lost.
+    /// A file of packet loss rules, reloaded when it changes. Each line is <c>FROM TO PERCENT</c>, with agents, sites
+    /// or <c>*</c>; the last match applies. Default: none, no loss.
     /// </summary>
     public string? Losses { get; init; }
 
-    /// <summary>What is wrong with it for an agent of this name; none where nothing is.</summary>
+    /// <summary>The configuration errors for an agent of this name.</summary>
     public IReadOnlyList<string> WhyNot(string agent)
     {
         if (Latencies is null)
         {
             return Losses is null && Jitter == 0
-                ? [] : ["'lab.jitter' and 'lab.losses' mean nothing without 'lab.latencies'; name a matrix, or none"];
+                ? [] : ["'lab.jitter' and 'lab.losses' require 'lab.latencies'; set it or remove them"];
         }
 
         List<string> problems = [];

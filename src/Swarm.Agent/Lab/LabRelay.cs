@@ -6,8 +6,8 @@ using Swarm.Agent.Execution;
 namespace Swarm.Agent.Lab;
 
 /// <summary>
-/// A port of this agent's own through which it reaches the broker, as far away as the agent that runs it. The broker
-/// is another program, so the way to it cannot be made long where it listens.
+/// A local TCP proxy that adds the emulated latency to the broker's host. The broker is a separate program, so the
+/// delay cannot be added on its side.
 /// </summary>
 internal sealed class LabRelay : IAsyncDisposable
 {
@@ -20,11 +20,7 @@ internal sealed class LabRelay : IAsyncDisposable
     private readonly TaskSet _connections = new();
     private readonly Task _accepting;
 
-    /// <summary>Opens the port.</summary>
-    /// <param name="network">The network.</param>
-    /// <param name="host">The agent that runs the broker.</param>
-    /// <param name="broker">The broker's address.</param>
-    /// <param name="time">The clock.</param>
+    /// <summary>Starts the proxy to the broker that agent <paramref name="host"/> runs.</summary>
     internal LabRelay(LabNetwork network, string host, Uri broker, TimeProvider time)
     {
         _network = network;
@@ -36,10 +32,10 @@ internal sealed class LabRelay : IAsyncDisposable
         _accepting = AcceptAsync();
     }
 
-    /// <summary>Where the broker is reached instead.</summary>
+    /// <summary>The proxy's URL, to use instead of the broker's.</summary>
     internal string Url { get; }
 
-    /// <summary>Closes the port and all that goes through it.</summary>
+    /// <summary>Closes the port and all proxied connections.</summary>
     public async ValueTask DisposeAsync()
     {
         await _ending.CancelAsync();
@@ -61,7 +57,7 @@ internal sealed class LabRelay : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The agent ends.
+            // The agent is shutting down.
         }
     }
 
@@ -76,14 +72,14 @@ internal sealed class LabRelay : IAsyncDisposable
         }
         catch (Exception away) when (away is SocketException or OperationCanceledException)
         {
-            // The caller finds its connection closed, as it would find the broker's.
+            // The client sees a closed connection, as it would without the proxy.
             return;
         }
 
         await using NetworkStream far = new(called);
         (LabWay here, LabWay back) = _network.With(_host)!.Value;
 
-        // Whichever direction ends closes what it wrote to, and by that ends the other.
+        // When one direction ends it closes its destination, which ends the other.
         await Task.WhenAll(
             here.CarryAsync(PipeReader.Create(far), PipeWriter.Create(near), _ending.Token),
             back.CarryAsync(PipeReader.Create(near), PipeWriter.Create(far), _ending.Token));

@@ -3,8 +3,8 @@ using Swarm.Agent.Overlay;
 namespace Swarm.Agent.Lab;
 
 /// <summary>
-/// The sites of a lab and how far they are apart. An agent is at the site that it is called after: <c>tokyo</c> and
-/// <c>tokyo-2</c> are at <c>Tokyo</c>.
+/// The emulated sites and the latencies between them. An agent's name selects its site: <c>tokyo</c> and <c>tokyo-2</c>
+/// are at <c>Tokyo</c>.
 /// </summary>
 public sealed class LabSites
 {
@@ -17,11 +17,10 @@ public sealed class LabSites
         _names = [.. table.Names.Select(AsAgent)];
     }
 
-    /// <summary>How many there are.</summary>
     public int Count => _names.Length;
 
     /// <summary>Reads a matrix of one-way latencies in milliseconds.</summary>
-    /// <exception cref="FormatException">It cannot be used; the message says all that is wrong.</exception>
+    /// <exception cref="FormatException">It is unreadable or malformed; the message lists all errors.</exception>
     public static LabSites Read(string file)
     {
         try
@@ -31,7 +30,7 @@ public sealed class LabSites
             return sites._names.Distinct().Count(name => AgentId.TryParse(name, out _)) == sites.Count
                 ? sites
                 : throw new FormatException(
-                    $"agents cannot be called after all sites of '{file}': name them with a-z, 0-9, '-' and '_'.");
+                    $"the sites of '{file}' are not all usable as agent names: use a-z, 0-9, '-' and '_'.");
         }
         catch (Exception unread) when (unread is IOException or UnauthorizedAccessException)
         {
@@ -39,11 +38,11 @@ public sealed class LabSites
         }
     }
 
-    /// <summary>Names for so many agents, as evenly spread over the sites as can be.</summary>
+    /// <summary>Agent names spread evenly over the sites.</summary>
     public IReadOnlyList<string> NamesFor(int agents) =>
         [.. Enumerable.Range(0, agents).Select(agent => $"{_names[agent % Count]}-{(agent / Count) + 1}")];
 
-    /// <summary>The site that an agent is at; below 0 when there is none of its name.</summary>
+    /// <summary>The index of an agent's site; negative if it has none.</summary>
     internal int SiteOf(string agent)
     {
         int own = Array.IndexOf(_names, agent);
@@ -52,10 +51,9 @@ public sealed class LabSites
             ? Array.IndexOf(_names, agent[..dash]) : -1;
     }
 
-    /// <summary>How a site is called.</summary>
     internal string NameOf(int site) => _names[site];
 
-    /// <summary>How long the way from one site to another takes.</summary>
+    /// <summary>The one-way latency between two sites.</summary>
     internal TimeSpan Between(int from, int to) => TimeSpan.FromMicroseconds(_table.Latencies[from, to]);
 
     private static string AsAgent(string site) =>

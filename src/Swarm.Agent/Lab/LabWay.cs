@@ -6,17 +6,16 @@ using System.Threading.Channels;
 namespace Swarm.Agent.Lab;
 
 /// <summary>
-/// One direction of a connection over a distance. What is put in comes out in the same order, as much later as the way
-/// is long. What gets lost is sent again, as TCP does it, and whatever is behind it waits: losses cost time, not words.
-/// Only the datagrams beside the connection stay lost.
+/// One direction of an emulated network path. Stream data arrives in order after the latency; loss is modelled as TCP
+/// retransmission, which delays everything behind it. Only datagrams are really dropped.
 /// </summary>
-/// <param name="latency">How long the way takes.</param>
-/// <param name="jitter">By how much of that a piece may come later.</param>
-/// <param name="loss">The share that is lost now.</param>
+/// <param name="latency">The one-way latency.</param>
+/// <param name="jitter">Random extra delay as a fraction of the latency.</param>
+/// <param name="loss">Returns the current loss fraction.</param>
 /// <param name="time">The clock.</param>
 internal sealed class LabWay(TimeSpan latency, double jitter, Func<double> loss, TimeProvider time)
 {
-    // What may be under way on a connection: 16 MiB. Whoever sends more waits, as he would for a window.
+    // At most 16 MiB is in flight per connection; beyond that the sender blocks, as with a full TCP window.
     private const int PieceBytes = 16 * 1024;
     private const int MostPieces = 1_024;
     private const int MostDatagrams = 64;
@@ -31,10 +30,9 @@ internal sealed class LabWay(TimeSpan latency, double jitter, Func<double> loss,
     private readonly long _began = time.GetTimestamp();
     private TimeSpan _last;
 
-    /// <summary>Carries all that comes until either end has enough.</summary>
-    /// <param name="from">Where it is put in; completed at the end.</param>
-    /// <param name="to">Where it comes out; completed at the end.</param>
-    /// <param name="stop">Forgets what is under way.</param>
+    /// <summary>
+    /// Forwards a stream until either end closes, then completes both pipes. Canceling discards the data in flight.
+    /// </summary>
     internal async Task CarryAsync(PipeReader from, PipeWriter to, CancellationToken stop)
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -44,9 +42,10 @@ internal sealed class LabWay(TimeSpan latency, double jitter, Func<double> loss,
         await leaving;
     }
 
-    /// <summary>Carries datagrams until either end has enough.</summary>
-    /// <param name="sent">What is put in; each is there until the next is asked for.</param>
-    /// <param name="stop">Forgets what is under way.</param>
+    /// <summary>
+    /// Forwards datagrams until either end stops. Each input buffer is valid until the next is requested. Canceling
+    /// discards those in flight.
+    /// </summary>
     internal async IAsyncEnumerable<ReadOnlyMemory<byte>> CarryAsync(
         IAsyncEnumerable<ReadOnlyMemory<byte>> sent, [EnumeratorCancellation] CancellationToken stop)
     {
@@ -81,7 +80,7 @@ internal sealed class LabWay(TimeSpan latency, double jitter, Func<double> loss,
             {
                 if (Random.Shared.NextDouble() >= loss())
                 {
-                    // Too many at once are lost as well.
+                    // Datagrams that overflow the queue are dropped too.
                     underWay.TryWrite((ArrivalNow(), datagram.ToArray()));
                 }
             }

@@ -2,12 +2,12 @@ using Microsoft.Extensions.Logging;
 
 namespace Swarm.Agent.Lab;
 
-/// <summary>What the lab says to people.</summary>
+/// <summary>Log messages of the network emulation.</summary>
 internal static partial class Log
 {
-    [LoggerMessage(1900, LogLevel.Warning, "This agent plays to be {Place}: do nothing in earnest here")]
+    [LoggerMessage(1900, LogLevel.Warning, "Network emulation places this agent {Place}: do not use it in production")]
     internal static partial void IsPlaying(ILogger logger, string place);
 
-    [LoggerMessage(1901, LogLevel.Warning, "What the lab loses stays as it was: {Reason}")]
+    [LoggerMessage(1901, LogLevel.Warning, "The emulated loss rules were not reloaded: {Reason}")]
     internal static partial void LossesUnread(ILogger logger, string reason);
 }

@@ -1,20 +1,19 @@
 namespace Swarm.Agent.Lines;
 
 /// <summary>
-/// How the way to another host is, from regular looks at the connections that follow each other on it. Silence alone
-/// does not tell a poor line from a busy host; what had to be sent again does, for the system of a busy host confirms
-/// all the same.
+/// Estimates packet loss on a network path by sampling the TCP statistics of its successive connections.
+/// Retransmissions distinguish a lossy path from a busy host, whose kernel still acknowledges; silence alone does not.
 /// </summary>
 internal sealed class LineQuality
 {
-    // What was counted weighs half after eleven looks.
+    // A half-life of eleven samples.
     private const double Fading = 15.0 / 16;
 
-    // Below this share TCP mends its losses in a round trip or two; one loss alone is no share.
+    // Below this loss rate, TCP recovers within a round trip or two. A single retransmission does not count.
     private const double LossyShare = 0.1;
     private const double LeastResent = 1.5;
 
-    // More than pings come to: whoever is sent something large has nothing to say until it is whole.
+    // More than pings account for. An upload counts as progress, because the receiver replies only when it is complete.
     private const int UploadBytes = 2 * 1024;
 
     private TcpCounts _last;
@@ -23,16 +22,16 @@ internal sealed class LineQuality
     private double _resent;
     private volatile bool _isLossy;
 
-    /// <summary>Whether a tenth or more of what was sent lately had to be sent again. Any thread may ask.</summary>
+    /// <summary>Whether at least a tenth of the recent segments were retransmitted. Thread-safe.</summary>
     internal bool IsLossy => _isLossy;
 
-    /// <summary>For how many looks nothing has come in, and next to nothing has gone out.</summary>
+    /// <summary>The number of consecutive samples with nothing received and almost nothing acknowledged.</summary>
     internal int StillLooks { get; private set; }
 
-    /// <summary>Another connection begins: it counts from zero, and the line is the same.</summary>
+    /// <summary>Resets the counters for a new connection, keeping the loss estimate.</summary>
     internal void Begin() => (_last, _moved, StillLooks) = (default, default, 0);
 
-    /// <summary>Takes a look; one without counts changes nothing.</summary>
+    /// <summary>Adds a sample; null is ignored.</summary>
     internal void Look(TcpCounts? counts)
     {
         if (counts is not { } now)

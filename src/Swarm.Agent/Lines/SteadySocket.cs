@@ -3,15 +3,17 @@ using System.Net.Sockets;
 namespace Swarm.Agent.Lines;
 
 /// <summary>
-/// Connections that say again at least once a second what is lost. Else the pauses double each time: where three of ten
-/// packets are lost, a link is silent for more than 2.5 s in a third of all time, and so in a twentieth.
+/// Caps TCP's retransmission timeout at one second. At 30 % packet loss, a link is then silent for over 2.5 s about 5 %
+/// of the time, compared with a third of the time under exponential backoff.
 /// </summary>
 internal static class SteadySocket
 {
     private const int Tcp = 6;
     private const int LongestPauseMillis = 44;
 
-    /// <summary>Makes a connection one of them, where the system can: Linux from 6.15 on.</summary>
+    /// <summary>
+    /// Disables Nagle's algorithm and sets the socket option TCP_RTO_MAX_MS (number 44, Linux 6.15 and later).
+    /// </summary>
     internal static void Use(Socket socket)
     {
         socket.NoDelay = true;
@@ -23,7 +25,7 @@ internal static class SteadySocket
             }
             catch (SocketException)
             {
-                // An older system.
+                // The kernel does not support the option.
             }
         }
     }

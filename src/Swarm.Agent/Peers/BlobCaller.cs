@@ -7,26 +7,25 @@ using Swarm.Protocol;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Asks an agent for content. It comes as plain HTTP/1.1 over connections of its own, which costs half the processor
-/// time of messages over HTTP/2. What goes wrong is told as for calls, so that it is explained in one place.
+/// Downloads blobs from an agent over dedicated HTTP/1.1 connections, at half the CPU cost of messages over HTTP/2.
+/// Failures are reported as <see cref="RpcException"/>, so that one place translates them.
 /// </summary>
 internal sealed class BlobCaller : IDisposable
 {
     private const int MaxRefusalBytes = 1024;
 
-    // Connections show the certificate of the time when they were opened, and ours is renewed long before it runs out.
+    // A connection keeps the certificate it was opened with; renewal happens well over this long before expiry.
     private static readonly TimeSpan s_connectionLife = TimeSpan.FromMinutes(5);
 
     private readonly Uri _address;
     private readonly HttpMessageInvoker _http;
 
-    /// <summary>Makes ready to ask; nothing is connected yet.</summary>
-    /// <param name="address">Where the agent is reached.</param>
-    /// <param name="connectLimit">How long connecting may take.</param>
-    /// <param name="connect">Opens a connection on which both have shown who they are.</param>
+    /// <summary>
+    /// Creates a client without connecting. <paramref name="connect"/> opens a mutually authenticated connection.
+    /// </summary>
     internal BlobCaller(Uri address, TimeSpan connectLimit, Func<CancellationToken, ValueTask<Stream>> connect)
     {
-        // What is given out here is secured already: the client is not to do it again.
+        // The stream is already encrypted, so HttpClient must not add TLS.
         _address = new UriBuilder(address) { Scheme = Uri.UriSchemeHttp }.Uri;
         _http = new HttpMessageInvoker(new SocketsHttpHandler
         {
@@ -40,12 +39,8 @@ internal sealed class BlobCaller : IDisposable
         });
     }
 
-    /// <summary>Opens a part of content.</summary>
-    /// <param name="digest">Which content.</param>
-    /// <param name="offsetBytes">How much is left out at its beginning.</param>
-    /// <param name="lengthBytes">How much is wanted from there on; 0 for all that follows.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="RpcException">The agent does not answer, refuses, or has it no longer.</exception>
+    /// <summary>Opens a byte range of a blob. A <paramref name="lengthBytes"/> of 0 reads to the end.</summary>
+    /// <exception cref="RpcException">The agent is unreachable, refuses, or no longer has the blob.</exception>
     internal async Task<Stream> OpenAsync(
         Digest digest, long offsetBytes, long lengthBytes, CancellationToken cancellationToken)
     {
@@ -76,7 +71,6 @@ internal sealed class BlobCaller : IDisposable
         }
     }
 
-    /// <summary>Closes its connections.</summary>
     public void Dispose() => _http.Dispose();
 
     private static async Task<RpcException> RefusalAsync(

@@ -1,11 +1,11 @@
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Connections for content, apart from those for messages: a large transfer shall not stand in front of a vote.
+/// A pool of connections for blob transfers, separate from peer links so that a large transfer cannot delay a vote.
 /// </summary>
 internal sealed class BlobDoors(Func<AgentId, string, PeerDoor> open) : IDisposable
 {
-    /// <summary>How many are kept while nobody uses them.</summary>
+    /// <summary>The maximum number of pooled connections.</summary>
     internal const int Capacity = 64;
 
     private readonly Lock _gate = new();
@@ -13,8 +13,8 @@ internal sealed class BlobDoors(Func<AgentId, string, PeerDoor> open) : IDisposa
     private readonly Queue<(AgentId, string)> _order = new();
 
     /// <summary>
-    /// The connection to an agent, until the answer is disposed of. When there are too many the oldest one is given up,
-    /// and closed once nobody uses it.
+    /// Leases the connection to an agent. When the pool is full, the oldest connection is evicted and closed after its
+    /// last lease ends.
     /// </summary>
     internal Use At(AgentId agent, string endpoint)
     {
@@ -38,7 +38,7 @@ internal sealed class BlobDoors(Func<AgentId, string, PeerDoor> open) : IDisposa
         }
     }
 
-    /// <summary>Closes them all, also those in use.</summary>
+    /// <summary>Closes all pooled connections, including leased ones.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -53,7 +53,7 @@ internal sealed class BlobDoors(Func<AgentId, string, PeerDoor> open) : IDisposa
         }
     }
 
-    // This collection is a user too, so the last to leave closes it.
+    // The pool holds a reference too; the last release closes the connection.
     private void Leave(Kept kept)
     {
         lock (_gate)
@@ -65,7 +65,7 @@ internal sealed class BlobDoors(Func<AgentId, string, PeerDoor> open) : IDisposa
         }
     }
 
-    /// <summary>A connection that stays open until this is disposed of.</summary>
+    /// <summary>A lease that keeps a connection open until it is disposed of.</summary>
     internal sealed class Use : IDisposable
     {
         private readonly BlobDoors _doors;
@@ -78,10 +78,8 @@ internal sealed class BlobDoors(Func<AgentId, string, PeerDoor> open) : IDisposa
             Door = kept.Door;
         }
 
-        /// <summary>The connection.</summary>
         internal PeerDoor Door { get; }
 
-        /// <summary>Says that it is used no longer.</summary>
         public void Dispose()
         {
             if (Interlocked.Exchange(ref _kept, null) is { } kept)
@@ -91,7 +89,7 @@ internal sealed class BlobDoors(Func<AgentId, string, PeerDoor> open) : IDisposa
         }
     }
 
-    /// <summary>A connection and how many hold it.</summary>
+    /// <summary>A reference-counted connection.</summary>
     internal sealed class Kept(PeerDoor door)
     {
         internal PeerDoor Door { get; } = door;

@@ -10,18 +10,17 @@ using Swarm.Protocol;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Gives content to other agents, as files are given by any web server: a GET, of a range if so wanted. Bytes go from
-/// the disk into the buffer that is encrypted, without a copy between.
+/// Serves blobs to other agents by HTTP GET, with range support. Bytes are read from disk directly into the TLS buffer.
 /// </summary>
 internal sealed class BlobService(PeerServing serving, CallerCheck callers)
 {
     private const string Folder = "/content/";
     private const int ChunkBytes = 256 * 1024;
 
-    /// <summary>Where content is.</summary>
+    /// <summary>The URL path of a blob.</summary>
     internal static string PathOf(Digest digest) => $"{Folder}{digest}";
 
-    /// <summary>Puts the service behind an application's routes.</summary>
+    /// <summary>Registers the route.</summary>
     internal void Map(IEndpointRouteBuilder endpoints) =>
         endpoints.MapGet(Folder + "{digest}", (RequestDelegate)ServeAsync);
 
@@ -55,7 +54,7 @@ internal sealed class BlobService(PeerServing serving, CallerCheck callers)
                 http,
                 StatusCodes.Status404NotFound,
                 ErrorCode.InputMissing,
-                $"content {digest.Short} is not here any longer");
+                $"content {digest.Short} is no longer stored here");
             return;
         }
 
@@ -73,7 +72,7 @@ internal sealed class BlobService(PeerServing serving, CallerCheck callers)
                 http,
                 StatusCodes.Status416RangeNotSatisfiable,
                 ErrorCode.ChecksumMismatch,
-                $"the content has {content.Length} bytes, and none from {begin} on");
+                $"the content has {content.Length} bytes, so offset {begin} is out of range");
             return;
         }
 
@@ -86,7 +85,7 @@ internal sealed class BlobService(PeerServing serving, CallerCheck callers)
             int count = content.Read(chunk.Span[..(int)Math.Min(left, ChunkBytes)]);
             if (count == 0)
             {
-                // Somebody cut it while it was sent: the caller is to see that it has not all.
+                // The file was truncated during the transfer; abort so that the caller notices.
                 http.Abort();
                 return;
             }
@@ -97,7 +96,7 @@ internal sealed class BlobService(PeerServing serving, CallerCheck callers)
         }
     }
 
-    // One range with a beginning, or none: more is not asked for between agents.
+    // Agents request at most one range, with a start offset.
     private static bool TryReadRange(HttpRequest request, out long begin, out long? last)
     {
         (begin, last) = (0, null);

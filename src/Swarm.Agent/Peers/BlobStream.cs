@@ -2,14 +2,14 @@ using Swarm.Agent.Fabric;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>Content as it comes from another agent; its bytes are not verified here.</summary>
+/// <summary>A blob being downloaded from another agent. The bytes are not verified here.</summary>
 internal sealed class BlobStream(HttpResponseMessage response, Stream content) : ForwardStream
 {
     /// <inheritdoc/>
     public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
         content.ReadAsync(buffer, cancellationToken);
 
-    /// <summary>Gives the transfer up if it has not ended.</summary>
+    /// <summary>Aborts the transfer if it is incomplete.</summary>
     public override async ValueTask DisposeAsync()
     {
         await content.DisposeAsync();

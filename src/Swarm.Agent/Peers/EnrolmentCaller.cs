@@ -9,8 +9,8 @@ using ErrorCode = Swarm.Model.ErrorCode;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Asks an agent for a certificate. Whoever answers is a stranger at first: it must be of the authority that the token
-/// names, or prove that it knows the secret, before it is told anything that is of use to somebody else.
+/// Requests a certificate from an agent. Before any credential is sent, the server must chain to the token's CA or
+/// prove that it knows the secret.
 /// </summary>
 internal sealed class EnrolmentCaller : IDisposable
 {
@@ -32,9 +32,9 @@ internal sealed class EnrolmentCaller : IDisposable
         _client = new Peer.PeerClient(_channel.Invoker);
     }
 
-    /// <summary>Asks with a token.</summary>
+    /// <summary>Enrols with a token.</summary>
     /// <exception cref="SwarmException">
-    /// Nobody answers, or another than the token says, or the token is not good.
+    /// The server is unreachable or belongs to another CA, or the token is invalid.
     /// </exception>
     internal Task<Enrolled> AskAsync(
         EnrolmentToken token, EnrolmentRequest request, CancellationToken cancellationToken) =>
@@ -44,7 +44,7 @@ internal sealed class EnrolmentCaller : IDisposable
             TrustStore trust = EnrolmentCheck.Pin(told.Text, token.Authority, _time);
             if (trust.Judge(_check.Shown[0], [.. _check.Shown.Skip(1)]).Reason is { } reason)
             {
-                throw Refuse($"whoever answers at {_endpoint} is not of the authority that the token names: {reason}");
+                throw Refuse($"the server at {_endpoint} does not belong to the authority that the token names: {reason}");
             }
 
             EnrolRequest wire = EnrolmentWire.Write(request);
@@ -52,9 +52,9 @@ internal sealed class EnrolmentCaller : IDisposable
             return EnrolmentWire.Read(await _client.EnrolAsync(wire, Limited(cancellationToken)));
         });
 
-    /// <summary>Asks by the swarm's secret.</summary>
+    /// <summary>Enrols with the swarm's secret.</summary>
     /// <exception cref="SwarmException">
-    /// Nobody answers, or whoever does knows another secret or enrols nobody by it.
+    /// The server is unreachable, has another secret, or does not enrol by secret.
     /// </exception>
     internal Task<Enrolled> AskAsync(
         AgentId self, SwarmSecret secret, EnrolmentRequest request, CancellationToken cancellationToken) =>
@@ -75,7 +75,6 @@ internal sealed class EnrolmentCaller : IDisposable
             return EnrolmentWire.Read(await _client.EnrolAsync(wire, Limited(cancellationToken)));
         });
 
-    /// <summary>Closes the connection.</summary>
     public void Dispose() => _channel.Dispose();
 
     private CallOptions Limited(CancellationToken cancellationToken) =>
@@ -102,7 +101,7 @@ internal sealed class EnrolmentCaller : IDisposable
 
         if (!AgentId.TryParse(reply.Agent, out AgentId callee) || reply.NonceB.Length != Digest.SizeBytes)
         {
-            throw Refuse($"what listens at {_endpoint} does not introduce itself as an agent: check the address");
+            throw Refuse($"the server at {_endpoint} does not identify itself as an agent: check the address");
         }
 
         Introduction introduction = new(

@@ -10,15 +10,15 @@ using ErrorCode = Swarm.Model.ErrorCode;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Answers strangers who want to be enrolled, and members whose certificates run out. Only an agent with a delegation
-/// enrols; a wrong token or proof costs its bearer a pause.
+/// Serves enrolment and renewal requests. Only an agent with a CA or delegation issues certificates. A wrong token or
+/// proof is answered after a delay.
 /// </summary>
 internal sealed class EnrolmentService(PeerIdentity identity, CallerCheck callers, ILogger log, TimeProvider time)
 {
     private readonly PendingIntroductions _pending = new(time);
     private readonly GuessPauses _pauses = new(time);
 
-    /// <summary>The methods that are open to whoever has no certificate.</summary>
+    /// <summary>Whether a method may be called without a certificate.</summary>
     internal static bool IsOpen(string method) =>
         method is "/swarm.v1.Peer/Hello" or "/swarm.v1.Peer/Trust" or "/swarm.v1.Peer/Enrol";
 
@@ -38,12 +38,12 @@ internal sealed class EnrolmentService(PeerIdentity identity, CallerCheck caller
 
         if (!AgentId.TryParse(hello.Agent, out AgentId caller) || hello.NonceA.Length != Digest.SizeBytes)
         {
-            throw Refuse(call, "a Hello has an agent's name and 32 random bytes");
+            throw Refuse(call, "a Hello must have an agent's name and 32 random bytes");
         }
 
         if (caller == identity.Self)
         {
-            throw Refuse(call, $"this agent is called {caller} itself: give yours another name");
+            throw Refuse(call, $"this agent is already named {caller}: give yours another name");
         }
 
         Introduction introduction = _pending.Begin(
@@ -58,7 +58,7 @@ internal sealed class EnrolmentService(PeerIdentity identity, CallerCheck caller
         });
     }
 
-    // What a stranger brings is looked at too: it is taken only if the authority signed it.
+    // An offered list is adopted only from an authenticated agent, and only if the CA signed it.
     internal Task<TrustList> TrustAsync(TrustList theirs, ServerCallContext call)
     {
         TrustStore trust = identity.Credentials.Trust;
@@ -120,18 +120,18 @@ internal sealed class EnrolmentService(PeerIdentity identity, CallerCheck caller
             && introduction.Caller.Text == request.Name
             && introduction.AcceptsEnter(secret, wire.ProofA.Span);
 
-        // A delegation can be given by the authority's own holder only.
+        // Only the holder of the root CA can issue a delegation.
         return isRight
             ? await desk.AdmitAsync(
                 desk.CanDelegate ? request : request with { DelegationRequest = null }, call.CancellationToken)
             : throw new SwarmException(
                 ErrorCode.PeerRefused,
-                "the proof of knowing the swarm's secret is wrong or late: copy the secret file of a member");
+                "the proof of the swarm's secret is wrong or has expired: copy the secret file of a member");
     }
 
     private EnrolmentDesk Desk() => identity.Credentials.Desk ?? throw new SwarmException(
         ErrorCode.PeerRefused,
-        $"agent {identity.Self} enrols nobody: ask the one that founded the swarm, or one that has a delegation");
+        $"agent {identity.Self} cannot issue certificates: use the founding agent, or one that has a delegation");
 
     private RpcException Refuse(ServerCallContext call, string reason)
     {

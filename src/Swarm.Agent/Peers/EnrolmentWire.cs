@@ -4,7 +4,7 @@ using Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>Enrolments between what they are and their messages.</summary>
+/// <summary>Converts enrolment requests and results to and from protobuf messages.</summary>
 internal static class EnrolmentWire
 {
     internal static EnrolRequest Write(EnrolmentRequest request) => new()

@@ -15,12 +15,12 @@ using MemberKey = Swarm.Core.Membership.MemberKey;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Talks to other agents: joins through one of them, keeps a link to each that the core names, and opens their content.
-/// What they say to this agent arrives at <see cref="PeerService"/>.
+/// The client side of peer communication: joins through a member, keeps a link to each peer that the core names, and
+/// fetches blobs. Incoming calls go to <see cref="PeerService"/>.
 /// </summary>
 internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDisposable
 {
-    // A copy over a poor link takes long; one that brings less than this is given up.
+    // The minimum throughput of a replication, which determines its timeout.
     private const long SlowestBytesPerSecond = 256 * 1024;
     private static readonly TimeSpan s_keepLimit = TimeSpan.FromMinutes(1);
 
@@ -32,7 +32,7 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
     private readonly TaskCompletionSource _incarnated = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<Task> _closing = [];
 
-    // Replaced whole by the loop, read by everybody.
+    // Replaced atomically by the agent loop and read from any thread.
     private volatile Dictionary<AgentId, PeerLink> _links = [];
     private long _droppedByClosed;
     private volatile SelfBox _self = new(default);
@@ -57,7 +57,7 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
     public long Dropped =>
         _mailbox.Dropped + Interlocked.Read(ref _droppedByClosed) + _links.Values.Sum(link => link.Dropped);
 
-    /// <summary>Says which incarnation this agent is now; links wait for the first.</summary>
+    /// <summary>Sets this agent's current incarnation. Links wait for the first call.</summary>
     internal void Become(MemberKey self)
     {
         _self = new SelfBox(self);
@@ -67,10 +67,10 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
     /// <summary>Whether there is an open link to an agent now.</summary>
     internal bool IsLinked(AgentId peer) => _links.TryGetValue(peer, out PeerLink? link) && link.IsOpen;
 
-    /// <summary>Introduces this agent to one of a swarm.</summary>
-    /// <returns>What it needs to know to join.</returns>
+    /// <summary>Contacts a member of a swarm.</summary>
+    /// <returns>The information needed to join.</returns>
     /// <exception cref="SwarmException">
-    /// The agent cannot be reached, is not of this swarm, refuses, or speaks another protocol.
+    /// The agent is unreachable, belongs to another swarm, refuses, or uses another protocol version.
     /// </exception>
     internal async Task<PeerWelcome> JoinAsync(string endpoint, CancellationToken cancellationToken)
     {
@@ -79,7 +79,7 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
     }
 
     /// <inheritdoc/>
-    /// <remarks>Called by the loop alone; so a message for many is put into its envelope once.</remarks>
+    /// <remarks>Called only by the agent loop, so a broadcast can be encoded once.</remarks>
     public void Send(AgentId to, PeerMessage message)
     {
         if (!_links.TryGetValue(to, out PeerLink? link))
@@ -117,7 +117,7 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
     public async ValueTask<Stream> OpenAsync(
         DataOffer offer, long offsetBytes, long lengthBytes, CancellationToken cancellationToken)
     {
-        // The stream has a connection of its own, which outlives the door.
+        // The stream has its own connection, which outlives the lease.
         using BlobDoors.Use use = _blobDoors.At(offer.Holder, offer.Endpoint);
         return await use.Door.OpenBlobAsync(offer.Digest, offsetBytes, lengthBytes, cancellationToken);
     }
@@ -155,12 +155,8 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
             cancellationToken);
     }
 
-    /// <summary>Asks another agent what a program said there.</summary>
-    /// <param name="peer">The agent.</param>
-    /// <param name="endpoint">Where it is reached.</param>
-    /// <param name="query">Which program, and how much of it.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="SwarmException">The agent does not answer, or never ran it.</exception>
+    /// <summary>Streams a task's output from the agent that ran it.</summary>
+    /// <exception cref="SwarmException">The agent is unreachable or never ran the task.</exception>
     internal async IAsyncEnumerable<LogPiece> LogsAsync(
         AgentId peer,
         string endpoint,
@@ -176,16 +172,16 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         }
     }
 
-    /// <summary>Sees to it that this agent and another trust the same: the newer one of their lists.</summary>
-    /// <exception cref="SwarmException">The agent does not answer or refuses.</exception>
+    /// <summary>Exchanges trust lists with a peer, so that both have the newer one.</summary>
+    /// <exception cref="SwarmException">The agent is unreachable or refuses.</exception>
     internal async Task ShareTrustAsync(KnownPeer peer, CancellationToken cancellationToken)
     {
         using BlobDoors.Use use = _blobDoors.At(peer.Key.Agent, peer.Endpoint);
         await use.Door.ShareTrustAsync(cancellationToken);
     }
 
-    /// <summary>Asks another agent for another certificate.</summary>
-    /// <exception cref="SwarmException">The agent does not answer, or enrols nobody.</exception>
+    /// <summary>Asks a peer to renew this agent's certificate.</summary>
+    /// <exception cref="SwarmException">The agent is unreachable or cannot issue certificates.</exception>
     internal async Task<Enrolled> RenewAsync(KnownPeer peer, byte[] request, CancellationToken cancellationToken)
     {
         using BlobDoors.Use use = _blobDoors.At(peer.Key.Agent, peer.Endpoint);
@@ -209,6 +205,6 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         Interlocked.Add(ref _droppedByClosed, link.Dropped);
     }
 
-    /// <summary>The own key, replaced whole: the loop writes it, the links read it.</summary>
+    /// <summary>Boxes this agent's key, so that the loop can replace it atomically while links read it.</summary>
     private sealed record SelfBox(MemberKey Key);
 }

@@ -1,8 +1,8 @@
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Has whoever brings a wrong token or proof wait. Guessing is hopeless anyhow; the pause keeps it cheap for us, and
-/// there are not many of them at a time.
+/// Delays the reply to a wrong token or proof. Guessing is infeasible anyway; the delay limits its cost to the server.
+/// The number of concurrent delays is bounded.
 /// </summary>
 internal sealed class GuessPauses(TimeProvider time)
 {
@@ -11,7 +11,7 @@ internal sealed class GuessPauses(TimeProvider time)
 
     private int _open;
 
-    /// <summary>Waits, unless as many do already.</summary>
+    /// <summary>Waits one second, unless too many callers are already waiting.</summary>
     internal async Task TakeAsync(CancellationToken cancellationToken)
     {
         try

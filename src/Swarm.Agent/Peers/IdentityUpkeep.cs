@@ -4,8 +4,8 @@ using Swarm.Agent.Identity;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Keeps up who this agent is and whom it trusts: takes what the operator puts into its folder, hands a new list on to
-/// others, ends what goes on with who is trusted no longer, and renews the certificate before it runs out.
+/// Background identity maintenance: reloads changed files, gossips new trust lists, cancels sessions with peers that
+/// are no longer trusted, and renews the certificate before it expires.
 /// </summary>
 internal sealed class IdentityUpkeep(
     AgentIdentity identity,
@@ -23,10 +23,10 @@ internal sealed class IdentityUpkeep(
     private long _compared = time.GetTimestamp();
     private long? _tried;
 
-    /// <summary>Done after each look.</summary>
+    /// <summary>Runs after each check.</summary>
     internal Func<CancellationToken, Task> AfterLook { get; init; } = _ => Task.CompletedTask;
 
-    /// <summary>Goes on until it is canceled.</summary>
+    /// <summary>Runs until canceled.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
         using PeriodicTimer timer = new(s_lookInterval, time);
@@ -44,7 +44,7 @@ internal sealed class IdentityUpkeep(
         }
     }
 
-    // A new list goes to some, who tell others; who missed it is found when two compare theirs.
+    // A new list is pushed to a few peers, which forward it. Periodic pairwise exchange reaches any that missed it.
     private async Task ShareAsync(CancellationToken cancellationToken)
     {
         long version = identity.Trust.Bundle.Version;
@@ -67,14 +67,14 @@ internal sealed class IdentityUpkeep(
         }
         catch (Exception e) when (IsOfPeer(e, cancellationToken))
         {
-            // It is away; another tells it, or it asks when it is back.
+            // The peer is unreachable; it gets the list from a later exchange.
         }
     }
 
     private async Task RenewAsync(CancellationToken cancellationToken)
     {
         byte[] request = identity.RequestRenewal();
-        string reason = "no other agent is here";
+        string reason = "there is no other agent";
         foreach ((string host, Func<Task<Enrolled>> ask) in Renewers(request, cancellationToken))
         {
             try
@@ -92,7 +92,7 @@ internal sealed class IdentityUpkeep(
         Log.NotRenewed(log, identity.NotAfter, reason);
     }
 
-    // A connection that is closed under a call cancels it; that is no reason to stop.
+    // Closing a connection cancels its calls; that counts as a peer failure, not as shutdown.
     private static bool IsOfPeer(Exception e, CancellationToken cancellationToken) =>
         e is SwarmException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested);
 

@@ -2,7 +2,7 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>One agent of the swarm, as far as a newcomer needs to know it.</summary>
-/// <param name="Key">Its name and incarnation; incarnation 0 while it has none.</param>
-/// <param name="Endpoint">Where its peers reach it, as <c>host:port</c>.</param>
+/// <summary>A member's identity and address, as given to a joiner.</summary>
+/// <param name="Key">Its name and incarnation; the incarnation is 0 until it has one.</param>
+/// <param name="Endpoint">Its peer address, as <c>host:port</c>.</param>
 internal sealed record KnownPeer(MemberKey Key, string Endpoint);

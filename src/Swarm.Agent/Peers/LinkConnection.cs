@@ -12,7 +12,8 @@ using Swarm.Protocol.V1;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// The caller's end of a link. What goes wrong on it is told as for calls, so that it is explained in one place.
+/// The client end of a peer link. Failures are reported as <see cref="RpcException"/>, so that one place translates
+/// them.
 /// </summary>
 internal sealed class LinkConnection : IAsyncDisposable
 {
@@ -33,17 +34,13 @@ internal sealed class LinkConnection : IAsyncDisposable
         _reader = PipeReader.Create(stream, new StreamPipeReaderOptions(leaveOpen: true));
     }
 
-    /// <summary>What the callee has shown; null where nobody judged it.</summary>
+    /// <summary>The server's validated certificate; null if it was not validated.</summary>
     internal CertificateVerdict? Peer { get; }
 
-    /// <summary>What the system has counted of it; null where it does not tell.</summary>
+    /// <summary>The socket's TCP statistics; null if unavailable.</summary>
     internal TcpCounts? Counts => TcpCounts.Of(_socket);
 
-    /// <summary>Connects; both show their certificates.</summary>
-    /// <param name="address">Where to.</param>
-    /// <param name="own">What is shown.</param>
-    /// <param name="check">Judges who answers.</param>
-    /// <param name="cancellationToken">Gives it up.</param>
+    /// <summary>Connects with mutual TLS.</summary>
     /// <exception cref="RpcException">The peer is unreachable, or is not the expected agent.</exception>
     internal static async Task<LinkConnection> OpenAsync(
         Uri address, SslStreamCertificateContext own, ServerCheck check, CancellationToken cancellationToken)
@@ -60,8 +57,8 @@ internal sealed class LinkConnection : IAsyncDisposable
         }
     }
 
-    /// <summary>Enters, and agrees on datagrams.</summary>
-    /// <exception cref="RpcException">The callee refuses, or the connection is gone.</exception>
+    /// <summary>Performs the link handshake and negotiates datagrams.</summary>
+    /// <exception cref="RpcException">The peer refuses, or the connection is lost.</exception>
     internal async Task<EnterReply> EnterAsync(EnterRequest greeting, CancellationToken cancellationToken)
     {
         byte[] key = RandomBytes.New(DatagramSeal.KeyBytes);
@@ -84,10 +81,10 @@ internal sealed class LinkConnection : IAsyncDisposable
         return reply.Entered ?? new EnterReply();
     }
 
-    /// <summary>Sends something small beside the link.</summary>
+    /// <summary>Sends a small frame as a datagram, bypassing the TCP stream.</summary>
     internal void Signal(PeerFrame frame) => _datagrams?.Send(frame);
 
-    /// <summary>Whether the callee has heard a new datagram, by its answer to a frame that asked for one.</summary>
+    /// <summary>Whether a reply shows that the peer has received a new datagram.</summary>
     internal bool IsSignHeard(LinkReply answer)
     {
         bool isNew = answer.Heard > _heard;
@@ -95,8 +92,8 @@ internal sealed class LinkConnection : IAsyncDisposable
         return isNew;
     }
 
-    /// <summary>Says something.</summary>
-    /// <exception cref="RpcException">The connection is gone.</exception>
+    /// <summary>Writes a message.</summary>
+    /// <exception cref="RpcException">The connection is lost.</exception>
     internal async ValueTask WriteAsync(IMessage message, CancellationToken cancellationToken)
     {
         try
@@ -109,8 +106,8 @@ internal sealed class LinkConnection : IAsyncDisposable
         }
     }
 
-    /// <summary>What the callee says next.</summary>
-    /// <exception cref="RpcException">It refuses, or the connection is gone.</exception>
+    /// <summary>Reads the next reply.</summary>
+    /// <exception cref="RpcException">The peer refuses, or the connection is lost.</exception>
     internal async ValueTask<LinkReply> ReadAsync(CancellationToken cancellationToken)
     {
         LinkReply? reply;
@@ -133,7 +130,6 @@ internal sealed class LinkConnection : IAsyncDisposable
             : reply;
     }
 
-    /// <summary>Closes it.</summary>
     public ValueTask DisposeAsync()
     {
         _datagrams?.Dispose();

@@ -9,8 +9,8 @@ using Swarm.Protocol.V1;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Small messages beside a link: each travels by itself, so that what is lost holds up nothing. The system drops what
-/// comes from another address than the link's, and the seal what is forged or said again.
+/// The UDP side channel of a link, which avoids head-of-line blocking for small messages. The kernel drops datagrams
+/// from other addresses, and the cipher drops forged and replayed ones.
 /// </summary>
 internal sealed class LinkDatagrams : IDisposable
 {
@@ -27,29 +27,29 @@ internal sealed class LinkDatagrams : IDisposable
         _seal = new DatagramSeal(key);
     }
 
-    /// <summary>The port they come from and go to.</summary>
+    /// <summary>The local UDP port.</summary>
     internal int Port => ((IPEndPoint)_socket.LocalEndPoint!).Port;
 
-    /// <summary>What they go through before they are heard; null where it is the network alone.</summary>
+    /// <summary>An optional filter for incoming datagrams.</summary>
     internal DatagramWay? Way { get; set; }
 
-    /// <summary>The number of the newest that was sent or heard.</summary>
+    /// <summary>The highest sequence number sent or received.</summary>
     internal long Number => _seal.Number;
 
     /// <summary>Opens one end.</summary>
-    /// <param name="local">The link's own address; port 0 for any.</param>
-    /// <param name="key">The key that both ends know.</param>
-    /// <returns>Null where the system gives none: the link carries everything then.</returns>
+    /// <param name="local">The link's local address; port 0 for any.</param>
+    /// <param name="key">The shared key.</param>
+    /// <returns>Null if no socket is available; the TCP link then carries everything.</returns>
     internal static LinkDatagrams? TryOpen(IPEndPoint local, ReadOnlySpan<byte> key)
     {
         IPAddress address = Plain(local.Address);
         Socket? socket = null;
         try
         {
-            // The loop sends: what the system has no room for is lost rather than waited for.
+            // The agent loop sends on this socket, so a full buffer must drop rather than block.
             socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp) { Blocking = false };
 
-            // All links to an agent share its port; each end hears its own peer alone.
+            // All links to an agent share its port; each connected socket receives only from its own peer.
             socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
             socket.Bind(new IPEndPoint(address, local.Port));
             return new LinkDatagrams(socket, key);
@@ -61,23 +61,23 @@ internal sealed class LinkDatagrams : IDisposable
         }
     }
 
-    /// <summary>Says where the other end is.</summary>
+    /// <summary>Sets the remote address.</summary>
     internal void Connect(IPAddress address, int port) => _socket.Connect(new IPEndPoint(Plain(address), port));
 
-    /// <summary>Sends what fits into a datagram; nobody knows whether it arrives.</summary>
+    /// <summary>Sends a frame, best effort, if it fits into a datagram.</summary>
     internal void Send(PeerFrame frame)
     {
         lock (_gate)
         {
             if (!_isClosed && frame.CalculateSize() + DatagramSeal.AddedBytes <= MaxBytes)
             {
-                // What the system says against it is about an earlier one, or means that this one is lost.
+                // An error refers to an earlier datagram or means that this one is lost; both are ignored.
                 _socket.Send(_seal.Seal(frame.ToByteArray()), SocketFlags.None, out SocketError _);
             }
         }
     }
 
-    /// <summary>What comes, until it is canceled; null for what is no word of the peer.</summary>
+    /// <summary>Receives frames until canceled. Yields null for an invalid datagram.</summary>
     internal async IAsyncEnumerable<PeerFrame?> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         IAsyncEnumerable<ReadOnlyMemory<byte>> sent = ReceiveAsync(cancellationToken);
@@ -87,7 +87,6 @@ internal sealed class LinkDatagrams : IDisposable
         }
     }
 
-    /// <summary>Closes this end.</summary>
     public void Dispose()
     {
         lock (_gate)
@@ -98,7 +97,7 @@ internal sealed class LinkDatagrams : IDisposable
         }
     }
 
-    // Each is there until the next is asked for.
+    // Each buffer is valid until the next is requested.
     private async IAsyncEnumerable<ReadOnlyMemory<byte>> ReceiveAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -112,7 +111,7 @@ internal sealed class LinkDatagrams : IDisposable
             }
             catch (SocketException)
             {
-                // Nobody listened at the other end for a moment.
+                // The remote port was briefly closed.
                 continue;
             }
 
@@ -128,7 +127,7 @@ internal sealed class LinkDatagrams : IDisposable
         }
         catch (FormatException)
         {
-            // It is the peer's, and cannot be read.
+            // Authentic but malformed.
             return null;
         }
     }

@@ -1,21 +1,21 @@
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Whether the other end of a link still answers. How long an answer may take follows from how long they took lately:
-/// over a poor line patience breaks fewer links than it keeps dead ones.
+/// Tracks a link's pings and adapts the timeout to recent round trips, because on a poor path a short timeout breaks
+/// more live links than it detects dead ones.
 /// </summary>
-/// <param name="shortest">What every answer may take.</param>
-/// <param name="longest">What none may take.</param>
-/// <param name="time">The time.</param>
+/// <param name="shortest">The minimum timeout.</param>
+/// <param name="longest">The maximum timeout.</param>
+/// <param name="time">The clock.</param>
 internal sealed class LinkPulse(TimeSpan shortest, TimeSpan longest, TimeProvider time)
 {
     private const int Patience = 4;
     private const double Fading = 7.0 / 8;
 
-    // Of a thousand links most carry nothing. That one of them is dead harms nobody until something is said.
+    // Most links of a large swarm are idle, and a dead idle link does no harm, so they are pinged less often.
     private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(5);
 
-    // What is lost on the way is sent again after this at the earliest, by any TCP.
+    // TCP's minimum retransmission timeout.
     private static readonly TimeSpan s_resend = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock _gate = new();
@@ -26,7 +26,7 @@ internal sealed class LinkPulse(TimeSpan shortest, TimeSpan longest, TimeProvide
     private TimeSpan _quickest = TimeSpan.MaxValue - s_resend;
     private volatile bool _areSignsHeard;
 
-    /// <summary>How long an answer may take now.</summary>
+    /// <summary>The current ping timeout.</summary>
     internal TimeSpan Limit
     {
         get
@@ -36,10 +36,12 @@ internal sealed class LinkPulse(TimeSpan shortest, TimeSpan longest, TimeProvide
         }
     }
 
-    /// <summary>Takes note that something is said: whether it can have arrived, the next answer tells.</summary>
+    /// <summary>Records outgoing traffic, which makes a ping due.</summary>
     internal void Speak() => _hasSpoken = true;
 
-    /// <summary>Whether there is a reason to ask: a word, a missing answer, or that the last one is old.</summary>
+    /// <summary>
+    /// Whether a ping is due: traffic was sent, a reply is outstanding, or the idle interval has passed.
+    /// </summary>
     internal bool IsDue
     {
         get
@@ -51,7 +53,7 @@ internal sealed class LinkPulse(TimeSpan shortest, TimeSpan longest, TimeProvide
         }
     }
 
-    /// <summary>Takes note that the other end is asked; asking again while no answer came changes nothing.</summary>
+    /// <summary>Records a sent ping. The timeout runs from the first unanswered one.</summary>
     internal void Ask()
     {
         lock (_gate)
@@ -62,14 +64,14 @@ internal sealed class LinkPulse(TimeSpan shortest, TimeSpan longest, TimeProvide
     }
 
     /// <summary>
-    /// Whether signs of life arrive beside links, if not all of them: not in the beginning, and not after a prompt
-    /// answer that knows of no new one. Over a poor line answers come late, and such signs are lost and not blocked.
-    /// It outlives links, for those over a poor line break all the time.
+    /// Whether heartbeat datagrams reach the peer. False initially, and after a prompt reply that acknowledges no new
+    /// datagram. A late reply indicates loss rather than blocked UDP and does not clear it. The state survives
+    /// reconnects, which are frequent on a poor path.
     /// </summary>
     internal bool AreSignsHeard => _areSignsHeard;
 
-    /// <summary>Takes note of an answer.</summary>
-    /// <param name="isSignHeard">Whether a sign of life came beside the link since the last one.</param>
+    /// <summary>Records a ping reply.</summary>
+    /// <param name="isSignHeard">Whether the peer has received a new datagram since its last reply.</param>
     internal void Hear(bool isSignHeard)
     {
         lock (_gate)
@@ -86,8 +88,10 @@ internal sealed class LinkPulse(TimeSpan shortest, TimeSpan longest, TimeProvide
         }
     }
 
-    /// <summary>Whether an answer is overdue. Then the next link is given more time.</summary>
-    /// <param name="isLossy">Whether the line loses packets: late answers are usual there, and new links dear.</param>
+    /// <summary>Whether the ping has timed out. If so, the timeout grows for the next connection.</summary>
+    /// <param name="isLossy">
+    /// Whether the path loses packets, which makes late replies normal and reconnects expensive.
+    /// </param>
     internal bool IsLost(bool isLossy = false)
     {
         lock (_gate)
@@ -103,7 +107,7 @@ internal sealed class LinkPulse(TimeSpan shortest, TimeSpan longest, TimeProvide
         }
     }
 
-    /// <summary>A new link begins, of which nothing was asked: it will be soon.</summary>
+    /// <summary>Resets for a new connection and makes a ping due.</summary>
     internal void Begin()
     {
         lock (_gate)

@@ -12,7 +12,9 @@ using ErrorCode = Swarm.Model.ErrorCode;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>The callee's end of links: lets agents in and hears what they say, for as long as they may.</summary>
+/// <summary>
+/// The server end of peer links: authenticates agents and reads their messages while their certificates remain valid.
+/// </summary>
 internal sealed class LinkService(
     CertificateWatch certificates, CallerCheck callers, PeerEntrance entrance, PeerInbox inbox, ILogger log)
 {
@@ -23,7 +25,7 @@ internal sealed class LinkService(
     /// <summary>How many messages could not be read.</summary>
     internal long Malformed => inbox.Malformed;
 
-    /// <summary>Serves a link to its end, whose reason is its last word.</summary>
+    /// <summary>Serves a link until it ends. A refusal is sent as the last message.</summary>
     internal async Task ServeAsync(ConnectionContext connection)
     {
         CancellationToken asked =
@@ -52,7 +54,7 @@ internal sealed class LinkService(
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException)
         {
-            // Whoever called knows, or will notice.
+            // The peer has disconnected or will notice the close.
         }
     }
 
@@ -169,7 +171,7 @@ internal sealed class LinkService(
         }
         catch (Exception gone) when (gone is IOException or OperationCanceledException)
         {
-            // It did not wait for the reason.
+            // The peer disconnected before reading the reason.
         }
     }
 }

@@ -4,13 +4,13 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>What all links of an agent have in common.</summary>
+/// <summary>Settings shared by all links of an agent.</summary>
 /// <param name="IncarnatedAsync">Completes once this agent has an incarnation; links wait for it.</param>
-/// <param name="Self">The agent in its incarnation of now.</param>
-/// <param name="Certificates">Ends a link when the peer's certificate is good no longer.</param>
-/// <param name="Options">How long links wait.</param>
-/// <param name="Log">Where links say things.</param>
-/// <param name="Time">The time.</param>
+/// <param name="Self">Returns this agent's current member key.</param>
+/// <param name="Certificates">Closes a link when the peer's certificate becomes invalid.</param>
+/// <param name="Options">The timeouts.</param>
+/// <param name="Log">The logger.</param>
+/// <param name="Time">The clock.</param>
 internal sealed record LinkSettings(
     Func<CancellationToken, Task> IncarnatedAsync,
     Func<MemberKey> Self,

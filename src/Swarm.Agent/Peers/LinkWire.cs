@@ -6,16 +6,16 @@ using Swarm.Protocol;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>Messages on a link: four bytes of length, the most significant first, and the message.</summary>
+/// <summary>Link framing: a four-byte big-endian length followed by the message.</summary>
 internal static class LinkWire
 {
-    /// <summary>The most bytes that a message may have.</summary>
+    /// <summary>The maximum message size.</summary>
     internal const int MaxBytes = 4 * 1024 * 1024;
 
     private const int PrefixBytes = sizeof(int);
 
-    /// <summary>Sends a message at once.</summary>
-    /// <exception cref="IOException">The connection is gone.</exception>
+    /// <summary>Writes and flushes a message.</summary>
+    /// <exception cref="IOException">The connection is lost.</exception>
     internal static async ValueTask WriteAsync(PipeWriter to, IMessage message, CancellationToken cancellationToken)
     {
         int sizeBytes = message.CalculateSize();
@@ -25,9 +25,9 @@ internal static class LinkWire
         await to.FlushAsync(cancellationToken);
     }
 
-    /// <summary>The next message; null when the other side has closed the connection.</summary>
-    /// <exception cref="FormatException">The bytes are no such message, or too many.</exception>
-    /// <exception cref="IOException">The connection broke.</exception>
+    /// <summary>Reads the next message; null if the peer closed the connection.</summary>
+    /// <exception cref="FormatException">The message is malformed or too large.</exception>
+    /// <exception cref="IOException">The connection is lost.</exception>
     internal static async ValueTask<T?> ReadAsync<T>(
         PipeReader from, MessageParser<T> parser, int maxBytes, CancellationToken cancellationToken)
         where T : class, IMessage<T>, new()
@@ -63,7 +63,7 @@ internal static class LinkWire
 
         if ((uint)sizeBytes > maxBytes)
         {
-            throw new FormatException($"a message of {(uint)sizeBytes} bytes is announced; {maxBytes} may come");
+            throw new FormatException($"a message of {(uint)sizeBytes} bytes exceeds the limit of {maxBytes}");
         }
 
         if (reader.Remaining < sizeBytes)

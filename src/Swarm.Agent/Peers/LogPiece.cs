@@ -1,6 +1,6 @@
 namespace Swarm.Agent.Peers;
 
-/// <summary>Some of what a program said.</summary>
+/// <summary>A chunk of a task's output.</summary>
 /// <param name="Content">The bytes.</param>
-/// <param name="IsError">Whether it said them on its error stream.</param>
+/// <param name="IsError">Whether they are from standard error.</param>
 internal sealed record LogPiece(ReadOnlyMemory<byte> Content, bool IsError);

@@ -1,17 +1,16 @@
 namespace Swarm.Agent.Peers;
 
-/// <summary>Where an agent is reached.</summary>
+/// <summary>Parses agent addresses.</summary>
 internal static class PeerAddress
 {
-    /// <summary>Reads <c>host:port</c>.</summary>
-    /// <exception cref="SwarmException">It is none.</exception>
+    /// <summary>Parses <c>host:port</c>.</summary>
+    /// <exception cref="SwarmException">It is malformed.</exception>
     internal static Uri Of(string endpoint) => Read(endpoint) ?? throw new SwarmException(
-        ErrorCode.PeerRefused, $"'{Printable.Of(endpoint)}' is no address of an agent: write host:port");
+        ErrorCode.PeerRefused, $"'{Printable.Of(endpoint)}' is not a valid agent address: write host:port");
 
-    /// <summary>Whether a text is one.</summary>
     internal static bool IsOne(string endpoint) => Read(endpoint) is not null;
 
-    // Uri takes international names that have no form on the wire, and throws only when one is called.
+    // Uri accepts international names that cannot be encoded, and throws only when they are used.
     private static Uri? Read(string endpoint) =>
         System.Text.Ascii.IsValid(endpoint)
         && Uri.TryCreate($"https://{endpoint}", UriKind.Absolute, out Uri? address)

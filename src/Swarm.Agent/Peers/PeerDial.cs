@@ -6,17 +6,12 @@ using Swarm.Agent.Lines;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>Connects to an agent's port; both sides show their certificates.</summary>
+/// <summary>Opens mutual TLS connections to an agent's port.</summary>
 internal static class PeerDial
 {
     private const int KeepAliveSeconds = 20;
 
-    /// <summary>Connects.</summary>
-    /// <param name="address">Where to.</param>
-    /// <param name="use">What the connection is for.</param>
-    /// <param name="own">What is shown.</param>
-    /// <param name="check">Judges who answers.</param>
-    /// <param name="cancellationToken">Gives it up.</param>
+    /// <summary>Connects with the given ALPN protocol and client certificate.</summary>
     internal static async Task<(Socket Socket, SslStream Stream)> OpenAsync(
         Uri address,
         SslApplicationProtocol use,
@@ -52,7 +47,7 @@ internal static class PeerDial
         }
     }
 
-    // Some wait long for something to carry; a gateway on the way forgets those that are silent.
+    // Some connections idle for long, and NAT gateways drop silent ones.
     private static void KeepAlive(Socket socket)
     {
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);

@@ -12,9 +12,7 @@ using MemberKey = Swarm.Core.Membership.MemberKey;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>
-/// The way to one peer: a connection on which both show their certificates, and what the peer told when we entered.
-/// </summary>
+/// <summary>The mutual TLS connections to one peer, and the cached result of the handshake with it.</summary>
 internal sealed class PeerDoor : IDisposable
 {
     private readonly PeerIdentity _identity;
@@ -41,14 +39,14 @@ internal sealed class PeerDoor : IDisposable
         Renew();
     }
 
-    /// <summary>Where it leads, as <c>host:port</c>.</summary>
+    /// <summary>The peer's address, as <c>host:port</c>.</summary>
     internal string Endpoint { get; }
 
-    /// <summary>Calls the peer; over another connection after our certificate was renewed.</summary>
+    /// <summary>The gRPC client. It uses a new channel after this agent's certificate is renewed.</summary>
     internal Peer.PeerClient Client => new(_channels[^1].Invoker);
 
-    /// <summary>What the peer told; asked now if it was not yet.</summary>
-    /// <exception cref="SwarmException">The peer does not answer, refuses, or is not who is meant.</exception>
+    /// <summary>Performs the handshake, or returns its cached result.</summary>
+    /// <exception cref="SwarmException">The peer is unreachable, refuses, or is not the expected agent.</exception>
     internal async Task<PeerSession> EnterAsync(CancellationToken cancellationToken)
     {
         await _entering.WaitAsync(cancellationToken);
@@ -68,8 +66,8 @@ internal sealed class PeerDoor : IDisposable
         }
     }
 
-    /// <summary>Opens a link, and enters over it.</summary>
-    /// <exception cref="SwarmException">The peer does not answer, refuses, or is not who is meant.</exception>
+    /// <summary>Opens a link and performs the handshake on it.</summary>
+    /// <exception cref="SwarmException">The peer is unreachable, refuses, or is not the expected agent.</exception>
     internal async Task<LinkConnection> LinkAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenSource timeout = new(_options.IntroductionLimit, _time);
@@ -95,7 +93,7 @@ internal sealed class PeerDoor : IDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw Explain(new RpcException(new Status(StatusCode.Unavailable, "the time to connect ran out")));
+            throw Explain(new RpcException(new Status(StatusCode.Unavailable, "the connection timed out")));
         }
         finally
         {
@@ -104,8 +102,8 @@ internal sealed class PeerDoor : IDisposable
         }
     }
 
-    /// <summary>Opens a part of content at the peer; a length of 0 is all that follows.</summary>
-    /// <exception cref="SwarmException">The peer does not answer, refuses, or has it no longer.</exception>
+    /// <summary>Opens a byte range of a blob; a length of 0 reads to the end.</summary>
+    /// <exception cref="SwarmException">The peer is unreachable, refuses, or no longer has the blob.</exception>
     internal async Task<Stream> OpenBlobAsync(
         Digest digest, long offsetBytes, long lengthBytes, CancellationToken cancellationToken)
     {
@@ -120,8 +118,8 @@ internal sealed class PeerDoor : IDisposable
         }
     }
 
-    /// <summary>Gives the peer the newer one of both lists of whom the swarm trusts, or takes it.</summary>
-    /// <exception cref="SwarmException">The peer does not answer or refuses.</exception>
+    /// <summary>Exchanges trust lists, so that both sides have the newer one.</summary>
+    /// <exception cref="SwarmException">The peer is unreachable or refuses.</exception>
     internal async Task ShareTrustAsync(CancellationToken cancellationToken)
     {
         try
@@ -134,8 +132,8 @@ internal sealed class PeerDoor : IDisposable
         }
     }
 
-    /// <summary>Asks the peer for another certificate.</summary>
-    /// <exception cref="SwarmException">The peer does not answer, or enrols nobody.</exception>
+    /// <summary>Asks the peer to renew this agent's certificate.</summary>
+    /// <exception cref="SwarmException">The peer is unreachable or cannot issue certificates.</exception>
     internal async Task<Enrolled> RenewAsync(byte[] request, CancellationToken cancellationToken)
     {
         RenewRequest renew = new() { Request = Google.Protobuf.ByteString.CopyFrom(request) };
@@ -149,7 +147,7 @@ internal sealed class PeerDoor : IDisposable
         }
     }
 
-    /// <summary>Explains a failed call.</summary>
+    /// <summary>Translates a failed call into a user-facing exception.</summary>
     internal SwarmException Explain(RpcException failed)
     {
         if (failed.StatusCode == StatusCode.Unauthenticated)
@@ -158,11 +156,10 @@ internal sealed class PeerDoor : IDisposable
         }
 
         return _check.Refusal is { } reason
-            ? new SwarmException(ErrorCode.PeerRefused, $"whoever answers at {Endpoint} is refused: {reason}", failed)
+            ? new SwarmException(ErrorCode.PeerRefused, $"the server at {Endpoint} was rejected: {reason}", failed)
             : PeerErrors.Explain(Endpoint, failed);
     }
 
-    /// <summary>Closes the connection.</summary>
     public void Dispose()
     {
         _channels.ForEach(channel => channel.Dispose());
@@ -173,8 +170,9 @@ internal sealed class PeerDoor : IDisposable
     private CallOptions Limited(CancellationToken cancellationToken) =>
         new(deadline: AgentChannel.DeadlineIn(_options.IntroductionLimit), cancellationToken: cancellationToken);
 
-    // What goes on over the connection before ends with this door; our certificate changes every few weeks. Theirs may
-    // have become bad since it was looked at: then they show another, or are refused.
+    // Opens a new channel when either certificate changes. After our own renewal (every few weeks) the old channel
+    // stays open until disposal, so that running calls finish. If the peer's certificate became invalid, all channels
+    // close and it must present a valid one.
     private void Renew()
     {
         SslStreamCertificateContext context = _identity.Credentials.Context;
@@ -252,7 +250,7 @@ internal sealed class PeerDoor : IDisposable
         }
         catch (FormatException e)
         {
-            throw Refuse($"agent {host} at {Endpoint} tells what cannot be read ({e.Message}): update it or this one");
+            throw Refuse($"agent {host} at {Endpoint} sent a malformed handshake ({e.Message}): update it or this agent");
         }
     }
 

@@ -7,22 +7,18 @@ using ErrorCode = Swarm.Model.ErrorCode;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>Lets other agents in: looks whether both speak the same protocol, and says what the swarm is.</summary>
+/// <summary>The server side of the peer handshake: checks protocol compatibility and describes the swarm.</summary>
 internal sealed class PeerEntrance(PeerIdentity identity, PeerServing serving, ILogger log)
 {
-    /// <summary>Answers one that wants to enter.</summary>
-    /// <param name="enter">What it says.</param>
-    /// <param name="certificate">What it shows, found good before.</param>
-    /// <param name="address">Where it is, for people.</param>
-    /// <param name="cancellationToken">Gives it up.</param>
-    /// <exception cref="RpcException">It may not enter, or not now.</exception>
+    /// <summary>Answers the handshake of an agent whose certificate was validated.</summary>
+    /// <exception cref="RpcException">The agent is refused, or this agent is not ready.</exception>
     internal async Task<EnterReply> EnterAsync(
         EnterRequest enter, CertificateVerdict certificate, string address, CancellationToken cancellationToken)
     {
         AgentId caller = CallerCheck.AgentOf(certificate);
         string? wrong = identity.Protocols.WhyNot(caller.Text, enter.Version, enter.Protocol, enter.MaxProtocol)
             ?? (caller == identity.Self
-                ? $"this agent is called {caller} itself: one certificate is used by two agents" : null);
+                ? $"this agent is also named {caller}: one certificate is used by two agents" : null);
         if (wrong is not null)
         {
             Log.HelloRefused(log, address, wrong);

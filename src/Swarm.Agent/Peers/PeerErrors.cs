@@ -6,10 +6,10 @@ using ErrorCode = Swarm.Model.ErrorCode;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>Failures between agents, as a status on the wire and as a sentence for people.</summary>
+/// <summary>Converts peer errors between gRPC statuses and user-facing exceptions.</summary>
 internal static class PeerErrors
 {
-    /// <summary>The status that refuses a call.</summary>
+    /// <summary>Creates the exception that refuses a call.</summary>
     internal static RpcException Refusal(StatusCode status, ErrorCode code, string sentence)
     {
         Metadata trailers = [];
@@ -17,7 +17,7 @@ internal static class PeerErrors
         return new RpcException(new Status(status, sentence), trailers);
     }
 
-    /// <summary>The same as the last word on a link.</summary>
+    /// <summary>Encodes a refusal as the last message on a link.</summary>
     internal static LinkReply Write(RpcException refused) => new()
     {
         Refusal = new LinkReply.Types.Refusal
@@ -28,11 +28,11 @@ internal static class PeerErrors
         },
     };
 
-    /// <summary>Reads that.</summary>
+    /// <summary>Decodes a refusal from a link.</summary>
     internal static RpcException Read(LinkReply.Types.Refusal refusal) =>
         Refusal((StatusCode)refusal.Status, (ErrorCode)refusal.Code, refusal.Sentence);
 
-    /// <summary>What a failed call to an agent means.</summary>
+    /// <summary>Translates a failed call into a user-facing exception.</summary>
     internal static SwarmException Explain(string endpoint, RpcException failed)
     {
         ErrorCode? said = CodeOf(failed);
@@ -43,7 +43,7 @@ internal static class PeerErrors
                 ErrorCode.PeerRefused, $"the agent at {endpoint} refuses: {detail}", failed),
             ({ } code, _) => new SwarmException(code, $"the agent at {endpoint} refuses: {detail}", failed),
             (_, StatusCode.Unimplemented or StatusCode.Internal) => new SwarmException(
-                ErrorCode.PeerRefused, $"what listens at {endpoint} is no agent that we understand: {detail}", failed),
+                ErrorCode.PeerRefused, $"the server at {endpoint} is not a compatible agent: {detail}", failed),
             _ => new SwarmException(
                 ErrorCode.PeerUnreachable,
                 $"the agent at {endpoint} cannot be reached ({detail}): start it, or check address and tunnel",

@@ -5,12 +5,12 @@ using Swarm.Core.Signing;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Stands between the links and the mailbox: what peers say about agreement passes only with signatures that hold. What
-/// is about an epoch that was not read yet waits for it, as much as there is room for.
+/// Verifies the signatures of consensus messages between the links and the mailbox. Messages of a future epoch wait in
+/// a bounded buffer until the log reaches it.
 /// </summary>
-/// <param name="signatures">Checks signatures.</param>
-/// <param name="pass">Takes what passes.</param>
-/// <param name="complain">Hears of words that no honest peer says: who, why, and how many there were.</param>
+/// <param name="signatures">Verifies signatures.</param>
+/// <param name="pass">Receives the accepted messages.</param>
+/// <param name="complain">Reports forged messages: the sender, the reason and the count so far.</param>
 internal sealed class PeerGate(
     ISignatures signatures, Action<AgentInput.Peer> pass, Action<MemberKey, string, long> complain)
 {
@@ -27,16 +27,16 @@ internal sealed class PeerGate(
     private long _late;
     private long _tooEarly;
 
-    /// <summary>How many words were dropped because a signature did not hold.</summary>
+    /// <summary>How many messages were dropped for an invalid signature.</summary>
     internal long Forged => Interlocked.Read(ref _forged);
 
-    /// <summary>How many were of a view or a process that is past; whoever is a little behind says such.</summary>
+    /// <summary>How many were dropped as belonging to an old view or incarnation. Lagging peers send these.</summary>
     internal long Late => Interlocked.Read(ref _late);
 
-    /// <summary>How many were of a view to come, and found no room to wait.</summary>
+    /// <summary>How many future-view messages were dropped because the buffer was full.</summary>
     internal long TooEarly => Interlocked.Read(ref _tooEarly);
 
-    /// <summary>Takes note of a vote that was signed here.</summary>
+    /// <summary>Counts a vote that this agent signed.</summary>
     internal void Count(PeerMessage message)
     {
         if (message is PeerMessage.VoteCast cast)
@@ -48,7 +48,7 @@ internal sealed class PeerGate(
         }
     }
 
-    /// <summary>The log was read further: these keys count from now on, and what waited for them is heard.</summary>
+    /// <summary>Installs the keys of a new epoch and re-checks the buffered messages.</summary>
     internal void Use(KeyTable keys)
     {
         AgentInput.Peer[] waited;
@@ -66,7 +66,7 @@ internal sealed class PeerGate(
         }
     }
 
-    /// <summary>Hears a word.</summary>
+    /// <summary>Checks a received message and forwards, buffers or drops it.</summary>
     internal void Hear(AgentInput.Peer word)
     {
         PeerCheck check;
@@ -116,11 +116,11 @@ internal sealed class PeerGate(
             }
         }
 
-        // The keys that it would wait for may have come while it was judged.
+        // The keys changed during the check, so check again.
         Hear(word);
     }
 
-    // Told at the first, the second, the fourth of a peer: a flood of them does not become a flood of lines.
+    // Reports at the 1st, 2nd, 4th, ... message of a peer, so that a flood does not fill the log.
     private void Complain(AgentInput.Peer word)
     {
         Interlocked.Increment(ref _forged);
@@ -137,7 +137,7 @@ internal sealed class PeerGate(
 
         if (long.IsPow2(count))
         {
-            complain(word.From, $"a {word.Message.GetType().Name} whose signature does not hold", count);
+            complain(word.From, $"a {word.Message.GetType().Name} with an invalid signature", count);
         }
     }
 }

@@ -2,12 +2,10 @@ using Swarm.Agent.Identity;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>Who this agent is to its peers.</summary>
+/// <summary>This agent's identity towards its peers.</summary>
 /// <param name="Self">Its name.</param>
-/// <param name="Credentials">Its certificate, and whom it trusts.</param>
-/// <param name="Secret">
-/// The secret by which others may be enrolled; null where an operator's tokens alone enrol.
-/// </param>
+/// <param name="Credentials">Its certificate and trust store.</param>
+/// <param name="Secret">The secret by which others may enrol; null if only tokens are accepted.</param>
 internal sealed record PeerIdentity(AgentId Self, AgentIdentity Credentials, SwarmSecret? Secret)
 {
     /// <summary>The protocol versions that it can speak.</summary>

@@ -8,8 +8,8 @@ using MemberKey = Swarm.Core.Membership.MemberKey;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Takes in what peers say, decoded once. Who speaks follows from the session; a newer link of a peer
-/// replaces its older one, which may be that of a process that is gone.
+/// Decodes incoming peer messages, attributing them to the authenticated peer. A peer's new link replaces its old one,
+/// which may belong to a dead process.
 /// </summary>
 internal sealed class PeerInbox(Action<AgentInput.Peer> hear, ILogger log)
 {
@@ -37,7 +37,7 @@ internal sealed class PeerInbox(Action<AgentInput.Peer> hear, ILogger log)
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // Its successor reads on.
+            // A newer link replaced this one.
         }
         finally
         {
@@ -45,7 +45,7 @@ internal sealed class PeerInbox(Action<AgentInput.Peer> hear, ILogger log)
         }
     }
 
-    /// <summary>Takes what came beside a peer's link; null for what was no word of the peer.</summary>
+    /// <summary>Handles a datagram; null stands for an invalid one.</summary>
     internal void Hear(AgentId peer, PeerFrame? frame)
     {
         if (frame is null)
@@ -58,7 +58,7 @@ internal sealed class PeerInbox(Action<AgentInput.Peer> hear, ILogger log)
         }
     }
 
-    // Whoever takes a link out of the table disposes of it: the successor that replaces it, or it itself at its end.
+    // The code that removes a link from the table disposes of it: either its successor or the link itself.
     private async Task EnterAsync(AgentId peer, CancellationTokenSource mine)
     {
         CancellationTokenSource? older;

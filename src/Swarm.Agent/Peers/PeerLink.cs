@@ -11,30 +11,31 @@ using Kind = Swarm.Protocol.V1.PeerEnvelope.KindOneofCase;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// What this agent says to one peer, over a stream that is opened again whenever it breaks. Saying never waits: a full
-/// queue drops its oldest message, because the protocol repeats what matters. All that waits goes out as one frame.
+/// The outgoing message queue to one peer, over a connection that is reopened whenever it breaks. Sending never blocks:
+/// a full queue drops its oldest message, because the protocol retransmits what matters. Queued messages are batched
+/// into one frame.
 /// </summary>
 internal sealed class PeerLink : IAsyncDisposable
 {
-    /// <summary>How many messages wait at most.</summary>
+    /// <summary>The maximum number of queued messages.</summary>
     internal const int Capacity = 4_096;
 
-    // Below the 4 MiB that a frame may have, with room for what the frame itself adds.
+    // Just below the 4 MiB frame limit, leaving room for the frame's own fields.
     private const int MaxFrameBytes = (4 * 1024 * 1024) - 1024;
     private const int EnvelopeOverheadBytes = 8;
 
-    // Where three of ten are lost, nine of ten words then arrive without waiting for anything.
+    // At 30 % loss, two copies deliver about 90 % of messages without a retransmission.
     private const int UrgentCopies = 2;
 
-    // A peer that was away for a while is met again at most this part of that time late.
+    // The reconnect backoff is this fraction of the time that the peer has been unreachable.
     private const int PauseShare = 8;
     private static readonly TimeSpan LongestPing = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
 
-    // Less than a link lives that is given up for silence: over a poor line it is opened again at once.
+    // Shorter than the life of a link that times out, so that a link on a poor path is reopened immediately.
     private static readonly TimeSpan Brief = TimeSpan.FromSeconds(2);
 
-    // Stands in the queue for a question whether the peer answers.
+    // A queue marker that requests a ping.
     private static readonly PeerEnvelope s_question = new();
 
     private readonly AgentId _peer;
@@ -49,7 +50,7 @@ internal sealed class PeerLink : IAsyncDisposable
 
     private volatile LinkConnection? _open;
 
-    // What did not fit into the last frame.
+    // The message that did not fit into the last frame.
     private PeerEnvelope? _next;
     private long _dropped;
     private long _awaySince;
@@ -68,7 +69,7 @@ internal sealed class PeerLink : IAsyncDisposable
         _running = RunAsync(_closing.Token);
     }
 
-    /// <summary>Where the peer is reached.</summary>
+    /// <summary>The peer's address.</summary>
     internal string Endpoint => _door.Endpoint;
 
     /// <summary>How many messages were dropped.</summary>
@@ -78,9 +79,9 @@ internal sealed class PeerLink : IAsyncDisposable
     internal bool IsOpen => _open is not null;
 
     /// <summary>
-    /// Puts a message into the queue. Signs of life go beside it where they can, and what is lost there stays lost:
-    /// said again later, it would tell that a peer hears well which hears little. Over a lossy line the words of a
-    /// decision go both ways, so they may arrive more than once and out of order.
+    /// Queues a message. Heartbeats go as datagrams where possible and are not retransmitted, which would hide packet
+    /// loss from the failure detector. On a lossy path, consensus messages go by both UDP and TCP, so they may arrive
+    /// duplicated and out of order.
     /// </summary>
     internal void Send(PeerEnvelope envelope)
     {
@@ -98,7 +99,7 @@ internal sealed class PeerLink : IAsyncDisposable
         }
     }
 
-    /// <summary>Closes the link; what waits is forgotten.</summary>
+    /// <summary>Closes the link and discards queued messages.</summary>
     public async ValueTask DisposeAsync()
     {
         await _closing.CancelAsync();
@@ -109,7 +110,7 @@ internal sealed class PeerLink : IAsyncDisposable
 
     private ulong Incarnation => _settings.Self().Incarnation.Sequence;
 
-    // Ballots are timed by the round trips of datagrams: what waits behind a lost segment comes too late for them.
+    // Ballot timeouts derive from datagram round trips, so a message stuck behind a lost TCP segment would be too late.
     private static bool IsUrgent(Kind kind) =>
         kind is Kind.Bid or Kind.Proposal or Kind.Vote or Kind.PreparesCollected or Kind.BallotChanged;
 
@@ -124,7 +125,7 @@ internal sealed class PeerLink : IAsyncDisposable
             })
             .Build();
 
-    /// <summary>How long to wait before the next attempt to open a link to a peer that is away.</summary>
+    /// <summary>The backoff before the next connection attempt to an unreachable peer.</summary>
     internal static TimeSpan Pause(TimeSpan away, TimeSpan longest)
     {
         TimeSpan pause = away / PauseShare;
@@ -132,8 +133,8 @@ internal sealed class PeerLink : IAsyncDisposable
     }
 
     /// <summary>
-    /// How long to wait when a link has ended. Two processes of one agent end each other's links: each time the pause
-    /// is twice as long.
+    /// The backoff after a link ended. It doubles after each short-lived link, because two processes of one agent keep
+    /// replacing each other's links.
     /// </summary>
     internal static TimeSpan PauseAfter(TimeSpan lived, TimeSpan lastPause) =>
         lived >= Brief ? FirstPause : 2 * lastPause < Brief ? 2 * lastPause : Brief;
@@ -207,7 +208,7 @@ internal sealed class PeerLink : IAsyncDisposable
         }
     }
 
-    // What the peer has to say comes over its own link to us; here it only answers, or says why it ends this one.
+    // The peer sends messages over its own link. This one carries only its ping replies and refusals.
     private async Task<string> ListenAsync(LinkConnection connection, CancellationToken cancellationToken)
     {
         while (true)
@@ -231,7 +232,7 @@ internal sealed class PeerLink : IAsyncDisposable
             }
         }
 
-        return "it does not answer any more";
+        return "it stopped answering pings";
     }
 
     private async Task<string> SpeakAsync(LinkConnection connection, CancellationToken cancellationToken)
@@ -245,7 +246,7 @@ internal sealed class PeerLink : IAsyncDisposable
             }
         }
 
-        return "nothing is left to say";
+        return "the send queue was closed";
     }
 
     private PeerFrame TakeAll()

@@ -2,10 +2,9 @@ using Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>Translates questions about what programs said.</summary>
+/// <summary>Converts <see cref="PeerLogQuery"/> to and from its protobuf message.</summary>
 internal static class PeerLogs
 {
-    /// <summary>Writes a question.</summary>
     internal static PeerLogsRequest Write(PeerLogQuery query) => new()
     {
         CampaignId = query.Activity.Campaign.Text,
@@ -15,13 +14,13 @@ internal static class PeerLogs
         TailLines = query.TailLines,
     };
 
-    /// <summary>Reads a question.</summary>
-    /// <exception cref="FormatException">It is none.</exception>
+    /// <summary>Parses a request.</summary>
+    /// <exception cref="FormatException">It is malformed.</exception>
     internal static PeerLogQuery Read(PeerLogsRequest request)
     {
         if (request.Activity < 0 || request.Attempt < 0 || request.TailLines < 0)
         {
-            throw new FormatException("a question about a program has a negative number");
+            throw new FormatException("the log request contains a negative number");
         }
 
         return new PeerLogQuery(

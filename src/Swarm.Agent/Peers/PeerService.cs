@@ -16,7 +16,8 @@ using ErrorCode = Swarm.Model.ErrorCode;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Answers other agents, whose names are those of their certificates. Strangers can only ask to be enrolled.
+/// The gRPC service for other agents, which are identified by their certificates. Unauthenticated callers can only
+/// enrol.
 /// </summary>
 internal sealed class PeerService : Peer.PeerBase
 {
@@ -47,10 +48,10 @@ internal sealed class PeerService : Peer.PeerBase
     /// <summary>How many messages of peers could not be read.</summary>
     internal long Malformed => _links.Malformed;
 
-    /// <summary>Takes a link.</summary>
+    /// <summary>Serves an incoming link.</summary>
     internal Task LinkAsync(ConnectionContext connection) => _links.ServeAsync(connection);
 
-    /// <summary>Puts the service behind an application's routes; it must be registered as a singleton there.</summary>
+    /// <summary>Registers the routes. The service must be registered as a singleton.</summary>
     internal void Map(IEndpointRouteBuilder endpoints)
     {
         new BlobService(_serving, _callers).Map(endpoints);
@@ -99,12 +100,12 @@ internal sealed class PeerService : Peer.PeerBase
             ? caller
             : throw new RpcException(CallerCheck.Refuse(refusal));
 
-    // Read on this thread: for files so short, handing them to another one takes longer than reading them.
+    // Reads synchronously: for files this small, switching threads costs more than the read.
     private async IAsyncEnumerable<SmallReply> SmallAsync(SmallRequest request, ServerCallContext call)
     {
         Digest[] digests = ReadOr(() => request.Digests.Count <= SmallContents.MaxAtOnce
             ? request.Digests.Select(ModelCodec.Decode).ToArray()
-            : throw new FormatException($"at most {SmallContents.MaxAtOnce} contents are given at once"));
+            : throw new FormatException($"at most {SmallContents.MaxAtOnce} blobs may be requested at once"));
         SmallReply reply = new();
         long sizeBytes = 0;
         foreach (Stream content in _serving.OpenSmall(digests))
@@ -137,7 +138,7 @@ internal sealed class PeerService : Peer.PeerBase
     {
         Digest digest = ReadOr(() => request.SizeBytes >= 0
             ? ModelCodec.Decode(request.Digest)
-            : throw new FormatException("a length is not negative"));
+            : throw new FormatException("the length must not be negative"));
         try
         {
             await _serving.KeepBlob(digest, request.SizeBytes, call.CancellationToken);
@@ -158,7 +159,7 @@ internal sealed class PeerService : Peer.PeerBase
             ?? throw PeerErrors.Refusal(
                 StatusCode.NotFound,
                 ErrorCode.UnknownActivity,
-                $"activity {query.Activity} did not run on {_identity.Self}, or its output is not kept any longer");
+                $"activity {query.Activity} did not run on {_identity.Self}, or its output is no longer stored");
         await foreach (LogPiece piece in pieces.WithCancellation(call.CancellationToken))
         {
             yield return new LogChunk

@@ -3,30 +3,30 @@ using Swarm.Core;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>What an agent gives to its peers when they ask.</summary>
+/// <summary>The callbacks through which an agent serves its peers.</summary>
 internal sealed record PeerServing
 {
-    /// <summary>Hears what they say.</summary>
+    /// <summary>Receives a peer's message.</summary>
     internal required Action<AgentInput.Peer> Hear { get; init; }
 
-    /// <summary>What newcomers are told; null while this agent cannot say it yet.</summary>
+    /// <summary>The swarm information for joiners; null until this agent has joined.</summary>
     internal required Func<PeerWelcome?> Welcome { get; init; }
 
-    /// <summary>Lets whoever enters use the broker, where this agent runs it.</summary>
+    /// <summary>Grants a peer access to the broker, if this agent hosts it.</summary>
     internal Func<CertificateVerdict, CancellationToken, Task> AdmitAsync { get; init; } =
         (_, _) => Task.CompletedTask;
 
     /// <summary>
-    /// Opens content from an offset on, with its whole length as the stream's; null when it is not here.
+    /// Opens a blob positioned at an offset; the stream's length is the whole blob's. Null if it is not stored.
     /// </summary>
     internal required Func<Digest, long, Stream?> OpenBlob { get; init; }
 
-    /// <summary>Opens what is here of many small contents.</summary>
+    /// <summary>Opens those of the given small blobs that are stored here.</summary>
     internal required Func<IReadOnlyList<Digest>, IEnumerable<Stream>> OpenSmall { get; init; }
 
-    /// <summary>Fetches content of this length and keeps it; ends when it is here.</summary>
+    /// <summary>Fetches and stores a replica of a blob of the given length.</summary>
     internal required Func<Digest, long, CancellationToken, ValueTask> KeepBlob { get; init; }
 
-    /// <summary>What a program said here; null when it never ran here, or its words are not kept any longer.</summary>
+    /// <summary>Streams a task's output; null if it did not run here or the output is no longer stored.</summary>
     internal required Func<PeerLogQuery, CancellationToken, IAsyncEnumerable<LogPiece>?> OpenLogs { get; init; }
 }

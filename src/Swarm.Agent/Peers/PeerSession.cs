@@ -2,7 +2,7 @@ using Swarm.Agent.Identity;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>What entering at a peer has given.</summary>
-/// <param name="Welcome">What the peer told.</param>
-/// <param name="Certificate">What it has shown.</param>
+/// <summary>The result of a handshake with a peer.</summary>
+/// <param name="Welcome">The peer's description of the swarm.</param>
+/// <param name="Certificate">Its validated certificate.</param>
 internal sealed record PeerSession(PeerWelcome Welcome, CertificateVerdict Certificate);

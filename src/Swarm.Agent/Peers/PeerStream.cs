@@ -6,7 +6,7 @@ using Swarm.Protocol.V1;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Calls a peer after entering. A call that finds its connection dead is made once more, on a new one.
+/// Calls a peer after the handshake. A call that finds its connection dead is retried once on a new one.
 /// </summary>
 internal static class PeerStream
 {
@@ -22,7 +22,7 @@ internal static class PeerStream
         .Build();
 
     /// <summary>Makes a unary call.</summary>
-    /// <exception cref="SwarmException">The peer does not answer, is another, or refuses.</exception>
+    /// <exception cref="SwarmException">The peer is unreachable, is not the expected agent, or refuses.</exception>
     internal static ValueTask<T> AskAsync<T>(
         PeerDoor door, Func<Peer.PeerClient, AsyncUnaryCall<T>> ask, CancellationToken cancellationToken) =>
         s_reconnect.ExecuteAsync(
@@ -40,8 +40,10 @@ internal static class PeerStream
             },
             cancellationToken);
 
-    /// <summary>Makes a server-streaming call. It is repeated only before its first response.</summary>
-    /// <exception cref="SwarmException">The peer does not answer, is another, refuses, or breaks off.</exception>
+    /// <summary>Makes a server-streaming call. It is retried only before its first response.</summary>
+    /// <exception cref="SwarmException">
+    /// The peer is unreachable, is not the expected agent, refuses, or disconnects.
+    /// </exception>
     internal static async IAsyncEnumerable<T> ReadAsync<T>(
         PeerDoor door,
         Func<Peer.PeerClient, AsyncServerStreamingCall<T>> ask,

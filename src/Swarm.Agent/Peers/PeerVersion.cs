@@ -2,21 +2,18 @@ using System.Reflection;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>Which protocol this agent speaks, and which version it is.</summary>
+/// <summary>This agent's release and enrolment protocol version.</summary>
 internal static class PeerVersion
 {
     /// <summary>The version of the enrolment exchange. Members negotiate a <see cref="ProtocolRange"/>.</summary>
     internal const int Protocol = 4;
 
-    /// <summary>The version, for people.</summary>
+    /// <summary>The release version, for display.</summary>
     internal static string Text { get; } =
         typeof(PeerVersion).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!
             .InformationalVersion.Split('+')[0];
 
-    /// <summary>The sentence that refuses a side that speaks another protocol; null when both speak the same.</summary>
-    /// <param name="other">Who the other side says it is.</param>
-    /// <param name="version">Its version.</param>
-    /// <param name="protocol">Its protocol.</param>
+    /// <summary>The error for a peer with a different enrolment protocol; null if the protocols match.</summary>
     internal static string? WhyNot(string other, string version, int protocol) =>
         protocol == Protocol
             ? null

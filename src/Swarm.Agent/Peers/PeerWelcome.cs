@@ -1,18 +1,20 @@
 namespace Swarm.Agent.Peers;
 
-/// <summary>What an agent tells one that has shown that it belongs to the swarm.</summary>
-/// <param name="Host">Who tells it.</param>
+/// <summary>The swarm information that an agent gives to an authenticated peer.</summary>
+/// <param name="Host">The sender.</param>
 /// <param name="Swarm">The swarm's id.</param>
-/// <param name="BrokerUrl">Where the broker is.</param>
-/// <param name="BrokerToken">What opens it, or null where it asks for nothing.</param>
+/// <param name="BrokerUrl">The broker's address.</param>
+/// <param name="BrokerToken">The broker's token, or null if it needs none.</param>
 /// <param name="Log">The swarm's short name at the broker.</param>
-/// <param name="Members">Whom the host knows, itself included.</param>
+/// <param name="Members">The members that the sender knows, including itself.</param>
 internal sealed record PeerWelcome(
     AgentId Host, Digest Swarm, string BrokerUrl, string? BrokerToken, string Log, IReadOnlyList<KnownPeer> Members)
 {
-    /// <summary>The agent that runs the broker, at which to enter too; null where others run it.</summary>
+    /// <summary>
+    /// The agent that hosts the broker and must also be contacted for access; null for an external broker.
+    /// </summary>
     internal AgentId? BrokerHost { get; init; }
 
-    /// <summary>Who told it; never the token.</summary>
+    /// <summary>Omits the token.</summary>
     public override string ToString() => $"welcome of {Host} to {Swarm.Short}";
 }

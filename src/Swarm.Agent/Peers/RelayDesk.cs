@@ -10,8 +10,8 @@ using Swarm.Agent.Identity;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Lets others reach agents that can only dial out. Each has a port here and keeps lines open to this agent; who
-/// connects to its port gets one of them. What passes is secured from end to end: this agent cannot read or change it.
+/// Relays connections to agents that can only dial out. Each such agent has a port here and keeps idle tunnels open; an
+/// incoming connection is spliced to one of them. TLS is end to end, so the relay cannot read or alter the traffic.
 /// </summary>
 internal sealed class RelayDesk : IAsyncDisposable
 {
@@ -29,13 +29,8 @@ internal sealed class RelayDesk : IAsyncDisposable
     private readonly TaskSet _work = new();
     private readonly CancellationTokenSource _stopping = new();
 
-    /// <summary>Opens the ports.</summary>
-    /// <param name="listen">The address at which this agent is reached.</param>
-    /// <param name="kept">For whom, and at which port.</param>
-    /// <param name="callers">Says who calls.</param>
-    /// <param name="log">Where it is said who was turned away.</param>
-    /// <param name="time">The time.</param>
-    /// <exception cref="SwarmException">A port is taken.</exception>
+    /// <summary>Opens a port for each relayed agent.</summary>
+    /// <exception cref="SwarmException">A port is in use.</exception>
     internal RelayDesk(
         IPAddress listen, IEnumerable<RelayedAgent> kept, CallerCheck callers, ILogger log, TimeProvider time)
     {
@@ -55,7 +50,7 @@ internal sealed class RelayDesk : IAsyncDisposable
             {
                 throw new SwarmException(
                     ErrorCode.CannotStart,
-                    $"port {one.Port}, which 'relays' keeps for {one.Agent}, cannot be opened ({taken.Message}): name "
+                    $"port {one.Port}, which 'relays' assigns to {one.Agent}, cannot be opened ({taken.Message}): name "
                         + "another",
                     taken);
             }
@@ -65,12 +60,12 @@ internal sealed class RelayDesk : IAsyncDisposable
         }
     }
 
-    /// <summary>Takes a line of an agent, and keeps it until somebody has called and hung up.</summary>
+    /// <summary>Holds an agent's tunnel until it has been used and closed.</summary>
     internal async Task ServeAsync(ConnectionContext connection)
     {
         string address = $"{connection.RemoteEndPoint}";
         if (!_callers.IsGood(
-            new Inquiry(connection.Items, address, "to be reached through this agent"),
+            new Inquiry(connection.Items, address, "a relay tunnel"),
             PrincipalKind.Agent,
             out CertificateVerdict? caller,
             out _))
@@ -94,7 +89,7 @@ internal sealed class RelayDesk : IAsyncDisposable
         }
     }
 
-    /// <summary>Closes the ports, and ends what passes.</summary>
+    /// <summary>Closes the ports and all relayed connections.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
@@ -120,7 +115,7 @@ internal sealed class RelayDesk : IAsyncDisposable
             }
             catch (SocketException)
             {
-                // It left before it was taken, or there are too many open files.
+                // The caller disconnected before the accept, or file descriptors ran out.
                 await Task.Delay(s_pause, _time, _stopping.Token);
             }
         }
@@ -147,7 +142,7 @@ internal sealed class RelayDesk : IAsyncDisposable
         line.End();
     }
 
-    /// <summary>A connection that an agent keeps open for whoever wants to reach it.</summary>
+    /// <summary>A connection that a relayed agent keeps open for the next caller.</summary>
     private sealed class Line(IDuplexPipe transport)
     {
         private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);

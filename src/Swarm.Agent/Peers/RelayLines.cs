@@ -9,8 +9,8 @@ using Swarm.Agent.Identity;
 namespace Swarm.Agent.Peers;
 
 /// <summary>
-/// Lets this agent be reached although it can only dial out: it keeps lines open to another, its relay, over which
-/// those who connect to a port there come to its own port here.
+/// Makes an agent that can only dial out reachable: keeps tunnels open to a relay agent and forwards their traffic to
+/// this agent's own port.
 /// </summary>
 internal sealed class RelayLines : IAsyncDisposable
 {
@@ -28,12 +28,7 @@ internal sealed class RelayLines : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private int _complaints;
 
-    /// <summary>Begins to keep lines open.</summary>
-    /// <param name="relay">Where the relay is reached, as <c>host:port</c>.</param>
-    /// <param name="own">Where this agent listens.</param>
-    /// <param name="identity">Who it is.</param>
-    /// <param name="log">Where it says that it cannot be reached.</param>
-    /// <param name="time">The time.</param>
+    /// <summary>Starts keeping tunnels open to the <paramref name="relay"/> at <c>host:port</c>.</summary>
     internal RelayLines(string relay, IPEndPoint own, AgentIdentity identity, ILogger log, TimeProvider time)
     {
         _relay = PeerAddress.Of(relay);
@@ -47,10 +42,10 @@ internal sealed class RelayLines : IAsyncDisposable
         }
     }
 
-    /// <summary>What a relay says on a line when somebody is there; all that follows is theirs.</summary>
+    /// <summary>The byte that the relay sends when a caller connects. All later bytes are the caller's.</summary>
     internal static ReadOnlyMemory<byte> Call { get; } = new([1]);
 
-    /// <summary>Passes on what comes, both ways, until one side hangs up.</summary>
+    /// <summary>Copies in both directions until one side closes.</summary>
     internal static async Task PassAsync(
         Func<CancellationToken, Task> there, Func<CancellationToken, Task> back, CancellationToken cancellationToken)
     {
@@ -61,7 +56,7 @@ internal sealed class RelayLines : IAsyncDisposable
         await Task.WhenAll(both).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Hangs up.</summary>
+    /// <summary>Closes all tunnels.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
@@ -69,7 +64,7 @@ internal sealed class RelayLines : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    // Whoever is there is served beside this: the next line waits already.
+    // A caller is served in the background while the next tunnel is opened.
     private async Task KeepOneAsync()
     {
         while (true)
@@ -100,7 +95,7 @@ internal sealed class RelayLines : IAsyncDisposable
                 return line;
             }
 
-            Complain("it closes our lines; does its setting 'relays' name this agent?");
+            Complain("it closes our tunnels; does its setting 'relays' name this agent?");
         }
         catch (Exception broken) when (broken is SocketException or IOException or AuthenticationException
             || (broken is OperationCanceledException && !_stopping.IsCancellationRequested))
@@ -122,7 +117,7 @@ internal sealed class RelayLines : IAsyncDisposable
         }
         catch (SocketException)
         {
-            // This agent is about to end.
+            // This agent is shutting down.
             return;
         }
 
@@ -131,7 +126,7 @@ internal sealed class RelayLines : IAsyncDisposable
             token => theirs.CopyToAsync(ours, token), token => ours.CopyToAsync(theirs, token), _stopping.Token);
     }
 
-    // At the first, the second, the fourth time: one that is away for a day does not fill the log.
+    // Logs the 1st, 2nd, 4th, ... failure, so that a long outage does not fill the log.
     private void Complain(string reason)
     {
         int count = Interlocked.Increment(ref _complaints);

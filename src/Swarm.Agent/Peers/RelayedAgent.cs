@@ -3,12 +3,10 @@ using System.Net;
 
 namespace Swarm.Agent.Peers;
 
-/// <summary>An agent that can only dial out, and the port at which others reach it through this one.</summary>
-/// <param name="Agent">Its name.</param>
-/// <param name="Port">The port.</param>
+/// <summary>An agent that can only dial out, and the port on this agent that relays to it.</summary>
 internal readonly record struct RelayedAgent(AgentId Agent, int Port)
 {
-    /// <summary>Reads <c>NAME:PORT</c>; null when it is none.</summary>
+    /// <summary>Parses <c>NAME:PORT</c>; null if it is malformed.</summary>
     internal static RelayedAgent? Read(string text) =>
         text.Split(':') is [{ } name, { } port]
         && AgentId.TryParse(name, out AgentId agent)

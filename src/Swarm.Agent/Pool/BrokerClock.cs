@@ -8,12 +8,10 @@ using Swarm.Agent.Pool.Connection;
 
 namespace Swarm.Agent.Pool;
 
-/// <summary>
-/// Compares the broker's clock, by which all agents judge what takes too long, with this host's.
-/// </summary>
+/// <summary>Measures the skew between this host's clock and the broker's, which all agents use for timeouts.</summary>
 /// <remarks>
-/// No request just asks for the time, and nats-server 2.9 dates few answers: that to a new consumer says when it was
-/// made. It is made in memory, for nobody, and deleted. The answer is off by half the round trip at most.
+/// NATS has no time request and nats-server 2.9 timestamps few replies, so this creates a temporary in-memory consumer
+/// and reads its creation time. The error is at most half the round trip.
 /// </remarks>
 public static class BrokerClock
 {
@@ -21,15 +19,15 @@ public static class BrokerClock
     private static readonly TimeSpan s_forgotten = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
 
-    /// <summary>Whether clocks are so far apart, 2 s, that somebody should set them.</summary>
+    /// <summary>Whether the skew exceeds 2 s and should be corrected.</summary>
     public static bool IsApart(TimeSpan ahead) => ahead.Duration() > s_tolerated;
 
     /// <summary>
-    /// How far the clock of the broker is ahead of this host's, for an agent that does not run: at the broker that
-    /// <c>pool.url</c> names, or at the one that the agent left running.
+    /// How far the broker's clock is ahead of this host's, for a stopped agent. Uses the broker at <c>pool.url</c> or
+    /// the one that the agent left running.
     /// </summary>
-    /// <returns>Negative when it is behind; null when there is no such broker, or no swarm at it yet.</returns>
-    /// <exception cref="SwarmException">The broker cannot be reached, or refuses.</exception>
+    /// <returns>Negative if it is behind; null if there is no such broker or it has no swarm yet.</returns>
+    /// <exception cref="SwarmException">The broker is unreachable or refuses the request.</exception>
     public static async Task<TimeSpan?> AheadAsync(
         AgentOptions options, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -62,8 +60,8 @@ public static class BrokerClock
         }
     }
 
-    /// <summary>How far the clock of the broker that has a stream is ahead of this host's.</summary>
-    /// <exception cref="NatsException">The broker does not answer, or refuses.</exception>
+    /// <summary>How far the clock of the stream's broker is ahead of this host's.</summary>
+    /// <exception cref="NatsException">The broker is unreachable or refuses the request.</exception>
     internal static async Task<TimeSpan> AheadAsync(
         BrokerConnection broker, string stream, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -105,7 +103,7 @@ public static class BrokerClock
         return left is null ? null : $"tls://127.0.0.1:{options.Broker.Port ?? files.Port()}";
     }
 
-    // Who never ran has none yet, and needs none at a broker that asks for none.
+    // An agent that never ran has no identity, which is fine for a broker that requires no certificate.
     private static AgentIdentity? IdentityOf(AgentOptions options, TimeProvider time)
     {
         IdentityFolder folder = IdentityFolder.OfAgent(options.State);

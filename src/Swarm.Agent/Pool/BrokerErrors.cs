@@ -6,10 +6,10 @@ using Swarm.Core;
 
 namespace Swarm.Agent.Pool;
 
-/// <summary>What the broker's refusals mean to the pool.</summary>
+/// <summary>Classifies JetStream errors.</summary>
 /// <remarks>
-/// The numbers are JetStream's own and stable: 10077 is a store that took no more, 10023 and 10047 are a server
-/// without room for it, 10054 is the limit by which <see cref="SpaceGuard"/> closes a stream.
+/// The codes are stable: 10077 is a failed store write, 10023 and 10047 are insufficient server resources, and 10054 is
+/// the size limit that <see cref="SpaceGuard"/> uses to block writes to a stream.
 /// </remarks>
 internal static class BrokerErrors
 {
@@ -42,7 +42,7 @@ internal static class BrokerErrors
         _ => new AppendOutcome.Unknown(error.Message),
     };
 
-    /// <summary>The failure as people are to see it.</summary>
+    /// <summary>Converts a failure to a user-facing exception.</summary>
     internal static SwarmException Explain(string what, Exception error) => error switch
     {
         NatsJSApiException refused when !IsPassing(refused) =>
@@ -53,7 +53,7 @@ internal static class BrokerErrors
             ErrorCode.BrokerUnavailable, $"{what}: the broker does not answer ({error.Message}); try again", error),
     };
 
-    /// <summary>Whether asking again may help: the broker is away, starting or overloaded.</summary>
+    /// <summary>Whether a retry may help: the broker is unreachable, starting or overloaded.</summary>
     internal static bool IsPassing(Exception error) => error switch
     {
         NatsJSApiException refused =>
@@ -64,9 +64,7 @@ internal static class BrokerErrors
         _ => false,
     };
 
-    /// <summary>
-    /// Whether a reader should wait and ask again: any "service unavailable" counts, not only the above.
-    /// </summary>
+    /// <summary>Whether a reader should wait and retry: a transient error or any "service unavailable".</summary>
     internal static bool IsOutage(Exception? error) =>
         error is NatsJSApiException { Error.Code: Unavailable } || (error is not null && IsPassing(error));
 
@@ -82,7 +80,7 @@ internal static class BrokerErrors
 
     private static string Sentence(NatsJSApiException refused) =>
         refused.Error.ErrCode == ClosedByGuard
-            ? "the pool is full: little is left of the broker's disk; free space there and it goes on by itself"
+            ? "the pool is full: the broker's disk is nearly full; writes resume once space is freed"
             : IsFull(refused.Error)
             ? $"the pool is full ({refused.Error.Description}): free space on the broker's disk or raise pool.maxBytes"
             : $"JetStream refused: {refused.Error.Description} "

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swarm.Agent.Pool;
 
-/// <summary>What this folder logs, with event ids from 1100 on.</summary>
+/// <summary>Log messages of the event log; event ids start at 1100.</summary>
 internal static partial class Log
 {
     [LoggerMessage(1100, LogLevel.Information, "pool is open: {Stream} at {Url}, {Entries} entries")]
@@ -14,7 +14,7 @@ internal static partial class Log
     [LoggerMessage(1103, LogLevel.Debug, "reading waits for the broker: {Reason}")]
     internal static partial void ReadingWaits(ILogger log, string reason);
 
-    [LoggerMessage(1104, LogLevel.Warning, "{FreeMiB} MiB are free on the broker's disk: the pool takes no entries")]
+    [LoggerMessage(1104, LogLevel.Warning, "{FreeMiB} MiB are free on the broker's disk: the log is rejecting new entries")]
     internal static partial void DiskNearlyFull(ILogger log, long freeMiB);
 
     [LoggerMessage(1105, LogLevel.Information, "space returned on the broker's disk: the pool takes entries again")]
@@ -24,21 +24,21 @@ internal static partial class Log
     internal static partial void LimitsNotSet(ILogger log, string reason);
 
     [LoggerMessage(1107, LogLevel.Warning,
-        "pool.maxBytes is {AskedBytes} now, was {PresentBytes}, and is not lowered: the broker would drop old entries")]
+        "pool.maxBytes {AskedBytes} is ignored and the limit stays at {PresentBytes}: the broker would drop old entries")]
     internal static partial void LimitNotLowered(ILogger log, long askedBytes, long presentBytes);
 
     [LoggerMessage(1108, LogLevel.Warning,
         "the broker's clock is {AheadSeconds:0.0} s ahead of this host's: run a time service on both, such as chrony")]
     internal static partial void ClocksApart(ILogger log, double aheadSeconds);
 
-    [LoggerMessage(1109, LogLevel.Warning, "the broker keeps no entries at present, trying on: {Reason}")]
+    [LoggerMessage(1109, LogLevel.Warning, "the broker is not acknowledging appends, retrying: {Reason}")]
     internal static partial void BrokerSilent(ILogger log, string reason);
 
-    [LoggerMessage(1110, LogLevel.Information, "the broker keeps entries again")]
+    [LoggerMessage(1110, LogLevel.Information, "the broker is acknowledging appends again")]
     internal static partial void BrokerAnswers(ILogger log);
 
     [LoggerMessage(1111, LogLevel.Warning,
-        "packets are lost on the way to the broker, and nothing came for {Seconds:0.0} s: connecting anew")]
+        "packet loss to the broker, and nothing received for {Seconds:0.0} s: reconnecting")]
     internal static partial void Stalled(ILogger log, double seconds);
 
     [LoggerMessage(

@@ -12,8 +12,8 @@ using Swarm.Core;
 namespace Swarm.Agent.Pool;
 
 /// <summary>
-/// Reads the log in order, each entry once, whatever happens to the broker meanwhile. Entries that nobody can read
-/// are counted and skipped, by everybody alike, since it follows from their bytes.
+/// Reads the log in order, each entry once, across broker outages. Malformed entries are counted and skipped; all
+/// agents skip the same ones, because the decision depends only on the bytes.
 /// </summary>
 /// <remarks>
 /// Sequences must be consecutive, counting skipped entries and the parts of campaigns. Refused and duplicate appends
@@ -43,7 +43,7 @@ internal sealed class LogReader(
     /// <summary>How many entries could not be read.</summary>
     internal long Malformed => Interlocked.Read(ref _malformed);
 
-    /// <summary>Reads what comes after a sequence, without end.</summary>
+    /// <summary>Follows the log after a sequence.</summary>
     /// <exception cref="SwarmException">The log is gone, or has lost entries.</exception>
     internal async IAsyncEnumerable<AgentInput> ReadAsync(
         ulong after, [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -53,8 +53,8 @@ internal sealed class LogReader(
         {
             throw new SwarmException(
                 ErrorCode.BrokerRefused,
-                $"the log ends at entry {start.LastSeq}, but {after} was read before: the broker lost entries; start "
-                + "the agent again to read the log anew");
+                $"the log ends at entry {start.LastSeq}, but {after} was read before: the broker lost entries; restart "
+                + "the agent to replay the log");
         }
 
         bool caughtUp = start.Messages == 0 || start.LastSeq == after;
@@ -176,7 +176,7 @@ internal sealed class LogReader(
         }
     }
 
-    // What stands before an entry is the same for everybody and for ever: all agree on whether a campaign is there.
+    // Earlier entries are immutable and the same for all agents, so all agree on whether a campaign is complete.
     private async Task<ReadOnlyMemory<byte>> GatherAsync(
         ulong sequence, PoolRead.InParts campaign, CancellationToken cancellationToken)
     {
@@ -185,14 +185,14 @@ internal sealed class LogReader(
         {
             if (part == 0 || part >= sequence)
             {
-                throw new FormatException($"it names entry {part} as a part, which does not stand before it");
+                throw new FormatException($"it names entry {part} as a part, which does not precede it");
             }
 
             ReadOnlyMemory<byte> found = await GetAsync(part, cancellationToken) ?? throw Gone(part);
             if (PoolCodec.Decode(found) is not PoolRead.Part { Content: var content }
                 || bytes.WrittenCount + content.Length > campaign.SizeBytes)
             {
-                throw new FormatException($"entry {part} is no part of its campaign");
+                throw new FormatException($"entry {part} is not a part of its campaign");
             }
 
             bytes.Write(content.Span);
@@ -225,5 +225,5 @@ internal sealed class LogReader(
     }
 
     private static SwarmException LogLost(string why, Exception? cause = null) => new(
-        ErrorCode.BrokerRefused, $"the log cannot be read on: {why}; start the agent again to read it anew", cause);
+        ErrorCode.BrokerRefused, $"cannot continue reading the log: {why}; restart the agent to replay it", cause);
 }

@@ -10,14 +10,14 @@ using Swarm.Core;
 namespace Swarm.Agent.Pool;
 
 /// <summary>
-/// The job pool on NATS: the log is one stream, small content lies in an object store beside it. An acknowledgement
-/// says that an entry is stored; only reading it settles it.
+/// The event log on NATS JetStream: one stream for entries and an object store for small blobs. An acknowledged entry
+/// is stored, but takes effect only when it is read back.
 /// </summary>
 internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
 {
     private static readonly TimeSpan ClockLimit = TimeSpan.FromSeconds(2);
 
-    // So many appends in a row without an answer: one alone is lost when the broker reads its configuration anew.
+    // Consecutive unacknowledged appends before a warning. A single one can be lost in a broker reload.
     private const int Silence = 2;
 
     private readonly PoolPlace _place;
@@ -59,8 +59,8 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
 
     private PoolBlobs Blobs => _blobs ?? throw NotStarted();
 
-    /// <summary>Connects, and makes the log (the founder) or finds it (everybody else).</summary>
-    /// <exception cref="SwarmException">The broker does not answer, refuses, or holds another swarm's log.</exception>
+    /// <summary>Connects, then creates the streams (the founder) or opens them (other agents).</summary>
+    /// <exception cref="SwarmException">The broker is unreachable, refuses, or holds another swarm's log.</exception>
     internal async Task StartAsync(bool founding, CancellationToken cancellationToken)
     {
         await ConnectAsync(cancellationToken);
@@ -74,7 +74,7 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
             Log.ClocksApart(_log, ahead.TotalSeconds);
         }
 
-        // Of another's broker the line is guarded, of one's own the disk.
+        // Monitor the disk of a local broker, or the connection to a remote one.
         _guarding = _place.Broker.StoreFolder is { } store
             ? new SpaceGuard(_streams, store, _log, _time).RunAsync(_closing.Token)
             : new StallGuard(_connection, _log, _time).RunAsync(_closing.Token);
@@ -154,7 +154,7 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
         }
     }
 
-    /// <summary>Writes what waits and closes the connection.</summary>
+    /// <summary>Flushes pending writes and closes the connection.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_disposed)
@@ -200,8 +200,8 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
         }
     }
 
-    // One line when the broker falls silent, and one when it answers again: a cluster without a leader is reached as
-    // ever, and keeps nothing.
+    // Logs once when acknowledgements stop and once when they resume. A leaderless cluster accepts connections but
+    // stores nothing.
     private AppendOutcome Told(AppendOutcome outcome)
     {
         if (outcome is not AppendOutcome.Unknown unknown)
@@ -219,7 +219,8 @@ internal sealed class NatsJobPool : IJobPool, IAsyncDisposable
         return outcome;
     }
 
-    // A campaign beside the log could come late or be changed, and agents that read it differently part for ever.
+    // Parts go into the log itself. A campaign stored elsewhere could arrive late or change, and agents that read it
+    // differently would diverge permanently.
     private async Task<(ulong[] Parts, AppendOutcome? Failed)> AppendPartsAsync(
         CampaignDocument campaign, CancellationToken cancellationToken)
     {

@@ -5,7 +5,7 @@ using Swarm.Agent.Pool.Connection;
 
 namespace Swarm.Agent.Pool;
 
-/// <summary>Content at the broker, under its digest, in the format of the NATS object store.</summary>
+/// <summary>Blobs stored at the broker by digest, in the NATS object store format.</summary>
 /// <remarks>
 /// The official object store client needs push consumers, roll-ups and purges, none of which agents are granted.
 /// </remarks>
@@ -14,8 +14,8 @@ internal sealed class PoolBlobs(BrokerConnection broker, PoolStreams streams, Po
     private const int ChunkBytes = 128 * 1024;
     private const int ChunksInFlight = 8;
 
-    /// <summary>Keeps content; what is there already is not sent again.</summary>
-    /// <exception cref="SwarmException">The broker refuses or does not answer, or the content is another.</exception>
+    /// <summary>Uploads a blob unless the broker already has it.</summary>
+    /// <exception cref="SwarmException">The broker is unreachable or refuses, or the digest does not match.</exception>
     internal async Task PutAsync(Digest digest, Stream content, CancellationToken cancellationToken)
     {
         try
@@ -27,14 +27,12 @@ internal sealed class PoolBlobs(BrokerConnection broker, PoolStreams streams, Po
         }
         catch (NatsException e)
         {
-            throw BrokerErrors.Explain($"content {digest.Short} cannot be kept", e);
+            throw BrokerErrors.Explain($"content {digest.Short} cannot be stored", e);
         }
     }
 
-    /// <summary>
-    /// Opens content, verified as a whole before the first byte is handed out; null when it is not there.
-    /// </summary>
-    /// <exception cref="SwarmException">The broker does not answer, or what it has is damaged.</exception>
+    /// <summary>Opens a blob after verifying all of it; null if it does not exist.</summary>
+    /// <exception cref="SwarmException">The broker is unreachable, or its copy is corrupt.</exception>
     internal async Task<Stream?> OpenAsync(Digest digest, CancellationToken cancellationToken)
     {
         FileStream? file = null;

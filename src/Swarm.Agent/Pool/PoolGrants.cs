@@ -1,42 +1,42 @@
 namespace Swarm.Agent.Pool;
 
-/// <summary>What the broker lets an agent say and hear, so that nobody writes in another's name.</summary>
+/// <summary>The NATS permissions of an agent, which prevent it from writing under another agent's name.</summary>
 internal static class PoolGrants
 {
     private const string Api = "$JS.API.";
 
     /// <summary>
-    /// What an agent may publish: its own entries, content, and questions about the log. It cannot make, change, empty
-    /// or delete anything.
+    /// The subjects an agent may publish to: its own entries, blobs and read-only API requests. It cannot create,
+    /// change, purge or delete streams.
     /// </summary>
     internal static IReadOnlyList<string> Publish(PoolSubjects subjects, AgentId agent) =>
         [subjects.AllOf(agent), .. Common(subjects), .. Pulls(subjects)];
 
     /// <summary>
-    /// What the log's account answers once to the agents' account, whoever asks. Who may write under which name is for
-    /// <see cref="Publish"/>.
+    /// The single-reply services that the log account exports to the agents' account. <see cref="Publish"/> restricts
+    /// them per agent.
     /// </summary>
     /// <remarks>
-    /// Nobody asks for the first: but where it is not let in, the server itself answers all questions of the agents'
-    /// account too, that it keeps no streams for it.
+    /// No agent calls the first one. Without that import, the server also answers every API request of the agents'
+    /// account itself, with "JetStream not enabled".
     /// </remarks>
     internal static IReadOnlyList<string> Services(PoolSubjects subjects) =>
         [$"{Api}INFO", subjects.All, .. Common(subjects)];
 
-    /// <summary>What it answers with many messages.</summary>
+    /// <summary>The exported services that reply with a stream of messages.</summary>
     internal static IReadOnlyList<string> Pulls(PoolSubjects subjects) =>
         [$"{Api}CONSUMER.MSG.NEXT.{subjects.Stream}.*", $"{Api}CONSUMER.MSG.NEXT.{subjects.BlobStream}.*"];
 
     /// <summary>
-    /// What the agent that runs the broker may publish: it makes the log, and writes in no other's name.
+    /// The subjects the broker's host may publish to. It may manage streams, but not write under another agent's name.
     /// </summary>
     internal static IReadOnlyList<string> PublishOfHost(PoolSubjects subjects, AgentId agent) =>
         [subjects.AllOf(agent), $"$O.{subjects.Blobs}.>", $"{Api}>"];
 
-    /// <summary>What an agent may hear: answers to itself.</summary>
+    /// <summary>The subjects an agent may subscribe to: its own inbox.</summary>
     internal static IReadOnlyList<string> Subscribe(AgentId agent) => [$"{InboxOf(agent)}.>"];
 
-    /// <summary>Where answers to an agent go.</summary>
+    /// <summary>The prefix of an agent's reply subjects.</summary>
     internal static string InboxOf(AgentId agent) => $"_INBOX.{agent}";
 
     private static IEnumerable<string> Common(PoolSubjects subjects) =>

@@ -1,12 +1,12 @@
 namespace Swarm.Agent.Pool;
 
-/// <summary>Where the job pool is and how much it keeps.</summary>
+/// <summary>The location and limits of the replicated log.</summary>
 public sealed record PoolOptions
 {
     /// <summary>
-    /// The broker that others run, as <c>tls://host:port</c>, several with commas between them; on this host also
-    /// <c>nats://127.0.0.1:port</c>. Default: none; the founding agent runs one of its own, and those who join are told
-    /// where it is.
+    /// An external broker, as <c>tls://host:port</c> or a comma-separated list; on this host also
+    /// <c>nats://127.0.0.1:port</c>. Default: none; the founding agent runs an embedded broker and gives its address to
+    /// joiners.
     /// </summary>
     public string? Url { get; init; }
 
@@ -17,33 +17,31 @@ public sealed record PoolOptions
     public bool AllowPlaintext { get; init; }
 
     /// <summary>
-    /// The name of the swarm at the broker, 1 to 32 letters and digits. Swarms that share a broker have different ones;
-    /// of no effect for those who join, who are told it. Default "main".
+    /// The swarm's name at the broker: 1 to 32 letters and digits. Swarms that share a broker need different names.
+    /// Joiners ignore it and get the name from a member. Default "main".
     /// </summary>
     public string Name { get; init; } = "main";
 
-    /// <summary>Whether the name is one.</summary>
+    /// <summary>Whether <see cref="Name"/> is valid.</summary>
     public bool HasName => PoolSubjects.IsName(Name);
 
-    /// <summary>
-    /// The file with the token of a given broker, readable by its owner only. Default: it asks for none.
-    /// </summary>
+    /// <summary>The file with an external broker's token, readable only by its owner. Default: no token.</summary>
     public string? TokenFile { get; init; }
 
     /// <summary>
-    /// Whether the operator asserts that what a given broker acknowledges survives a power cut. Default no, and the
-    /// agent then does not start without <c>--accept-data-loss</c>.
+    /// Asserts that writes acknowledged by an external broker survive a power cut. Default false, in which case the
+    /// agent starts only with <c>--accept-data-loss</c>.
     /// </summary>
     public bool Durable { get; init; }
 
     /// <summary>
-    /// Copies of every entry on the servers of a cluster: 1, 3 or 5. Default 1. More survive lost machines and cost a
-    /// round trip between servers for each entry.
+    /// The number of replicas of each entry in a broker cluster: 1, 3 or 5. Default 1. More replicas tolerate server
+    /// failures and add a round trip between servers per entry.
     /// </summary>
     public int Replicas { get; init; } = 1;
 
     /// <summary>
-    /// The most bytes the log may hold before it refuses entries. Default: what the broker's disk holds.
+    /// The log's size limit in bytes, above which it rejects entries. Default: limited only by the broker's disk.
     /// </summary>
     public long? MaxBytes { get; init; }
 
@@ -62,13 +60,12 @@ public sealed record PoolOptions
     /// </summary>
     public long AcceptGapsUpTo { get; init; }
 
-    /// <summary>The addresses by which something would leave this host without TLS, each in a clause for people.
-    /// </summary>
+    /// <summary>One error for each address that would carry plaintext off this host.</summary>
     public IEnumerable<string> WhyNot() =>
         from address in AllowPlaintext ? [] : (Url ?? "").Split(',', StringSplitOptions.TrimEntries)
         let whole = address.Contains("://", StringComparison.Ordinal) ? address : $"nats://{address}"
         let uri = Uri.TryCreate(whole, UriKind.Absolute, out Uri? read) ? read : null
         where uri is { Scheme: "nats", IsLoopback: false, Host.Length: > 0 }
         select $"'pool.url' names {uri.Authority} without TLS: write tls://{uri.Authority}, or set pool.allowPlaintext "
-            + "where nobody else is on the way";
+            + "if the network is trusted";
 }

@@ -7,20 +7,20 @@ using Swarm.Agent.Pool.Connection;
 
 namespace Swarm.Agent.Pool;
 
-/// <summary>Makes the log's stream and the object store, or checks that they are what the swarm needs.</summary>
+/// <summary>Creates or validates the log stream and the object store.</summary>
 internal sealed class PoolStreams(
     BrokerConnection broker, PoolOptions options, PoolPlace place, PoolSubjects subjects, ILogger log)
 {
     private const int Unlimited = -1;
 
-    // No entry is that small, so nothing gets in; lowering the limit of bytes instead would drop what is there.
+    // No entry is this small, so all appends are rejected. Lowering the byte limit instead would drop stored entries.
     private const int ClosedMsgSize = 1;
 
-    // Only where the broker is this agent's own: of another's it sees no files.
+    // Only for an embedded broker, whose files this agent can access.
     private readonly StreamUndo? _undo = place.Broker.StoreFolder is { } folder ? new(folder) : null;
 
-    /// <summary>Makes them, or finds them as they were made; the founder's part.</summary>
-    /// <exception cref="SwarmException">The log is another swarm's, or the broker refuses.</exception>
+    /// <summary>Creates the streams if they do not exist. Called by the founder.</summary>
+    /// <exception cref="SwarmException">The log belongs to another swarm, or the broker refuses.</exception>
     internal async Task MakeAsync(CancellationToken cancellationToken)
     {
         try
@@ -30,12 +30,12 @@ internal sealed class PoolStreams(
         }
         catch (NatsException e)
         {
-            throw BrokerErrors.Explain("the pool cannot be made", e);
+            throw BrokerErrors.Explain("the pool cannot be created", e);
         }
     }
 
-    /// <summary>Finds them and checks them; the part of everybody else.</summary>
-    /// <exception cref="SwarmException">They are not there, or not what the swarm needs.</exception>
+    /// <summary>Validates the existing streams. Called by all other agents.</summary>
+    /// <exception cref="SwarmException">They are missing or misconfigured.</exception>
     internal async Task FindAsync(CancellationToken cancellationToken)
     {
         try
@@ -49,10 +49,10 @@ internal sealed class PoolStreams(
         }
     }
 
-    /// <summary>Lets nothing more in, or lets things in again.</summary>
+    /// <summary>Blocks or unblocks writes to both streams.</summary>
     internal async Task SetOpenAsync(bool open, CancellationToken cancellationToken)
     {
-        // The log last: who is refused by it, or taken again, finds the files' stream so too.
+        // Change the log last, so that a client that observes its new state finds the blob stream in the same state.
         foreach (string name in (string[])[subjects.BlobStream, subjects.Stream])
         {
             StreamConfig found = await ConfigOfAsync(name, cancellationToken);
@@ -61,7 +61,7 @@ internal sealed class PoolStreams(
         }
     }
 
-    /// <summary>The last sequence the log gave, and how many bytes it holds.</summary>
+    /// <summary>The log stream's state, including its last sequence and size.</summary>
     internal async Task<StreamState> StateAsync(CancellationToken cancellationToken) =>
         (await InfoOfAsync(subjects.Stream, cancellationToken)).State;
 
@@ -103,7 +103,7 @@ internal sealed class PoolStreams(
         await ChangeAsync(found, wanted, cancellationToken);
     }
 
-    // Asked for first: at a broker of others only one agent need have the right to make anything.
+    // Look the stream up first, so that on an external broker only one agent needs permission to create streams.
     private async Task<StreamConfig> FindOrMakeAsync(StreamConfig config, CancellationToken cancellationToken)
     {
         string name = config.Name!;
@@ -121,7 +121,7 @@ internal sealed class PoolStreams(
             }
             catch (NatsJSApiException taken) when (taken.Error.ErrCode == BrokerErrors.StreamNameExists)
             {
-                // Another agent was quicker.
+                // Another agent created it first.
             }
 
             return await ConfigOfAsync(name, cancellationToken);
@@ -135,7 +135,7 @@ internal sealed class PoolStreams(
         (await broker.QueryAsync(
             token => broker.JetStream.GetStreamAsync(name, cancellationToken: token), cancellationToken)).Info;
 
-    // Each change is a moment at which the server must not die, so there is none without need; and none is left open.
+    // A server crash during an update can lose the stream, so skip needless updates, but finish an unconfirmed one.
     private async Task ChangeAsync(StreamConfig found, StreamConfig wanted, CancellationToken cancellationToken)
     {
         string name = wanted.Name!;
@@ -171,7 +171,8 @@ internal sealed class PoolStreams(
         return present;
     }
 
-    // At a broker of its own a swarm may have got another authority; elsewhere it is another swarm.
+    // On an embedded broker, a different marker means that the swarm's CA changed. On an external one it means another
+    // swarm.
     private void CheckMark(StreamConfig found)
     {
         bool isOurs = Description is null || string.IsNullOrEmpty(found.Description)
@@ -185,23 +186,23 @@ internal sealed class PoolStreams(
         }
     }
 
-    // What the log cannot do without. Limits may differ: they are the founder's.
+    // Checks the settings that the log depends on. Limits may differ, because the founder chooses them.
     private void CheckPromises(StreamConfig found)
     {
         string? wrong = found switch
         {
-            { Subjects: var kept } when kept?.Count != 1 || !kept.Contains(subjects.All) => "keeps other entries",
+            { Subjects: var kept } when kept?.Count != 1 || !kept.Contains(subjects.All) => "has the wrong subjects",
             { Storage: not StreamConfigStorage.File } => "is kept in memory",
-            { Retention: not StreamConfigRetention.Limits } => "forgets entries that were read",
-            { Discard: not StreamConfigDiscard.New } => "forgets old entries when it is full",
-            { MaxAge: var age } when age > TimeSpan.Zero => "forgets entries with age",
+            { Retention: not StreamConfigRetention.Limits } => "deletes entries that were read",
+            { Discard: not StreamConfigDiscard.New } => "discards old entries when it is full",
+            { MaxAge: var age } when age > TimeSpan.Zero => "expires entries by age",
             _ => null,
         };
         if (wrong is not null)
         {
             throw new SwarmException(
                 ErrorCode.BrokerRefused,
-                $"the stream {subjects.Stream} {wrong}: delete it and found the swarm anew");
+                $"the stream {subjects.Stream} {wrong}: delete it and found the swarm again");
         }
     }
 

@@ -4,14 +4,13 @@ using Swarm.Core;
 namespace Swarm.Agent.Pool;
 
 /// <summary>
-/// The names under which a swarm's log lies at the broker: a stream and an object store of its own, and in the stream
-/// <c>_R_.swarm.SWARM.log.AUTHOR.KIND</c>. The author token says who appended an entry, and the broker that an agent
-/// runs lets each publish under its own only.
+/// The stream, object store and subject names of a swarm's log. Entries use <c>_R_.swarm.SWARM.log.AUTHOR.KIND</c>, and
+/// the embedded broker lets each agent publish only under its own author token.
 /// </summary>
 /// <remarks>
-/// A broker sends its answers wherever a question asks it to, and looks only at whether the asker may ask. Somebody
-/// could so let it answer into the log: with the log's own old entries of another, or with content put beside it. But
-/// no client may name a reply that begins with <c>_R_.</c>, which is the server's own; so the log's subjects do.
+/// A broker publishes replies to any reply subject that a request names, and checks only the permission to make the
+/// request. An attacker could thus redirect old entries or stored blobs into the log under another author. The
+/// <c>_R_.</c> prefix prevents this: the server reserves it, so no client may use it in a reply subject.
 /// </remarks>
 internal sealed class PoolSubjects
 {
@@ -27,7 +26,7 @@ internal sealed class PoolSubjects
         {
             throw new SwarmException(
                 ErrorCode.BrokerRefused,
-                $"'{Printable.Of(swarm)}' is no name for a swarm's log: pool.name is 1 to {MaxNameLength} letters and "
+                $"'{Printable.Of(swarm)}' is not a valid log name: pool.name must be 1 to {MaxNameLength} letters and "
                 + "digits");
         }
 
@@ -36,32 +35,32 @@ internal sealed class PoolSubjects
         _prefix = $"_R_.swarm.{swarm}.log.";
     }
 
-    /// <summary>Whether a text can be a swarm's short name.</summary>
+    /// <summary>Whether a string is a valid short name for a swarm.</summary>
     internal static bool IsName(string swarm) =>
         swarm.Length is > 0 and <= MaxNameLength && swarm.All(char.IsAsciiLetterOrDigit);
 
-    /// <summary>The stream that is the log.</summary>
+    /// <summary>The name of the log stream.</summary>
     internal string Stream { get; }
 
-    /// <summary>The object store beside it.</summary>
+    /// <summary>The name of the object store.</summary>
     internal string Blobs { get; }
 
-    /// <summary>The stream that carries the object store.</summary>
+    /// <summary>The name of the stream that backs the object store.</summary>
     internal string BlobStream => $"OBJ_{Blobs}";
 
-    /// <summary>All entries of the log.</summary>
+    /// <summary>The wildcard for all entries.</summary>
     internal string All => _prefix + ">";
 
-    /// <summary>All entries of an author.</summary>
+    /// <summary>The wildcard for an author's entries.</summary>
     internal string AllOf(AgentId author) => $"{_prefix}{author}.*";
 
-    /// <summary>Where an author's entry goes.</summary>
+    /// <summary>The subject of an entry.</summary>
     internal string Of(AgentId author, PoolEvent entry) => $"{_prefix}{author}.{KindOf(entry)}";
 
-    /// <summary>Where an author's submissions go.</summary>
+    /// <summary>The subject of an author's submissions.</summary>
     internal string OfSubmission(AgentId author) => $"{_prefix}{author}.campaign";
 
-    /// <summary>Reads who appended an entry.</summary>
+    /// <summary>Parses the author from an entry's subject.</summary>
     internal bool TryAuthor(string subject, [NotNullWhen(true)] out AgentId author)
     {
         author = default;
@@ -71,7 +70,7 @@ internal sealed class PoolSubjects
             && AgentId.TryParse(tokens[AuthorToken], out author);
     }
 
-    /// <summary>Where the parts of an author's large campaigns go.</summary>
+    /// <summary>The subject of the parts of an author's large campaigns.</summary>
     internal string OfPart(AgentId author) => $"{_prefix}{author}.part";
 
     private static string KindOf(PoolEvent entry) => entry switch

@@ -3,12 +3,10 @@ using NATS.Client.Core;
 
 namespace Swarm.Agent.Pool;
 
-/// <summary>
-/// Lets the log refuse entries while a little of the broker's disk is left, and takes them again when space returns.
-/// </summary>
+/// <summary>Blocks appends while the broker's disk is nearly full, and unblocks them when space is freed.</summary>
 /// <remarks>
-/// A disk that is full to the last byte is no refusal: nats-server 2.9.10 then waits for itself for ever, holding the
-/// stream's lock, and answers nobody. A closed stream refuses at once, and every agent alike.
+/// On a completely full disk, nats-server 2.9.10 deadlocks while holding the stream's lock. A blocked stream rejects
+/// appends immediately and for all agents.
 /// </remarks>
 internal sealed class SpaceGuard(PoolStreams streams, string storeFolder, ILogger log, TimeProvider time)
 {
@@ -16,10 +14,10 @@ internal sealed class SpaceGuard(PoolStreams streams, string storeFolder, ILogge
     private const int ReserveShare = 8;
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(500);
 
-    // Unknown at first: a process before this one may have left it either way.
+    // Initially unknown: a previous process may have left the streams in either state.
     private bool? _closed;
 
-    /// <summary>Looks at the disk until it is canceled.</summary>
+    /// <summary>Monitors the disk until canceled.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
         using PeriodicTimer timer = new(LookInterval, time);
@@ -36,10 +34,10 @@ internal sealed class SpaceGuard(PoolStreams streams, string storeFolder, ILogge
         }
     }
 
-    /// <summary>How much of a disk is kept back.</summary>
+    /// <summary>The free space to reserve on a disk of this size.</summary>
     internal static long ReserveOf(long totalBytes) => Math.Min(MaxReserveBytes, totalBytes / ReserveShare);
 
-    // Opens again at twice the reserve, so that it does not flutter at the edge.
+    // Unblocks at twice the reserve, for hysteresis.
     private async Task LookAsync(CancellationToken cancellationToken)
     {
         DriveInfo disk = new(storeFolder);

@@ -6,26 +6,28 @@ using Swarm.Agent.Pool.Connection;
 
 namespace Swarm.Agent.Pool;
 
-/// <summary>Ends a connection to the broker that stands still on a lossy line, so that a fresh one is opened.</summary>
+/// <summary>
+/// Closes a broker connection that has stalled on a lossy network path, so that the client reconnects.
+/// </summary>
 /// <remarks>
-/// The broker's TCP doubles its pause with each loss, up to two minutes, and no client can shorten that. A broker that
-/// is only busy keeps its connection, and what was asked of it is answered.
+/// The broker's TCP stack doubles its retransmission timeout with each loss, up to two minutes, and the client cannot
+/// shorten it. A broker that is merely busy keeps its connection, so pending requests are still answered.
 /// </remarks>
 internal sealed class StallGuard(BrokerConnection connection, ILogger log, TimeProvider time)
 {
-    // About as long as it takes to connect and read on over such a line.
+    // Roughly the time it takes to reconnect and resume reading over such a path.
     private const int StalledLooks = 8;
 
-    // A broker that is reached and answers no ping for 25 s is left too; longer than any question waits.
+    // Also disconnect from a reachable broker that answers no ping for 25 s, which exceeds every request timeout.
     private const int FrozenLooks = 50;
 
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The options of a connection that is guarded: pings give the broker something to say.</summary>
+    /// <summary>Enables frequent pings, so that a healthy connection always has incoming traffic.</summary>
     internal static NatsOpts Watch(NatsOpts opts) =>
         opts with { PingInterval = LookInterval, MaxPingOut = FrozenLooks };
 
-    /// <summary>Looks until it is canceled.</summary>
+    /// <summary>Monitors the connection until canceled.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
         LineQuality line = new();

@@ -2,12 +2,12 @@ using Swarm.Agent.Identity;
 
 namespace Swarm.Agent.Pool;
 
-/// <summary>The file with the token of a broker that others run.</summary>
+/// <summary>The token file of an external broker.</summary>
 internal static class TokenFile
 {
     /// <summary>Reads the token.</summary>
-    /// <returns>Null where the broker asks for none.</returns>
-    /// <exception cref="SwarmException">The file is missing, empty, or open to others.</exception>
+    /// <returns>Null if no file is configured.</returns>
+    /// <exception cref="SwarmException">The file is missing, empty, or accessible to other users.</exception>
     internal static string? Read(string? path)
     {
         if (path is null)

@@ -2,35 +2,32 @@ using Swarm.Core.Fabric;
 
 namespace Swarm.Agent.Ports;
 
-/// <summary>Opens content at another agent, or has it keep some.</summary>
+/// <summary>Reads content from another agent, or asks it to store a replica.</summary>
 public interface IBlobSource
 {
-    /// <summary>Opens a part of content. What comes is not verified yet.</summary>
-    /// <param name="offer">Which content, who has it and where it is served.</param>
-    /// <param name="offsetBytes">How much of it is left out at its beginning.</param>
-    /// <param name="lengthBytes">How much is wanted from there on; 0 for all that follows.</param>
-    /// <param name="cancellationToken">Ends the wait and the stream.</param>
-    /// <exception cref="SwarmException">The holder does not answer, or has it no longer.</exception>
+    /// <summary>
+    /// Opens a byte range of a blob at its holder, unverified. A <paramref name="lengthBytes"/> of 0 reads to the end.
+    /// </summary>
+    /// <exception cref="SwarmException">The holder is unreachable or no longer has the blob.</exception>
     ValueTask<Stream> OpenAsync(
         DataOffer offer, long offsetBytes, long lengthBytes, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Brings many small contents at once, in any order and without those that the holder has no longer.
+    /// Fetches many small blobs in one request, in any order, omitting those that the holder no longer has.
     /// </summary>
-    /// <param name="offer">Who has them and where they are served.</param>
-    /// <param name="digests">Which contents.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="SwarmException">The holder does not answer, or breaks off.</exception>
+    /// <exception cref="SwarmException">The holder is unreachable or the transfer is interrupted.</exception>
     IAsyncEnumerable<ReadOnlyMemory<byte>> OpenSmallAsync(
         DataOffer offer, IReadOnlyList<Digest> digests, CancellationToken cancellationToken);
 
-    /// <summary>Has another agent fetch content and keep it; returns when it has all of it.</summary>
-    /// <param name="keeper">Who is to have it.</param>
-    /// <param name="endpoint">Where it is reached, as <c>host:port</c>.</param>
-    /// <param name="digest">Which content.</param>
-    /// <param name="sizeBytes">Its length; it also bounds how long this may take.</param>
-    /// <param name="cancellationToken">Ends the wait; the other agent goes on.</param>
-    /// <exception cref="SwarmException">It does not answer, has no room, or did not get the content.</exception>
+    /// <summary>Asks another agent to fetch and store a replica, and returns when the replica is complete.</summary>
+    /// <param name="keeper">The agent that will hold the replica.</param>
+    /// <param name="endpoint">Its address, as <c>host:port</c>.</param>
+    /// <param name="digest">The blob.</param>
+    /// <param name="sizeBytes">The blob's length, which also determines the timeout.</param>
+    /// <param name="cancellationToken">Cancels the wait; the other agent continues.</param>
+    /// <exception cref="SwarmException">
+    /// The agent is unreachable, is out of space, or could not fetch the blob.
+    /// </exception>
     ValueTask KeepAsync(
         AgentId keeper, string endpoint, Digest digest, long sizeBytes, CancellationToken cancellationToken);
 }

@@ -1,29 +1,27 @@
 namespace Swarm.Agent.Ports;
 
-/// <summary>Content kept under its digest, where nobody can edit it in place.</summary>
+/// <summary>A store of immutable blobs, addressed by digest.</summary>
 public interface IContentStore
 {
-    /// <summary>The length of the content, or null when it is not here.</summary>
+    /// <summary>The blob's length, or null if it is not stored.</summary>
     long? SizeOf(Digest digest);
 
-    /// <summary>Opens the content for reading, or null when it is not here.</summary>
+    /// <summary>Opens a blob for reading; null if it is not stored.</summary>
     Stream? TryOpen(Digest digest);
 
-    /// <summary>Takes a file's content in: a reflink or hard link where the disk allows it, else a copy.</summary>
-    /// <returns>The digest of what was taken in.</returns>
+    /// <summary>Imports a file by reflink or hard link where the file system allows it, otherwise by copy.</summary>
+    /// <returns>The digest of the content.</returns>
     /// <exception cref="SwarmException">The disk is full.</exception>
     ValueTask<Digest> ImportAsync(string path, CancellationToken cancellationToken);
 
-    /// <summary>Takes in what a stream brings, resuming where an earlier try ended, and verifies it.</summary>
-    /// <param name="digest">What it must be.</param>
-    /// <param name="openAt">Opens the stream from an offset on.</param>
-    /// <param name="cancellationToken">Ends it; what came is kept for a later try.</param>
-    /// <exception cref="SwarmException">The bytes are others, or the disk is full.</exception>
+    /// <summary>Receives and verifies a blob, resuming an earlier partial transfer.</summary>
+    /// <param name="digest">The expected digest.</param>
+    /// <param name="openAt">Opens the source at an offset.</param>
+    /// <param name="cancellationToken">Cancels the transfer; received bytes are kept for a retry.</param>
+    /// <exception cref="SwarmException">The digest does not match, or the disk is full.</exception>
     ValueTask ReceiveAsync(
         Digest digest, Func<long, CancellationToken, ValueTask<Stream>> openAt, CancellationToken cancellationToken);
 
-    /// <summary>
-    /// Makes the content appear as a file of its own: a reflink, else a read-only hard link, else a copy.
-    /// </summary>
+    /// <summary>Materializes a blob at a path: by reflink, else by read-only hard link, else by copy.</summary>
     ValueTask LinkIntoAsync(Digest digest, string path, bool executable, CancellationToken cancellationToken);
 }

@@ -2,30 +2,28 @@ using Swarm.Core;
 
 namespace Swarm.Agent.Ports;
 
-/// <summary>
-/// The durable job pool: one ordered log that every agent reads and appends to, and small content beside it.
-/// </summary>
+/// <summary>The durable, ordered log that every agent reads and appends to, plus a store for small blobs.</summary>
 public interface IJobPool
 {
-    /// <summary>Whether the broker can be reached at present.</summary>
+    /// <summary>Whether the broker is currently reachable.</summary>
     bool IsConnected { get; }
 
     /// <summary>
-    /// Reads the log in order, each entry once, without end; says once when it has read what was there at the
-    /// beginning. It lives through outages of the broker.
+    /// Follows the log in order, yielding each entry once, and signals once when it has caught up with the initial
+    /// tail. Survives broker outages.
     /// </summary>
     IAsyncEnumerable<AgentInput> ReadAsync(ulong after, CancellationToken cancellationToken);
 
-    /// <summary>Appends an entry. Only reading it settles it.</summary>
+    /// <summary>Appends an entry. The entry takes effect only when it is read back.</summary>
     ValueTask<AppendOutcome> AppendAsync(PoolEvent entry, CancellationToken cancellationToken);
 
     /// <summary>Appends a campaign; a large one takes several entries.</summary>
     ValueTask<AppendOutcome> SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken);
 
-    /// <summary>Keeps content durably under its digest. Keeping it twice is keeping it once.</summary>
-    /// <exception cref="SwarmException">The broker is full or cannot be reached.</exception>
+    /// <summary>Stores a blob durably under its digest. Idempotent.</summary>
+    /// <exception cref="SwarmException">The broker is full or unreachable.</exception>
     ValueTask PutAsync(Digest digest, Stream content, CancellationToken cancellationToken);
 
-    /// <summary>Opens content that was put, or null when it is not there.</summary>
+    /// <summary>Opens a stored blob; null if it does not exist.</summary>
     ValueTask<Stream?> OpenAsync(Digest digest, CancellationToken cancellationToken);
 }

@@ -3,13 +3,13 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Agent.Ports;
 
-/// <summary>Carries messages between agents. What arrives goes to the mailbox.</summary>
+/// <summary>Carries messages between agents. Received messages go to the mailbox.</summary>
 public interface IPeerTransport
 {
-    /// <summary>Sends without waiting: a full link drops its oldest message and counts it.</summary>
+    /// <summary>Sends without blocking. A full link drops its oldest message and counts the drop.</summary>
     void Send(AgentId to, PeerMessage message);
 
-    /// <summary>Says whom there should be links to: members, and those who ask to join.</summary>
+    /// <summary>Sets the peers to stay connected to: members and joiners.</summary>
     void Link(IReadOnlyList<Member> peers);
 
     /// <summary>How many messages were dropped because a link or the mailbox was full.</summary>

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swarm.Agent.Rpc;
 
-/// <summary>What this folder logs, with event ids from 3100 on.</summary>
+/// <summary>Log messages of the gRPC hosting; event ids start at 3100.</summary>
 internal static partial class Log
 {
     [LoggerMessage(3100, LogLevel.Error, "{Method} failed unexpectedly")]

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Swarm.Agent.Rpc;
 
-/// <summary>What the connection says about a caller.</summary>
+/// <summary>Reads caller information from an HTTP context.</summary>
 internal static class RpcCaller
 {
     /// <summary>Whether the call came over the Unix socket.</summary>

@@ -14,7 +14,7 @@ internal static partial class Log
     [LoggerMessage(3002, LogLevel.Warning, "attempt {Attempt} to reach the broker failed: {Reason}")]
     internal static partial void ReconnectFailed(ILogger log, int attempt, string reason);
 
-    [LoggerMessage(3004, LogLevel.Error, "the broker complains: {Message}")]
+    [LoggerMessage(3004, LogLevel.Error, "broker error: {Message}")]
     internal static partial void ServerError(ILogger log, string message);
 
     [LoggerMessage(3005, LogLevel.Warning, "the broker is about to stop")]
@@ -23,7 +23,7 @@ internal static partial class Log
     [LoggerMessage(3006, LogLevel.Warning, "closed before the broker confirmed that it had received everything")]
     internal static partial void NotDrained(ILogger log);
 
-    [LoggerMessage(3007, LogLevel.Information, "consumer {Consumer} is made anew after sequence {Sequence}: {Reason}")]
+    [LoggerMessage(3007, LogLevel.Information, "consumer {Consumer} is recreated after sequence {Sequence}: {Reason}")]
     internal static partial void ConsumerRecreated(ILogger log, string consumer, ulong sequence, string reason);
 
     [LoggerMessage(3008, LogLevel.Warning, "{Advisory}")]

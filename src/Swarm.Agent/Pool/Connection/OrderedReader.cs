@@ -44,7 +44,7 @@ internal sealed class OrderedReader : IAsyncDisposable
     internal ValueTask<ulong> OpenAsync(CancellationToken cancellationToken) =>
         CreateAsync(BrokerConnection.ApiLimit, cancellationToken);
 
-    /// <summary>The next message, however long the broker is away.</summary>
+    /// <summary>The next message. Waits through broker outages.</summary>
     /// <exception cref="NatsJSException">The stream is gone, or has lost messages that were read.</exception>
     internal async ValueTask<Delivery> NextAsync(CancellationToken cancellationToken)
     {
@@ -63,7 +63,7 @@ internal sealed class OrderedReader : IAsyncDisposable
         }
     }
 
-    /// <summary>Continues after a sequence with a new consumer, however long the broker is away.</summary>
+    /// <summary>Continues after a sequence with a new consumer. Waits through broker outages.</summary>
     /// <exception cref="NatsJSException">The stream is gone, or ends before that sequence.</exception>
     internal async ValueTask RestartAsync(ulong after, string reason, CancellationToken cancellationToken)
     {
