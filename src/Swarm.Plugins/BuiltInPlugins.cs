@@ -3,7 +3,7 @@ namespace Swarm.Plugins;
 /// <summary>The plugins that every agent has.</summary>
 public static class BuiltInPlugins
 {
-    /// <summary>One of each. Those that drive a tool are usable only where it is.</summary>
+    /// <summary>Creates one of each. A plugin that drives a tool is usable only where the tool is installed.</summary>
     public static IReadOnlyList<IActivityPlugin> All() =>
     [
         new Shell.ShellPlugin(),

@@ -1,9 +1,11 @@
 namespace Swarm.Plugins;
 
-/// <summary>How an agent uses Globus: as an application, and through a collection of its own.</summary>
+/// <summary>The agent's Globus settings: an application identity and a collection for its own disk.</summary>
 public sealed record GlobusOptions
 {
-    /// <summary>The client id of an application registered with Globus. Default none: no transfers by Globus.</summary>
+    /// <summary>
+    /// The client id of an application registered with Globus. Default none, which disables Globus transfers.
+    /// </summary>
     public string? ClientId { get; init; }
 
     /// <summary>
@@ -11,17 +13,18 @@ public sealed record GlobusOptions
     /// </summary>
     public string? SecretFile { get; init; }
 
-    /// <summary>The id of the collection that shows this machine's disk to Globus. Default none.</summary>
+    /// <summary>The id of the collection that exposes this machine's disk to Globus. Default none.</summary>
     public string? Collection { get; init; }
 
     /// <summary>
-    /// The local folder that the collection shows as <c>/</c>; <c>fabric.root</c> must lie in it. Default <c>/</c>.
+    /// The local folder that the collection exposes as <c>/</c>; <c>fabric.root</c> must be inside it. Default
+    /// <c>/</c>.
     /// </summary>
     public string Base { get; init; } = "/";
 
-    /// <summary>Where tokens are given out. Default: Globus itself; another one is for tests.</summary>
+    /// <summary>The URL of Globus Auth. Default: the Globus service; override it only for tests.</summary>
     public string AuthUrl { get; init; } = "https://auth.globus.org";
 
-    /// <summary>Where transfers are asked for. Default: Globus itself; another one is for tests.</summary>
+    /// <summary>The URL of the Globus Transfer API. Default: the Globus service; override it only for tests.</summary>
     public string TransferUrl { get; init; } = "https://transfer.api.globus.org/v0.10";
 }

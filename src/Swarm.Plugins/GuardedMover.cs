@@ -39,7 +39,7 @@ public sealed class GuardedMover : IDataMover
     /// <inheritdoc/>
     public bool CanSend => Read(() => _mover.CanSend, false);
 
-    /// <summary>Puts the boundary around a mover, unless it has one.</summary>
+    /// <summary>Wraps a mover, unless it is already wrapped.</summary>
     public static IDataMover Of(IDataMover mover, TimeProvider time) =>
         mover as GuardedMover ?? new GuardedMover(mover, time);
 

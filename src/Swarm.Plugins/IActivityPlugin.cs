@@ -2,49 +2,51 @@ using Swarm.Model;
 
 namespace Swarm.Plugins;
 
-/// <summary>Runs activities of one kind. The same small door for the built-in hands and for everybody else's.</summary>
+/// <summary>Runs activities of one kind. Built-in and third-party plugins implement this same interface.</summary>
 public interface IActivityPlugin
 {
-    /// <summary>The word by which activities ask for it: lower case, as in <see cref="ActivitySpec.Plugin"/>.</summary>
+    /// <summary>
+    /// The lower-case name by which activities select the plugin, as in <see cref="ActivitySpec.Plugin"/>.
+    /// </summary>
     string Name { get; }
 
-    /// <summary>One line for people.</summary>
+    /// <summary>A one-line description.</summary>
     string Description { get; }
 
     /// <summary>
-    /// Whether its attempts first wait for room elsewhere, as batch jobs do. An attempt then counts as running, and its
-    /// time limit begins, with the first progress that is not <see cref="ActivityProgress.IsWaiting"/>.
+    /// Whether attempts first wait in an external queue, as batch jobs do. An attempt then counts as running, and its
+    /// time limit starts, at the first progress report that is not <see cref="ActivityProgress.IsWaiting"/>.
     /// </summary>
     bool WaitsElsewhere => false;
 
     /// <summary>
-    /// Whether it puts <see cref="ActivityContext.Enclosure"/> around what it runs elsewhere. Activities that ask for a
-    /// sandbox or a container are refused by one that waits elsewhere and does not.
+    /// Whether the plugin wraps the programs that it runs elsewhere in <see cref="ActivityContext.Enclosure"/>. A
+    /// plugin that waits elsewhere and does not cannot run activities that request a sandbox or container.
     /// </summary>
     bool EnclosesElsewhere => false;
 
     /// <summary>
-    /// Whether the programs of an attempt talk to each other by network. Only then they can in a sandbox too, which
-    /// costs an attempt there one more program.
+    /// Whether an attempt's programs communicate with each other over the network. Only then can they do so in a
+    /// sandbox, which costs one extra process per attempt.
     /// </summary>
     bool ProgramsTalk => false;
 
-    /// <summary>Hears where it is, once, before anything else is asked of it.</summary>
+    /// <summary>Initializes the plugin. Called once, before any other method.</summary>
     void Begin(PluginSite site)
     {
     }
 
-    /// <summary>Looks whether it works on this machine, and what it found.</summary>
+    /// <summary>Checks whether the plugin works on this machine.</summary>
     ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Everything that speaks against an activity here, one sentence each; empty when it is acceptable.
+    /// Validates an activity for this agent: one sentence for each problem, or empty if it is acceptable.
     /// </summary>
     IReadOnlyList<string> Check(ActivitySpec activity);
 
     /// <summary>
-    /// Whether an activity without inputs and outputs needs its working directory on disk. A plugin that works in
-    /// memory says no and spares the folder.
+    /// Whether an activity without inputs and outputs needs a working directory on disk. A plugin that works in memory
+    /// returns false to avoid creating it.
     /// </summary>
     bool NeedsFolder(ActivitySpec activity) => true;
 
@@ -63,30 +65,30 @@ public interface IActivityPlugin
     int ThreadsPerProgram(ActivitySpec activity) => Math.Max(1, (int)activity.Resources.Cores);
 
     /// <summary>
-    /// Makes ready what an attempt needs beside its inputs, such as an environment; it is not yet running, and no time
-    /// limit counts. An outcome other than <see cref="PluginOutcome.Done"/> ends the attempt.
+    /// Prepares what an attempt needs besides its inputs, such as an environment. The attempt is not yet running, and
+    /// no time limit applies. An outcome other than <see cref="PluginOutcome.Done"/> ends the attempt.
     /// </summary>
     ValueTask<PluginOutcome> PrepareAsync(ActivityContext context, CancellationToken cancellationToken) =>
         ValueTask.FromResult(PluginOutcome.Done);
 
     /// <summary>
-    /// Runs an attempt to its end. A failure of the activity is an outcome, never an exception. Cancellation ends
-    /// everything that was started, then throws <see cref="OperationCanceledException"/>.
+    /// Runs an attempt to completion. A failure of the activity is returned as an outcome, never thrown. On
+    /// cancellation it must stop everything that it started, then throw <see cref="OperationCanceledException"/>.
     /// </summary>
     ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Goes on with what an earlier process of this agent began and which may still run, instead of running it a second
-    /// time. The context is that of the earlier attempt, without its inputs; nothing was changed in its folders.
+    /// Reattaches to work that an earlier process of this agent started and that may still be running, instead of
+    /// running it again. The context is that of the earlier attempt, without its inputs; its folders are unchanged.
     /// </summary>
     /// <param name="context">The attempt.</param>
-    /// <param name="handle">What <see cref="ActivityContext.RememberAsync"/> kept.</param>
+    /// <param name="handle">The handle stored by <see cref="ActivityContext.RememberAsync"/>.</param>
     /// <param name="cancellationToken">As in <see cref="ExecuteAsync"/>.</param>
-    /// <returns>How it ended; null when nothing of it is left, so that it is run anew.</returns>
+    /// <returns>The outcome; null if no trace of the work is left, in which case it is run again.</returns>
     ValueTask<PluginOutcome?> AttachAsync(
         ActivityContext context, string handle, CancellationToken cancellationToken) =>
         ValueTask.FromResult<PluginOutcome?>(null);
 
-    /// <summary>Ends what an earlier process of this agent began and nobody wants any more.</summary>
+    /// <summary>Stops work that an earlier process of this agent started and that is no longer wanted.</summary>
     ValueTask AbandonAsync(string handle, CancellationToken cancellationToken) => ValueTask.CompletedTask;
 }

@@ -3,33 +3,34 @@ using Swarm.Model;
 namespace Swarm.Plugins;
 
 /// <summary>
-/// Moves files between an agent and places outside the swarm by one method. An agent has those of
-/// <see cref="BuiltInMovers"/>, and those that its site brings, as programs or in assemblies.
+/// Transfers files between an agent and external storage by one method. An agent has the <see cref="BuiltInMovers"/>
+/// and any that its site adds as programs or assemblies.
 /// </summary>
 /// <remarks>
-/// A mover only moves: the agent keeps what came under its digest, verifies it, shares it among all who need it and
-/// asks again where it broke off. What fails is a <see cref="SwarmException"/> whose code says whose matter it is:
-/// <see cref="ErrorCode.CannotStart"/> when the method itself is missing on either side, so that another one is tried.
+/// A mover only transfers. The agent stores and verifies the content, shares it among activities, and retries broken
+/// transfers. A failure is a <see cref="SwarmException"/> whose code classifies it; <see cref="ErrorCode.CannotStart"/>
+/// means that the method is unavailable on either side, so another is tried.
 /// </remarks>
 public interface IDataMover
 {
-    /// <summary>Its word for people: <c>rsync</c>.</summary>
+    /// <summary>The mover's name, such as <c>rsync</c>.</summary>
     string Name { get; }
 
-    /// <summary>One line for people.</summary>
+    /// <summary>A one-line description.</summary>
     string Description { get; }
 
-    /// <summary>The schemes of the references that it can follow: <c>http</c>.</summary>
+    /// <summary>The URI schemes that it handles, such as <c>http</c>.</summary>
     IReadOnlyList<string> Schemes { get; }
 
-    /// <summary>Whether it can also take files there.</summary>
+    /// <summary>Whether it can also upload.</summary>
     bool CanSend { get; }
 
-    /// <summary>Looks whether it works on this machine, and what is missing.</summary>
+    /// <summary>Checks whether the mover works on this machine, and reports what is missing.</summary>
     ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// What it takes to move so many files, apart from their bytes: the cheapest method for a place is tried first.
+    /// The estimated overhead of transferring this many files, excluding their bytes. The cheapest mover for a location
+    /// is tried first.
     /// </summary>
     TimeSpan CostOf(int files);
 
@@ -40,17 +41,17 @@ public interface IDataMover
     IDataMover ForOwner(DataOwner owner) => this;
 
     /// <summary>
-    /// The files at a place, in any order: one with an empty path when the place is a file, else all of its folder.
+    /// Lists a location in any order: one entry with an empty path for a file, or all files below a folder.
     /// </summary>
-    /// <exception cref="SwarmException">There is nothing, or the place does not answer.</exception>
+    /// <exception cref="SwarmException">The location does not exist or is unreachable.</exception>
     ValueTask<IReadOnlyList<RemoteFile>> ListAsync(DataRef.Uri remote, CancellationToken cancellationToken);
 
-    /// <summary>Brings files here. What an earlier try left of them is there, and is gone on from.</summary>
-    /// <exception cref="SwarmException">Not all of them came; what did stays.</exception>
-    /// <exception cref="IOException">They cannot be written here.</exception>
+    /// <summary>Downloads files, resuming from what an earlier try left.</summary>
+    /// <exception cref="SwarmException">The download is incomplete; partial files are kept.</exception>
+    /// <exception cref="IOException">The local files cannot be written.</exception>
     ValueTask FetchAsync(MoveRequest move, CancellationToken cancellationToken);
 
-    /// <summary>Takes files there, over older ones of the same names. A reader never sees half of one.</summary>
-    /// <exception cref="SwarmException">Not all of them went.</exception>
+    /// <summary>Uploads files, replacing those with the same names. A reader never sees a partial file.</summary>
+    /// <exception cref="SwarmException">The upload is incomplete.</exception>
     ValueTask SendAsync(MoveRequest move, CancellationToken cancellationToken);
 }

@@ -2,28 +2,27 @@ using Swarm.Model;
 
 namespace Swarm.Plugins;
 
-/// <summary>
-/// A plugin by which an agent can grow: it runs pilots, which are agents like itself, in jobs of a batch system.
-/// </summary>
+/// <summary>A plugin that can run pilots: additional agents submitted as batch jobs.</summary>
 public interface IPilotHost
 {
-    /// <summary>Everything that speaks against such a job here, one sentence each.</summary>
+    /// <summary>Validates a pilot job: one sentence for each problem.</summary>
     IReadOnlyList<string> CheckPilot(PilotOrder order);
 
-    /// <summary>Submits a job. When it is refused for the moment it is submitted again, as long as it takes.</summary>
+    /// <summary>Submits a job, retrying transient rejections indefinitely.</summary>
     /// <param name="order">The job.</param>
-    /// <param name="onWaiting">Hears why it has to wait.</param>
-    /// <param name="cancellationToken">Gives up; the job may have been taken all the same.</param>
-    /// <returns>Its id.</returns>
-    /// <exception cref="SwarmException">It is refused for good; the message says why.</exception>
+    /// <param name="onWaiting">Receives the reason for each wait.</param>
+    /// <param name="cancellationToken">Cancels the call; the job may still have been accepted.</param>
+    /// <returns>The job's id.</returns>
+    /// <exception cref="SwarmException">The job is rejected permanently.</exception>
     ValueTask<string> SubmitPilotAsync(
         PilotOrder order, Action<string> onWaiting, CancellationToken cancellationToken);
 
-    /// <summary>The jobs that have not ended and whose names begin so; null when the batch system does not answer.
+    /// <summary>
+    /// Lists the unfinished jobs whose names have the prefix; null if the batch system does not respond.
     /// </summary>
     ValueTask<IReadOnlyList<PilotJob>?> PilotsAsync(string prefix, CancellationToken cancellationToken);
 
-    /// <summary>Cancels jobs and waits until they have ended, so long.</summary>
-    /// <returns>Whether they have.</returns>
+    /// <summary>Cancels jobs and waits up to the limit for them to end.</summary>
+    /// <returns>Whether they ended.</returns>
     ValueTask<bool> EndPilotsAsync(IReadOnlyCollection<string> ids, TimeSpan limit);
 }

@@ -4,8 +4,9 @@ namespace Swarm.Plugins;
 public interface IProcessRunner
 {
     /// <summary>
-    /// Runs a program to its end. At the time limit and on cancellation the whole group gets SIGTERM, then SIGKILL.
+    /// Runs a program to completion. At the time limit and on cancellation, the whole process group gets SIGTERM, then
+    /// SIGKILL.
     /// </summary>
-    /// <exception cref="OperationCanceledException">It was canceled; nothing of it runs any more.</exception>
+    /// <exception cref="OperationCanceledException">The run was canceled and all its processes have exited.</exception>
     ValueTask<ProcessResult> RunAsync(ProcessSpec process, CancellationToken cancellationToken);
 }

@@ -2,31 +2,31 @@ using Swarm.Model;
 
 namespace Swarm.Plugins;
 
-/// <summary>Files that are to be moved between here and a place outside the swarm.</summary>
+/// <summary>A request to transfer files between this agent and external storage.</summary>
 public sealed record MoveRequest
 {
-    /// <summary>The place.</summary>
+    /// <summary>The remote location.</summary>
     public required DataRef.Uri Remote { get; init; }
 
-    /// <summary>Which files of it.</summary>
+    /// <summary>The files to transfer.</summary>
     public required IReadOnlyList<RemoteFile> Files { get; init; }
 
     /// <summary>
-    /// Its counterpart here, absolute: a file when the place is one, else a folder. The folders in which files are to
-    /// lie exist. A mover that fetches may keep notes for a later try in files beside it whose names begin with its
-    /// own; beside what is sent lie other outputs.
+    /// The absolute local path: a file if the remote location is one, otherwise a folder. The files' parent folders
+    /// exist. A download may keep resume state in sibling files whose names start with this one's. An upload must not,
+    /// because its siblings are other outputs.
     /// </summary>
     public required string LocalPath { get; init; }
 
-    /// <summary>Told how many bytes travelled, in as many steps as the mover knows of.</summary>
+    /// <summary>Receives the number of bytes transferred, in as many increments as the mover can report.</summary>
     public required Action<long> Moved { get; init; }
 
-    /// <summary>How many bytes a second may travel; 0 for as many as can.</summary>
+    /// <summary>The rate limit; 0 for none.</summary>
     public long MaxBytesPerSecond { get; init; }
 
-    /// <summary>Whether the place is a file, not a folder.</summary>
+    /// <summary>Whether the remote location is a file rather than a folder.</summary>
     public bool IsOneFile => Files is [{ Path.Length: 0 }];
 
-    /// <summary>Where a file is here.</summary>
+    /// <summary>The local path of a file.</summary>
     public string PathOf(RemoteFile file) => file.Path.Length == 0 ? LocalPath : Path.Combine(LocalPath, file.Path);
 }

@@ -1,7 +1,7 @@
 namespace Swarm.Plugins;
 
-/// <summary>What movers work with.</summary>
+/// <summary>The services that movers use.</summary>
 /// <param name="Processes">Starts programs.</param>
-/// <param name="StallTimeout">How long a transfer may bring nothing before it counts as broken.</param>
-/// <param name="Time">The time.</param>
+/// <param name="StallTimeout">How long a transfer may make no progress before it fails.</param>
+/// <param name="Time">The clock.</param>
 public sealed record MoverTools(IProcessRunner Processes, TimeSpan StallTimeout, TimeProvider Time);

@@ -4,23 +4,24 @@ using System.Text;
 namespace Swarm.Plugins.Batch;
 
 /// <summary>
-/// The script of a job, and the marks it leaves in the attempt's folder: that it began, and how its program ended and
-/// what it used. They outlive the batch system's memory, and one that starts a job twice starts it in vain.
+/// Writes a job's script and reads the marker files that it leaves in the attempt's folder: that the program started,
+/// its exit code and its resource usage. The markers outlive the batch system's records, and prevent a job that is
+/// started twice from running twice.
 /// </summary>
 internal sealed class JobScript(string folder)
 {
-    /// <summary>The word of the script that runs a program, and has its memory measured if that can be.</summary>
+    /// <summary>The script's shell function that runs a program and measures its memory if possible.</summary>
     internal const string Measured = "run";
 
-    /// <summary>How the names of its own variables begin: the program's must not change what it does.</summary>
+    /// <summary>The prefix of the script's own variables, which an activity must not set.</summary>
     internal const string OwnVariables = "swarm_";
 
-    /// <summary>Its exit code when its program began before, or is no longer wanted.</summary>
+    /// <summary>The script's exit code if its program has already been started or is no longer wanted.</summary>
     internal const int InVain = 75;
 
-    // Shells measure all but the memory. The figures come before the exit code: with that, the note is whole. Who is
-    // asked to end is asked with all its processes: what measures must outlive that, or the job ends before its program
-    // has. It hands on what it ignores, and no shell can take that back.
+    // The shell measures everything except memory. The usage is written before the exit code, which marks the record as
+    // complete. SIGTERM goes to all of a job's processes, and /usr/bin/time must survive it, or the job would end
+    // before its program. An ignored signal is inherited and no shell can reset it, so env does that.
     private const string Run = """
         run() { exec "$@"; }
         swarm_heed='/usr/bin/env --default-signal=TERM'
@@ -42,7 +43,7 @@ internal sealed class JobScript(string folder)
 
         """;
 
-    // Shells let nobody set the first of these, and would end; by the last they read their own lines.
+    // Assigning to the read-only variables would make the shell exit, and IFS changes how it parses the script.
     private static readonly string[] s_ofShells =
         ["BASHOPTS", "BASH_VERSINFO", "EUID", "PPID", "SHELLOPTS", "UID", "IFS"];
 
@@ -52,26 +53,26 @@ internal sealed class JobScript(string folder)
     /// <summary>The script's path.</summary>
     internal string Path => Below("script");
 
-    /// <summary>Where the batch system writes what it says about the job.</summary>
+    /// <summary>The file for the batch system's own output about the job.</summary>
     internal string WordsPath => Below("words");
 
     /// <summary>Writes the script of a single job.</summary>
-    /// <param name="job">The job's name, by which its programs are known as a job's.</param>
-    /// <param name="context">Where it works, and with which variables.</param>
-    /// <param name="command">The line that runs its program.</param>
+    /// <param name="job">The job's name, exported as <c>SWARM_JOB</c>.</param>
+    /// <param name="context">Supplies the working directory and environment.</param>
+    /// <param name="command">The shell line that runs the program.</param>
     internal void Write(string job, ActivityContext context, string command) =>
         Write(job, context, "swarm_element=\n", command);
 
-    /// <summary>Writes the one script of the elements of an array.</summary>
+    /// <summary>Writes the shared script of an array.</summary>
     /// <param name="job">The job's name.</param>
-    /// <param name="context">Where they work, and with which variables.</param>
-    /// <param name="commands">The line that runs each element's program, by its place.</param>
-    /// <param name="elements">Their numbers, which their programs find as <c>SWARM_ELEMENT</c>.</param>
-    /// <param name="place">What the shell expands to the place of an element, from 0.</param>
+    /// <param name="context">Supplies the working directory and environment.</param>
+    /// <param name="commands">The shell line for each array index.</param>
+    /// <param name="elements">The element number for each array index, exported as <c>SWARM_ELEMENT</c>.</param>
+    /// <param name="place">The shell expression for the 0-based array index.</param>
     internal void Write(
         string job, ActivityContext context, IReadOnlyList<string> commands, IReadOnlyList<int> elements, string place)
     {
-        // The shell itself finds an element's line: programs for that would cost more than many an element.
+        // The shell selects the line itself, because spawning a tool for that would cost more than many elements do.
         Directory.CreateDirectory(folder);
         File.WriteAllText(Below("elements"), string.Join(' ', elements));
         File.WriteAllLines(
@@ -81,14 +82,14 @@ internal sealed class JobScript(string folder)
         Write(job, context, $"swarm_element={place}\n", ". \"$swarm_marks/commands\"");
     }
 
-    /// <summary>The numbers of the elements it was written for, in the order of their places.</summary>
+    /// <summary>The element numbers, in the order of their array indices.</summary>
     internal IReadOnlyList<int> ReadElements() => !File.Exists(Below("elements")) ? [] :
     [
         .. File.ReadAllText(Below("elements")).Split(' ')
             .Select(number => int.Parse(number, CultureInfo.InvariantCulture)),
     ];
 
-    /// <summary>How the program ended by itself; null when it has not.</summary>
+    /// <summary>The program's exit record; null if it has not exited by itself.</summary>
     internal JobEnd? ReadEnd(int? place)
     {
         try
@@ -101,10 +102,10 @@ internal sealed class JobScript(string folder)
         }
     }
 
-    /// <summary>Whether it began.</summary>
+    /// <summary>Whether the program has started.</summary>
     internal bool HasBegun(int? place) => Directory.Exists(Below($"began{place}"));
 
-    /// <summary>Sees to it that nothing of it begins any more: where the marks were is nothing to begin in.</summary>
+    /// <summary>Moves the marker folder away, so that a job that starts later exits without running.</summary>
     internal void Close()
     {
         try
@@ -113,11 +114,11 @@ internal sealed class JobScript(string folder)
         }
         catch (IOException)
         {
-            // It is closed already, or its attempt is gone.
+            // The folder was already moved, or the attempt is gone.
         }
     }
 
-    /// <summary>Words as a shell reads them back.</summary>
+    /// <summary>Quotes arguments for a POSIX shell.</summary>
     internal static string Quote(params IEnumerable<string> words) => string.Join(
         ' ', words.Select(word => $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'"));
 
@@ -139,7 +140,8 @@ internal sealed class JobScript(string folder)
         script.Append(CultureInfo.InvariantCulture, $"export SWARM_JOB={Quote(job)}\n");
         script.Append(CultureInfo.InvariantCulture, $"cd {Quote(context.WorkingDirectory)} || exit {InVain}\n");
 
-        // Who is asked to end ends its programs first, and they have not ended by themselves.
+        // On SIGTERM the script waits for its programs, and writes no exit record because they did not exit by
+        // themselves.
         script.Append(Run).Append("swarm_asked=; trap 'swarm_asked=yes' TERM\n");
         script.Append(CultureInfo.InvariantCulture, $"({command}) {RedirectionsOf(context)}\n");
         script.Append(Note);

@@ -1,35 +1,33 @@
 namespace Swarm.Plugins.Batch;
 
-/// <summary>A job to submit: one script, once or for each element of an array.</summary>
+/// <summary>A job to submit: one script, run once or for each element of an array.</summary>
 internal sealed record JobSpec
 {
-    /// <summary>Its name, by which it is found if its id got lost.</summary>
+    /// <summary>The job's name, by which it is found if its id was lost.</summary>
     internal required string Name { get; init; }
 
-    /// <summary>The path of its script.</summary>
     internal required string Script { get; init; }
 
-    /// <summary>Where it works.</summary>
     internal required string WorkingDirectory { get; init; }
 
-    /// <summary>The file that gets what the batch system itself says about it.</summary>
+    /// <summary>The file for the batch system's own output about the job.</summary>
     internal required string WordsPath { get; init; }
 
-    /// <summary>What it needs, or each of its elements.</summary>
+    /// <summary>The requirements of the job, or of each element.</summary>
     internal required JobNeeds Needs { get; init; }
 
-    /// <summary>How many elements there are, with places from 0; 0 for a single job.</summary>
+    /// <summary>The number of array elements, indexed from 0; 0 for a single job.</summary>
     internal int Elements { get; init; }
 
-    /// <summary>Which of the arrays of its name it is, from 0.</summary>
+    /// <summary>The 0-based number of this array among those with the same name.</summary>
     internal int Part { get; init; }
 
-    /// <summary>How many elements may run at once; 0 for as many as there is room for.</summary>
+    /// <summary>How many elements may run at once; 0 for no limit.</summary>
     internal int AtOnce { get; init; }
 
     /// <summary>The names of the submitting command's variables, for a system that passes on none by default.</summary>
     internal IEnumerable<string> Variables { get; init; } = [];
 
-    /// <summary><see cref="AtOnce"/> as Slurm, LSF and PBS write it behind the range of an array.</summary>
+    /// <summary><see cref="AtOnce"/> as Slurm, LSF and PBS write it after an array's range.</summary>
     internal string Throttle => AtOnce > 0 ? $"%{AtOnce}" : "";
 }

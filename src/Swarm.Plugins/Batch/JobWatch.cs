@@ -4,8 +4,8 @@ using Swarm.Plugins.Shell;
 namespace Swarm.Plugins.Batch;
 
 /// <summary>
-/// Follows a job, or all elements of an array, to the end, by what the batch system says and by the marks of the
-/// script. When they differ the marks are right: a batch system forgets.
+/// Monitors a job, or all elements of an array, until it ends, using the batch system's listings and the script's
+/// markers. The markers take precedence, because a batch system forgets old jobs.
 /// </summary>
 internal sealed class JobWatch(
     IBatchSystem system, BatchQueue queue, ActivityContext context, JobScript script, string id)
@@ -13,17 +13,17 @@ internal sealed class JobWatch(
     private const int SignalBase = 128;
     private const int MaxTailBytes = 4096;
 
-    // In so many answers in a row a job must be missing, or wait for what never comes, before that is believed.
+    // A job must be missing or unsatisfiable in this many consecutive listings before it is given up.
     private const int Doubts = 3;
 
-    // Where memory is watched and not enclosed, the state of the job tells of a signal only.
+    // Where memory is polled rather than enforced by cgroups, the job's state only shows a signal.
     private static readonly string[] s_outOfMemory =
         ["exceeded memory limit", "exceeded job memory limit", "oom-kill", "oom_kill", "TERM_MEMLIMIT", "killed: mem"];
 
     private readonly string _name = BatchPlugin.NameOf(context);
 
-    /// <summary>Waits for the end of a single job.</summary>
-    /// <returns>How it ended; null when the batch system does not know it and it left no word.</returns>
+    /// <summary>Waits for a single job to end.</summary>
+    /// <returns>The outcome; null if the batch system does not know the job and it left no exit record.</returns>
     internal async ValueTask<PluginOutcome?> RunAsync(CancellationToken cancellationToken)
     {
         PluginOutcome? end = null;
@@ -31,10 +31,10 @@ internal sealed class JobWatch(
         return end;
     }
 
-    /// <summary>Waits for the ends of all elements of an array.</summary>
-    /// <param name="count">How many there are.</param>
-    /// <param name="ended">Told of each, by its place; null for one that is lost.</param>
-    /// <param name="cancellationToken">Ends the waiting, not the job.</param>
+    /// <summary>Waits for all elements of an array to end.</summary>
+    /// <param name="count">The number of elements.</param>
+    /// <param name="ended">Receives each element's index and outcome; null for a lost element.</param>
+    /// <param name="cancellationToken">Stops waiting; the job keeps running.</param>
     internal ValueTask RunAsync(int count, Action<int, PluginOutcome?> ended, CancellationToken cancellationToken)
     {
         bool hasBegun = false;
@@ -47,7 +47,7 @@ internal sealed class JobWatch(
             },
             (status, silence) =>
             {
-                // Once it has begun, the number of those that have ended says more.
+                // Once the array has started, the count of finished elements is the better progress report.
                 if (!hasBegun)
                 {
                     Tell(status, silence);
@@ -88,7 +88,7 @@ internal sealed class JobWatch(
         }
     }
 
-    // A controller that lost its last state gives the ids that it gave before once more.
+    // A controller that lost its state reuses job ids.
     private JobStatus? Own(JobStatus? status) => status is null || status.Name == _name
         || !status.Name.StartsWith(BatchPlugin.NamePrefix, StringComparison.Ordinal) ? status : null;
 
@@ -112,7 +112,7 @@ internal sealed class JobWatch(
             if (end is null && status is { Code: ErrorCode.ExitCode, ExitCode: JobScript.InVain }
                 && script.HasBegun(part.Place))
             {
-                // Another job of this name began in its place: one that was taken late, after its answer was lost.
+                // A duplicate with the same name started instead: it was accepted late, after its response was lost.
                 return (true, null);
             }
 
@@ -131,10 +131,10 @@ internal sealed class JobWatch(
         string job = $"job {id} of {system.Title}";
         string note = status is { Note.Length: > 0 } ? status.Note : "";
         bool isWaiting = status is null or { State: JobState.Queued };
-        string line = silence is not null ? $"{system.Title} does not answer: {silence}"
-            : status is null ? $"is {job}"
-            : isWaiting ? $"waits as {job}{(note.Length > 0 ? $": {note}" : "")}"
-            : $"is {job}{(note.Length > 0 ? $" on {note}" : "")}";
+        string line = silence is not null ? $"{system.Title} is not responding: {silence}"
+            : status is null ? $"submitted as {job}"
+            : isWaiting ? $"queued as {job}{(note.Length > 0 ? $": {note}" : "")}"
+            : $"running as {job}{(note.Length > 0 ? $" on {note}" : "")}";
         context.Progress.Report(new ActivityProgress(line) { IsWaiting = isWaiting });
     }
 
@@ -148,13 +148,13 @@ internal sealed class JobWatch(
         string job = $"job {id}{(place is null ? "" : $"_{place}")} of {system.Title}";
         if (status.State == JobState.Canceled)
         {
-            return new PluginOutcome(ErrorCode.Canceled, $"somebody canceled {job}");
+            return new PluginOutcome(ErrorCode.Canceled, $"{job} was canceled outside Swarm");
         }
 
         bool isOwn = status.Code is ErrorCode.None or ErrorCode.ExitCode or ErrorCode.Signal;
         if (isOwn && exit is null && !script.HasBegun(place))
         {
-            return new PluginOutcome(ErrorCode.JobLost, $"{job} did not begin: {status.Note}");
+            return new PluginOutcome(ErrorCode.JobLost, $"{job} did not start: {status.Note}");
         }
 
         string words = place is null ? Tail(script.WordsPath) : "";
@@ -164,13 +164,13 @@ internal sealed class JobWatch(
         }
         else if (isOwn && exit is null && status.ExitCode == 0)
         {
-            // It failed, and nobody says how: that is no exit code 0.
+            // The job failed without a reason, which must not be reported as exit code 0.
             status = status with { Code = ErrorCode.JobLost };
         }
         else if (isOwn)
         {
             int code = exit ?? (status.Code == ErrorCode.Signal ? SignalBase + status.ExitCode : status.ExitCode);
-            // All elements write into the same two logs: whose last words stand there nobody knows.
+            // All elements share the same two logs, so their tails cannot be attributed to one.
             bool isAlone = place is null;
             return ProgramEnd.Describe(
                 new ProcessResult(
@@ -184,7 +184,7 @@ internal sealed class JobWatch(
         string why = status.Code switch
         {
             ErrorCode.TimedOut => "ran longer than its walltime",
-            ErrorCode.OutOfMemory => "held more memory than it asked for; ask for more with .Needs(memory: \"…\")",
+            ErrorCode.OutOfMemory => "exceeded its memory request; raise it with .Needs(memory: \"…\")",
             _ => $"was lost: {status.Note}",
         };
         return new PluginOutcome(status.Code, $"{job} {why}");
@@ -205,7 +205,7 @@ internal sealed class JobWatch(
         }
     }
 
-    /// <summary>What is followed: the job, or one element.</summary>
+    /// <summary>The monitored job, or one of its elements.</summary>
     private sealed class Part(int? place)
     {
         internal int? Place { get; } = place;

@@ -7,8 +7,8 @@ using Swarm.Plugins.Shell;
 namespace Swarm.Plugins.Dask;
 
 /// <summary>
-/// A Dask scheduler with its workers on this machine, for one attempt. Both are programs of the attempt: whatever
-/// happens, they end with it.
+/// A Dask scheduler and its workers on this machine, for one attempt. They are processes of the attempt and always end
+/// with it.
 /// </summary>
 internal sealed class DaskCluster : IAsyncDisposable
 {
@@ -37,16 +37,16 @@ internal sealed class DaskCluster : IAsyncDisposable
             "--scheduler-file", SchedulerFile);
     }
 
-    /// <summary>Where clients find the scheduler.</summary>
+    /// <summary>The scheduler's address.</summary>
     internal string Address { get; private set; } = "";
 
-    /// <summary>Where its counters are; null when it has no server for them, or nobody reaches it.</summary>
+    /// <summary>The URL of the scheduler's counters; null if it has no dashboard or is unreachable.</summary>
     internal Uri? Counters { get; private set; }
 
     private string SchedulerFile => Path.Combine(_folder, "scheduler.json");
 
-    /// <summary>Starts a cluster with a worker for each core that the activity asked for.</summary>
-    /// <exception cref="SwarmException">It did not start; the message says what it said.</exception>
+    /// <summary>Starts a cluster with one worker per requested core.</summary>
+    /// <exception cref="SwarmException">It did not start; the message includes its output.</exception>
     internal static async ValueTask<DaskCluster> StartAsync(
         ActivityContext context, PythonHome python, CancellationToken cancellationToken)
     {
@@ -64,7 +64,7 @@ internal sealed class DaskCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends when the scheduler or the workers end, which they should not: says how.</summary>
+    /// <summary>Completes with a failure if the scheduler or the workers exit.</summary>
     internal async Task<PluginOutcome> FailAsync()
     {
         Task<ProcessResult> first = await Task.WhenAny(_scheduler, _workers!);
@@ -75,7 +75,7 @@ internal sealed class DaskCluster : IAsyncDisposable
             $"the Dask {who} ended before the work did: {(end.IsDone ? "exit code 0" : end.Message)}");
     }
 
-    /// <summary>Ends the workers and the scheduler, and waits for them.</summary>
+    /// <summary>Stops the workers and the scheduler, and waits for them.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
@@ -100,7 +100,7 @@ internal sealed class DaskCluster : IAsyncDisposable
     private Task<ProcessResult> RunAsync(params string[] words) => _context.Processes.RunAsync(
         _python.Run(["-m", "dask", .. words]) with { OutputPath = null, ErrorPath = null }, _stop.Token).AsTask();
 
-    // The scheduler writes its file when it listens.
+    // The scheduler writes its file once it is listening.
     private async ValueTask FindAsync(CancellationToken cancellationToken)
     {
         for (int look = 0; look < s_start / s_look; look++)

@@ -4,7 +4,7 @@ using Swarm.Plugins.Python;
 
 namespace Swarm.Plugins.Dask;
 
-/// <summary>Reads how many tasks a Dask scheduler knows, and how many of them are done.</summary>
+/// <summary>Reads a Dask scheduler's counts of total and finished tasks.</summary>
 internal sealed class DaskCounters(Uri? address) : IDisposable
 {
     private static readonly TimeSpan s_findLimit = TimeSpan.FromSeconds(30);
@@ -14,10 +14,12 @@ internal sealed class DaskCounters(Uri? address) : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _http.Dispose();
 
-    /// <summary>Where those of a scheduler are that serves HTTP on this port.</summary>
+    /// <summary>The counters' URL for a scheduler that serves HTTP on this port.</summary>
     internal static Uri At(string host, int port) => new UriBuilder("http", host, port, "json/counts.json").Uri;
 
-    /// <summary>Asks a running scheduler where they are; null when it does not say, which keeps no work back.</summary>
+    /// <summary>
+    /// Asks a running scheduler for the counters' URL; null on failure, which does not block the work.
+    /// </summary>
     internal static async ValueTask<Uri?> FindAsync(
         IProcessRunner processes, PythonHome python, string scheduler, CancellationToken cancellationToken)
     {
@@ -29,7 +31,7 @@ internal sealed class DaskCounters(Uri? address) : IDisposable
                 ? At(place.Host, port) : null;
     }
 
-    /// <summary>How far the work is; null when the scheduler does not say.</summary>
+    /// <summary>The progress; null if the scheduler does not report it.</summary>
     internal async ValueTask<ActivityProgress?> ReadAsync(CancellationToken cancellationToken)
     {
         if (address is null)

@@ -6,8 +6,8 @@ using Swarm.Plugins.Shell;
 namespace Swarm.Plugins.Dask;
 
 /// <summary>
-/// Runs a Python script with a Dask cluster, its own or a running one; or the elements of a map, one program each, on
-/// the cluster's workers.
+/// Runs a Python script against a private or an existing Dask cluster, or runs a map's elements on the cluster's
+/// workers.
 /// </summary>
 internal sealed class DaskPlugin : IActivityPlugin
 {
@@ -18,7 +18,7 @@ internal sealed class DaskPlugin : IActivityPlugin
 
     private static readonly TimeSpan s_look = TimeSpan.FromSeconds(1);
 
-    // A Python that somebody installed beside the system's often hides the one that has the system's packages.
+    // A separately installed Python often shadows the system one, which has the distribution's packages.
     private static readonly string[] s_pythons = [PythonHome.Usual, "/usr/bin/python3"];
 
     private PluginSite? _site;
@@ -52,7 +52,7 @@ internal sealed class DaskPlugin : IActivityPlugin
             if (await ToolLook.AskAsync(_site, python, ["-c", Ask], cancellationToken) is { } version)
             {
                 _python = python;
-                return new PluginReport(true, $"distributed {version}", [$"of {python}"]);
+                return new PluginReport(true, $"distributed {version}", [$"uses {python}"]);
             }
         }
 
@@ -74,7 +74,7 @@ internal sealed class DaskPlugin : IActivityPlugin
         return
         [
             .. objections,
-            .. activity.Arguments.Count == 0 ? ["it names no script; give one, or elements"] : Array.Empty<string>(),
+            .. activity.Arguments.Count == 0 ? ["it names no script; give a script or a list of elements"] : Array.Empty<string>(),
         ];
     }
 
@@ -85,8 +85,8 @@ internal sealed class DaskPlugin : IActivityPlugin
         {
             return new PluginOutcome(
                 ErrorCode.CannotStart,
-                $"it has no network in its sandbox, and its {SchedulerOption} is outside; leave the option "
-                + $"{SchedulerOption} out, which starts a cluster inside, or run it in a container");
+                $"it has no network in its sandbox, and its {SchedulerOption} is outside it; remove the option "
+                + $"{SchedulerOption} to start a cluster inside, or run it in a container");
         }
 
         return ElementTable.IsIn(context.Spec) && EarlierElements.CheckInputs(context) is { IsDone: false } refusal

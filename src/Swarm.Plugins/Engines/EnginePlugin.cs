@@ -5,8 +5,8 @@ using Swarm.Plugins.Shell;
 namespace Swarm.Plugins.Engines;
 
 /// <summary>
-/// Runs a workflow that was written for another engine, as one activity: the engine's own program does it, in the
-/// activity's folder and with its cores.
+/// Runs a workflow of another engine as one activity, with that engine's own program, in the activity's folder and on
+/// its cores.
 /// </summary>
 internal sealed class EnginePlugin : IActivityPlugin
 {
@@ -27,7 +27,7 @@ internal sealed class EnginePlugin : IActivityPlugin
     public string Name { get; }
 
     /// <inheritdoc/>
-    public string Description => $"runs a workflow of {Name}: its file, then what {Name} takes";
+    public string Description => $"runs a {Name} workflow: its file, then {Name}'s own arguments";
 
     /// <summary>Snakemake: the file, then targets and options.</summary>
     internal static EnginePlugin Snakemake() => new(

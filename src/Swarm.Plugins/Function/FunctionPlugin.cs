@@ -4,8 +4,8 @@ using Swarm.Plugins.Shell;
 namespace Swarm.Plugins.Function;
 
 /// <summary>
-/// Calls a static C# method of a published program, in a process of its own. The program is an input: its files travel
-/// and are checked by their digests.
+/// Calls a static C# method of a published program in a separate process. The program is an input, so its files are
+/// staged and verified like any other.
 /// </summary>
 internal sealed class FunctionPlugin : IActivityPlugin
 {
@@ -35,7 +35,7 @@ internal sealed class FunctionPlugin : IActivityPlugin
     public IReadOnlyList<string> Check(ActivitySpec activity) =>
     [
         .. activity.Arguments.Count < FixedWords || !activity.Arguments[1].Contains('.')
-            ? ["it names a program and a method, such as tool/tool.dll and Tool.Scores.Of"] : Array.Empty<string>(),
+            ? ["it must name a program and a method, such as tool/tool.dll and Tool.Scores.Of"] : Array.Empty<string>(),
         .. activity.Options.Keys.Select(key => $"it has no option '{Printable.Of(key)}'; it takes none"),
     ];
 
@@ -48,7 +48,7 @@ internal sealed class FunctionPlugin : IActivityPlugin
     /// <inheritdoc/>
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
-        // The agent's own folder is not there in a sandbox or in a container.
+        // The agent's installation folder is not visible in a sandbox or container.
         string agents = typeof(StartupHook).Assembly.Location;
         string hook = Path.Combine(context.Folder, Path.GetFileName(agents));
         File.Copy(agents, hook, overwrite: true);

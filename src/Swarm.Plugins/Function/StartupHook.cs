@@ -5,8 +5,8 @@ using System.Text.Json;
 using Swarm.Plugins.Function;
 
 /// <summary>
-/// Runs in the process of a program that was started for one of its methods, before its <c>Main</c>, and instead of it.
-/// The name and the place outside of every namespace are the runtime's wish.
+/// A .NET startup hook that calls one method of a program instead of its <c>Main</c>. The runtime requires this name
+/// and the global namespace.
 /// </summary>
 internal static class StartupHook
 {
@@ -16,7 +16,7 @@ internal static class StartupHook
     // The values of tuples are fields.
     private static readonly JsonSerializerOptions s_result = new() { IncludeFields = true };
 
-    /// <summary>Calls the method that the environment names, and ends the process.</summary>
+    /// <summary>Calls the method that the environment names, and exits.</summary>
     public static void Initialize()
     {
         string? name = Environment.GetEnvironmentVariable(FunctionPlugin.MethodVariable);
@@ -52,7 +52,7 @@ internal static class StartupHook
         object? result = TaskOf(methods[0].Invoke(null, BindingFlags.DoNotWrapExceptions, null, values, null));
         if (result is Task task)
         {
-            // Nobody else needs this thread, and the runtime waits for no asynchronous hook.
+            // Blocking is safe here, and the runtime does not support asynchronous hooks.
             ((IAsyncResult)task).AsyncWaitHandle.WaitOne();
             if (task.Exception?.InnerException is { } failure)
             {

@@ -3,9 +3,9 @@ using Swarm.Model;
 namespace Swarm.Plugins.Map;
 
 /// <summary>
-/// Lets a map go on where its last attempt at this agent stopped: the new attempt's folders take over what the old ones
-/// have, with the journal. It works while the old folders are kept, for the same inputs, and until the machine is
-/// started again: when its power was cut, the journal may be on the disk and what it speaks of not.
+/// Resumes a map from its last attempt on this agent by moving the old workspace's files and journal into the new one.
+/// This requires that the old workspace still exists, the inputs are the same, and the machine has not rebooted: after
+/// a power failure the journal may be on disk while the outputs that it lists are not.
 /// </summary>
 internal sealed class EarlierElements
 {
@@ -16,7 +16,7 @@ internal sealed class EarlierElements
 
     private readonly string _folder;
 
-    /// <summary>Looks at the notes that say which folder was an activity's last, and removes the old ones.</summary>
+    /// <summary>Opens the records of each activity's last workspace, and deletes old records.</summary>
     internal EarlierElements(PluginSite site)
     {
         _folder = site.Folder;
@@ -27,23 +27,27 @@ internal sealed class EarlierElements
         }
     }
 
-    /// <summary>Refuses an input that lies where the journal is to be: it would be read and written as that.</summary>
+    /// <summary>
+    /// Rejects an input with the journal's file name, which would be read and written as the journal.
+    /// </summary>
     internal static PluginOutcome CheckInputs(ActivityContext context) =>
         !Path.Exists(Path.Combine(context.WorkingDirectory, ElementJournal.FileName)) ? PluginOutcome.Done
             : new PluginOutcome(
                 ErrorCode.PluginRefused,
-                $"one of its inputs brings a file '{ElementJournal.FileName}', and in a file of that name it notes how "
-                + "its elements end; give that input another name with .As(\"name\")");
+                $"one of its inputs has a file '{ElementJournal.FileName}', which is the name of the map's journal; "
+                + "give that input another name with .As(\"name\")");
 
-    /// <summary>Takes over what there is, notes this attempt as the last, and opens its journal.</summary>
+    /// <summary>
+    /// Adopts the previous attempt's files, records this attempt as the latest, and opens its journal.
+    /// </summary>
     internal ElementJournal Open(ActivityContext context, int count)
     {
         string note = NoteOf(context);
         string[] last = File.Exists(note) ? File.ReadAllLines(note) : [];
         if (last.Length == 3 && last[0] == context.InputsKey && last[2] == s_start)
         {
-            // The attempt that went on with it when the agent was back has made its folder its own. The names of these
-            // folders end in the number of the attempt.
+            // An attempt that reattached after an agent restart has renamed the folder. Folder names end in the attempt
+            // number.
             TakeOver(context, Directory.Exists(last[1]) ? last[1]
                 : Path.ChangeExtension(context.Folder, $"{context.Attempt.Number - 1}"));
         }
@@ -52,7 +56,7 @@ internal sealed class EarlierElements
         return new ElementJournal(context.WorkingDirectory, count);
     }
 
-    /// <summary>Takes note of how the whole of it ended; if well, nothing is left to go on with.</summary>
+    /// <summary>Deletes the resume record if the map succeeded.</summary>
     internal PluginOutcome Close(ActivityContext context, PluginOutcome outcome)
     {
         if (outcome.IsDone)
@@ -72,7 +76,7 @@ internal sealed class EarlierElements
             return;
         }
 
-        // First, so that who dies on the way leaves no journal that speaks of files which are elsewhere.
+        // Move the journal first, so that a crash midway leaves no old journal that lists files which have moved.
         File.Move(old, journal, overwrite: true);
         IEnumerable<string> folders = context.OutputPaths.Prepend(context.WorkingDirectory)
             .Select(path => Path.GetRelativePath(context.Folder, path).Split('/')[0]).Distinct();
@@ -82,7 +86,7 @@ internal sealed class EarlierElements
         }
     }
 
-    // Folders for outputs are there before the map begins, and inputs are; what an element left is beside and in them.
+    // Output folders and inputs already exist in the new workspace, so the elements' files are merged into them.
     private static void Merge(string from, string to)
     {
         foreach (FileSystemInfo entry in new DirectoryInfo(from).EnumerateFileSystemInfos().ToArray())

@@ -1,13 +1,13 @@
 namespace Swarm.Plugins.Map;
 
-/// <summary>How one element of a map ended.</summary>
-/// <param name="Index">Its number, from 0.</param>
-/// <param name="Tries">How often it was run.</param>
-/// <param name="ExitCode">The exit code; below 0 the signal that ended it.</param>
-/// <param name="RunMicros">How long it ran in all, in microseconds.</param>
-/// <param name="Message">What its program said last, if it failed.</param>
+/// <summary>The result of one map element.</summary>
+/// <param name="Index">The element's number, from 0.</param>
+/// <param name="Tries">How many times it was run.</param>
+/// <param name="ExitCode">The exit code, or the negated signal number.</param>
+/// <param name="RunMicros">The total runtime, in microseconds.</param>
+/// <param name="Message">The end of the program's output, if it failed.</param>
 internal readonly record struct ElementEnd(int Index, int Tries, int ExitCode, long RunMicros, string Message)
 {
-    /// <summary>Whether it ended well.</summary>
+    /// <summary>Whether the element succeeded.</summary>
     internal bool IsDone => ExitCode == 0;
 }

@@ -5,8 +5,8 @@ using Swarm.Model;
 namespace Swarm.Plugins.Map;
 
 /// <summary>
-/// What became of each element, in a file of the working directory: <c>elements.tsv</c>. It grows while the map runs,
-/// tells a later attempt what need not run again, and may be declared as an output.
+/// The journal of a map's element results, <c>elements.tsv</c> in the working directory. It grows while the map runs,
+/// lets a later attempt skip finished elements, and may be declared as an output.
 /// </summary>
 internal sealed class ElementJournal : IDisposable
 {
@@ -25,34 +25,32 @@ internal sealed class ElementJournal : IDisposable
     private readonly int _count;
     private int _failed;
 
-    /// <summary>Begins a journal, or goes on with that of an earlier attempt.</summary>
+    /// <summary>Creates a journal, or continues that of an earlier attempt.</summary>
     internal ElementJournal(string folder, int count)
         : this(Path.Combine(folder, FileName), OpenOwn(Path.Combine(folder, FileName)), count)
     {
     }
 
-    /// <summary>The same in a file that is open, and is closed with this.</summary>
+    /// <summary>Uses an open stream and takes ownership of it.</summary>
     internal ElementJournal(string path, Stream file, int count)
     {
         (_path, _file, _count) = (path, file, count);
 
-        // Whoever wrote it may have been ended inside a line, which would swallow the next one.
+        // The previous writer may have been killed mid-line, which would corrupt the next entry.
         string text = Text();
         Append(text.Length == 0 ? Head + "\n" : text.EndsWith('\n') ? "" : "\n");
         Read();
     }
 
-    /// <summary>The file.</summary>
     internal string FilePath => _path;
 
-    /// <summary>How many elements there are.</summary>
+    /// <summary>The number of elements.</summary>
     internal int Count => _count;
 
-    /// <summary>The elements that have not ended well yet.</summary>
+    /// <summary>The elements that have not succeeded yet.</summary>
     internal IReadOnlyList<int> Open =>
         [.. Enumerable.Range(0, _count).Where(index => !(_ends.TryGetValue(index, out ElementEnd end) && end.IsDone))];
 
-    /// <summary>How far it is.</summary>
     internal ActivityProgress Progress
     {
         get
@@ -69,7 +67,7 @@ internal sealed class ElementJournal : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _file.Dispose();
 
-    /// <summary>Notes the end of an element, once if it ended well.</summary>
+    /// <summary>Records an element's result, unless it has already succeeded.</summary>
     internal void Add(ElementEnd end)
     {
         lock (_gate)
@@ -86,7 +84,7 @@ internal sealed class ElementJournal : IDisposable
         }
     }
 
-    /// <summary>Reads what others have noted.</summary>
+    /// <summary>Reads the entries that other processes have appended.</summary>
     internal void Read()
     {
         lock (_gate)
@@ -107,9 +105,9 @@ internal sealed class ElementJournal : IDisposable
         }
     }
 
-    // The folder is the elements' too: a link that one of them left must not lead the agent out of a sandbox, so the
-    // file is opened once, and never by a link. Without a buffer, each end has left this process when it is noted: a
-    // full disk is told then, and who is killed forgets none. A power cut may: see EarlierElements.
+    // The elements can write to this folder, and a symlink that one leaves must not lead the agent out of a sandbox. So
+    // the file is opened once, and never through a link. It is unbuffered, so a full disk is reported at once and a
+    // killed agent loses no entry. A power failure may: see EarlierElements.
     private static FileStream OpenOwn(string path)
     {
         bool isThere = new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 };
@@ -141,7 +139,7 @@ internal sealed class ElementJournal : IDisposable
         _ends[end.Index] = end;
     }
 
-    /// <summary>How the whole of it ended.</summary>
+    /// <summary>The outcome of the whole map.</summary>
     internal PluginOutcome Judge()
     {
         ElementEnd[] failed = [.. _ends.Values.Where(end => !end.IsDone)];

@@ -5,11 +5,12 @@ using Swarm.Model;
 namespace Swarm.Plugins.Map;
 
 /// <summary>
-/// The elements of a map: rows of values under the names by which the command's words ask for them, as <c>{sigma}</c>.
+/// The elements of a map: rows of values, with column names that the command uses as placeholders such as
+/// <c>{sigma}</c>.
 /// </summary>
 internal sealed class ElementTable
 {
-    /// <summary>The options that say what the elements are.</summary>
+    /// <summary>The options that define the elements.</summary>
     internal static readonly string[] Options = ["each", "count"];
 
     private const int MaxElements = 1_000_000;
@@ -17,7 +18,7 @@ internal sealed class ElementTable
 
     private static readonly Regex s_mention = new(@"\{([^{}\s]+)\}", RegexOptions.Compiled);
 
-    // What stands between braces and is no such word means something to the program, as {} does to find.
+    // Braces around anything but an identifier belong to the program, like {} for find.
     private static readonly Regex s_word = new(@"^[A-Za-z_][A-Za-z0-9_-]*$", RegexOptions.Compiled);
 
     private readonly string[] _columns;
@@ -37,12 +38,12 @@ internal sealed class ElementTable
     /// <summary>Whether an activity has elements.</summary>
     internal static bool IsIn(ActivitySpec activity) => activity.Options.Keys.Any(Options.Contains);
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of elements.</summary>
     internal int Count { get; }
 
     /// <summary>Reads the elements of an activity.</summary>
     /// <param name="activity">The activity.</param>
-    /// <param name="objections">Gets what is wrong with them, one sentence each.</param>
+    /// <param name="objections">Receives one sentence for each problem.</param>
     internal static ElementTable Read(ActivitySpec activity, List<string> objections)
     {
         string[] lines = LinesOf(activity.Options.GetValueOrDefault("each", ""));
@@ -52,7 +53,7 @@ internal sealed class ElementTable
         if (activity.Options.TryGetValue("count", out string? text)
             && (lines.Length > 0 || !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out count)))
         {
-            objections.Add("the option count is a number, and there is no other option each beside it");
+            objections.Add("the option count must be a number, and cannot be combined with the option each");
             count = 1;
         }
 
@@ -64,7 +65,7 @@ internal sealed class ElementTable
         int crooked = Array.FindIndex(rows, row => row.Count(c => c == '\t') != columns.Length - 1);
         if (crooked >= 0)
         {
-            objections.Add($"element {crooked} has not one value for each of {string.Join(", ", columns)}");
+            objections.Add($"element {crooked} does not have one value for each of {string.Join(", ", columns)}");
         }
 
         string[] names =
@@ -82,14 +83,14 @@ internal sealed class ElementTable
         if (unknown.Length > 0)
         {
             objections.Add(
-                $"its command asks for {{{string.Join("}, {", unknown)}}}; its elements have "
+                $"its command uses {{{string.Join("}, {", unknown)}}}; its elements have "
                 + $"{{{string.Join("}, {", columns.Append(Number).Distinct())}}}");
         }
 
         return new ElementTable(columns, rows, count, names);
     }
 
-    /// <summary>Words with the values of an element in them.</summary>
+    /// <summary>Substitutes an element's values into the arguments.</summary>
     internal string[] Fill(IReadOnlyList<string> words, int index)
     {
         string[] values = _rows.Length > 0 ? _rows[index].Split('\t') : [];

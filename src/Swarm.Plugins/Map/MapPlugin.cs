@@ -5,12 +5,12 @@ using Swarm.Plugins.Shell;
 namespace Swarm.Plugins.Map;
 
 /// <summary>
-/// Runs one command for every element of a grid, as many at a time as the activity has cores. What failed is tried
-/// again by itself. Without a command its elements do nothing, in the agent's own process.
+/// Runs a command for every element of a grid, one at a time per core. Failed elements are retried individually.
+/// Without a command, the elements are no-ops in the agent's process.
 /// </summary>
 internal sealed class MapPlugin : IActivityPlugin
 {
-    /// <summary>The options that every engine of maps takes.</summary>
+    /// <summary>The options that every map engine accepts.</summary>
     internal static readonly string[] Options = [.. ElementTable.Options, "tries"];
 
     private const string AtOnce = "at-once";
@@ -19,7 +19,7 @@ internal sealed class MapPlugin : IActivityPlugin
     private const int MilliCoresOfOne = 1000;
     private const int MaxMessage = 500;
 
-    // Longer limits than the system's timers take are none.
+    // A limit beyond the range of .NET timers is treated as no limit.
     private static readonly TimeSpan s_longest = TimeSpan.FromDays(49);
 
     private EarlierElements? _earlier;
@@ -90,23 +90,23 @@ internal sealed class MapPlugin : IActivityPlugin
         return _earlier.Close(context, journal.Judge());
     }
 
-    /// <summary>What speaks against an activity as a map.</summary>
+    /// <summary>Validates an activity as a map.</summary>
     internal static List<string> CheckMap(ActivitySpec activity, params string[] others)
     {
         List<string> objections = [];
         string[] known = [.. Options, .. others];
         objections.AddRange(activity.Options.Keys.Where(key => !known.Contains(key))
-            .Select(key => $"it has no option '{Printable.Of(key)}'; there are {string.Join(", ", known)}"));
+            .Select(key => $"it has no option '{Printable.Of(key)}'; the options are {string.Join(", ", known)}"));
         if (NumberOf(activity, "tries", 1) is < 1 or > MaxTries || NumberOf(activity, AtOnce, 1) is < 1 or > MaxAtOnce)
         {
-            objections.Add($"tries is a number from 1 to {MaxTries}, {AtOnce} one from 1 to {MaxAtOnce}");
+            objections.Add($"tries must be a number from 1 to {MaxTries}, and {AtOnce} from 1 to {MaxAtOnce}");
         }
 
         ElementTable.Read(activity, objections);
         return objections;
     }
 
-    /// <summary>The number that an option gives; -1 when it is none.</summary>
+    /// <summary>Parses a numeric option; -1 if it is invalid.</summary>
     internal static int NumberOf(ActivitySpec activity, string option, int otherwise) =>
         !activity.Options.TryGetValue(option, out string? text) ? otherwise
         : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : -1;
@@ -144,7 +144,7 @@ internal sealed class MapPlugin : IActivityPlugin
         }
     }
 
-    // As shells have it: 127 for what could not start. An element that matched a failure pattern counts as 1.
+    // As in shells, 127 means that the program could not start. An element that matched a failure pattern counts as 1.
     private static int CodeOf(ProcessResult result) => result.End switch
     {
         ProcessEnd.Exited => Math.Max(1, result.ExitCode),

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Swarm.Plugins.Movers;
 
-/// <summary>rsync talks to a daemon of its own kind: <c>rsync://[user@]host[:port]/module/path</c>.</summary>
+/// <summary>Connects rsync to an rsync daemon: <c>rsync://[user@]host[:port]/module/path</c>.</summary>
 internal sealed class DaemonRoute(string? passwordFile) : IRsyncRoute
 {
     /// <inheritdoc/>
@@ -22,7 +22,7 @@ internal sealed class DaemonRoute(string? passwordFile) : IRsyncRoute
     {
         if (passwordFile is not null && !File.Exists(passwordFile))
         {
-            yield return $"movers.rsyncPasswordFile names '{passwordFile}', which is not there";
+            yield return $"movers.rsyncPasswordFile names '{passwordFile}', which does not exist";
         }
     }
 
@@ -34,8 +34,8 @@ internal sealed class DaemonRoute(string? passwordFile) : IRsyncRoute
     public string Address(RemoteHost host) => string.Create(
         CultureInfo.InvariantCulture, $"rsync://{host.Login}{(host.Port > 0 ? $":{host.Port}" : "")}/{host.Path}");
 
-    // A daemon of version 3.5.0 does not find listed files below a folder of its module, but it finds them below the
-    // module itself; what stands before '/./' is left out here.
+    // A 3.5.0 daemon does not find listed files relative to a subfolder of its module, only relative to the module
+    // itself. The part before '/./' is omitted from the local path.
     /// <inheritdoc/>
     public (string Root, string Prefix) Folder(RemoteHost host)
     {

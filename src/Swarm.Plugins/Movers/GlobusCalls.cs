@@ -8,8 +8,8 @@ using Swarm.Model;
 namespace Swarm.Plugins.Movers;
 
 /// <summary>
-/// Calls Globus' Transfer API. Renews a token that ended, asks for consents that are missing, and repeats what may go
-/// better another time; every call here may be repeated.
+/// Calls the Globus Transfer API. It renews expired tokens, requests missing consents and retries transient failures;
+/// every call made through it is idempotent.
 /// </summary>
 internal sealed class GlobusCalls(GlobusOptions options, HttpTransport transport, MoverTools tools)
 {
@@ -20,8 +20,8 @@ internal sealed class GlobusCalls(GlobusOptions options, HttpTransport transport
 
     private readonly GlobusTokens _tokens = new(options, transport, tools);
 
-    /// <summary>Calls, and gives the document that comes back.</summary>
-    /// <exception cref="SwarmException">It is refused, or does not answer however often it is asked.</exception>
+    /// <summary>Makes a call and returns the response document.</summary>
+    /// <exception cref="SwarmException">The call is rejected, or all retries failed.</exception>
     internal async Task<JsonNode> CallAsync(
         HttpMethod method, string path, JsonObject? body, CancellationToken cancellationToken)
     {
@@ -41,7 +41,7 @@ internal sealed class GlobusCalls(GlobusOptions options, HttpTransport transport
             async token => Classify(await TryAsync(method, path, body, token), ref renewals),
             cancellationToken);
         return reply.Body ?? throw new SwarmException(
-            ErrorCode.PeerUnreachable, $"Globus does not answer, asked {MaxTries} times: {reply.Problem}");
+            ErrorCode.PeerUnreachable, $"Globus did not respond after {MaxTries} tries: {reply.Problem}");
     }
 
     // A reply without a body is retried: at once with a new token, or after a pause when the service is busy.
@@ -72,7 +72,7 @@ internal sealed class GlobusCalls(GlobusOptions options, HttpTransport transport
         return isTransient ? new Reply(null, answer.Problem, IsBusy: true, pause) : throw Refused(answer);
     }
 
-    // What this application may not have by itself, a person must give it.
+    // A scope that the application cannot obtain by itself needs an administrator's consent.
     private void Widen(JsonArray scopes, string said)
     {
         string[] wanted = [.. scopes.Select(scope => scope?.ToString() ?? "")];
@@ -80,19 +80,19 @@ internal sealed class GlobusCalls(GlobusOptions options, HttpTransport transport
         {
             throw new SwarmException(
                 ErrorCode.NotAllowed,
-                $"Globus wants a consent that this agent cannot give ({said}): let an administrator of the collection "
+                $"Globus requires a consent that this agent cannot give ({said}): let an administrator of the collection "
                 + $"allow {options.ClientId}@clients.auth.globus.org there, for {string.Join(' ', wanted)}");
         }
     }
 
     private static SwarmException Refused(GlobusAnswer answer) => answer.Status switch
     {
-        404 => new SwarmException(ErrorCode.InputMissing, $"Globus finds nothing there ({answer.Problem})"),
+        404 => new SwarmException(ErrorCode.InputMissing, $"Globus cannot find the path ({answer.Problem})"),
         401 => new SwarmException(
-            ErrorCode.PeerRefused, $"Globus takes none of this agent's tokens ({answer.Problem}); see movers.globus"),
+            ErrorCode.PeerRefused, $"Globus rejects this agent's tokens ({answer.Problem}); see movers.globus"),
         403 => new SwarmException(
             ErrorCode.NotAllowed,
-            $"Globus does not allow it ({answer.Problem}); ask the collection's owner for permission"),
+            $"Globus denies access ({answer.Problem}); ask the collection's owner for permission"),
         _ when answer.Body.Text("code") == "ExternalError.DirListingFailed.SizeLimit" => new SwarmException(
             ErrorCode.BadReference,
             $"a folder is too large for Globus to list ({answer.Problem}); name its files, or pack it"),

@@ -39,5 +39,5 @@ internal static class GlobusJson
 
     /// <summary>The failure for an answer without a field.</summary>
     internal static SwarmException Lacks(string field) =>
-        new(ErrorCode.PeerUnreachable, $"an answer of Globus lacks '{field}'");
+        new(ErrorCode.PeerUnreachable, $"a Globus response lacks '{field}'");
 }

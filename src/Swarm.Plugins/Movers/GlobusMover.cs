@@ -5,7 +5,7 @@ using Swarm.Model;
 namespace Swarm.Plugins.Movers;
 
 /// <summary>
-/// Has Globus move files between a collection anywhere and the one that shows this machine's disk:
+/// Transfers files with Globus between a remote collection and the one that exposes this machine's disk:
 /// <c>globus://COLLECTION/path</c>.
 /// </summary>
 internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport, MoverTools tools) : IDataMover
@@ -36,7 +36,7 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
     {
         string[] missing = [.. Missing()];
         return ValueTask.FromResult(missing.Length == 0
-            ? new PluginReport(true, "v0.10", [$"as client {options.ClientId}, by collection {options.Collection}"])
+            ? new PluginReport(true, "v0.10", [$"as client {options.ClientId}, with collection {options.Collection}"])
             : new PluginReport(false, "v0.10", missing));
     }
 
@@ -146,7 +146,7 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
         return item;
     }
 
-    // Sync level 3 compares checksums: of a transfer that was begun before, only the rest travels.
+    // Sync level 3 compares checksums, so a repeated transfer only sends what is missing.
     private static JsonObject Transfer(string from, string to) => new()
     {
         ["DATA_TYPE"] = "transfer",
@@ -185,11 +185,11 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
             ? (match.Groups["collection"].Value, match.Groups["path"].Value.TrimEnd('/'))
             : throw new SwarmException(
                 ErrorCode.BadReference,
-                $"'{Printable.Of(remote.ToString())}' has not the form globus://COLLECTION/path, with the collection's "
+                $"'{Printable.Of(remote.ToString())}' does not have the form globus://COLLECTION/path, with the collection's "
                 + "id of 36 characters");
     }
 
-    /// <summary>A path of this machine as its collection shows it.</summary>
+    /// <summary>Converts a local path to its path in this machine's collection.</summary>
     private string Shown(string path)
     {
         string root = options.Base.TrimEnd('/');
@@ -197,7 +197,7 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
             ? path[root.Length..]
             : throw new SwarmException(
                 ErrorCode.CannotStart,
-                $"'{path}' is not in '{options.Base}', which the collection shows; set movers.globus.base and "
+                $"'{path}' is not in '{options.Base}', which the collection exposes; set movers.globus.base and "
                 + "fabric.root accordingly");
     }
 
@@ -205,11 +205,11 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
     {
         if (options.ClientId is null || options.Collection is null || options.SecretFile is not { } secret)
         {
-            yield return "it is off: set movers.globus.clientId, secretFile and collection for globus:// references";
+            yield return "it is not configured: set movers.globus.clientId, secretFile and collection for globus:// references";
         }
         else if (!File.Exists(secret))
         {
-            yield return $"movers.globus.secretFile names '{secret}', which is not there";
+            yield return $"movers.globus.secretFile names '{secret}', which does not exist";
         }
         else if ((File.GetUnixFileMode(secret) & (UnixFileMode.GroupRead | UnixFileMode.OtherRead)) != 0)
         {

@@ -4,8 +4,8 @@ using Swarm.Model;
 namespace Swarm.Plugins.Movers;
 
 /// <summary>
-/// One transfer at Globus, from its submission to its end. With a note of it, its submission id is on disk before it is
-/// submitted, so however often that is tried, also by a later process, it is one transfer.
+/// One Globus transfer, from submission to completion. With a state file, the submission id is stored before
+/// submitting, so retries, even by a later process, refer to the same transfer.
 /// </summary>
 internal sealed class GlobusTask(GlobusCalls calls, string? notePath, MoverTools tools)
 {
@@ -17,9 +17,11 @@ internal sealed class GlobusTask(GlobusCalls calls, string? notePath, MoverTools
 
     private bool _hasEnded;
 
-    /// <summary>Submits a transfer, or finds the one that was submitted before, and waits for its end.</summary>
-    /// <returns>How many bytes travelled.</returns>
-    /// <exception cref="SwarmException">It failed, or a person is needed; Globus does no more for it.</exception>
+    /// <summary>Submits a transfer, or finds the earlier submission, and waits for it to finish.</summary>
+    /// <returns>The number of bytes transferred.</returns>
+    /// <exception cref="SwarmException">
+    /// The transfer failed or needs manual action; Globus no longer works on it.
+    /// </exception>
     internal async Task<long> RunAsync(JsonObject transfer, CancellationToken cancellationToken)
     {
         transfer["submission_id"] = await NumberAsync(cancellationToken);
@@ -35,7 +37,8 @@ internal sealed class GlobusTask(GlobusCalls calls, string? notePath, MoverTools
             || (failure is SwarmException known
                 && (id is not null || (notePath is null && known.Code == ErrorCode.PeerUnreachable))))
         {
-            // While the task may still run the note stays, so that the next try finds it and submits no second one.
+            // Keep the state file while the task may still run, so that the next try finds it instead of submitting
+            // another.
             if (_hasEnded || await CancelAsync(id, transfer))
             {
                 Forget();
@@ -97,8 +100,8 @@ internal sealed class GlobusTask(GlobusCalls calls, string? notePath, MoverTools
                     case "INACTIVE":
                         throw new SwarmException(
                             ErrorCode.NotAllowed,
-                            $"Globus' task {id} waits for a person: a login or a consent at one of its collections "
-                            + "ended; renew it in Globus' web application");
+                            $"Globus' task {id} needs manual action: a login or consent for one of its collections "
+                            + "expired; renew it in Globus' web application");
                 }
 
                 // Globus runs only a few transfers of a user at a time, and an administrator can pause them.
@@ -117,7 +120,7 @@ internal sealed class GlobusTask(GlobusCalls calls, string? notePath, MoverTools
         }
     }
 
-    // Null if the poll failed: the task itself runs on.
+    // Null if the poll failed; the task itself keeps running.
     private async Task<JsonNode?> PollAsync(string id, bool mayFail, CancellationToken cancellationToken)
     {
         try

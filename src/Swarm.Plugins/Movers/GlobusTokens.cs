@@ -5,8 +5,7 @@ using Swarm.Model;
 namespace Swarm.Plugins.Movers;
 
 /// <summary>
-/// The access tokens of the agent's Globus application: asked for with its secret, kept in memory, and renewed before
-/// they end.
+/// Caches the access tokens of the agent's Globus application, and renews them with its secret before they expire.
 /// </summary>
 internal sealed class GlobusTokens(GlobusOptions options, HttpTransport transport, MoverTools tools)
 {
@@ -18,9 +17,9 @@ internal sealed class GlobusTokens(GlobusOptions options, HttpTransport transpor
     private readonly SortedSet<string> _scopes = new(StringComparer.Ordinal) { TransferScope };
     private Task<(string Text, DateTimeOffset Ends)>? _token;
 
-    /// <summary>A token that is good for the scopes asked for so far.</summary>
+    /// <summary>Returns a token for all scopes requested so far.</summary>
     /// <exception cref="SwarmException">
-    /// Globus gives none; <see cref="ErrorCode.PeerUnreachable"/> if a retry may succeed.
+    /// Globus issued none; <see cref="ErrorCode.PeerUnreachable"/> if a retry may succeed.
     /// </exception>
     internal async ValueTask<string> GetAsync(CancellationToken cancellationToken)
     {
@@ -36,7 +35,7 @@ internal sealed class GlobusTokens(GlobusOptions options, HttpTransport transpor
         return (await token.WaitAsync(cancellationToken)).Text;
     }
 
-    /// <summary>A token was refused: the next one is a new one.</summary>
+    /// <summary>Discards the cached token after it was rejected.</summary>
     internal void Forget()
     {
         lock (_gate)
@@ -45,7 +44,7 @@ internal sealed class GlobusTokens(GlobusOptions options, HttpTransport transpor
         }
     }
 
-    /// <summary>Asks for more from the next token on; false when all of it was asked for already.</summary>
+    /// <summary>Adds scopes for the next token; false if all of them were already requested.</summary>
     internal bool Widen(IEnumerable<string> scopes)
     {
         lock (_gate)
@@ -73,8 +72,8 @@ internal sealed class GlobusTokens(GlobusOptions options, HttpTransport transpor
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"Globus gives no token to client {options.ClientId} (HTTP status {answer.Status}); see that "
-                + "movers.globus.clientId and the secret belong together and are not revoked");
+                $"Globus issues no token to client {options.ClientId} (HTTP status {answer.Status}); check that "
+                + "movers.globus.clientId and the secret match and are not revoked");
         }
 
         if (answer.Status != 200 || answer.Body.Text("access_token") is not { Length: > 0 } token

@@ -12,8 +12,8 @@ internal sealed class HttpCalls(
 
     private static readonly TimeSpan s_longestWait = TimeSpan.FromMinutes(10);
 
-    /// <summary>Asks for a place, and gives the answer's head; its content is still to be read.</summary>
-    /// <exception cref="SwarmException">The server does not answer, or redirects too often.</exception>
+    /// <summary>Sends a request and returns once the response headers have arrived.</summary>
+    /// <exception cref="SwarmException">The server is unreachable, or redirects too often.</exception>
     internal async Task<HttpResponseMessage> AskAsync(
         DataRef.Uri remote, HttpMethod method, Action<HttpRequestMessage> prepare, CancellationToken cancellationToken)
     {
@@ -36,8 +36,8 @@ internal sealed class HttpCalls(
             $"'{remote.Redacted}' is redirected more than {MaxRedirects} times; name the file itself");
     }
 
-    /// <summary>Waits for a step of a transfer, as long as one may bring nothing.</summary>
-    /// <exception cref="SwarmException">It broke, or took too long.</exception>
+    /// <summary>Runs one step of a transfer under the stall timeout.</summary>
+    /// <exception cref="SwarmException">The step failed or timed out.</exception>
     internal async Task<T> InTimeAsync<T>(
         DataRef.Uri remote, Func<CancellationToken, Task<T>> step, CancellationToken cancellationToken)
     {
@@ -50,7 +50,7 @@ internal sealed class HttpCalls(
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw Broken(remote, $"nothing came for {tools.StallTimeout.TotalSeconds} s");
+            throw Broken(remote, $"no data was received for {tools.StallTimeout.TotalSeconds} s");
         }
         catch (HttpRequestException failure) when (failure.InnerException is AuthenticationException unproven)
         {
@@ -73,7 +73,7 @@ internal sealed class HttpCalls(
                 is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError;
             throw isAway
                 ? new SwarmException(
-                    ErrorCode.PeerUnreachable, $"'{remote.Redacted}' does not answer: {Printable.Of(failure.Message)}")
+                    ErrorCode.PeerUnreachable, $"'{remote.Redacted}' is unreachable: {Printable.Of(failure.Message)}")
                 : Broken(remote, Printable.Of(failure.Message));
         }
         catch (IOException broken)
@@ -82,12 +82,12 @@ internal sealed class HttpCalls(
         }
     }
 
-    /// <summary>A transfer that may go better another time.</summary>
+    /// <summary>Creates the error for a transient transfer failure.</summary>
     internal static SwarmException Broken(DataRef.Uri remote, string why) =>
         new(ErrorCode.TransferFailed, $"'{Printable.Of(remote.Redacted)}': {why}");
 
-    /// <summary>Refuses an answer that brings no file.</summary>
-    /// <exception cref="SwarmException">It says why it does not.</exception>
+    /// <summary>Throws unless the response has a success status.</summary>
+    /// <exception cref="SwarmException">The request failed; the message names the remedy.</exception>
     internal static void RequireSuccess(HttpResponseMessage answer, DataRef.Uri remote)
     {
         if (answer.IsSuccessStatusCode)
@@ -103,7 +103,7 @@ internal sealed class HttpCalls(
             407 => (ErrorCode.PeerRefused, "the proxy requires a login; check movers.http.proxyUser"),
             >= 400 and < 500 and not (408 or 409 or 421 or 423 or 425 or 429) =>
                 (ErrorCode.BadReference, "the server rejects the request; check the URL, and renew it if it is signed"),
-            _ => (ErrorCode.TransferFailed, "the server cannot give it now"),
+            _ => (ErrorCode.TransferFailed, "the server is temporarily unable to serve it"),
         };
         throw new SwarmException(
             code, $"'{Printable.Of(remote.Redacted)}': {remedy} (HTTP status {(int)answer.StatusCode})");
@@ -161,14 +161,14 @@ internal sealed class HttpCalls(
     {
         if (!Uri.TryCreate(remote.ToString(), UriKind.Absolute, out Uri? place) || place.Host.Length == 0)
         {
-            throw new SwarmException(ErrorCode.BadReference, $"'{Printable.Of(remote.Redacted)}' is no web address");
+            throw new SwarmException(ErrorCode.BadReference, $"'{Printable.Of(remote.Redacted)}' is not a valid URL");
         }
 
         return place.UserInfo.Length == 0
             ? place
             : throw new SwarmException(
                 ErrorCode.BadReference,
-                "a web address with a password in it would be kept in the log for all to read; take the password out");
+                "a URL with a password would be stored in the log, readable by all users; remove the password");
     }
 
     private static Uri Follow(DataRef.Uri remote, Uri from, Uri location)

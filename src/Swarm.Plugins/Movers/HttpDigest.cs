@@ -5,7 +5,8 @@ using Swarm.Model;
 namespace Swarm.Plugins.Movers;
 
 /// <summary>
-/// The digest that a server tells of a file: <c>Repr-Digest</c> of RFC 9530, or the older <c>Digest</c> of RFC 3230.
+/// Reads a file's digest from the response headers: <c>Repr-Digest</c> (RFC 9530) or the older <c>Digest</c> (RFC
+/// 3230).
 /// </summary>
 internal static class HttpDigest
 {
@@ -16,7 +17,7 @@ internal static class HttpDigest
             "(?:^|,) *sha-256=([A-Za-z0-9+/=]{44})", RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)),
     ];
 
-    /// <summary>The SHA-256 that an answer tells; null when it tells none.</summary>
+    /// <summary>The SHA-256 in a response; null if there is none.</summary>
     internal static Digest? Of(HttpResponseMessage answer)
     {
         foreach ((string header, Regex form) in s_forms)

@@ -5,8 +5,8 @@ using Swarm.Model;
 namespace Swarm.Plugins.Movers;
 
 /// <summary>
-/// Fetches files over HTTP. A transfer that broke off goes on by a range, if the server says that the file is still the
-/// same; a digest that the server tells is checked by the agent.
+/// Downloads files over HTTP. A broken transfer resumes with a range request if the file is unchanged. The agent
+/// verifies any digest that the server reports.
 /// </summary>
 internal sealed class HttpMover(HttpOptions options, HttpTransport transport, HttpBackoff backoff, MoverTools tools)
     : IDataMover
@@ -104,7 +104,7 @@ internal sealed class HttpMover(HttpOptions options, HttpTransport transport, Ht
         if (answer.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
         {
             local.SetLength(0);
-            throw HttpCalls.Broken(move.Remote, "the file there is shorter than before; it is fetched anew");
+            throw HttpCalls.Broken(move.Remote, "the remote file has shrunk; it will be fetched again");
         }
 
         HttpCalls.RequireSuccess(answer, move.Remote);
@@ -113,7 +113,7 @@ internal sealed class HttpMover(HttpOptions options, HttpTransport transport, Ht
         local.SetLength(goesOn ? local.Length : 0);
         if (!goesOn && answer.StatusCode is not (HttpStatusCode.OK or HttpStatusCode.NonAuthoritativeInformation))
         {
-            throw HttpCalls.Broken(move.Remote, $"the answer is not the file (HTTP status {(int)answer.StatusCode})");
+            throw HttpCalls.Broken(move.Remote, $"the response does not contain the file (HTTP status {(int)answer.StatusCode})");
         }
 
         local.Position = local.Length;
@@ -122,7 +122,7 @@ internal sealed class HttpMover(HttpOptions options, HttpTransport transport, Ht
 
     /// <inheritdoc/>
     public ValueTask SendAsync(MoveRequest move, CancellationToken cancellationToken) =>
-        throw new SwarmException(ErrorCode.BadReference, $"'{move.Remote.Redacted}': files are only fetched over HTTP");
+        throw new SwarmException(ErrorCode.BadReference, $"'{move.Remote.Redacted}': HTTP supports downloads only");
 
     private static void AskForDigest(HttpRequestMessage request) =>
         request.Headers.Add("Want-Repr-Digest", "sha-256=9");

@@ -57,7 +57,7 @@ internal sealed class HttpTransport(HttpOptions options)
     internal string Describe() =>
         s_variables.Select(Environment.GetEnvironmentVariable).Prepend(options.Proxy)
             .FirstOrDefault(one => !string.IsNullOrEmpty(one)) is { } proxy
-            ? $"by the proxy {proxy[(proxy.LastIndexOf('@') + 1)..]}" : "without a proxy";
+            ? $"through the proxy {proxy[(proxy.LastIndexOf('@') + 1)..]}" : "without a proxy";
 
     /// <summary>The wait that an answer's <c>Retry-After</c> asks for; null if it has none.</summary>
     internal static TimeSpan? RetryAfter(HttpResponseMessage answer, TimeProvider time) =>

@@ -1,18 +1,18 @@
 namespace Swarm.Plugins.Movers;
 
-/// <summary>How rsync reaches its other side.</summary>
+/// <summary>The transport by which rsync reaches the remote side.</summary>
 internal interface IRsyncRoute
 {
-    /// <summary>The mover's word for people.</summary>
+    /// <summary>The mover's name.</summary>
     string Name { get; }
 
-    /// <summary>The scheme of the references that go this way.</summary>
+    /// <summary>The URI scheme that uses this transport.</summary>
     string Scheme { get; }
 
-    /// <summary>One line for people.</summary>
+    /// <summary>A one-line description.</summary>
     string Description { get; }
 
-    /// <summary>What it takes to begin, apart from bytes.</summary>
+    /// <summary>The fixed overhead of starting a transfer.</summary>
     TimeSpan StartCost { get; }
 
     /// <summary>What is missing on this machine, with the remedy.</summary>
@@ -21,11 +21,9 @@ internal interface IRsyncRoute
     /// <summary>The options for reaching a host.</summary>
     IReadOnlyList<string> Options(RemoteHost host);
 
-    /// <summary>A place as rsync takes it.</summary>
+    /// <summary>Formats a location as an rsync argument.</summary>
     string Address(RemoteHost host);
 
-    /// <summary>
-    /// A folder as rsync reads a list of its files: from where on, and what each name begins with.
-    /// </summary>
+    /// <summary>The source root and the per-name prefix for transferring a folder with <c>--files-from</c>.</summary>
     (string Root, string Prefix) Folder(RemoteHost host);
 }

@@ -1,12 +1,12 @@
 namespace Swarm.Plugins.Movers;
 
-/// <summary>Holds a transfer back so that it keeps to so many bytes a second on the whole.</summary>
+/// <summary>Limits a transfer to an average rate.</summary>
 internal sealed class Pace(long maxBytesPerSecond, TimeProvider time)
 {
     private readonly long _start = time.GetTimestamp();
     private long _bytes;
 
-    /// <summary>Takes note of bytes that travelled, and waits until more may.</summary>
+    /// <summary>Accounts for transferred bytes and waits until more are allowed.</summary>
     internal async ValueTask KeepAsync(long count, CancellationToken cancellationToken)
     {
         if (maxBytesPerSecond <= 0)

@@ -4,8 +4,8 @@ using Swarm.Plugins.Program;
 namespace Swarm.Plugins.Movers;
 
 /// <summary>
-/// A program of the site that moves data. It is started anew for each question, as plugins that are programs are; what
-/// it brings is verified by the agent like everything else.
+/// A mover implemented by a site's program. The program is started for each request, as program plugins are, and the
+/// agent verifies what it delivers.
 /// </summary>
 internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
 {
@@ -42,7 +42,7 @@ internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
             if (ProgramAnswer.LastIn(result.OutputTail, said => said.Schemes is not null) is not { } answer)
             {
                 return new PluginReport(
-                    false, "", [$"it does not say what it moves: {ProgramPlugin.WhatItDid(result)}"]);
+                    false, "", [$"it did not report its schemes: {ProgramPlugin.WhatItDid(result)}"]);
             }
 
             Volatile.Write(ref _described, answer);
@@ -134,7 +134,7 @@ internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
                 : end is not null && result is { End: ProcessEnd.Exited, ExitCode: 0 } ? answers
                 : throw new SwarmException(
                     result.End == ProcessEnd.NotStarted ? ErrorCode.CannotStart : ErrorCode.TransferFailed,
-                    $"{Name} did not say that '{asked}' is done: {ProgramPlugin.WhatItDid(result)}");
+                    $"{Name} did not report that '{asked}' finished: {ProgramPlugin.WhatItDid(result)}");
         }
         finally
         {
@@ -143,7 +143,7 @@ internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
         }
     }
 
-    // One that neither says a line nor brings a byte for so long hangs, and is ended.
+    // A program that neither prints a line nor writes a byte within the stall timeout is killed.
     private async ValueTask<ProcessResult> FollowAsync(
         ProcessSpec process, List<ProgramAnswer> answers, MoveRequest? move, CancellationToken cancellationToken)
     {
@@ -173,17 +173,17 @@ internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
             ProcessResult result = await run;
             if (result.IsOutputCut)
             {
-                // What was moved is looked at all the same; of a list nobody knows what is missing.
+                // Transferred files are verified anyway, but a truncated listing cannot be trusted.
                 return move is not null ? result : throw ToolFailure.OfCutList(Name);
             }
 
             return !lines.IsUnclear ? result : throw new SwarmException(
-                ErrorCode.TransferFailed, $"{Name} says lines that begin like JSON and are none");
+                ErrorCode.TransferFailed, $"{Name} printed lines that start like JSON but are invalid");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw new SwarmException(
-                ErrorCode.TransferFailed, $"{Name} said and brought nothing for {tools.StallTimeout.TotalSeconds} s");
+                ErrorCode.TransferFailed, $"{Name} made no progress for {tools.StallTimeout.TotalSeconds} s");
         }
 
         bool HasNews()
@@ -200,7 +200,7 @@ internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
         }
     }
 
-    // With what a tool writes under names of its own before a file is whole.
+    // Includes the temporary files that a tool writes before a file is complete.
     private static long BytesAt(MoveRequest? move)
     {
         try
@@ -210,7 +210,7 @@ internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
         }
         catch (IOException)
         {
-            // A file got another name meanwhile: somebody is at work.
+            // A file was renamed meanwhile, so the program is making progress.
             return -1;
         }
     }

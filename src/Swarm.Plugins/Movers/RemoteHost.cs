@@ -4,14 +4,14 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Movers;
 
-/// <summary>A reference of the form <c>scheme://[user@]host[:port]/path</c>, taken apart.</summary>
-/// <param name="User">Who logs in there; empty when it is not said.</param>
+/// <summary>A parsed reference of the form <c>scheme://[user@]host[:port]/path</c>.</summary>
+/// <param name="User">The login name; empty if not given.</param>
 /// <param name="Name">The host.</param>
-/// <param name="Port">The port; 0 for the usual one.</param>
-/// <param name="Path">What follows the host's first <c>/</c>.</param>
+/// <param name="Port">The port; 0 for the default.</param>
+/// <param name="Path">The text after the first <c>/</c> that follows the host.</param>
 internal sealed record RemoteHost(string User, string Name, int Port, string Path)
 {
-    // No word begins with '-': a program would take it for an option.
+    // Neither user nor host may start with '-', which a program would parse as an option.
     private static readonly Regex s_form = new(
         @"^(?:(?<user>[\w][\w.-]*)@)?(?<host>[\w][\w.-]*|\[[0-9a-fA-F:.]+\])(?::(?<port>\d{1,5}))?/(?<path>.+)$",
         RegexOptions.CultureInvariant);
@@ -28,8 +28,8 @@ internal sealed record RemoteHost(string User, string Name, int Port, string Pat
         : throw new SwarmException(
             ErrorCode.TransferFailed, $"the listing of '{Printable.Of(root)}' has the entry '{Printable.Of(path)}'");
 
-    /// <summary>Reads a reference.</summary>
-    /// <exception cref="SwarmException">It has another form, or asks for many things at once.</exception>
+    /// <summary>Parses a reference.</summary>
+    /// <exception cref="SwarmException">It is malformed or contains a wildcard.</exception>
     internal static RemoteHost Of(DataRef.Uri remote)
     {
         Match match = s_form.Match(remote.Rest);
@@ -38,7 +38,7 @@ internal sealed record RemoteHost(string User, string Name, int Port, string Pat
         {
             throw new SwarmException(
                 ErrorCode.BadReference,
-                $"'{Printable.Of(remote.ToString())}' has not the form {remote.Scheme}://[USER@]HOST[:PORT]/PATH");
+                $"'{Printable.Of(remote.ToString())}' does not have the form {remote.Scheme}://[USER@]HOST[:PORT]/PATH");
         }
 
         return path.AsSpan().IndexOfAny('*', '?', '[') < 0

@@ -4,7 +4,7 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Movers;
 
-/// <summary>Reads what <c>rsync --list-only</c> says: mode, length, date, time and name, a line each.</summary>
+/// <summary>Parses the output of <c>rsync --list-only</c>: mode, size, date, time and name on each line.</summary>
 internal static class RsyncListing
 {
     private static readonly Regex s_line = new(
@@ -15,7 +15,7 @@ internal static class RsyncListing
     private static readonly Regex s_escape = new(@"\\#[0-7]{3}", RegexOptions.CultureInvariant);
 
     /// <summary>The files in a listing.</summary>
-    /// <exception cref="SwarmException">It has something that cannot be taken along.</exception>
+    /// <exception cref="SwarmException">An entry cannot be transferred.</exception>
     internal static IReadOnlyList<RemoteFile> Read(IEnumerable<string> lines, DateTimeOffset now)
     {
         List<RemoteFile> files = [];
@@ -54,7 +54,7 @@ internal static class RsyncListing
         {
             throw new SwarmException(
                 ErrorCode.BadReference,
-                $"'{Printable.Of(path)}' there is no plain file, or its name has control characters; leave it out");
+                $"'{Printable.Of(path)}' is not a regular file, or its name has control characters; exclude it");
         }
 
         return new RemoteFile(path, long.Parse(match.Groups["size"].ValueSpan, CultureInfo.InvariantCulture))

@@ -5,8 +5,7 @@ using Swarm.Model;
 namespace Swarm.Plugins.Movers;
 
 /// <summary>
-/// Moves files with the site's rsync. It compares what is there already block by block, so what broke off goes on, and
-/// what was damaged on the way is sent again.
+/// Transfers files with the site's rsync, whose block comparison resumes broken transfers and repairs corrupt ones.
 /// </summary>
 internal sealed class RsyncMover(IRsyncRoute route, MoverTools tools) : IDataMover
 {
@@ -55,7 +54,7 @@ internal sealed class RsyncMover(IRsyncRoute route, MoverTools tools) : IDataMov
             cancellationToken);
         string version = s_version.Match(told.OutputTail).Groups[1].Value;
         bool sends = !Version.TryParse(version, out Version? known) || known >= s_sends;
-        string found = sends ? $"uses {program}" : $"uses {program}, which can only fetch: sending wants {s_sends}";
+        string found = sends ? $"uses {program}" : $"uses {program}, which can only fetch: sending needs {s_sends}";
         return new PluginReport(missing.Count == 0, version, missing.Count == 0 ? [found] : missing);
     }
 
@@ -100,7 +99,7 @@ internal sealed class RsyncMover(IRsyncRoute route, MoverTools tools) : IDataMov
         await MoveAsync(move, how, "", ends, cancellationToken);
     }
 
-    // Not beside what is moved: an output may have any name.
+    // The list is not stored next to the data, because an output may have any name.
     private static string NewList() => Path.Combine(Path.GetTempPath(), $"swarm-list-{Guid.NewGuid():N}");
 
     private async ValueTask MoveAsync(

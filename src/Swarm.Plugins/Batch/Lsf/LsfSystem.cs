@@ -4,7 +4,7 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Batch.Lsf;
 
-/// <summary>IBM Spectrum LSF, as its manual describes it; tested against a stand-in only.</summary>
+/// <summary>IBM Spectrum LSF, as its manual describes it; tested only against a fake.</summary>
 internal sealed partial class LsfSystem : IBatchSystem
 {
     private const int Columns = 8;
@@ -118,7 +118,7 @@ internal sealed partial class LsfSystem : IBatchSystem
             "DONE" => job with { State = JobState.Completed },
             "EXIT" => Judge(job with { State = JobState.Failed, Note = whyEnded }, NumberIn(exit)),
 
-            // It was killed while its machine did not answer, and stays so until that is back.
+            // The job was killed while its host was unreachable, and stays in this state until the host returns.
             "ZOMBI" => job with { State = JobState.Failed, Code = ErrorCode.JobLost, Note = state },
 
             // A machine may be named once for each slot.
@@ -129,7 +129,7 @@ internal sealed partial class LsfSystem : IBatchSystem
     private static int NumberIn(string cell) =>
         int.TryParse(cell, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : 0;
 
-    // An exit code above 128 is that of a signal, as shells count them.
+    // An exit code above 128 means a signal, by the shell's convention.
     private static JobStatus Judge(JobStatus job, int code) => job.Note.Split(':')[0] switch
     {
         "TERM_RUNLIMIT" or "TERM_DEADLINE" or "TERM_CPULIMIT" => job with { Code = ErrorCode.TimedOut },

@@ -4,11 +4,11 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Batch.Pbs;
 
-/// <summary>PBS Professional, as its manual describes it; tested against a stand-in only.</summary>
+/// <summary>PBS Professional, as its manual describes it; tested only against a fake.</summary>
 internal sealed partial class PbsSystem : IBatchSystem
 {
-    // Without names qstat tells of everybody's jobs, and of those that ended weeks ago. A server that keeps no history
-    // refuses -H and -x. Its JSON is not used: one odd variable of any job makes all of it invalid (openpbs #2603).
+    // Without ids, qstat lists all users' jobs, including those that ended weeks ago. A server without job history
+    // rejects -H and -x. Its JSON is not used: one odd variable in any job makes all of it invalid (openpbs #2603).
     private const string ListOwn = """
         set -f; user=$(id -un); history=-x
         open=$(qselect -u "$user") || exit
@@ -58,7 +58,7 @@ internal sealed partial class PbsSystem : IBatchSystem
             + (needs.GpusPerNode > 0 ? $":ngpus={needs.GpusPerNode}" : "");
         string? walltime = needs.WalltimeMinutes is { } minutes ? $"{minutes / 60:00}:{minutes % 60:00}:00" : null;
 
-        // An array has two elements at least, and must let PBS run them again; the script sees to it that none does.
+        // An array needs at least two elements and must be rerunnable; the script prevents an actual rerun.
         string[] kind = job.Elements > 1 ? ["-r", "y", "-J", $"0-{job.Elements - 1}{job.Throttle}"] : ["-r", "n"];
         return
         [
@@ -92,7 +92,7 @@ internal sealed partial class PbsSystem : IBatchSystem
     /// <inheritdoc/>
     public IReadOnlyList<JobStatus>? ReadList(int exitCode, string output, string error)
     {
-        // One that was forgotten since it was selected makes the command fail although it tells of the others.
+        // A job purged since qselect makes qstat fail, although it still lists the others.
         bool isAnswer = exitCode == 0 || error.Contains("Unknown Job Id", StringComparison.OrdinalIgnoreCase)
             || error.Contains("Job has finished", StringComparison.OrdinalIgnoreCase);
         JobStatus[] jobs = [.. Blocks(output, "Job Id").Select(job => Read(job.Name, job.Attributes))];
@@ -111,7 +111,7 @@ internal sealed partial class PbsSystem : IBatchSystem
     public IReadOnlyList<string> ReadOffers(string output) =>
         [.. Blocks(output, "Queue").Select(queue => $"queue {queue.Name}")];
 
-    // "KIND: NAME", then "    KEY = VALUE" for each attribute; long lines go on behind a tab.
+    // The format is "KIND: NAME", then " KEY = VALUE" for each attribute; long lines continue after a tab.
     private static IEnumerable<(string Name, ILookup<string, string> Attributes)> Blocks(string output, string kind) =>
         from block in $"\n{output}".Replace("\n\t", "", StringComparison.Ordinal).Split($"\n{kind}: ").Skip(1)
         let lines = block.Split('\n', StringSplitOptions.TrimEntries)
@@ -139,11 +139,12 @@ internal sealed partial class PbsSystem : IBatchSystem
         JobStatus canceled = failed with { State = JobState.Canceled, Code = ErrorCode.Canceled };
         if (failed.Element is not null && !job.Contains("array_index"))
         {
-            // Its own record is gone, and these are the attributes of its array: the marks of its script say the rest.
+            // The element's own record is gone and these are its array's attributes; the script's markers supply the
+            // rest.
             return failed.Note.EndsWith("terminated", StringComparison.Ordinal) ? canceled : failed;
         }
 
-        // Below 0 PBS itself ended it, or never began it; from 256 on it was a signal.
+        // A negative status means that PBS killed or never started the job; 256 and above means a signal.
         return !int.TryParse(Text(job, "Exit_status"), CultureInfo.InvariantCulture, out int status)
             ? canceled
             : status switch
@@ -158,7 +159,7 @@ internal sealed partial class PbsSystem : IBatchSystem
             };
     }
 
-    // Some releases end what is beyond its walltime just as qdel does.
+    // Some releases kill a job that exceeds its walltime in the same way as qdel.
     private static bool IsLate(ILookup<string, string> job) =>
         SecondsIn(Text(job, "Resource_List.walltime")) is > 0 and long limit
         && SecondsIn(Text(job, "resources_used.walltime")) >= limit;

@@ -4,7 +4,7 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Batch.Slurm;
 
-/// <summary>Slurm, by its commands: they change less from release to release than its REST paths.</summary>
+/// <summary>Slurm, driven through its commands, which change less between releases than its REST API.</summary>
 internal sealed partial class SlurmSystem : IBatchSystem
 {
     private const int Columns = 6;
@@ -18,8 +18,8 @@ internal sealed partial class SlurmSystem : IBatchSystem
         "Connection timed out", "Transport endpoint is not connected",
     ];
 
-    // What waits for these waits for ever, unless somebody changes the site. Limits of one job, or of its part on one
-    // machine, have names like QOSMaxCpuPerJobLimit; those of a user or an account pass.
+    // Pending reasons that persist until an administrator changes the site. Per-job and per-node limits have names like
+    // QOSMaxCpuPerJobLimit; per-user and per-account limits are temporary.
     private static readonly string[] s_hopeless =
     [
         "PartitionConfig", "PartitionTimeLimit", "BadConstraints", "DependencyNeverSatisfied", "InvalidAccount",
@@ -53,8 +53,8 @@ internal sealed partial class SlurmSystem : IBatchSystem
         : BatchText.ContainsAny(error, "MaxSubmit", "GrpSubmit") ? ArrayLimit.QueuedJobs : ArrayLimit.None;
 
     /// <summary>
-    /// In 22.05 and 23.02 srun does not inherit <c>--cpus-per-task</c>. It is left so where the number of tasks is not
-    /// the job's own: more tasks with that many cores each would not fit.
+    /// In 22.05 and 23.02, srun does not inherit <c>--cpus-per-task</c>, so the script exports it. It does not when the
+    /// launcher asks for more tasks than the job has, because they would not fit.
     /// </summary>
     public string Prologue(JobNeeds needs, IReadOnlyList<string> launcher)
     {
@@ -102,7 +102,7 @@ internal sealed partial class SlurmSystem : IBatchSystem
     /// <inheritdoc/>
     public string? ReadId(JobSpec job, string output)
     {
-        // ID, or ID;CLUSTER; what the site's plugins say may stand above it.
+        // The last line is ID or ID;CLUSTER; the site's plugins may print lines above it.
         string id = BatchText.LastCompleteLine(output).Split(';')[0].Trim();
         return id.Length > 0 && id.All(char.IsAsciiDigit) ? id : null;
     }
@@ -125,7 +125,7 @@ internal sealed partial class SlurmSystem : IBatchSystem
 
     /// <inheritdoc/>
     public IReadOnlyList<JobStatus>? ReadList(int exitCode, string output, string error) =>
-        // The last line of a job counts, and a revoked copy says less than the one that runs.
+        // The last line of a job wins, so sort a revoked copy before the one that runs.
         exitCode == 0 && BatchText.ReadLines(output, ReadLine) is { } jobs
             ? [.. jobs.OrderBy(job => job.Note != Elsewhere)] : null;
 
@@ -174,7 +174,7 @@ internal sealed partial class SlurmSystem : IBatchSystem
     private static int NumberIn(string text) =>
         int.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out int number) ? number : 0;
 
-    // The states are those of 'man squeue'; one that a later release adds counts as active until it goes.
+    // The states are those of 'man squeue'. An unknown state counts as active until the job leaves the listing.
     private static JobStatus? Judge(JobStatus job, string state, string reason, int waitStatus) => state switch
     {
         "" => null,
@@ -191,7 +191,7 @@ internal sealed partial class SlurmSystem : IBatchSystem
         "OUT_OF_MEMORY" => Failed(job, ErrorCode.OutOfMemory, state),
         "NODE_FAIL" or "BOOT_FAIL" or "PREEMPTED" => Failed(job, ErrorCode.JobLost, state),
 
-        // A sibling cluster has started it; the marks of its script tell how it ends.
+        // A sibling cluster has started the job; the script's markers will show how it ends.
         "REVOKED" => job with { Note = Elsewhere },
         "CANCELLED" => job with { State = JobState.Canceled, Code = ErrorCode.Canceled, Note = reason },
         _ => job,
