@@ -8,12 +8,12 @@ string[] numbers = [.. Enumerable.Range(0, count).Select(n => $"{n:00}")];
 
 var campaign = new Campaign("image-sequence");
 
-// The frames are made side by side
+// Render the frames in parallel.
 Activity[] frames = [.. numbers.Select(number => campaign
     .Shell($"frame {number}", $"./frame.sh {seed} {number} {count}", script: "frame.sh")
     .Writes($"frame-{number}.jpg"))];
 
-// and then shown one after the other
+// Combine them into an animation.
 Activity sequence = campaign
     .Shell("animate", $"./animate.sh {string.Join(' ', numbers.Select(n => $"frame-{n}.jpg"))}", script: "animate.sh")
     .Reads([.. frames.Select(f => f.Output)])

@@ -9,14 +9,14 @@ const string microscopy = "instrument://bin/microscopy";
 
 var campaign = new Campaign("microscopy");
 
-// 1. The microscope takes pictures of a crystal, and notes what they really show
+// 1. Simulate microscope images of a crystal, with their ground truth.
 Activity images = campaign
     .Shell("simulate", $"./microscopy simulate --seed {seed} --out @agentdir/images", script: microscopy)
     .Writes("@agentdir/images")
     .On("instrument");
 
-// 2. A grid of detectors learns from one half of the pictures, each wherever there is room; or, with --engine map, dask
-//    or slurm, all of them as one activity in one place
+// 2. Train a grid of detectors on half of the images, each on any free agent. With --engine map, dask or slurm,
+//    the whole grid is one activity on one agent.
 const string train = "./microscopy train --images images --sigma {sigma} --threshold {threshold} --out {model}.json";
 string[][] grid = [.. Grid(models)];
 Activity[] trained = engine is null
@@ -27,13 +27,13 @@ Activity[] trained = engine is null
             .ForEach("model sigma threshold", grid.Select(point => string.Join(' ', point)))
             .Needs(cores: engine == "slurm" ? 1 : 2), grid)];
 
-// 3. The other half tells which detector is the best
+// 3. Select the best detector on the other half.
 Activity best = campaign
     .Shell("select", "./microscopy select --models . --images images --metric loss_2 --out best", script: microscopy)
     .Reads([images.Output, .. trained.Select(t => t.Output)])
     .Writes("best");
 
-// 4. Which is published, with a picture of what it sees
+// 4. Publish it, with a picture of its detections.
 campaign.Transfer("publish", from: best.Output, to: "repository://published");
 
 // Dispatch the campaign and follow it
@@ -45,7 +45,7 @@ Activity Trained(Activity activity, params string[][] points) => activity
     .Writes([.. points.Select(point => $"{point[0]}.json")])
     .Retry(2).Within(TimeSpan.FromMinutes(5));
 
-// Four thresholds for every width of smoothing, in pixels.
+// Four thresholds for each smoothing width (in pixels).
 static IEnumerable<string[]> Grid(int models) => Enumerable.Range(0, models).Select(i => new[]
     { $"model-{i + 1:00}", $"{0.5 + (0.5 * (i / 4)):F1}", $"{0.2 * (1 + (i % 4)):F1}" });
 

@@ -5,7 +5,7 @@ using Swarm.Sdk;
 
 var campaign = new Campaign("sample-sheet");
 
-// The files that the sheet names lie beside it, and travel with the campaign.
+// The files that the sheet names are next to it, and are bundled with the campaign.
 Activity[] measured = [.. campaign.ReadSheet("samples.csv").Select(row => campaign
     .Bash($"gc-{row["sample"]}", $$"""
         printf '%s\t%s\t' {{row.Quoted("sample")}} {{row.Quoted("tissue")}}

@@ -4,11 +4,11 @@ using Swarm.Sdk;
 
 string[] chunks = [.. Enumerable.Range(1, int.Parse(Word("--chunks") ?? "6")).Select(n => $"chunk-{n:00}")];
 string engine = Word("--engine") ?? "shell";    // slurm: every chunk is a job of a cluster
-string? archive = Word("--archive");            // sftp://HOST/PATH: a host without an agent, for the repository
+string? archive = Word("--archive");            // sftp://HOST/PATH: use a host without an agent as the repository
 
 var campaign = new Campaign("variant-calling");
 
-// The sequencer has the reads, the repository keeps the genome
+// The reads are on the instrument, and the genome is in the repository.
 Activity reads = campaign
     .Shell("split", $"./split.sh {chunks.Length}", script: "split.sh")
     .Writes([.. chunks.SelectMany(chunk => Mates(chunk))])
@@ -26,7 +26,7 @@ else
     genome.Reads($"{archive}/examples").Env("BOWTIE2_EXAMPLES", "examples");
 }
 
-// Scatter: every chunk is aligned on its own, wherever there is room
+// Scatter: align each chunk separately, on any free agent.
 Activity[] aligned = [.. chunks.Select(chunk => campaign
     .Shell($"align {chunk}", $"./align.sh {chunk}", script: "align.sh")
     .Reads([genome.Output, .. Mates(chunk).Select(file => reads.Output[file])])
@@ -34,7 +34,7 @@ Activity[] aligned = [.. chunks.Select(chunk => campaign
     .By(engine)
     .Retry(2))];
 
-// Gather: in the order of the chunks, whichever was ready first
+// Gather: merge in chunk order, whichever finished first.
 Activity merged = campaign
     .Shell("merge", $"./merge.sh {string.Join(' ', chunks.Select(chunk => $"{chunk}.bam"))}", script: "merge.sh")
     .Reads([.. aligned.Select(a => a.Output)])

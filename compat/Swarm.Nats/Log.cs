@@ -2,10 +2,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Swarm.Nats;
 
-/// <summary>What the client says in the log.</summary>
+/// <summary>The client's log messages.</summary>
 internal static partial class Log
 {
-    /// <summary>One line for each event.</summary>
+    /// <summary>Logs a connection event.</summary>
     internal static void Event(ILogger log, NatsEvent happened)
     {
         switch (happened)
@@ -45,7 +45,7 @@ internal static partial class Log
     [LoggerMessage(3003, LogLevel.Warning, "the reader of {Subject} is slow: {Dropped} messages dropped so far")]
     private static partial void SlowConsumer(ILogger log, string subject, long dropped);
 
-    [LoggerMessage(3004, LogLevel.Error, "the broker complains: {Message}")]
+    [LoggerMessage(3004, LogLevel.Error, "the broker reported an error: {Message}")]
     private static partial void ServerError(ILogger log, string message);
 
     [LoggerMessage(3005, LogLevel.Warning, "the broker is about to stop")]
@@ -54,6 +54,6 @@ internal static partial class Log
     [LoggerMessage(3006, LogLevel.Warning, "closed with at least {Bytes} bytes that never reached the broker")]
     internal static partial void NotDrained(ILogger log, long bytes);
 
-    [LoggerMessage(3007, LogLevel.Information, "consumer {Consumer} is made anew after sequence {Sequence}: {Reason}")]
+    [LoggerMessage(3007, LogLevel.Information, "consumer {Consumer} is recreated after sequence {Sequence}: {Reason}")]
     internal static partial void ConsumerRecreated(ILogger log, string consumer, ulong sequence, string reason);
 }

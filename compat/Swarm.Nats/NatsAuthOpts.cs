@@ -1,13 +1,15 @@
 namespace Swarm.Nats;
 
-/// <summary>Who we are to the server; an address with a user or token of its own overrides it.</summary>
+/// <summary>The client's credentials. A user or token in the URL overrides them.</summary>
 [Obsolete("Use NATS.Client.Core.NatsAuthOpts.", DiagnosticId = "SWARM0001")]
 public sealed record NatsAuthOpts
 {
-    /// <summary>Nothing but what TLS shows.</summary>
+    /// <summary>No credentials other than the TLS client certificate.</summary>
     public static NatsAuthOpts None { get; } = new();
 
-    /// <summary>User name, with <see cref="Password"/>. Leave it null where certificates are users.</summary>
+    /// <summary>
+    /// The user name, with <see cref="Password"/>. Leave it null if the server maps certificates to users.
+    /// </summary>
     public string? Username { get; init; }
 
     /// <summary>The user's password.</summary>
@@ -16,6 +18,6 @@ public sealed record NatsAuthOpts
     /// <summary>A shared secret instead of a user.</summary>
     public string? Token { get; init; }
 
-    /// <summary>Names no secret, so that options may be logged.</summary>
+    /// <summary>Omits secrets, so that the options can be logged.</summary>
     public override string ToString() => Token is not null ? "token" : Username ?? "none";
 }

@@ -11,8 +11,8 @@ using OfficialJS = NATS.Client.JetStream;
 namespace Swarm.Nats;
 
 /// <summary>
-/// A connection to a NATS server, shared by the whole process. Once open it stays so: a lost connection is opened
-/// again, subscriptions resume, and what was published meanwhile waits in a bounded buffer.
+/// A connection to a NATS server, shared by the whole process. After a connection loss it reconnects and resumes its
+/// subscriptions; messages published meanwhile wait in a bounded buffer.
 /// </summary>
 [Obsolete("Use NATS.Client.Core.NatsConnection.", DiagnosticId = "SWARM0001")]
 public sealed class NatsConnection : IAsyncDisposable
@@ -32,9 +32,9 @@ public sealed class NatsConnection : IAsyncDisposable
     private int _started;
     private int _disposed;
 
-    /// <summary>Prepares a connection; <see cref="ConnectAsync"/> opens it.</summary>
-    /// <param name="opts">Where to and how.</param>
-    /// <exception cref="NatsException">An address cannot be read.</exception>
+    /// <summary>Creates a connection; <see cref="ConnectAsync"/> opens it.</summary>
+    /// <param name="opts">The connection options.</param>
+    /// <exception cref="NatsException">An address is invalid.</exception>
     public NatsConnection(NatsOpts opts)
     {
         Opts = opts;
@@ -52,10 +52,10 @@ public sealed class NatsConnection : IAsyncDisposable
         Client.LameDuckModeActivated += (_, _) => HandleAsync(() => Report(new NatsEvent.LameDuckModeActivated()));
     }
 
-    /// <summary>The options it was made with.</summary>
+    /// <summary>The connection's options.</summary>
     public NatsOpts Opts { get; }
 
-    /// <summary>Where it is in its life.</summary>
+    /// <summary>The connection's state.</summary>
     public NatsConnectionState ConnectionState => Client.ConnectionState switch
     {
         _ when IsDisposed => NatsConnectionState.Closed,
@@ -65,10 +65,10 @@ public sealed class NatsConnection : IAsyncDisposable
         _ => NatsConnectionState.Closed,
     };
 
-    /// <summary>The server of the present or last connection; null before the first.</summary>
+    /// <summary>The server of the current or last connection; null before the first.</summary>
     public ServerInfo? ServerInfo => Client.ServerInfo is { } info ? ServerInfo.Of(info) : null;
 
-    /// <summary>What happened unasked, for one reader. The newest 64 are kept.</summary>
+    /// <summary>Connection events, for a single reader. The newest 64 are kept.</summary>
     public ChannelReader<NatsEvent> Events => _events.Reader;
 
     internal Official.NatsConnection Client { get; }
@@ -80,9 +80,7 @@ public sealed class NatsConnection : IAsyncDisposable
     private bool IsDisposed => Volatile.Read(ref _disposed) == 1;
 
     /// <summary>Opens the connection, trying each address once.</summary>
-    /// <param name="ct">Ends the attempt.</param>
-    /// <returns>Done when the server has accepted us.</returns>
-    /// <exception cref="NatsException">No address answered, or the server refused us.</exception>
+    /// <exception cref="NatsException">No address responded, or the server rejected the client.</exception>
     public async ValueTask ConnectAsync(CancellationToken ct)
     {
         if (Interlocked.Exchange(ref _started, 1) == 1)
@@ -104,25 +102,25 @@ public sealed class NatsConnection : IAsyncDisposable
         }
     }
 
-    /// <summary>Publishes a message.</summary>
+    /// <summary>Publishes a message with at-most-once delivery.</summary>
     /// <typeparam name="T">byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="subject">Where to.</param>
-    /// <param name="data">The payload; it may be changed again once the call has completed.</param>
-    /// <param name="ct">Ends the wait for room in the write buffer.</param>
-    /// <returns>Done when the message is in the write buffer: at most once delivery, as NATS has it.</returns>
-    /// <exception cref="NatsException">The subject is malformed or the message too large.</exception>
+    /// <param name="subject">The subject.</param>
+    /// <param name="data">The payload; its buffer may be reused once the call has completed.</param>
+    /// <param name="ct">Cancels the wait for space in the write buffer.</param>
+    /// <returns>A task that completes when the message is in the write buffer.</returns>
+    /// <exception cref="NatsException">The subject is malformed or the message is too large.</exception>
     public ValueTask PublishAsync<T>(string subject, T data, CancellationToken ct) =>
         PublishAsync(subject, data, headers: null, replyTo: null, ct);
 
     /// <summary>Publishes a message with headers or a reply subject.</summary>
     /// <typeparam name="T">byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="subject">Where to.</param>
-    /// <param name="data">The payload; it may be changed again once the call has completed.</param>
-    /// <param name="headers">Headers, or null.</param>
-    /// <param name="replyTo">Where answers go, or null.</param>
-    /// <param name="ct">Ends the wait for room in the write buffer.</param>
-    /// <returns>Done when the message is in the write buffer.</returns>
-    /// <exception cref="NatsException">A subject is malformed or the message too large.</exception>
+    /// <param name="subject">The subject.</param>
+    /// <param name="data">The payload; its buffer may be reused once the call has completed.</param>
+    /// <param name="headers">The headers, or null.</param>
+    /// <param name="replyTo">The reply subject, or null.</param>
+    /// <param name="ct">Cancels the wait for space in the write buffer.</param>
+    /// <returns>A task that completes when the message is in the write buffer.</returns>
+    /// <exception cref="NatsException">A subject is malformed or the message is too large.</exception>
     public ValueTask PublishAsync<T>(
         string subject, T data, NatsHeaders? headers, string? replyTo, CancellationToken ct)
     {
@@ -131,7 +129,7 @@ public sealed class NatsConnection : IAsyncDisposable
             RequireSubject(replyTo);
         }
 
-        // It may wait in the buffer after the caller has gone on, so it is copied.
+        // The payload may stay in the buffer after the call returns, so it is copied.
         byte[] payload = Prepare(subject, data, headers).ToArray();
         Official.NatsHeaders? converted = Conversions.ToOfficial(headers);
         return Outbox.PublishAsync(
@@ -140,12 +138,11 @@ public sealed class NatsConnection : IAsyncDisposable
             ct);
     }
 
-    /// <summary>Subscribes at once; the subscription is on its way to the server when this returns.</summary>
-    /// <typeparam name="T">What payloads are read as: byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="subject">What to hear; may have wildcards.</param>
-    /// <param name="queueGroup">Members of a group share the messages; null to hear them all.</param>
-    /// <param name="ct">Ends the call.</param>
-    /// <returns>The subscription.</returns>
+    /// <summary>Subscribes immediately; the request is queued for the server when this returns.</summary>
+    /// <typeparam name="T">byte[], ReadOnlyMemory of bytes, or string.</typeparam>
+    /// <param name="subject">The subject; may have wildcards.</param>
+    /// <param name="queueGroup">A queue group, whose members share the messages; null to receive all.</param>
+    /// <param name="ct">Cancels the call.</param>
     public ValueTask<NatsSub<T>> SubscribeCoreAsync<T>(string subject, string? queueGroup, CancellationToken ct)
     {
         ct.ThrowIfCancellationRequested();
@@ -158,12 +155,11 @@ public sealed class NatsConnection : IAsyncDisposable
         return new ValueTask<NatsSub<T>>(new NatsSub<T>(this, subject, queueGroup));
     }
 
-    /// <summary>Subscribes when enumerated, and unsubscribes at the end of it.</summary>
-    /// <typeparam name="T">What payloads are read as: byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="subject">What to hear; may have wildcards.</param>
-    /// <param name="queueGroup">Members of a group share the messages; null to hear them all.</param>
-    /// <param name="ct">Ends it.</param>
-    /// <returns>The messages as they come.</returns>
+    /// <summary>Subscribes when enumeration starts, and unsubscribes when it ends.</summary>
+    /// <typeparam name="T">byte[], ReadOnlyMemory of bytes, or string.</typeparam>
+    /// <param name="subject">The subject; may have wildcards.</param>
+    /// <param name="queueGroup">A queue group, whose members share the messages; null to receive all.</param>
+    /// <param name="ct">Ends the subscription.</param>
     public async IAsyncEnumerable<NatsMsg<T>> SubscribeAsync<T>(
         string subject, string? queueGroup, [EnumeratorCancellation] CancellationToken ct)
     {
@@ -177,30 +173,16 @@ public sealed class NatsConnection : IAsyncDisposable
         }
     }
 
-    /// <summary>Asks and waits for one answer, for <see cref="NatsOpts.RequestTimeout"/>.</summary>
-    /// <typeparam name="TRequest">The question's payload type.</typeparam>
-    /// <typeparam name="TReply">The answer's payload type.</typeparam>
-    /// <param name="subject">Whom to ask.</param>
-    /// <param name="data">The question.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The answer.</returns>
-    /// <exception cref="NatsNoRespondersException">Nobody listens there.</exception>
-    /// <exception cref="NatsNoReplyException">No answer came in time.</exception>
-    /// <exception cref="NatsConnectionLostException">The connection was lost before the answer came.</exception>
+    /// <summary>Sends a request and waits up to <see cref="NatsOpts.RequestTimeout"/> for one reply.</summary>
+    /// <exception cref="NatsNoRespondersException">The subject has no subscribers.</exception>
+    /// <exception cref="NatsNoReplyException">The request timed out.</exception>
+    /// <exception cref="NatsConnectionLostException">The connection was lost before the reply arrived.</exception>
     public ValueTask<NatsMsg<TReply>> RequestAsync<TRequest, TReply>(
         string subject, TRequest data, CancellationToken ct) =>
         RequestAsync<TRequest, TReply>(subject, data, headers: null, Opts.RequestTimeout, ct);
 
-    /// <summary>Asks with headers and a time limit of its own, and waits for one answer.</summary>
-    /// <typeparam name="TRequest">The question's payload type.</typeparam>
-    /// <typeparam name="TReply">The answer's payload type.</typeparam>
-    /// <param name="subject">Whom to ask.</param>
-    /// <param name="data">The question.</param>
-    /// <param name="headers">Headers, or null.</param>
-    /// <param name="timeout">How long to wait.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The answer.</returns>
-    /// <exception cref="NatsException">As for the shorter form.</exception>
+    /// <summary>Sends a request with headers and its own timeout, and waits for one reply.</summary>
+    /// <exception cref="NatsException">As for the shorter overload.</exception>
     public async ValueTask<NatsMsg<TReply>> RequestAsync<TRequest, TReply>(
         string subject, TRequest data, NatsHeaders? headers, TimeSpan timeout, CancellationToken ct)
     {
@@ -226,9 +208,8 @@ public sealed class NatsConnection : IAsyncDisposable
             this);
     }
 
-    /// <summary>Asks the server whether it is alive; everything published before has reached it by then.</summary>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>How long the answer took.</returns>
+    /// <summary>Pings the server. When this returns, everything published before has reached it.</summary>
+    /// <returns>The round-trip time.</returns>
     /// <exception cref="NatsConnectionLostException">There is no connection, or it was lost meanwhile.</exception>
     public async ValueTask<TimeSpan> PingAsync(CancellationToken ct)
     {
@@ -242,12 +223,10 @@ public sealed class NatsConnection : IAsyncDisposable
         return Opts.TimeProvider.GetElapsedTime(start);
     }
 
-    /// <summary>A subject nobody else uses, under our inbox prefix.</summary>
-    /// <returns>The subject.</returns>
+    /// <summary>Creates a unique subject under the connection's inbox prefix.</summary>
     public string NewInbox() => $"{Opts.InboxPrefix}.{Guid.NewGuid():N}";
 
-    /// <summary>Writes what waits, for two seconds at most, and closes the connection for good.</summary>
-    /// <returns>Done when nothing of it runs any more.</returns>
+    /// <summary>Flushes pending writes for at most two seconds, and closes the connection permanently.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, 1) == 1)
@@ -311,7 +290,7 @@ public sealed class NatsConnection : IAsyncDisposable
     {
         if (subject.Length == 0 || subject.AsSpan().ContainsAny(NotInSubjects))
         {
-            throw new NatsException($"a subject is not empty and has no blanks or line ends: \"{subject.Trim()}\"");
+            throw new NatsException($"a subject must not be empty or contain spaces or line breaks: \"{subject.Trim()}\"");
         }
     }
 

@@ -1,18 +1,18 @@
 namespace Swarm.Nats;
 
-/// <summary>Where a connection is in its life.</summary>
+/// <summary>The state of a connection.</summary>
 [Obsolete("Use NATS.Client.Core.NatsConnectionState.", DiagnosticId = "SWARM0001")]
 public enum NatsConnectionState
 {
-    /// <summary>Not connected yet, or closed for good.</summary>
+    /// <summary>Not connected yet, or closed permanently.</summary>
     Closed,
 
-    /// <summary>Opening the first time.</summary>
+    /// <summary>Connecting for the first time.</summary>
     Connecting,
 
     /// <summary>Open.</summary>
     Open,
 
-    /// <summary>Lost; a new one is being opened.</summary>
+    /// <summary>Reconnecting after a connection loss.</summary>
     Reconnecting,
 }

@@ -2,7 +2,7 @@ using Swarm.Nats.Protocol;
 
 namespace Swarm.Nats;
 
-/// <summary>What happened to a connection without being asked for.</summary>
+/// <summary>An asynchronous event on a connection.</summary>
 [Obsolete("Use the events of NATS.Client.Core.NatsConnection.", DiagnosticId = "SWARM0001")]
 public abstract record NatsEvent
 {
@@ -10,8 +10,8 @@ public abstract record NatsEvent
     {
     }
 
-    /// <summary>The connection is open, for the first time or again.</summary>
-    /// <param name="Server">Who answered.</param>
+    /// <summary>The connection was opened or reopened.</summary>
+    /// <param name="Server">The server.</param>
     [Obsolete("Use NATS.Client.Core.NatsConnection.ConnectionOpened.", DiagnosticId = "SWARM0001")]
     public sealed record Connected(ServerInfo Server) : NatsEvent;
 
@@ -32,8 +32,8 @@ public abstract record NatsEvent
     [Obsolete("Use NATS.Client.Core.NatsConnection.MessageDropped.", DiagnosticId = "SWARM0001")]
     public sealed record SlowConsumer(string Subject, long Dropped) : NatsEvent;
 
-    /// <summary>The server complained; some complaints end the connection, a missing permission does not.</summary>
-    /// <param name="Message">The server's words.</param>
+    /// <summary>The server sent an error. Some errors close the connection; a permission violation does not.</summary>
+    /// <param name="Message">The server's message.</param>
     [Obsolete("Use NATS.Client.Core.NatsConnection.ServerError.", DiagnosticId = "SWARM0001")]
     public sealed record ServerError(string Message) : NatsEvent;
 

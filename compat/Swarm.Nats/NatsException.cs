@@ -1,19 +1,16 @@
 namespace Swarm.Nats;
 
-/// <summary>Something went wrong between us and the broker; the message says what and, if known, the remedy.</summary>
+/// <summary>An error in communicating with the broker. The message names the remedy if it is known.</summary>
 [Obsolete("Use NATS.Client.Core.NatsException.", DiagnosticId = "SWARM0001")]
 public class NatsException : Exception
 {
-    /// <summary>Creates it.</summary>
-    /// <param name="message">What happened and the remedy.</param>
+    /// <summary>Creates the exception with a message.</summary>
     public NatsException(string message)
         : base(message)
     {
     }
 
-    /// <summary>Creates it.</summary>
-    /// <param name="message">What happened and the remedy.</param>
-    /// <param name="innerException">What caused it.</param>
+    /// <summary>Creates the exception with a message and its cause.</summary>
     public NatsException(string message, Exception? innerException)
         : base(message, innerException)
     {

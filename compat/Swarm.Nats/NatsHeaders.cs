@@ -3,7 +3,7 @@ using System.Collections;
 
 namespace Swarm.Nats;
 
-/// <summary>Named lines before a payload. Names keep their case; a name may have several values.</summary>
+/// <summary>A message's headers. Names are case-sensitive, and a name may have several values.</summary>
 [Obsolete("Use NATS.Client.Core.NatsHeaders.", DiagnosticId = "SWARM0001")]
 public sealed class NatsHeaders : IEnumerable<KeyValuePair<string, string>>
 {
@@ -22,13 +22,13 @@ public sealed class NatsHeaders : IEnumerable<KeyValuePair<string, string>>
         MessageText = messageText;
     }
 
-    /// <summary>The server's status (such as 503) when the message comes from itself, else 0.</summary>
+    /// <summary>The status code (such as 503) of a message from the server itself; otherwise 0.</summary>
     public int Code { get; }
 
-    /// <summary>What the server says beside its status.</summary>
+    /// <summary>The text that accompanies the status code.</summary>
     public string MessageText { get; } = "";
 
-    /// <summary>How many lines there are.</summary>
+    /// <summary>The number of header lines.</summary>
     public int Count => _fields.Count;
 
     internal List<KeyValuePair<string, string>> Fields => _fields;
@@ -48,15 +48,15 @@ public sealed class NatsHeaders : IEnumerable<KeyValuePair<string, string>>
         }
     }
 
-    /// <summary>Adds a line.</summary>
+    /// <summary>Adds a header line.</summary>
     /// <param name="name">Visible ASCII without a colon.</param>
     /// <param name="value">Any text on one line.</param>
-    /// <exception cref="NatsException">A name or value would break the message's lines.</exception>
+    /// <exception cref="NatsException">The name or value would break the header format.</exception>
     public void Add(string name, string value)
     {
         if (name.Length == 0 || name.AsSpan().ContainsAnyExceptInRange('!', '~') || name.Contains(':'))
         {
-            throw new NatsException($"a header name is visible ASCII without a colon: \"{name}\"");
+            throw new NatsException($"a header name must be visible ASCII without a colon: \"{name}\"");
         }
 
         if (value.AsSpan().ContainsAny(LineEnds))
@@ -84,6 +84,6 @@ public sealed class NatsHeaders : IEnumerable<KeyValuePair<string, string>>
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    /// <summary>A line the server sent: nobody can be harmed by it any more.</summary>
+    /// <summary>Adds a received header without validation.</summary>
     internal void AddReceived(string name, string value) => _fields.Add(new(name, value));
 }

@@ -1,7 +1,7 @@
 namespace Swarm.Nats;
 
-/// <summary>No answer came in time; whether the request was carried out is unknown.</summary>
-/// <param name="timeout">How long we waited.</param>
+/// <summary>A request timed out, so its outcome is unknown.</summary>
+/// <param name="timeout">The timeout.</param>
 [Obsolete("Use NATS.Client.Core.NatsNoReplyException.", DiagnosticId = "SWARM0001")]
 public sealed class NatsNoReplyException(TimeSpan timeout)
-    : NatsException($"no answer within {timeout.TotalSeconds:0.###} s; whether it was carried out is unknown");
+    : NatsException($"no reply within {timeout.TotalSeconds:0.###} s; the request's outcome is unknown");

@@ -1,5 +1,5 @@
 namespace Swarm.Nats;
 
-/// <summary>Nobody listens on the subject of a request, so no answer will come.</summary>
+/// <summary>A request's subject has no subscribers.</summary>
 [Obsolete("Use NATS.Client.Core.NatsNoRespondersException.", DiagnosticId = "SWARM0001")]
-public sealed class NatsNoRespondersException() : NatsException("nobody answers on this subject");
+public sealed class NatsNoRespondersException() : NatsException("there are no responders on this subject");

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Swarm.Nats;
 
-/// <summary>Everything a connection can be told; immutable, changed with <c>with</c>.</summary>
+/// <summary>Immutable connection options; derive variants with <c>with</c>.</summary>
 [Obsolete("Use NATS.Client.Core.NatsOpts.", DiagnosticId = "SWARM0001")]
 public sealed record NatsOpts
 {
@@ -17,7 +17,7 @@ public sealed record NatsOpts
     /// </summary>
     public string Url { get; init; } = "nats://127.0.0.1:4222";
 
-    /// <summary>How the server's monitoring names this connection.</summary>
+    /// <summary>The connection's name in the server's monitoring.</summary>
     public string Name { get; init; } = "swarm";
 
     /// <summary>User, password or token.</summary>
@@ -31,18 +31,18 @@ public sealed record NatsOpts
     /// </summary>
     public Action<Socket>? ConfigureSocket { get; init; }
 
-    /// <summary>What our reply subjects start with; a broker with permissions grants it. Default _INBOX.</summary>
+    /// <summary>The prefix of reply subjects, which a broker with permissions must allow. Default _INBOX.</summary>
     public string InboxPrefix { get; init; } = "_INBOX";
 
     /// <summary>How long one attempt to connect may take. Default 5 s.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a request waits for its answer. Default 5 s.</summary>
+    /// <summary>How long a request waits for its reply. Default 5 s.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// How often the server is asked whether it is alive; a silent one is left after <see cref="MaxPingOut"/> times
-    /// this. Shorter finds a frozen server sooner and costs a packet each time. Default 10 s.
+    /// The interval between pings. The connection is dropped after <see cref="MaxPingOut"/> unanswered pings. A shorter
+    /// interval detects a hung server sooner, at one packet per ping. Default 10 s.
     /// </summary>
     public TimeSpan PingInterval { get; init; } = TimeSpan.FromSeconds(10);
 
@@ -57,7 +57,7 @@ public sealed record NatsOpts
     /// </summary>
     public TimeSpan ReconnectWaitMax { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Bytes that may wait for the socket before publishers wait too. Default 1 MiB.</summary>
+    /// <summary>The size of the write buffer, beyond which publishers wait. Default 1 MiB.</summary>
     public int WriterBufferSizeBytes { get; init; } = 1024 * 1024;
 
     /// <summary>Messages a subscription holds for a slow reader before it drops new ones. Default 1,024.</summary>
@@ -66,7 +66,7 @@ public sealed record NatsOpts
     /// <summary>Bytes a subscription holds for a slow reader before it drops new ones. Default 8 MiB.</summary>
     public int SubPendingSizeBytes { get; init; } = 8 * 1024 * 1024;
 
-    /// <summary>Where log lines go. Default nowhere.</summary>
+    /// <summary>The logger factory. Default: no logging.</summary>
     public ILoggerFactory LoggerFactory { get; init; } = NullLoggerFactory.Instance;
 
     /// <summary>The clock of requests and consumers. Connecting and pings use the system clock.</summary>

@@ -1,19 +1,16 @@
 namespace Swarm.Nats;
 
-/// <summary>The other side does not speak NATS as we know it; the connection cannot go on.</summary>
+/// <summary>The server violated the NATS protocol, so the connection is unusable.</summary>
 [Obsolete("Use NATS.Client.Core.NatsProtocolViolationException.", DiagnosticId = "SWARM0001")]
 public sealed class NatsProtocolException : NatsException
 {
-    /// <summary>Creates it.</summary>
-    /// <param name="message">What was not understood.</param>
+    /// <summary>Creates the exception with a message.</summary>
     public NatsProtocolException(string message)
         : base(message)
     {
     }
 
-    /// <summary>Creates it.</summary>
-    /// <param name="message">What was not understood.</param>
-    /// <param name="innerException">What caused it.</param>
+    /// <summary>Creates the exception with a message and its cause.</summary>
     public NatsProtocolException(string message, Exception? innerException)
         : base(message, innerException)
     {

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Swarm.Nats;
 
-/// <summary>A value, or the reason why there is none: for callers to whom failure is no news.</summary>
+/// <summary>A value or an error, for callers that expect failures.</summary>
 /// <typeparam name="T">The value's type.</typeparam>
 [Obsolete("Use NATS.Client.Core.NatsResult.", DiagnosticId = "SWARM0001")]
 public readonly struct NatsResult<T>

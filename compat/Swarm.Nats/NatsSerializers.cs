@@ -4,11 +4,13 @@ using System.Text;
 
 namespace Swarm.Nats;
 
-/// <summary>Payloads as the three types we use: byte[], ReadOnlyMemory of bytes and string.</summary>
+/// <summary>Serializes the three supported payload types: byte[], ReadOnlyMemory of bytes and string.</summary>
 internal static class NatsSerializers
 {
-    /// <summary>Says early what the reading thread could only say too late.</summary>
-    /// <exception cref="NatsException">Payloads cannot be read as this type.</exception>
+    /// <summary>
+    /// Validates the payload type on the caller's thread, because the reader thread could only report it too late.
+    /// </summary>
+    /// <exception cref="NatsException">The type is not supported.</exception>
     internal static void Require<T>()
     {
         if (typeof(T) != typeof(byte[]) && typeof(T) != typeof(ReadOnlyMemory<byte>) && typeof(T) != typeof(string))
@@ -53,5 +55,5 @@ internal static class NatsSerializers
     private static byte[] Copy(ReadOnlySequence<byte> payload) => payload.IsEmpty ? [] : payload.ToArray();
 
     private static NatsException Unknown<T>() =>
-        new($"a payload is byte[], ReadOnlyMemory<byte> or string, not {typeof(T).Name}: encode it first");
+        new($"a payload must be byte[], ReadOnlyMemory<byte> or string, not {typeof(T).Name}: encode it first");
 }

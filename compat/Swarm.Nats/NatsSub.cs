@@ -6,10 +6,10 @@ using Swarm.Nats.Adapters;
 namespace Swarm.Nats;
 
 /// <summary>
-/// A subscription. It holds a bounded number of messages and bytes for its reader; beyond, new ones are dropped and
-/// the connection reports a slow consumer.
+/// A subscription. It buffers a bounded number of messages and bytes; beyond that, new messages are dropped and the
+/// connection reports a slow consumer.
 /// </summary>
-/// <typeparam name="T">What payloads are read as.</typeparam>
+/// <typeparam name="T">The payload type.</typeparam>
 [Obsolete("Use NATS.Client.Core.NatsSub.", DiagnosticId = "SWARM0001")]
 public sealed class NatsSub<T> : IAsyncDisposable
 {
@@ -30,14 +30,10 @@ public sealed class NatsSub<T> : IAsyncDisposable
     /// <summary>The messages dropped because the reader was slow.</summary>
     public long Dropped => _inlet.Dropped;
 
-    /// <summary>Takes a message if one is here.</summary>
-    /// <param name="msg">The message.</param>
-    /// <returns>Whether there was one.</returns>
+    /// <summary>Reads a message if one is buffered.</summary>
     public bool TryRead(out NatsMsg<T> msg) => _inlet.TryRead(out msg);
 
-    /// <summary>Waits for a message and takes it.</summary>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The message.</returns>
+    /// <summary>Waits for the next message.</summary>
     /// <exception cref="ChannelClosedException">The subscription or the connection was closed.</exception>
     public async ValueTask<NatsMsg<T>> ReadAsync(CancellationToken ct)
     {
@@ -55,9 +51,7 @@ public sealed class NatsSub<T> : IAsyncDisposable
         }
     }
 
-    /// <summary>Every message until the subscription or the connection is closed.</summary>
-    /// <param name="ct">Ends it.</param>
-    /// <returns>The messages in the order of arrival.</returns>
+    /// <summary>Streams messages in arrival order until the subscription or the connection is closed.</summary>
     public async IAsyncEnumerable<NatsMsg<T>> ReadAllAsync([EnumeratorCancellation] CancellationToken ct)
     {
         while (await _inlet.WaitToReadAsync(ct).ConfigureAwait(false))
@@ -69,14 +63,14 @@ public sealed class NatsSub<T> : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends the subscription; what is here can still be read.</summary>
+    /// <summary>Unsubscribes. Buffered messages can still be read.</summary>
     public ValueTask DisposeAsync()
     {
         _connection.Remove(_inlet);
         return default;
     }
 
-    /// <summary>The side of the subscription that the reading thread sees.</summary>
+    /// <summary>The part of the subscription that the reader thread writes to.</summary>
     private sealed class Inlet(NatsConnection connection, string subject, string? queueGroup)
         : Subscription(connection, subject, queueGroup)
     {

@@ -1,14 +1,13 @@
 namespace Swarm.Plugins;
 
-/// <summary>Nobody listens to progress.</summary>
+/// <summary>Discards progress reports.</summary>
 internal sealed class NoProgress : IProgress<ActivityProgress>
 {
-    /// <summary>The one there is.</summary>
     internal static NoProgress Instance { get; } = new();
 
     /// <inheritdoc/>
     public void Report(ActivityProgress value)
     {
-        // It is not kept.
+        // Nothing to do.
     }
 }

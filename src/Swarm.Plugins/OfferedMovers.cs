@@ -3,14 +3,14 @@ using Swarm.Plugins.Movers;
 
 namespace Swarm.Plugins;
 
-/// <summary>The movers of an agent: those that its site brings, and those that are built in.</summary>
+/// <summary>Builds an agent's movers: the site's own and the built-in ones.</summary>
 public static class OfferedMovers
 {
     /// <summary>
-    /// One of each, as a <see cref="GuardedMover"/>. A program that does not describe itself is listed with the reason
-    /// and never used. A site's own mover for <c>s3://</c> replaces the built-in one.
+    /// Creates one of each, as a <see cref="GuardedMover"/>. A program that does not describe itself is listed with the
+    /// reason and never used. A site's own mover for <c>s3://</c> replaces the built-in one.
     /// </summary>
-    /// <exception cref="SwarmException">An assembly that is named has none; the message says why.</exception>
+    /// <exception cref="SwarmException">A configured assembly contains no usable mover.</exception>
     public static async ValueTask<IReadOnlyList<IDataMover>> OfAsync(
         MoverOptions options, MoverTools tools, CancellationToken cancellationToken)
     {

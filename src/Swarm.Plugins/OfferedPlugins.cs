@@ -2,11 +2,11 @@ using Swarm.Model;
 
 namespace Swarm.Plugins;
 
-/// <summary>The plugins that an agent's list names.</summary>
+/// <summary>Builds the plugins that an agent's configuration lists.</summary>
 public static class OfferedPlugins
 {
-    /// <summary>Those that are built in and named, all of them if the list is empty, and those in its files.</summary>
-    /// <exception cref="SwarmException">There is no such plugin, or a file is none.</exception>
+    /// <summary>The named built-in plugins (all of them if the list is empty) and those in the listed files.</summary>
+    /// <exception cref="SwarmException">A name is unknown, or a file is not a plugin.</exception>
     public static IReadOnlyList<IActivityPlugin> Of(IReadOnlyList<string> wanted)
     {
         IReadOnlyList<IActivityPlugin> all = BuiltInPlugins.All();
@@ -15,8 +15,8 @@ public static class OfferedPlugins
         {
             throw new SwarmException(
                 ErrorCode.PluginRefused,
-                $"plugins: there is none called '{Printable.Of(unknown, 60)}'; there are "
-                + $"{string.Join(", ", all.Select(plugin => plugin.Name).Order())}, and files by their paths");
+                $"plugins: there is no plugin '{Printable.Of(unknown, 60)}'; use one of "
+                + $"{string.Join(", ", all.Select(plugin => plugin.Name).Order())}, or the path of a plugin file");
         }
 
         return

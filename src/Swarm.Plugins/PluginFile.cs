@@ -6,16 +6,18 @@ using Swarm.Plugins.Program;
 namespace Swarm.Plugins;
 
 /// <summary>
-/// Plugins that a site brings: an assembly with <see cref="IActivityPlugin"/> in it, or any program that speaks JSON
-/// lines. Data movers come in assemblies too.
+/// Loads a site's plugins: assemblies that implement <see cref="IActivityPlugin"/>, or programs that speak JSON lines.
+/// It also loads data movers from assemblies.
 /// </summary>
 public static class PluginFile
 {
-    /// <summary>Whether a word of an agent's list of plugins names a file, and not a plugin that it has.</summary>
+    /// <summary>
+    /// Whether an entry in an agent's plugin list is a file path rather than the name of a built-in plugin.
+    /// </summary>
     public static bool IsFile(string word) => word.Contains('/', StringComparison.Ordinal);
 
     /// <summary>Loads the plugins of a file.</summary>
-    /// <exception cref="SwarmException">There are none in it; the message says why.</exception>
+    /// <exception cref="SwarmException">The file contains no usable plugin.</exception>
     public static IReadOnlyList<IActivityPlugin> Load(string path)
     {
         if (IsAssembly(path))
@@ -28,12 +30,12 @@ public static class PluginFile
             ? [new ProgramPlugin(file)] : throw Refused(file, "it is not executable; chmod +x it");
     }
 
-    /// <summary>Whether a file is taken for an assembly, by its name.</summary>
+    /// <summary>Whether a file's name marks it as an assembly.</summary>
     internal static bool IsAssembly(string path) => path.EndsWith(".dll", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Loads an assembly, and makes one of each public class in it that keeps a contract.</summary>
-    /// <typeparam name="T">The contract.</typeparam>
-    /// <exception cref="SwarmException">There are none in it; the message says why.</exception>
+    /// <summary>Loads an assembly and instantiates each public class that implements an interface.</summary>
+    /// <typeparam name="T">The interface.</typeparam>
+    /// <exception cref="SwarmException">The assembly contains no usable implementation.</exception>
     internal static IReadOnlyList<T> LoadAssembly<T>(string path)
         where T : class
     {
@@ -80,7 +82,7 @@ public static class PluginFile
         new(ErrorCode.PluginFailed, $"the plugin '{Printable.Of(file, 200)}' cannot be used: {why}");
 
     /// <summary>
-    /// What an assembly brings along is its own; only the contract and what it is made of are the agent's.
+    /// Isolates a plugin's dependencies. Only the plugin API and the model are shared with the agent.
     /// </summary>
     private sealed class OwnContext(string file) : AssemblyLoadContext(Path.GetFileName(file))
     {

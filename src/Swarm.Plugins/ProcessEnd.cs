@@ -1,20 +1,20 @@
 namespace Swarm.Plugins;
 
-/// <summary>The ways in which a program ends.</summary>
+/// <summary>How a program ended.</summary>
 public enum ProcessEnd
 {
-    /// <summary>By itself, with an exit code.</summary>
+    /// <summary>It exited by itself, with an exit code.</summary>
     Exited = 0,
 
-    /// <summary>By a signal from somewhere.</summary>
+    /// <summary>It was killed by a signal.</summary>
     Signaled = 1,
 
-    /// <summary>By us, at its time limit.</summary>
+    /// <summary>The agent killed it at its time limit.</summary>
     TimedOut = 2,
 
-    /// <summary>It never began.</summary>
+    /// <summary>It could not be started.</summary>
     NotStarted = 3,
 
-    /// <summary>By the system or by us, because it held more memory than it may.</summary>
+    /// <summary>The kernel or the agent killed it for exceeding its memory limit.</summary>
     OutOfMemory = 4,
 }

@@ -2,21 +2,17 @@ using Swarm.Model;
 
 namespace Swarm.Plugins;
 
-/// <summary>How a program ended.</summary>
-/// <param name="End">In which way.</param>
+/// <summary>The result of running a program.</summary>
+/// <param name="End">How it ended.</param>
 /// <param name="ExitCode">The exit code, or the number of the signal.</param>
-/// <param name="OutputTail">The last of its standard output, at most 64 KiB.</param>
-/// <param name="ErrorTail">
-/// The last of its standard error, at most 64 KiB; why it could not start, if it could not.
-/// </param>
+/// <param name="OutputTail">The end of its standard output, at most 64 KiB.</param>
+/// <param name="ErrorTail">The end of its standard error, at most 64 KiB, or the reason why it could not start.</param>
 public sealed record ProcessResult(ProcessEnd End, int ExitCode, string OutputTail, string ErrorTail)
 {
-    /// <summary>What it used, with all that it started and waited for.</summary>
+    /// <summary>The resource usage, including that of waited-for children.</summary>
     public ProgramUsage Usage { get; init; } = ProgramUsage.None;
 
-    /// <summary>
-    /// Whether the file for its standard output lacks some of it: it was longer than is kept, or the disk was full.
-    /// </summary>
+    /// <summary>Whether the standard output file is truncated, because of the size limit or a full disk.</summary>
     public bool IsOutputCut { get; init; }
 
     /// <summary>If it exited with 0 and a line matched a failure pattern: the stream, pattern and line.</summary>

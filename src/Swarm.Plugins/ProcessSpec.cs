@@ -8,13 +8,13 @@ public sealed record ProcessSpec
     /// </summary>
     public required string FileName { get; init; }
 
-    /// <summary>Its arguments, passed as they are: no shell sees them.</summary>
+    /// <summary>The arguments, passed unchanged and without a shell.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
-    /// <summary>Where it runs.</summary>
+    /// <summary>The working directory.</summary>
     public required string WorkingDirectory { get; init; }
 
-    /// <summary>Its whole environment.</summary>
+    /// <summary>The complete environment.</summary>
     public required IReadOnlyDictionary<string, string> Environment { get; init; }
 
     /// <summary>How long it may run; null for no limit.</summary>

@@ -2,18 +2,18 @@ using Swarm.Model;
 
 namespace Swarm.Plugins;
 
-/// <summary>A file at a place outside the swarm, as that place describes it.</summary>
-/// <param name="Path">Its path below the place; empty when the place is the file.</param>
-/// <param name="SizeBytes">Its length, or -1 when the place does not say.</param>
+/// <summary>A file in external storage, as its listing describes it.</summary>
+/// <param name="Path">The path below the listed location; empty if the location is the file.</param>
+/// <param name="SizeBytes">The size, or -1 if unknown.</param>
 public sealed record RemoteFile(string Path, long SizeBytes)
 {
     /// <summary>
-    /// What changes when the file does: a time, an entity tag. Empty when the place says nothing of the kind; then
-    /// nobody can tell an old beginning from a new one, and it is always fetched whole.
+    /// A value that changes when the file does, such as a modification time or entity tag. Empty if there is none; a
+    /// partial download cannot be validated then, so the file is always fetched whole.
     /// </summary>
     public string Version { get; init; } = "";
 
-    /// <summary>Its digest, if the place tells it.</summary>
+    /// <summary>The digest, if the storage reports one.</summary>
     public Digest? Digest { get; init; }
 
     /// <summary>Whether it may be executed.</summary>

@@ -2,22 +2,22 @@ using Swarm.Model;
 
 namespace Swarm.Plugins;
 
-/// <summary>
-/// Looks for tools of the site. An agent does it when it starts, so most are only looked for and not run.
-/// </summary>
+/// <summary>Finds the site's tools. This runs at agent startup, so most tools are only located, not run.</summary>
 internal static class ToolLook
 {
     private const int MaxLength = 60;
 
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(10);
 
-    /// <summary>Where a program lies on PATH; null when it does not.</summary>
+    /// <summary>A program's path on PATH; null if it is not found.</summary>
     internal static string? Find(PluginSite? site, string program) =>
         site?.Environment.GetValueOrDefault("PATH", "").Split(':')
             .Select(folder => Path.Combine(folder, program))
             .FirstOrDefault(File.Exists);
 
-    /// <summary>What it says first; null when it is not there, fails, or takes too long.</summary>
+    /// <summary>
+    /// Runs a program and returns its first line of output; null if it is missing, fails or times out.
+    /// </summary>
     internal static async ValueTask<string?> AskAsync(
         PluginSite? site, string program, IReadOnlyList<string> arguments, CancellationToken cancellationToken)
     {

@@ -12,7 +12,7 @@ internal sealed class Arguments
     {
     }
 
-    /// <summary>Reads the words after the verb; a name that the verb does not know is refused.</summary>
+    /// <summary>Parses the arguments after the verb and rejects unknown options.</summary>
     public static Arguments Parse(string[] words, string[] known)
     {
         var arguments = new Arguments();
@@ -44,7 +44,7 @@ internal sealed class Arguments
     public string Text(string name) =>
         All(name) is [string value] ? value : throw new UsageException($"{name} takes one value");
 
-    /// <summary>The single value of an option, or what stands for it.</summary>
+    /// <summary>The single value of an option, or its default.</summary>
     public string Text(string name, string otherwise) => _values.ContainsKey(name) ? Text(name) : otherwise;
 
     /// <summary>A number within limits.</summary>

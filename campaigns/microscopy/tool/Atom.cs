@@ -2,15 +2,15 @@ using System.Text.Json.Serialization;
 
 namespace Microscopy;
 
-/// <summary>A place in a picture, in pixels from the centre of the top left one.</summary>
+/// <summary>A position in a picture, in pixels from the centre of the top left pixel.</summary>
 internal readonly record struct Point(double X, double Y)
 {
-    /// <summary>How far another place is, in pixels.</summary>
+    /// <summary>The distance to another point, in pixels.</summary>
     public double DistanceTo(Point other) =>
         Math.Sqrt(((X - other.X) * (X - other.X)) + ((Y - other.Y) * (Y - other.Y)));
 }
 
-/// <summary>What sits on a site of the crystal.</summary>
+/// <summary>The kind of atom on a lattice site.</summary>
 internal enum AtomKind
 {
     /// <summary>The heavier of the crystal's two elements.</summary>
@@ -23,10 +23,10 @@ internal enum AtomKind
     Substitution,
 }
 
-/// <summary>An atom and where it is.</summary>
+/// <summary>An atom and its position.</summary>
 internal readonly record struct Atom(double X, double Y, AtomKind Kind)
 {
-    /// <summary>Where the atom is.</summary>
+    /// <summary>The atom's position.</summary>
     [JsonIgnore]
     public Point At => new(X, Y);
 }

@@ -1,15 +1,15 @@
 namespace Microscopy;
 
-/// <summary>One picture together with what it really shows.</summary>
+/// <summary>A picture with its ground truth.</summary>
 internal sealed record Sample(GreyImage Image, PictureTruth Truth);
 
-/// <summary>A folder of pictures, halved: detectors learn from one half and are examined on the other.</summary>
+/// <summary>A folder of pictures, split into a training half and a held-out half.</summary>
 internal static class Dataset
 {
-    /// <summary>The half that detectors learn from.</summary>
+    /// <summary>The training half.</summary>
     public static IReadOnlyList<Sample> Training(string folder) => Load(folder, all => all[..(all.Length / 2)]);
 
-    /// <summary>The half that no detector has seen.</summary>
+    /// <summary>The held-out half.</summary>
     public static IReadOnlyList<Sample> HeldOut(string folder) => Load(folder, all => all[(all.Length / 2)..]);
 
     private static Sample[] Load(string folder, Func<PictureTruth[], PictureTruth[]> half)

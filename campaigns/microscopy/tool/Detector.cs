@@ -5,7 +5,7 @@ internal static class Detector
 {
     private const int ApartPixels = 4;
 
-    /// <summary>Where the model sees atoms, to a fraction of a pixel, in reading order.</summary>
+    /// <summary>The detected atom positions, with subpixel precision, in row-major order.</summary>
     public static List<Point> Find(Plane prepared, DetectorModel model)
     {
         Plane evidence = Weigh(prepared, model);
@@ -63,7 +63,7 @@ internal static class Detector
         return true;
     }
 
-    // The top of the parabola through a peak and its two neighbours, each way.
+    // The vertex of the parabola through a peak and its two neighbours, along each axis.
     private static Point Refine(Plane evidence, int x, int y)
     {
         double here = evidence[x, y];

@@ -1,12 +1,12 @@
 namespace Microscopy;
 
 /// <summary>
-/// A fitted detector: how far a picture is smoothed, the weights of a square patch of it, and the probability from
-/// which the centre of a patch counts as an atom.
+/// A fitted detector: the smoothing width, the weights of a square patch, and the probability threshold above which a
+/// patch's centre counts as an atom.
 /// </summary>
 internal sealed record DetectorModel(double SigmaPixels, double Threshold, int RadiusPixels, double[] Weights)
 {
-    /// <summary>What is added to the weighted patch.</summary>
+    /// <summary>The bias added to the weighted patch.</summary>
     public required double Bias { get; init; }
 
     /// <summary>Mean cross-entropy on the training half after the fit.</summary>

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Microscopy;
 
-/// <summary>Reads and writes the files that the steps hand to one another.</summary>
+/// <summary>Reads and writes the JSON files that the steps exchange.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     UseStringEnumConverter = true,

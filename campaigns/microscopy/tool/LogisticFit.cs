@@ -34,7 +34,9 @@ internal sealed class LogisticFit(int weightCount)
         return sum;
     }
 
-    /// <summary>Goes on from the weights so far; returns the mean cross-entropy at the last step.</summary>
+    /// <summary>
+    /// Runs gradient descent from the current weights; returns the mean cross-entropy at the last step.
+    /// </summary>
     public double Descend(PatchSet patches, int steps)
     {
         Array.Clear(_velocity);

@@ -1,20 +1,22 @@
 namespace Microscopy;
 
-/// <summary>What became of the atoms of a picture, and of what a detector took for atoms.</summary>
+/// <summary>The matching of a detector's detections to a picture's atoms: pairs, misses and false positives.</summary>
 internal sealed record Matching(
     IReadOnlyList<(Point Atom, Point Found)> Pairs, IReadOnlyList<Point> Missed, IReadOnlyList<Point> False)
 {
-    /// <summary>How far a find may be from its atom, in pixels: under half the way to the next atom.</summary>
+    /// <summary>
+    /// The maximum distance of a detection from its atom, in pixels: under half the distance between atoms.
+    /// </summary>
     public const double ReachPixels = 3.5;
 
-    // Nobody is blamed for what lies so near the edge that it is seen in part only.
+    // Atoms and detections this close to the edge are only partly visible, so they are not scored.
     private const double EdgePixels = 14;
 
-    /// <summary>Whether an atom lies within reach of a place.</summary>
+    /// <summary>Whether an atom is within the matching distance of a point.</summary>
     public static bool IsNearAny(IReadOnlyList<Atom> atoms, Point place) =>
         atoms.Any(a => a.At.DistanceTo(place) <= ReachPixels);
 
-    /// <summary>Pairs finds with atoms, the closest pair first; each is used once.</summary>
+    /// <summary>Pairs detections with atoms, the closest pair first; each is used once.</summary>
     public static Matching Of(IReadOnlyList<Atom> atoms, IReadOnlyList<Point> found, int sizePixels)
     {
         var closestFirst =

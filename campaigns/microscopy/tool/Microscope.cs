@@ -1,8 +1,8 @@
 namespace Microscopy;
 
 /// <summary>
-/// A scanning electron microscope: blurs atoms to spots on an uneven ground, counts few electrons, reads them out with
-/// noise, and starts each scan line a little off its place.
+/// Simulates a scanning electron microscope: Gaussian spots on an uneven background, shot noise, readout noise and scan
+/// line jitter.
 /// </summary>
 internal static class Microscope
 {

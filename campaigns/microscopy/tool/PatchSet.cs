@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Microscopy;
 
-/// <summary>The patches a detector is fitted on, one after the other in memory, each with its answer.</summary>
+/// <summary>The labelled training patches of a detector, stored contiguously.</summary>
 internal sealed class PatchSet(int radiusPixels)
 {
     private readonly int _length = DetectorModel.SideOf(radiusPixels) * DetectorModel.SideOf(radiusPixels);
@@ -13,7 +13,7 @@ internal sealed class PatchSet(int radiusPixels)
     /// <summary>How many patches there are.</summary>
     public int Count => _isAtom.Count;
 
-    /// <summary>The mean over the patches of the sum of their squares, which scales the steps of a fit.</summary>
+    /// <summary>The mean squared norm of the patches, which scales the learning rate.</summary>
     public double MeanSquare => _squareSum / Count;
 
     /// <summary>One patch.</summary>

@@ -9,7 +9,7 @@ internal sealed record Plane(int SizePixels, double[] Values)
     public double this[int x, int y] => Values[(y * SizePixels) + x];
 
     /// <summary>
-    /// A picture made ready for a detector: smoothed, its uneven ground removed, and scaled to deviation 1.
+    /// Preprocesses a picture for a detector: smooths it, removes the background and scales it to standard deviation 1.
     /// </summary>
     public static Plane Prepare(GreyImage image, double sigmaPixels)
     {
@@ -42,7 +42,7 @@ internal sealed record Plane(int SizePixels, double[] Values)
         return BlurRowsAndTurn(kernel).BlurRowsAndTurn(kernel);
     }
 
-    // A Gaussian is separable: blurring the rows and turning the plane, twice, blurs both ways and turns it back.
+    // A Gaussian is separable: blurring the rows and transposing, twice, blurs both axes and restores the orientation.
     private Plane BlurRowsAndTurn(double[] kernel)
     {
         int reach = kernel.Length / 2;

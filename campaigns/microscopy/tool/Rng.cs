@@ -8,7 +8,7 @@ internal sealed class Rng(ulong seed)
 {
     private ulong _state = seed;
 
-    /// <summary>A stream of its own for each item, so that adding an item leaves the others as they were.</summary>
+    /// <summary>An independent stream for each item, so that adding an item does not change the others.</summary>
     public static Rng For(int seed, int item) => new(new Rng((ulong)seed).Next() + (ulong)item);
 
     /// <summary>A number from 0 up to, but not including, 1.</summary>
@@ -24,7 +24,7 @@ internal sealed class Rng(ulong seed)
     public double Normal() =>
         Math.Sqrt(-2 * Math.Log(1 - Uniform())) * Math.Cos(2 * Math.PI * Uniform());
 
-    /// <summary>A count of independent arrivals of which <paramref name="mean"/> are expected (Knuth).</summary>
+    /// <summary>A Poisson-distributed count with the given mean (Knuth).</summary>
     public int Poisson(double mean)
     {
         double limit = Math.Exp(-mean);

@@ -1,17 +1,17 @@
 namespace Microscopy;
 
-/// <summary>How well a detector did on pictures it had not seen. Each number is rounded to six places.</summary>
-/// <param name="Precision">The share of finds that are atoms.</param>
-/// <param name="Recall">The share of atoms that were found.</param>
-/// <param name="F1">The harmonic mean of the two.</param>
-/// <param name="Loss1">The mean distance of finds from their atoms, in pixels; see <see cref="Of"/>.</param>
-/// <param name="Loss2">The same with squares, which makes one bad miss weigh more than two small ones.</param>
+/// <summary>A detector's scores on held-out pictures, each rounded to six decimal places.</summary>
+/// <param name="Precision">The fraction of detections that are atoms.</param>
+/// <param name="Recall">The fraction of atoms that were detected.</param>
+/// <param name="F1">The harmonic mean of precision and recall.</param>
+/// <param name="Loss1">The mean distance of detections from their atoms, in pixels; see <see cref="Of"/>.</param>
+/// <param name="Loss2">The root mean square of that distance, which penalizes large errors more.</param>
 internal sealed record Scores(double Precision, double Recall, double F1, double Loss1, double Loss2)
 {
     /// <summary>
-    /// Scores over all pictures together. The losses charge a missed atom and a false one as much as the worst find:
-    /// the optimal sub-pattern assignment metric of order 1 and 2 (Schuhmacher, Vo and Vo, 2008), per atom found,
-    /// missed or false.
+    /// Computes the scores over all pictures. The losses charge a miss or a false positive the maximum matching
+    /// distance: the optimal sub-pattern assignment metric of order 1 and 2 (Schuhmacher, Vo and Vo, 2008), per atom
+    /// found, missed or false.
     /// </summary>
     public static Scores Of(IReadOnlyList<Matching> matchings)
     {
@@ -29,7 +29,7 @@ internal sealed record Scores(double Precision, double Recall, double F1, double
             Math.Round(Math.Sqrt(squares / all), 6));
     }
 
-    /// <summary>The number that the best detector has least of, by its name on the command line.</summary>
+    /// <summary>The loss to minimize, selected by its command-line name.</summary>
     public double By(string metric) => metric switch
     {
         "loss_1" => Loss1,

@@ -1,9 +1,9 @@
 namespace Microscopy;
 
-/// <summary>Examines detectors on the held-out half, and keeps the best with a picture of what it sees.</summary>
+/// <summary>Evaluates detectors on the held-out half, and saves the best with a picture of its detections.</summary>
 internal static class SelectVerb
 {
-    /// <summary>The options it knows.</summary>
+    /// <summary>The supported options.</summary>
     public static readonly string[] Options = ["--models", "--images", "--metric", "--out"];
 
     /// <summary>Writes <c>best.json</c>, <c>scores.csv</c> and <c>detections.png</c> to a folder.</summary>

@@ -1,9 +1,9 @@
 namespace Microscopy;
 
-/// <summary>Makes pictures of crystals, and a file that tells what they show.</summary>
+/// <summary>Simulates pictures of crystals and writes their ground truth.</summary>
 internal static class SimulateVerb
 {
-    /// <summary>The options it knows.</summary>
+    /// <summary>The supported options.</summary>
     public static readonly string[] Options = ["--seed", "--count", "--size", "--out"];
 
     /// <summary>Writes the pictures and their truth to a folder.</summary>

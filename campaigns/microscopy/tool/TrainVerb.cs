@@ -1,12 +1,12 @@
 namespace Microscopy;
 
 /// <summary>
-/// Fits one detector on the training half. First on atoms against random ground; then once more with the places it took
-/// for atoms by mistake, which is where it has most to learn.
+/// Fits one detector on the training half: first on atoms against random background patches, then again with its false
+/// positives added (hard negative mining).
 /// </summary>
 internal static class TrainVerb
 {
-    /// <summary>The options it knows.</summary>
+    /// <summary>The supported options.</summary>
     public static readonly string[] Options = ["--images", "--sigma", "--threshold", "--radius", "--steps", "--out"];
 
     private const int GroundPatchesPerAtom = 2;
@@ -35,7 +35,7 @@ internal static class TrainVerb
             $"sigma {sigmaPixels} threshold {threshold}: loss {model.FitLoss:F4} on {atoms} atoms, {ground} patches of "
             + $"ground and {mistakes} mistakes of the first fit");
 
-        // Rounded, so that a last bit that differs between machines does not make another file.
+        // Rounded, so that last-bit differences between machines do not change the file.
         DetectorModel Model() =>
             new(sigmaPixels, threshold, radiusPixels, [.. fit.Weights.Select(w => Math.Round(w, 6))])
             {

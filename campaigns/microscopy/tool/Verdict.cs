@@ -1,4 +1,4 @@
 namespace Microscopy;
 
-/// <summary>The best detector, the scores that made it so, and the detector itself.</summary>
+/// <summary>The selected detector with its name, metric and scores.</summary>
 internal sealed record Verdict(string Model, string Metric, Scores Scores, DetectorModel Detector);

@@ -3,7 +3,7 @@ using Swarm.Nats.JetStream;
 
 namespace Swarm.Nats.KeyValue;
 
-/// <summary>A bucket: the last value of each key, with a revision that only grows.</summary>
+/// <summary>A key-value bucket: the latest value of each key, with a monotonically increasing revision.</summary>
 [Obsolete("Use NATS.Client.KeyValueStore.NatsKVStore.", DiagnosticId = "SWARM0001")]
 public sealed class NatsKVStore
 {
@@ -21,19 +21,19 @@ public sealed class NatsKVStore
         Bucket = bucket;
     }
 
-    /// <summary>Its name.</summary>
+    /// <summary>The bucket's name.</summary>
     public string Bucket { get; }
 
     internal string StreamName => _stream.Info.Config.Name;
 
-    /// <summary>Stores a value, whatever was there.</summary>
+    /// <summary>Stores a value unconditionally.</summary>
     /// <typeparam name="T">byte[], ReadOnlyMemory of bytes, or string.</typeparam>
     /// <param name="key">Letters, digits and -_/=. without a dot at either end.</param>
     /// <param name="value">The value.</param>
-    /// <param name="ct">Ends the wait; it may be stored nevertheless.</param>
-    /// <returns>Its revision.</returns>
-    /// <exception cref="NatsJSApiException">The bucket refused it: it is not stored.</exception>
-    /// <exception cref="NatsException">Any other kind: whether it is stored is unknown.</exception>
+    /// <param name="ct">Cancels the wait; the value may still be stored.</param>
+    /// <returns>The new revision.</returns>
+    /// <exception cref="NatsJSApiException">The bucket rejected the value; it is not stored.</exception>
+    /// <exception cref="NatsException">Any other failure; the outcome is unknown.</exception>
     public async ValueTask<ulong> PutAsync<T>(string key, T value, CancellationToken ct)
     {
         PubAck ack = await _context.PublishAsync(KeySubject(key), value, ct).ConfigureAwait(false);
@@ -44,19 +44,17 @@ public sealed class NatsKVStore
     /// <typeparam name="T">byte[], ReadOnlyMemory of bytes, or string.</typeparam>
     /// <param name="key">The key.</param>
     /// <param name="value">The value.</param>
-    /// <param name="ct">Ends the wait; it may be stored nevertheless.</param>
-    /// <returns>Its revision.</returns>
+    /// <param name="ct">Cancels the wait; the value may still be stored.</param>
+    /// <returns>The new revision.</returns>
     /// <exception cref="NatsKVCreateException">The key exists.</exception>
-    /// <exception cref="NatsException">Whether it is stored is unknown.</exception>
+    /// <exception cref="NatsException">The outcome is unknown.</exception>
     public async ValueTask<ulong> CreateAsync<T>(string key, T value, CancellationToken ct) =>
         (await TryCreateAsync(key, value, ct).ConfigureAwait(false)).GetValueOrThrow();
 
-    /// <summary>As <see cref="CreateAsync"/>, answering instead of throwing.</summary>
-    /// <typeparam name="T">byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="key">The key.</param>
-    /// <param name="value">The value.</param>
-    /// <param name="ct">Ends the wait; it may be stored nevertheless.</param>
-    /// <returns>The revision, or <see cref="NatsKVCreateException"/>, or another error if it is unknown.</returns>
+    /// <summary>Like <see cref="CreateAsync"/>, but returns errors instead of throwing them.</summary>
+    /// <returns>
+    /// The revision, a <see cref="NatsKVCreateException"/>, or another error if the outcome is unknown.
+    /// </returns>
     public async ValueTask<NatsResult<ulong>> TryCreateAsync<T>(string key, T value, CancellationToken ct)
     {
         NatsResult<ulong> first = await TryUpdateAsync(key, value, revision: 0, ct).ConfigureAwait(false);
@@ -65,7 +63,7 @@ public sealed class NatsKVStore
             return first;
         }
 
-        // There is something, but it may be the mark of a deletion: then the key may be created over that.
+        // The key has an entry, but it may be a delete marker, over which the key can be created.
         NatsJSStoredMsg? last = await LastAsync(KeySubject(key), ct).ConfigureAwait(false);
         if (last is not null && OperationOf(last.Headers) == NatsKVOperation.Put)
         {
@@ -78,26 +76,22 @@ public sealed class NatsKVStore
             : second;
     }
 
-    /// <summary>Stores a value if the key still has this revision.</summary>
+    /// <summary>Stores a value if the key still has the given revision.</summary>
     /// <typeparam name="T">byte[], ReadOnlyMemory of bytes, or string.</typeparam>
     /// <param name="key">The key.</param>
     /// <param name="value">The value.</param>
-    /// <param name="revision">What it was read at; 0 if it was never there.</param>
-    /// <param name="ct">Ends the wait; it may be stored nevertheless.</param>
-    /// <returns>Its new revision.</returns>
-    /// <exception cref="NatsKVWrongLastRevisionException">Somebody else has changed it.</exception>
-    /// <exception cref="NatsException">Whether it is stored is unknown.</exception>
+    /// <param name="revision">The expected revision; 0 if the key never existed.</param>
+    /// <param name="ct">Cancels the wait; the value may still be stored.</param>
+    /// <returns>The new revision.</returns>
+    /// <exception cref="NatsKVWrongLastRevisionException">Another writer has changed the key.</exception>
+    /// <exception cref="NatsException">The outcome is unknown.</exception>
     public async ValueTask<ulong> UpdateAsync<T>(string key, T value, ulong revision, CancellationToken ct) =>
         (await TryUpdateAsync(key, value, revision, ct).ConfigureAwait(false)).GetValueOrThrow();
 
-    /// <summary>As <see cref="UpdateAsync"/>, answering instead of throwing.</summary>
-    /// <typeparam name="T">byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="key">The key.</param>
-    /// <param name="value">The value.</param>
-    /// <param name="revision">What it was read at; 0 if it was never there.</param>
-    /// <param name="ct">Ends the wait; it may be stored nevertheless.</param>
-    /// <returns>The revision, or <see cref="NatsKVWrongLastRevisionException"/>, or another error if it is
-    /// unknown.</returns>
+    /// <summary>Like <see cref="UpdateAsync"/>, but returns errors instead of throwing them.</summary>
+    /// <returns>
+    /// The revision, a <see cref="NatsKVWrongLastRevisionException"/>, or another error if the outcome is unknown.
+    /// </returns>
     public async ValueTask<NatsResult<ulong>> TryUpdateAsync<T>(
         string key, T value, ulong revision, CancellationToken ct)
     {
@@ -113,22 +107,16 @@ public sealed class NatsKVStore
         };
     }
 
-    /// <summary>The key's present value.</summary>
-    /// <typeparam name="T">What it is read as: byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="key">The key.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The value and its revision.</returns>
-    /// <exception cref="NatsKVKeyNotFoundException">It has none.</exception>
-    /// <exception cref="NatsException">The broker did not answer.</exception>
+    /// <summary>Gets a key's current value and revision.</summary>
+    /// <typeparam name="T">byte[], ReadOnlyMemory of bytes, or string.</typeparam>
+    /// <exception cref="NatsKVKeyNotFoundException">The key has no value.</exception>
+    /// <exception cref="NatsException">The broker did not respond.</exception>
     public async ValueTask<NatsKVEntry<T>> GetEntryAsync<T>(string key, CancellationToken ct) =>
         (await TryGetEntryAsync<T>(key, ct).ConfigureAwait(false)).GetValueOrThrow();
 
-    /// <summary>As <see cref="GetEntryAsync"/>, with a missing key as an answer.</summary>
-    /// <typeparam name="T">What it is read as: byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="key">The key.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The entry, or <see cref="NatsKVKeyNotFoundException"/>.</returns>
-    /// <exception cref="NatsException">The broker did not answer.</exception>
+    /// <summary>Like <see cref="GetEntryAsync"/>, but returns a missing key as an error result.</summary>
+    /// <returns>The entry, or a <see cref="NatsKVKeyNotFoundException"/>.</returns>
+    /// <exception cref="NatsException">The broker did not respond.</exception>
     public async ValueTask<NatsResult<NatsKVEntry<T>>> TryGetEntryAsync<T>(string key, CancellationToken ct)
     {
         NatsJSStoredMsg? msg = await LastAsync(KeySubject(key), ct).ConfigureAwait(false);
@@ -142,47 +130,40 @@ public sealed class NatsKVStore
             new NatsKVEntry<T>(Bucket, key, value, msg.Sequence, msg.Timestamp, NatsKVOperation.Put, Delta: 0));
     }
 
-    /// <summary>Deletes a key; watchers are told, and earlier values stay in its history.</summary>
+    /// <summary>Deletes a key. Watchers are notified, and earlier values stay in the history.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="ct">Ends the wait; it may be deleted nevertheless.</param>
-    /// <returns>Done when it is deleted.</returns>
-    /// <exception cref="NatsException">Whether it is deleted is unknown.</exception>
+    /// <param name="ct">Cancels the wait; the key may still be deleted.</param>
+    /// <exception cref="NatsException">The outcome is unknown.</exception>
     public ValueTask DeleteAsync(string key, CancellationToken ct) => MarkAsync(key, "DEL", new NatsJSPubOpts(), ct);
 
-    /// <summary>Deletes a key if it still has this revision.</summary>
+    /// <summary>Deletes a key if it still has the given revision.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="revision">What it was read at.</param>
-    /// <param name="ct">Ends the wait; it may be deleted nevertheless.</param>
-    /// <returns>Done when it is deleted.</returns>
-    /// <exception cref="NatsKVWrongLastRevisionException">Somebody else has changed it.</exception>
-    /// <exception cref="NatsException">Whether it is deleted is unknown.</exception>
+    /// <param name="revision">The expected revision.</param>
+    /// <param name="ct">Cancels the wait; the key may still be deleted.</param>
+    /// <exception cref="NatsKVWrongLastRevisionException">Another writer has changed the key.</exception>
+    /// <exception cref="NatsException">The outcome is unknown.</exception>
     public ValueTask DeleteAsync(string key, ulong revision, CancellationToken ct) =>
         MarkAsync(key, "DEL", new NatsJSPubOpts { ExpectedLastSubjectSequence = revision }, ct);
 
     /// <summary>Deletes a key and its history.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="ct">Ends the wait; it may be deleted nevertheless.</param>
-    /// <returns>Done when it is deleted.</returns>
-    /// <exception cref="NatsException">Whether it is deleted is unknown.</exception>
+    /// <param name="ct">Cancels the wait; the key may still be deleted.</param>
+    /// <exception cref="NatsException">The outcome is unknown.</exception>
     public ValueTask PurgeAsync(string key, CancellationToken ct) =>
         MarkAsync(key, "PURGE", new NatsJSPubOpts { Rollup = "sub" }, ct);
 
-    /// <summary>
-    /// Entries as they change, across lost connections; the first ones are the present (Delta counts down).
-    /// </summary>
-    /// <typeparam name="T">What values are read as: byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="keys">A key, or several by wildcard: "&gt;" for all.</param>
-    /// <param name="opts">What to show.</param>
-    /// <param name="ct">Ends it.</param>
-    /// <returns>The entries in the order of their revisions.</returns>
-    /// <exception cref="NatsJSException">The bucket is gone.</exception>
+    /// <summary>Streams the current entries (Delta counts down to 0) and then changes, across reconnects.</summary>
+    /// <typeparam name="T">byte[], ReadOnlyMemory of bytes, or string.</typeparam>
+    /// <param name="keys">A key or a wildcard; "&gt;" for all.</param>
+    /// <param name="opts">The watch options.</param>
+    /// <param name="ct">Stops watching.</param>
+    /// <returns>The entries in revision order.</returns>
+    /// <exception cref="NatsJSException">The bucket was deleted.</exception>
     public IAsyncEnumerable<NatsKVEntry<T>> WatchAsync<T>(string keys, NatsKVWatchOpts opts, CancellationToken ct) =>
         new NatsKVWatcher<T>(_context, this, keys, opts).WatchAsync(ct);
 
-    /// <summary>The keys that have a value now.</summary>
-    /// <param name="ct">Ends it.</param>
-    /// <returns>The keys, by the age of their values.</returns>
-    /// <exception cref="NatsException">The broker did not answer.</exception>
+    /// <summary>Lists the keys that have a value, oldest value first.</summary>
+    /// <exception cref="NatsException">The broker did not respond.</exception>
     public async IAsyncEnumerable<string> GetKeysAsync(
         [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken ct)
     {
@@ -194,12 +175,9 @@ public sealed class NatsKVStore
         }
     }
 
-    /// <summary>What is kept of a key, oldest first, deletions included.</summary>
-    /// <typeparam name="T">What values are read as: byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="key">The key.</param>
-    /// <param name="ct">Ends it.</param>
-    /// <returns>The entries.</returns>
-    /// <exception cref="NatsException">The broker did not answer.</exception>
+    /// <summary>Lists a key's retained history, oldest first, including deletions.</summary>
+    /// <typeparam name="T">byte[], ReadOnlyMemory of bytes, or string.</typeparam>
+    /// <exception cref="NatsException">The broker did not respond.</exception>
     public IAsyncEnumerable<NatsKVEntry<T>> HistoryAsync<T>(string key, CancellationToken ct) =>
         new NatsKVWatcher<T>(_context, this, key, new NatsKVWatchOpts { IncludeHistory = true }).ReadPresentAsync(ct);
 
@@ -228,7 +206,7 @@ public sealed class NatsKVStore
         ack.GetValueOrThrow();
     }
 
-    /// <summary>From the leader, so that a value just written is seen even on a replicated bucket.</summary>
+    /// <summary>Reads a replicated bucket from its leader, so that a value just written is visible.</summary>
     private ValueTask<NatsJSStoredMsg?> LastAsync(string subject, CancellationToken ct)
     {
         var request = new StreamMsgGetRequest { LastBySubj = subject };
@@ -241,7 +219,7 @@ public sealed class NatsKVStore
     {
         bool wrong = key.Length == 0 || key[0] == '.' || key[^1] == '.' || key.Contains("..", StringComparison.Ordinal);
         return wrong || key.AsSpan().ContainsAnyExcept(KeyChars)
-            ? throw new NatsKVException($"a key is letters, digits and -_/=. without a dot at either end: \"{key}\"")
+            ? throw new NatsKVException($"a key must consist of letters, digits and -_/=. without a dot at either end: \"{key}\"")
             : SubjectOf(key);
     }
 }

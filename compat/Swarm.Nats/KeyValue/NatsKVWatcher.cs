@@ -6,7 +6,7 @@ namespace Swarm.Nats.KeyValue;
 /// <summary>Reads a bucket's entries in order, across lost connections.</summary>
 internal sealed class NatsKVWatcher<T>(NatsJSContext context, NatsKVStore store, string keys, NatsKVWatchOpts opts)
 {
-    /// <summary>Entries for as long as wanted.</summary>
+    /// <summary>Streams entries until canceled.</summary>
     internal async IAsyncEnumerable<NatsKVEntry<T>> WatchAsync([EnumeratorCancellation] CancellationToken ct)
     {
         OrderedFeed<T> feed = Feed();
@@ -24,7 +24,7 @@ internal sealed class NatsKVWatcher<T>(NatsJSContext context, NatsKVStore store,
         }
     }
 
-    /// <summary>The entries there are now.</summary>
+    /// <summary>Reads the entries that exist now.</summary>
     internal async IAsyncEnumerable<NatsKVEntry<T>> ReadPresentAsync([EnumeratorCancellation] CancellationToken ct)
     {
         OrderedFeed<T> feed = Feed();

@@ -2,16 +2,13 @@ using Swarm.Nats.JetStream;
 
 namespace Swarm.Nats.ObjectStore;
 
-/// <summary>Stores of objects too large for a message, each a stream.</summary>
-/// <param name="context">The JetStream that holds them.</param>
+/// <summary>Manages object stores, each a stream that holds objects too large for one message.</summary>
+/// <param name="context">The JetStream context.</param>
 [Obsolete("Use NATS.Client.ObjectStore.NatsObjContext.", DiagnosticId = "SWARM0001")]
 public sealed class NatsObjContext(NatsJSContext context)
 {
-    /// <summary>Makes a store, or finds it if it is there as asked.</summary>
-    /// <param name="config">What it is to be.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The store.</returns>
-    /// <exception cref="NatsJSException">It exists otherwise, or cannot be made so.</exception>
+    /// <summary>Creates a store, or returns an existing one with the same configuration.</summary>
+    /// <exception cref="NatsJSException">The store exists with another configuration, or cannot be created.</exception>
     public async ValueTask<NatsObjStore> CreateObjectStoreAsync(NatsObjConfig config, CancellationToken ct)
     {
         RequireBucket(config.Bucket);
@@ -34,11 +31,8 @@ public sealed class NatsObjContext(NatsJSContext context)
         return new NatsObjStore(context, made, config.Bucket);
     }
 
-    /// <summary>Finds a store.</summary>
-    /// <param name="bucket">Its name.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The store.</returns>
-    /// <exception cref="NatsJSApiException">There is none.</exception>
+    /// <summary>Gets an existing store.</summary>
+    /// <exception cref="NatsJSApiException">The store does not exist.</exception>
     public async ValueTask<NatsObjStore> GetObjectStoreAsync(string bucket, CancellationToken ct)
     {
         RequireBucket(bucket);
@@ -46,11 +40,8 @@ public sealed class NatsObjContext(NatsJSContext context)
         return new NatsObjStore(context, stream, bucket);
     }
 
-    /// <summary>Deletes a store with all it holds.</summary>
-    /// <param name="bucket">Its name.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>Done when it is gone.</returns>
-    /// <exception cref="NatsJSApiException">There is none.</exception>
+    /// <summary>Deletes a store and its contents.</summary>
+    /// <exception cref="NatsJSApiException">The store does not exist.</exception>
     public ValueTask DeleteObjectStoreAsync(string bucket, CancellationToken ct)
     {
         RequireBucket(bucket);
@@ -63,7 +54,7 @@ public sealed class NatsObjContext(NatsJSContext context)
     {
         if (bucket.Length == 0 || !bucket.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
         {
-            throw new NatsObjException($"a store's name is letters, digits, dash and underscore: \"{bucket}\"");
+            throw new NatsObjException($"a store's name must consist of letters, digits, dash and underscore: \"{bucket}\"");
         }
     }
 }

@@ -25,15 +25,15 @@ public sealed class NatsObjStore
         Bucket = bucket;
     }
 
-    /// <summary>Its name.</summary>
+    /// <summary>The store's name.</summary>
     public string Bucket { get; }
 
-    /// <summary>Stores an object, in place of what had its name.</summary>
-    /// <param name="name">Any text.</param>
-    /// <param name="content">Its bytes, read to the end.</param>
-    /// <param name="ct">Ends it; the object then does not appear.</param>
-    /// <returns>What was stored.</returns>
-    /// <exception cref="NatsException">It could not be stored; what had its name is still there.</exception>
+    /// <summary>Stores an object, replacing any with the same name.</summary>
+    /// <param name="name">Any non-empty text.</param>
+    /// <param name="content">The content, which is read to its end.</param>
+    /// <param name="ct">Cancels the upload; the object then does not appear.</param>
+    /// <returns>The stored object's metadata.</returns>
+    /// <exception cref="NatsException">The upload failed; the previous object is unchanged.</exception>
     public async ValueTask<ObjectMetadata> PutAsync(string name, Stream content, CancellationToken ct)
     {
         RequireName(name);
@@ -68,13 +68,13 @@ public sealed class NatsObjStore
         return stored;
     }
 
-    /// <summary>Writes an object's bytes to a stream and verifies them.</summary>
-    /// <param name="name">Its name.</param>
-    /// <param name="destination">Where to; on an error it may hold a part.</param>
-    /// <param name="ct">Ends it.</param>
-    /// <returns>What was read.</returns>
-    /// <exception cref="NatsObjNotFoundException">There is none.</exception>
-    /// <exception cref="NatsObjException">The bytes are not those that were stored.</exception>
+    /// <summary>Writes an object to a stream and verifies it.</summary>
+    /// <param name="name">The object's name.</param>
+    /// <param name="destination">The output stream; after an error it may hold partial content.</param>
+    /// <param name="ct">Cancels the download.</param>
+    /// <returns>The object's metadata.</returns>
+    /// <exception cref="NatsObjNotFoundException">The object does not exist.</exception>
+    /// <exception cref="NatsObjException">The content is corrupt.</exception>
     public async ValueTask<ObjectMetadata> GetAsync(string name, Stream destination, CancellationToken ct)
     {
         ObjectMetadata metadata = await GetInfoAsync(name, ct).ConfigureAwait(false);
@@ -89,15 +89,12 @@ public sealed class NatsObjStore
         return sizeBytes == metadata.Size && Normal(metadata.Digest) == Normal(digest)
             ? metadata
             : throw new NatsObjException(
-                $"object {name} is damaged: {sizeBytes} bytes with {digest}, stored were {metadata.Size} with "
+                $"object {name} is damaged: {sizeBytes} bytes with {digest}, expected {metadata.Size} with "
                 + $"{metadata.Digest}; put it again");
     }
 
-    /// <summary>What is known of an object.</summary>
-    /// <param name="name">Its name.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>Its metadata.</returns>
-    /// <exception cref="NatsObjNotFoundException">There is none.</exception>
+    /// <summary>Gets an object's metadata.</summary>
+    /// <exception cref="NatsObjNotFoundException">The object does not exist.</exception>
     public async ValueTask<ObjectMetadata> GetInfoAsync(string name, CancellationToken ct)
     {
         RequireName(name);
@@ -207,12 +204,12 @@ public sealed class NatsObjStore
         }
         catch (NatsObjException)
         {
-            // Somebody wrote there what names no chunks.
+            // The replaced metadata is invalid, so it names no chunks to purge.
         }
     }
 
     /// <summary>
-    /// Removes chunks that no name leads to, even if the caller has given up; what cannot be removed ages.
+    /// Purges orphaned chunks, even if the caller has canceled. Chunks that cannot be purged are left to expire.
     /// </summary>
     private async ValueTask ForgetAsync(string nuid)
     {
@@ -224,7 +221,7 @@ public sealed class NatsObjStore
         }
         catch (Exception e) when (e is NatsException or OperationCanceledException or ObjectDisposedException)
         {
-            // Who may write need not be allowed to remove; and after a failure, that one is to be reported.
+            // A writer may lack permission to purge, and this error must not hide an earlier failure.
         }
     }
 

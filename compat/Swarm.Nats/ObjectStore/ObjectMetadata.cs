@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Swarm.Nats.ObjectStore;
 
-/// <summary>What is known of an object beside its bytes.</summary>
+/// <summary>An object's metadata.</summary>
 [Obsolete("Use NATS.Client.ObjectStore.Models.ObjectMetadata.", DiagnosticId = "SWARM0001")]
 public sealed record ObjectMetadata
 {

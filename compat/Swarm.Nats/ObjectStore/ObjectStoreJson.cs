@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Swarm.Nats.ObjectStore;
 
-/// <summary>How an object's metadata is read and written.</summary>
+/// <summary>The JSON serialization of object metadata.</summary>
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(ObjectMetadata))]
 internal sealed partial class ObjectStoreJson : JsonSerializerContext;

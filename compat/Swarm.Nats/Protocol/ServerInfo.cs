@@ -3,7 +3,7 @@ using Official = NATS.Client.Core;
 
 namespace Swarm.Nats.Protocol;
 
-/// <summary>What the server says of itself when we connect.</summary>
+/// <summary>The INFO that the server sends on connect.</summary>
 [Obsolete("Use NATS.Client.Core.INatsServerInfo.", DiagnosticId = "SWARM0001")]
 public sealed record ServerInfo
 {
@@ -19,7 +19,7 @@ public sealed record ServerInfo
     [JsonPropertyName("version")]
     public string Version { get; init; } = "";
 
-    /// <summary>The largest message it takes, headers included, in bytes.</summary>
+    /// <summary>The maximum message size, including headers, in bytes.</summary>
     [JsonPropertyName("max_payload")]
     public int MaxPayload { get; init; } = 1024 * 1024;
 
@@ -27,15 +27,15 @@ public sealed record ServerInfo
     [JsonPropertyName("jetstream")]
     public bool JetStreamAvailable { get; init; }
 
-    /// <summary>Whether it wants TLS.</summary>
+    /// <summary>Whether the server requires TLS.</summary>
     [JsonPropertyName("tls_required")]
     public bool TlsRequired { get; init; }
 
-    /// <summary>Whether it would accept TLS.</summary>
+    /// <summary>Whether the server supports TLS.</summary>
     [JsonPropertyName("tls_available")]
     public bool TlsAvailable { get; init; }
 
-    /// <summary>Whether it wants a name, a token or a certificate.</summary>
+    /// <summary>Whether the server requires authentication.</summary>
     [JsonPropertyName("auth_required")]
     public bool AuthRequired { get; init; }
 
@@ -43,7 +43,7 @@ public sealed record ServerInfo
     [JsonPropertyName("headers")]
     public bool HeadersSupported { get; init; }
 
-    /// <summary>Whether it is about to stop and asks its clients to go elsewhere.</summary>
+    /// <summary>Whether the server is shutting down and asks its clients to reconnect elsewhere.</summary>
     [JsonPropertyName("ldm")]
     public bool LameDuckMode { get; init; }
 

@@ -34,7 +34,7 @@ internal sealed class S3Mover(
     public ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken)
     {
         string[] problems = stores.Count == 0
-            ? ["it is off: add an endpoint and its owners to movers.s3 for s3:// references"]
+            ? ["it is not configured: add an endpoint and its owners to movers.s3 for s3:// references"]
             : [.. stores.SelectMany(ProblemsOf)];
         return ValueTask.FromResult(new PluginReport(
             problems.Length == 0,
@@ -86,7 +86,7 @@ internal sealed class S3Mover(
             : SecretFile.ProblemOf(() => SecretFile.Read(store.SecretKeyFile, $"{setting} secretKeyFile"));
     }
 
-    // With a bandwidth limit the files go one by one, because they share one pace.
+    // With a bandwidth limit, files are transferred one at a time, because they share one throttle.
     private Task EachAsync(
         MoveRequest move,
         Func<MoveRequest, RemoteFile, Pace, CancellationToken, ValueTask> transfer,

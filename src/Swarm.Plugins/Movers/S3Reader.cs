@@ -119,7 +119,7 @@ internal sealed class S3Reader(S3Session session, MoverTools tools)
                 || objects.Any(one => one.Key?.StartsWith(prefix, StringComparison.Ordinal) != true
                     || one.Size is not >= 0))
             {
-                throw session.Failure(ErrorCode.TransferFailed, "the answer is not a valid S3 listing");
+                throw session.Failure(ErrorCode.TransferFailed, "the response is not a valid S3 listing");
             }
 
             files.AddRange(objects.Where(one => !one.Key.EndsWith('/'))

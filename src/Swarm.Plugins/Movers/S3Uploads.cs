@@ -2,7 +2,7 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Movers;
 
-/// <summary>The multipart uploads that broke off, so that a later attempt with the same content resumes them.</summary>
+/// <summary>Interrupted multipart uploads, kept so that a later attempt with the same content resumes them.</summary>
 internal sealed class S3Uploads
 {
     private const int MaxUploads = 256;
@@ -18,7 +18,7 @@ internal sealed class S3Uploads
         }
     }
 
-    /// <summary>Keeps an unfinished upload; false if there is no room.</summary>
+    /// <summary>Keeps an unfinished upload; false if the table is full.</summary>
     internal bool TryKeep(S3Options store, string name, Digest content, Upload upload)
     {
         lock (_open)

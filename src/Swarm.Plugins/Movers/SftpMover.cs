@@ -6,8 +6,8 @@ using Swarm.Model;
 namespace Swarm.Plugins.Movers;
 
 /// <summary>
-/// Moves files with ssh's own sftp, one after the other: for hosts that have no rsync. It goes on behind what is here,
-/// and notices damage only where a digest is known.
+/// Transfers files one at a time with OpenSSH's sftp, for hosts without rsync. It resumes by appending to a partial
+/// file, and detects corruption only if a digest is known.
 /// </summary>
 internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
 {
@@ -74,7 +74,7 @@ internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
         RemoteFile[] open = [.. move.Files.Where(file => !IsHere(move.PathOf(file), file))];
         foreach (RemoteFile file in open.Where(file => file.Version.Length == 0))
         {
-            // A link may have led to another file when this beginning came.
+            // A symlink may have pointed to another file when this partial download was made.
             File.Delete(move.PathOf(file));
         }
 
@@ -90,12 +90,12 @@ internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
     {
         string root = SshRoute.PathOf(RemoteHost.Of(move.Remote));
         string[] targets = [.. move.Files.Select(file => RefPath.Join(root, file.Path))];
-        // A '-' before an order: it may fail, here because the folder is there.
+        // A leading '-' lets a command fail, here because the folder may exist.
         IEnumerable<string> orders = targets.SelectMany(FoldersAbove).Distinct(StringComparer.Ordinal)
             .Select(folder => $"-mkdir {Quote(folder)}")
             .Concat(move.Files.Zip(targets).SelectMany(pair => new[]
             {
-                // It has the mode of what was sent, so that nobody may write to what broke off.
+                // A partial upload has the source's mode and may be read-only, so remove it first.
                 $"-rm {Quote(pair.Second + ".swarm-partial")}",
                 $"put {Quote(move.PathOf(pair.First))} {Quote(pair.Second + ".swarm-partial")}",
                 $"rename {Quote(pair.Second + ".swarm-partial")} {Quote(pair.Second)}",
@@ -116,7 +116,7 @@ internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
         }
     }
 
-    /// <summary>Adds the files of a listing, and gives the folders that are to be looked into.</summary>
+    /// <summary>Adds the files of a listing, and returns the subfolders to list next.</summary>
     private static IEnumerable<string> Read(
         IEnumerable<string> lines, string root, List<RemoteFile> files, DateTimeOffset now)
     {
@@ -131,7 +131,7 @@ internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
             }
             else if (!isFolder)
             {
-                // What a link leads to has a length of its own.
+                // The listed size of a symlink is not that of its target.
                 bool isLink = match.Groups["kind"].ValueSpan is "l";
                 files.Add(new RemoteFile(
                     RemoteHost.PathBelow(root, path),
@@ -147,7 +147,7 @@ internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
     private static string Quote(string path) =>
         $"\"{path.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
-    // Gives what it says when it moves nothing: then it lists, and each line counts.
+    // Without a move request this is a listing, and the complete output is returned.
     private async ValueTask<IEnumerable<string>> RunAsync(
         DataRef.Uri remote, IEnumerable<string> orders, MoveRequest? move, CancellationToken cancellationToken)
     {

@@ -2,12 +2,10 @@ using System.Globalization;
 
 namespace Swarm.Plugins.Movers;
 
-/// <summary>
-/// The options with which ssh logs in for a transfer: only at hosts whose key is known, and never with a question.
-/// </summary>
+/// <summary>The ssh options for transfers: known host keys only, and never an interactive prompt.</summary>
 internal sealed class SshLogin(SshOptions options, TimeSpan stallTimeout)
 {
-    /// <summary>The words for ssh and sftp.</summary>
+    /// <summary>The arguments for ssh and sftp.</summary>
     internal IReadOnlyList<string> Words(RemoteHost host)
     {
         int stallSeconds = Math.Max(1, (int)stallTimeout.TotalSeconds / 2);
@@ -41,7 +39,7 @@ internal sealed class SshLogin(SshOptions options, TimeSpan stallTimeout)
         return words;
     }
 
-    /// <summary>What is missing for it on this machine, with the remedy.</summary>
+    /// <summary>The prerequisites that are missing on this machine, with remedies.</summary>
     internal IEnumerable<string> Missing()
     {
         if (ToolSearch.Find("ssh") is null)
@@ -54,11 +52,11 @@ internal sealed class SshLogin(SshOptions options, TimeSpan stallTimeout)
         {
             if (file is not null && !File.Exists(file))
             {
-                yield return $"movers.ssh.{setting} names '{file}', which is not there";
+                yield return $"movers.ssh.{setting} names '{file}', which does not exist";
             }
             else if (file is not null && file.Any(char.IsWhiteSpace))
             {
-                yield return $"movers.ssh.{setting} names '{file}'; move it to a path without blanks";
+                yield return $"movers.ssh.{setting} names '{file}'; move it to a path without spaces";
             }
         }
     }

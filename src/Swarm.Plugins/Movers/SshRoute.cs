@@ -1,6 +1,6 @@
 namespace Swarm.Plugins.Movers;
 
-/// <summary>rsync talks to itself over ssh: <c>sftp://[user@]host[:port]/path</c>, where both sides have it.</summary>
+/// <summary>Connects rsync over ssh: <c>sftp://[user@]host[:port]/path</c>, if both sides have rsync.</summary>
 internal sealed class SshRoute(SshLogin login) : IRsyncRoute
 {
     /// <inheritdoc/>
@@ -27,7 +27,7 @@ internal sealed class SshRoute(SshLogin login) : IRsyncRoute
     /// <inheritdoc/>
     public (string Root, string Prefix) Folder(RemoteHost host) => ($"{Address(host)}/", "");
 
-    /// <summary>A path as the login takes it: absolute, or from its home on after <c>/~/</c>.</summary>
+    /// <summary>The remote path: absolute, or relative to the home folder after <c>/~/</c>.</summary>
     internal static string PathOf(RemoteHost host) =>
         host.Path.StartsWith("~/", StringComparison.Ordinal) ? host.Path[2..] : $"/{host.Path}";
 }

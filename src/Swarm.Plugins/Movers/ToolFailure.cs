@@ -2,63 +2,63 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Movers;
 
-/// <summary>Turns what ssh, rsync and sftp say when they fail into a code and a remedy.</summary>
+/// <summary>Maps the error output of ssh, rsync and sftp to an error code and a remedy.</summary>
 internal static class ToolFailure
 {
     /// <summary>What rrsync prints while another transfer holds its lock.</summary>
     internal const string RrsyncBusy = "Another instance of rrsync is already accessing";
 
     private const int MaxSaidLength = 240;
-    private const string FullDisk = "the disk that it goes to is full, or takes no more of this user: free some there";
+    private const string FullDisk = "the destination disk is full or over quota: free some space there";
 
-    // In this order: a tool that lost its connection says so after it said why.
+    // Order matters: a tool prints the cause first, and the lost connection afterwards.
     private static readonly (string Said, ErrorCode Code, string Remedy)[] s_meanings =
     [
         ("Host key verification failed", ErrorCode.PeerRefused,
-            "the host does not show the key that is known for it: ask its operator, then correct the agent's "
+            "the host's key is unknown or has changed: ask its operator, then correct the agent's "
             + "known_hosts (movers.ssh.knownHostsFile)"),
         ("Permission denied (publickey", ErrorCode.PeerRefused,
-            "the host takes none of this agent's keys: add the public key there, or name another with "
+            "the host accepts none of this agent's keys: add the public key there, or name another with "
             + "movers.ssh.keyFile"),
-        ("Permission denied, please try again", ErrorCode.PeerRefused, "the host wants a password; use a key"),
+        ("Permission denied, please try again", ErrorCode.PeerRefused, "the host requires a password; use a key"),
         ("auth failed on module", ErrorCode.PeerRefused,
-            "the rsync daemon wants another password: see movers.rsyncPasswordFile"),
+            "the rsync daemon rejected the password: see movers.rsyncPasswordFile"),
         (RrsyncBusy, ErrorCode.PeerUnreachable, "another transfer holds rrsync's lock: add -no-lock to its command"),
         ("-only server is not allowed", ErrorCode.PeerRefused, "the key's rrsync command forbids this direction"),
         ("has been disabled on this server", ErrorCode.PeerRefused, "the key's rrsync command forbids an option"),
         ("Unknown module", ErrorCode.InputMissing, "the rsync daemon has no such module"),
-        ("remote command not found", ErrorCode.CannotStart, "rsync is missing there: install it"),
-        ("rsync: command not found", ErrorCode.CannotStart, "rsync is missing there: install it"),
-        ("rsync: not found", ErrorCode.CannotStart, "rsync is missing there: install it"),
-        ("unknown option", ErrorCode.CannotStart, "rsync is too old, here or there: 3.2.3 and later can send"),
-        ("protocol version mismatch", ErrorCode.CannotStart, "the login there says something of its own, or its rsync "
+        ("remote command not found", ErrorCode.CannotStart, "rsync is missing on the host: install it"),
+        ("rsync: command not found", ErrorCode.CannotStart, "rsync is missing on the host: install it"),
+        ("rsync: not found", ErrorCode.CannotStart, "rsync is missing on the host: install it"),
+        ("unknown option", ErrorCode.CannotStart, "the local or remote rsync is too old: sending needs 3.2.3 or later"),
+        ("protocol version mismatch", ErrorCode.CannotStart, "the remote login prints extra output, or its rsync "
             + "is too old"),
-        ("Connection refused", ErrorCode.PeerUnreachable, "nobody listens there: see that its service runs"),
-        ("Could not resolve", ErrorCode.PeerUnreachable, "no host has this name"),
-        ("timed out", ErrorCode.PeerUnreachable, "the host does not answer in time"),
+        ("Connection refused", ErrorCode.PeerUnreachable, "the connection was refused: check that the service is running"),
+        ("Could not resolve", ErrorCode.PeerUnreachable, "the host name cannot be resolved"),
+        ("timed out", ErrorCode.PeerUnreachable, "the connection to the host timed out"),
         ("No route to host", ErrorCode.PeerUnreachable, "the host cannot be reached from here"),
         ("Network is unreachable", ErrorCode.PeerUnreachable, "the host cannot be reached from here"),
-        ("No such file or directory", ErrorCode.InputMissing, "see that it is there"),
-        ("not found.", ErrorCode.InputMissing, "see that it is there"),
-        ("Permission denied", ErrorCode.PeerRefused, "the user of the login there may not do this"),
+        ("No such file or directory", ErrorCode.InputMissing, "check that the path exists"),
+        ("not found.", ErrorCode.InputMissing, "check that the path exists"),
+        ("Permission denied", ErrorCode.PeerRefused, "the remote user lacks permission"),
         ("No space left on device", ErrorCode.TransferFailed, FullDisk),
         ("Disk quota exceeded", ErrorCode.TransferFailed, FullDisk),
 
-        // All that sftp is told of a disk that takes no more.
+        // This is all that sftp reports of a full disk.
         ("write remote", ErrorCode.TransferFailed, FullDisk),
         ("Couldn't write to remote file", ErrorCode.TransferFailed, FullDisk),
-        ("read only", ErrorCode.PeerRefused, "the rsync daemon lets nobody write to this module"),
+        ("read only", ErrorCode.PeerRefused, "this rsync module is read-only"),
     ];
 
     private static readonly string[] s_removals = ["remote delete", "Couldn't delete file"];
 
-    /// <summary>The failure of a list that lacks files: without them an activity would work on a part.</summary>
+    /// <summary>The error for a truncated listing, which would give an activity only part of its input.</summary>
     internal static SwarmException OfCutList(string who) => new(
         ErrorCode.TransferFailed,
-        $"{who}: the list of its files could not be kept whole: free space in '{Path.GetTempPath()}', or raise "
+        $"{who}: the file listing was truncated: free space in '{Path.GetTempPath()}', or raise "
         + "execution.maxLogBytes");
 
-    /// <summary>The failure of a tool that ended otherwise than well, or whose list could not be kept whole.</summary>
+    /// <summary>The error for a tool that failed, or whose listing was truncated.</summary>
     internal static SwarmException Of(ProcessResult result, string tool, DataRef.Uri remote)
     {
         string place = Printable.Of(remote.ToString());
@@ -72,7 +72,7 @@ internal static class ToolFailure
             return OfCutList($"'{place}'");
         }
 
-        // That an earlier upload left nothing to remove is no reason; sftp says it in two ways.
+        // Ignore the error that there was no partial upload to remove; sftp words it in two ways.
         string[] lines =
         [
             .. result.ErrorTail.Split('\n', StringSplitOptions.RemoveEmptyEntries)
@@ -87,7 +87,7 @@ internal static class ToolFailure
             }
         }
 
-        string last = lines.Length > 0 ? Printable.Of(lines[0], MaxSaidLength) : "no word";
+        string last = lines.Length > 0 ? Printable.Of(lines[0], MaxSaidLength) : "no error output";
         return new SwarmException(ErrorCode.TransferFailed, $"'{place}': {tool} ended with {how}: {last}");
     }
 }

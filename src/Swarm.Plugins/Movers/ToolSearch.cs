@@ -1,11 +1,11 @@
 namespace Swarm.Plugins.Movers;
 
-/// <summary>The programs that movers drive, and the variables that those need.</summary>
+/// <summary>Finds the programs that movers run, and builds their environment.</summary>
 internal static class ToolSearch
 {
     private static readonly string[] s_passed = ["PATH", "HOME", "USER", "LOGNAME", "SSH_AUTH_SOCK", "TMPDIR"];
 
-    /// <summary>The environment of a tool: what it needs to find its keys, and one language.</summary>
+    /// <summary>A tool's environment: the variables that it needs to find its keys, and a fixed locale.</summary>
     internal static Dictionary<string, string> Environment()
     {
         Dictionary<string, string> variables = new(StringComparer.Ordinal) { ["LC_ALL"] = "C.UTF-8" };

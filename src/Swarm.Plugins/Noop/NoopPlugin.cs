@@ -4,8 +4,8 @@ using Swarm.Model;
 namespace Swarm.Plugins.Noop;
 
 /// <summary>
-/// Does nothing, in our own process: for looking whether a swarm works, for tests and for measuring. By option it
-/// waits, fails, or writes bytes.
+/// Does nothing, in the agent's own process; used for smoke tests and benchmarks. Options make it sleep, fail or write
+/// bytes.
 /// </summary>
 internal sealed class NoopPlugin : IActivityPlugin
 {
@@ -78,7 +78,7 @@ internal sealed class NoopPlugin : IActivityPlugin
         }
     }
 
-    /// <summary>What the options ask for.</summary>
+    /// <summary>The parsed options.</summary>
     private sealed record NoopWish(
         TimeSpan Sleep, int Fail, int FailTimes, IReadOnlyList<long> Bytes, IReadOnlyList<string> Objections)
     {
@@ -111,12 +111,12 @@ internal sealed class NoopPlugin : IActivityPlugin
                 if (!valid)
                 {
                     objections.Add(
-                        $"the option {Printable.Of(key)}={Printable.Of(value)} is none; there are sleep=SECONDS, "
+                        $"the option {Printable.Of(key)}={Printable.Of(value)} is invalid; the options are sleep=SECONDS, "
                         + "fail=CODE, fail-times=N and bytes=N[,N…]");
                 }
             }
 
-            // How often to fail without a code to fail with means the plainest one.
+            // fail-times without fail means exit code 1.
             long code = fail == 0 && activity.Options.ContainsKey("fail-times") ? 1 : fail;
             return objections.Count > 0
                 ? new NoopWish(TimeSpan.Zero, 0, 0, [], objections)

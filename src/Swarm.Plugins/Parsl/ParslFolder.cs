@@ -15,7 +15,6 @@ internal sealed class ParslFolder : IDisposable
     // Opened before the script starts, so that a link in its place cannot lead the agent out of a sandbox.
     private readonly FileStream _progress;
 
-    /// <summary>Creates it.</summary>
     internal ParslFolder(string workingDirectory)
     {
         FullName = Directory.CreateDirectory(Path.Combine(workingDirectory, $".parsl-{Guid.NewGuid():n}")).FullName;

@@ -51,7 +51,7 @@ internal sealed class ParslPlugin : IActivityPlugin
         }
 
         return await ToolLook.AskAsync(_site, python, ["-c", Ask], cancellationToken) is { } version
-            ? new PluginReport(true, $"parsl {version}", [$"of {python}"])
+            ? new PluginReport(true, $"parsl {version}", [$"uses {python}"])
             : new PluginReport(false, "", [$"{python} has no package 'parsl'; install it with 'pip install parsl'"]);
     }
 

@@ -3,7 +3,8 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Program;
 
-/// <summary>A line that a plugin's program said. What it does not say is null; what is not known is not heeded.
+/// <summary>
+/// One JSON line printed by a plugin program. Absent fields are null, and unknown fields are ignored.
 /// </summary>
 internal sealed record ProgramAnswer
 {
@@ -11,34 +12,34 @@ internal sealed record ProgramAnswer
 
     private static readonly JsonSerializerOptions s_lines = new(JsonSerializerDefaults.Web);
 
-    /// <summary>What the plugin is, in one line.</summary>
+    /// <summary>The plugin's one-line description.</summary>
     public string? Description { get; init; }
 
-    /// <summary>The version of the tool it drives, or its own; of a file, what changes when it does.</summary>
+    /// <summary>The version of the plugin or its tool; in a listing, a file's version.</summary>
     public string? Version { get; init; }
 
     /// <summary>Whether it works on this machine.</summary>
     public bool? Usable { get; init; }
 
-    /// <summary>What it found here.</summary>
+    /// <summary>The results of the plugin's check.</summary>
     public IReadOnlyList<string>? Findings { get; init; }
 
-    /// <summary>What activities may ask of it.</summary>
+    /// <summary>The options and limits that the plugin supports.</summary>
     public IReadOnlyList<string>? Offers { get; init; }
 
-    /// <summary>What it can be asked beside that which all answer.</summary>
+    /// <summary>The optional verbs that the plugin supports.</summary>
     public IReadOnlyList<string>? Answers { get; init; }
 
-    /// <summary>By what it finds its work again when the agent comes back.</summary>
+    /// <summary>The handle by which the plugin finds its work after an agent restart.</summary>
     public string? Handle { get; init; }
 
-    /// <summary>How far an attempt is.</summary>
+    /// <summary>A line of progress.</summary>
     public string? Progress { get; init; }
 
-    /// <summary>How much of it is done, from 0 to 1.</summary>
+    /// <summary>The completed fraction, from 0 to 1.</summary>
     public double? Fraction { get; init; }
 
-    /// <summary>Whether an attempt ended well.</summary>
+    /// <summary>Whether the attempt succeeded.</summary>
     public bool? Done { get; init; }
 
     /// <summary>Why an attempt failed.</summary>
@@ -47,22 +48,22 @@ internal sealed record ProgramAnswer
     /// <summary>The name of the error code of a failure.</summary>
     public string? Code { get; init; }
 
-    /// <summary>What speaks against an activity; nothing does when it is empty.</summary>
+    /// <summary>The reasons for rejecting an activity; empty if it is accepted.</summary>
     public IReadOnlyList<string?>? Refused { get; init; }
 
-    /// <summary>Whether nothing is left of what it began for an attempt.</summary>
+    /// <summary>Whether no trace of an attempt's work is left.</summary>
     public bool? Gone { get; init; }
 
-    /// <summary>The schemes of the places between which it moves data.</summary>
+    /// <summary>The URI schemes that a mover handles.</summary>
     public IReadOnlyList<string>? Schemes { get; init; }
 
-    /// <summary>Whether it also takes data there.</summary>
+    /// <summary>Whether a mover can also upload.</summary>
     public bool? Sends { get; init; }
 
-    /// <summary>What a transfer takes apart from its bytes.</summary>
+    /// <summary>A transfer's fixed overhead, in seconds.</summary>
     public double? CostSeconds { get; init; }
 
-    /// <summary>A file at a place, by its path there; empty when the place is the file.</summary>
+    /// <summary>A listed file's path below the location; empty if the location is the file.</summary>
     public string? File { get; init; }
 
     /// <summary>The length of that file.</summary>
@@ -74,21 +75,21 @@ internal sealed record ProgramAnswer
     /// <summary>Whether that file may be executed.</summary>
     public bool? Executable { get; init; }
 
-    /// <summary>How many bytes travelled since it said so last.</summary>
+    /// <summary>The bytes transferred since the last report.</summary>
     public long? MovedBytes { get; init; }
 
-    /// <summary>Whether it tells how an attempt ended.</summary>
+    /// <summary>Whether this line is the final result.</summary>
     internal bool IsEnd => Done == true || Gone == true || Failed is not null || Refused is not null;
 
-    /// <summary>The outcome of an activity against which it says something.</summary>
+    /// <summary>The outcome of a rejected activity.</summary>
     internal PluginOutcome Refusal => new(
         ErrorCode.PluginRefused, string.Join("; ", Refused!.Select(reason => Printable.Of(reason, MaxReasonLength))));
 
-    /// <summary>The error code of a failure; one that is not known is the plugin's own.</summary>
+    /// <summary>The error code of a failure; an unknown one maps to <see cref="ErrorCode.PluginFailed"/>.</summary>
     internal ErrorCode ErrorCode => Enum.TryParse(Code, out ErrorCode code) && Enum.IsDefined(code)
         && code != ErrorCode.None ? code : ErrorCode.PluginFailed;
 
-    /// <summary>The last whole line of a text that is an answer of this kind, or null.</summary>
+    /// <summary>The last response line in a text that matches the predicate, or null.</summary>
     internal static ProgramAnswer? LastIn(string text, Func<ProgramAnswer, bool> isWanted)
     {
         string[] lines = text.Split('\n');
@@ -103,7 +104,7 @@ internal sealed record ProgramAnswer
         return null;
     }
 
-    /// <summary>Reads a line; null when it is no answer.</summary>
+    /// <summary>Parses a line; null if it is not a response.</summary>
     internal static ProgramAnswer? Read(string line)
     {
         if (!line.StartsWith('{'))

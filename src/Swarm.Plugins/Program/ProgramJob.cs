@@ -2,18 +2,17 @@ using System.Text.Json;
 
 namespace Swarm.Plugins.Program;
 
-/// <summary>By what an attempt of a program is found again when the agent comes back.</summary>
+/// <summary>The stored handle by which a program plugin's attempt is found after an agent restart.</summary>
 /// <param name="Campaign">The campaign's id.</param>
 /// <param name="Activity">The activity's name.</param>
-/// <param name="Attempt">The number of the attempt.</param>
-/// <param name="Handle">What the program said to find its work by; null when it said nothing.</param>
+/// <param name="Attempt">The attempt number.</param>
+/// <param name="Handle">The program's own handle; null if it reported none.</param>
 internal sealed record ProgramJob(string Campaign, string Activity, int Attempt, string? Handle = null)
 {
-    /// <summary>The one of an attempt that begins.</summary>
     internal static ProgramJob Of(ActivityContext context) =>
         new(context.Id.Campaign.Text, context.Spec.Name, context.Attempt.Number);
 
-    /// <summary>Reads what <see cref="Write"/> wrote; null when it is something else.</summary>
+    /// <summary>Parses the output of <see cref="Write"/>; null for any other text.</summary>
     internal static ProgramJob? Read(string text)
     {
         try
@@ -26,6 +25,6 @@ internal sealed record ProgramJob(string Campaign, string Activity, int Attempt,
         }
     }
 
-    /// <summary>The text that the agent keeps.</summary>
+    /// <summary>Serializes the handle for the agent to store.</summary>
     internal string Write() => JsonSerializer.Serialize(this);
 }

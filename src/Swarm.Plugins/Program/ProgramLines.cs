@@ -3,19 +3,19 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Swarm.Plugins.Program;
 
-/// <summary>What a program says while it runs: read from its log as that grows, each line once.</summary>
+/// <summary>Reads a running program's responses incrementally from its log, each line once.</summary>
 internal sealed class ProgramLines(string path)
 {
-    // Longer lines are not heeded.
+    // Longer lines are ignored.
     private const int MaxLineBytes = 64 << 10;
 
     private readonly byte[] _buffer = new byte[MaxLineBytes];
     private long _readBytes;
 
-    /// <summary>Whether a line began like an answer and was none: what it should have said is not known.</summary>
+    /// <summary>Whether a line started like JSON but could not be parsed, so a response may have been missed.</summary>
     internal bool IsUnclear { get; private set; }
 
-    /// <summary>The answers that came since it was asked last.</summary>
+    /// <summary>The responses written since the last call.</summary>
     internal IReadOnlyList<ProgramAnswer> Next()
     {
         List<ProgramAnswer> answers = [];
@@ -34,7 +34,7 @@ internal sealed class ProgramLines(string path)
         }
         catch (IOException)
         {
-            // It said nothing yet, or its log is gone: it runs on all the same.
+            // The program has printed nothing yet, or its log is gone; it keeps running either way.
         }
 
         return answers;

@@ -4,8 +4,8 @@ using Swarm.Plugins.Shell;
 namespace Swarm.Plugins.Program;
 
 /// <summary>
-/// A program of the site as a plugin. It is started anew for each question, with the question as its standard input,
-/// and answers in lines of JSON. Whatever it does wrong is the end of its attempt and of nothing else.
+/// A plugin implemented by a site's program. The program is started for each request, reads it from standard input, and
+/// responds in JSON lines. Its faults fail only the attempt concerned.
 /// </summary>
 internal sealed class ProgramPlugin(string path) : IActivityPlugin
 {
@@ -64,7 +64,7 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
         ProgramAnswer? answer = ProgramAnswer.LastIn(result.OutputTail, said => said.Refused is not null);
         return answer is null || result is not { End: ProcessEnd.Exited, ExitCode: 0 }
             ? new PluginOutcome(
-                ErrorCode.PluginFailed, $"the plugin did not say whether it accepts this: {WhatItDid(result)}")
+                ErrorCode.PluginFailed, $"the plugin did not report whether it accepts the activity: {WhatItDid(result)}")
             : answer.Refused!.Count > 0 ? answer.Refusal : PluginOutcome.Done;
     }
 
@@ -74,7 +74,7 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
         ProgramJob job = ProgramJob.Of(context);
         if (Answers(AttachWord))
         {
-            // Before it begins anything: what it begins is then found, even if it says no handle any more.
+            // Store a handle first, so that the work can be found even if the program never reports its own.
             await context.RememberAsync(job.Write(), cancellationToken);
         }
 
@@ -92,7 +92,7 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
             return null;
         }
 
-        context.Progress.Report(new ActivityProgress("was taken up again"));
+        context.Progress.Report(new ActivityProgress("reattached"));
         ProgramRun run = new(path, context, job, isLasting: true);
         (ProcessResult result, ProgramAnswer? end) = await FollowAsync(run, run.AttachAsync, cancellationToken);
         bool isLost = end is null ? result.End != ProcessEnd.TimedOut : end.Gone == true;
@@ -102,7 +102,7 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
     /// <inheritdoc/>
     public async ValueTask AbandonAsync(string handle, CancellationToken cancellationToken)
     {
-        // One that did not describe itself this time still gave the handle.
+        // A program whose describe call failed this time may still have issued the handle.
         if (ProgramJob.Read(handle) is { } job && (Described is null || Answers(AttachWord)))
         {
             ProcessResult result = await AskAsync(
@@ -110,18 +110,18 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
             if (result is not { End: ProcessEnd.Exited, ExitCode: 0 })
             {
                 throw new SwarmException(
-                    ErrorCode.PluginFailed, $"it did not end its work for '{job.Activity}': {WhatItDid(result)}");
+                    ErrorCode.PluginFailed, $"it did not cancel its work for '{job.Activity}': {WhatItDid(result)}");
             }
         }
     }
 
     private bool Answers(string question) => Described?.Answers?.Contains(question) == true;
 
-    // Asks what is no part of an attempt's run.
+    // Sends a request that is not part of an attempt's run.
     private async ValueTask<ProcessResult> AskAsync(
         string asked, string question, TimeSpan limit, CancellationToken cancellationToken)
     {
-        PluginSite site = _site ?? throw new InvalidOperationException("the plugin was not told where it is");
+        PluginSite site = _site ?? throw new InvalidOperationException("the plugin was used before Begin was called");
         string file = Path.Combine(site.Folder, $"{Name}.{asked}.{Interlocked.Increment(ref _asked)}");
         await File.WriteAllTextAsync(file, question, cancellationToken);
         try
@@ -144,7 +144,7 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
         }
     }
 
-    // Whoever was stopped, or died without a word, may have left something that goes on without it.
+    // A program that was stopped, or died without a result, may have left work running.
     private async ValueTask<(ProcessResult Result, ProgramAnswer? End)> FollowAsync(
         ProgramRun run,
         Func<CancellationToken, ValueTask<ProcessResult>> askAsync,
@@ -167,7 +167,7 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
         }
     }
 
-    // What failed by its own word has ended: nothing of it is to be ended before the next attempt.
+    // A failure that the program reported itself is final, so nothing needs canceling before the next attempt.
     private static async ValueTask<PluginOutcome> SettleAsync(
         ProgramRun run, ProgramAnswer? end, PluginOutcome outcome)
     {
@@ -188,7 +188,7 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
         }
         catch (Exception failure) when (failure is SwarmException or IOException)
         {
-            // Its attempt ends all the same, with the reason that it had before.
+            // The attempt still ends, with its original reason.
         }
     }
 
@@ -216,27 +216,27 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
 
         if (end?.Gone == true)
         {
-            return new PluginOutcome(ErrorCode.JobLost, "the plugin says that nothing is left of its work");
+            return new PluginOutcome(ErrorCode.JobLost, "the plugin reports that its work was lost");
         }
 
         return end is not null && result is { End: ProcessEnd.Exited, ExitCode: 0 }
             ? PluginOutcome.Done
-            : new PluginOutcome(ErrorCode.PluginFailed, $"the plugin did not say how it ended: {WhatItDid(result)}");
+            : new PluginOutcome(ErrorCode.PluginFailed, $"the plugin did not report a result: {WhatItDid(result)}");
     }
 
-    /// <summary>How a program ended that did not say what it was asked for.</summary>
+    /// <summary>Describes how a program ended that gave no valid response.</summary>
     internal static string WhatItDid(ProcessResult result)
     {
         string how = result.End switch
         {
             ProcessEnd.Exited => $"exit code {result.ExitCode}",
             ProcessEnd.Signaled => $"signal {result.ExitCode}",
-            ProcessEnd.TimedOut => "no answer in time",
-            ProcessEnd.OutOfMemory => "killed for the memory it held",
+            ProcessEnd.TimedOut => "timed out",
+            ProcessEnd.OutOfMemory => "killed for exceeding its memory limit",
             _ => "it did not start",
         };
         string said = string.IsNullOrWhiteSpace(result.ErrorTail) ? result.OutputTail : result.ErrorTail;
         string last = said.TrimEnd().Split('\n')[^1];
-        return last.Length > 0 ? $"{how}; its last words: {Printable.Of(last, 200)}" : how;
+        return last.Length > 0 ? $"{how}; last output: {Printable.Of(last, 200)}" : how;
     }
 }

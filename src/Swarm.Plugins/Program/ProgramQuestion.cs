@@ -4,25 +4,23 @@ using System.Text.Json.Serialization;
 
 namespace Swarm.Plugins.Program;
 
-/// <summary>What a plugin's program reads from its standard input: one line of JSON.</summary>
+/// <summary>Builds the requests that a plugin program reads from standard input, each one line of JSON.</summary>
 internal static class ProgramQuestion
 {
-    /// <summary>
-    /// Raised when an older program could not live with a question any more. New fields are no reason.
-    /// </summary>
+    /// <summary>The contract version. Raise it only for changes that break older programs; new fields do not.</summary>
     internal const int Contract = 1;
 
-    // Nobody puts it into a page: text stays readable for programs that take it apart with simple means.
+    // The text is never embedded in HTML, so minimal escaping keeps it easy to parse for simple programs.
     private static readonly JsonSerializerOptions s_known = new()
     {
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    /// <summary>What are you, and do you work here?</summary>
+    /// <summary>The request for <c>describe</c>.</summary>
     internal static string Describe { get; } = Line(new { contract = Contract });
 
-    /// <summary>Do you accept this attempt; run it; go on with it.</summary>
+    /// <summary>The request for <c>check</c>, <c>run</c> and <c>attach</c>.</summary>
     internal static string About(ActivityContext context, string? handle = null) => Line(
         new
         {
@@ -40,7 +38,7 @@ internal static class ProgramQuestion
             gpus = context.Spec.Resources.Gpus,
         });
 
-    /// <summary>End what is left of this attempt.</summary>
+    /// <summary>The request for <c>cancel</c>.</summary>
     internal static string Cancel(ProgramJob job) => Line(
         new
         {
@@ -51,6 +49,6 @@ internal static class ProgramQuestion
             handle = job.Handle,
         });
 
-    /// <summary>A question as a line.</summary>
+    /// <summary>Serializes a request as a line.</summary>
     internal static string Line(object question) => JsonSerializer.Serialize(question, s_known) + "\n";
 }

@@ -2,39 +2,37 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Program;
 
-/// <summary>
-/// The program at work on an attempt: what it says on the way is passed on, and by what it finds its work is kept.
-/// </summary>
+/// <summary>One run of a plugin program for an attempt: forwards its progress and stores its handle.</summary>
 /// <param name="path">The program.</param>
 /// <param name="context">The attempt.</param>
-/// <param name="job">By what it is found again.</param>
-/// <param name="isLasting">Whether its work may outlive the agent.</param>
+/// <param name="job">The initial handle.</param>
+/// <param name="isLasting">Whether the program's work may outlive the agent.</param>
 internal sealed class ProgramRun(string path, ActivityContext context, ProgramJob job, bool isLasting)
 {
     private static readonly TimeSpan s_look = TimeSpan.FromSeconds(0.5);
 
     private ProgramJob _kept = job;
 
-    /// <summary>By what the attempt is found again, as far as the program said it.</summary>
+    /// <summary>The attempt's handle, with the latest value that the program reported.</summary>
     internal ProgramJob Job { get; private set; } = job;
 
-    /// <summary>Has the attempt run.</summary>
-    /// <exception cref="OperationCanceledException">It was canceled; the program has ended.</exception>
+    /// <summary>Runs the attempt.</summary>
+    /// <exception cref="OperationCanceledException">The run was canceled and the program has exited.</exception>
     internal ValueTask<ProcessResult> RunAsync(CancellationToken cancellationToken) =>
         AskAsync("run", cancellationToken);
 
-    /// <summary>Has the program go on with what an earlier process of it began.</summary>
-    /// <exception cref="OperationCanceledException">It was canceled; the program has ended.</exception>
+    /// <summary>Reattaches to work that an earlier process of the program started.</summary>
+    /// <exception cref="OperationCanceledException">The run was canceled and the program has exited.</exception>
     internal ValueTask<ProcessResult> AttachAsync(CancellationToken cancellationToken)
     {
-        // The last it said may not have been kept any more.
+        // The last handle that it printed may not have been stored before the restart.
         Heed(new ProgramLines(context.OutputLogPath).Next());
         return AskAsync("attach", cancellationToken);
     }
 
     private async ValueTask<ProcessResult> AskAsync(string asked, CancellationToken cancellationToken)
     {
-        // What it said before must not be taken for an answer to this.
+        // Earlier output must not be mistaken for a response to this request.
         if (File.Exists(context.OutputLogPath))
         {
             await File.WriteAllTextAsync(context.OutputLogPath, "", cancellationToken);
@@ -68,7 +66,7 @@ internal sealed class ProgramRun(string path, ActivityContext context, ProgramJo
         return await run;
     }
 
-    /// <summary>Takes note that nothing of it goes on.</summary>
+    /// <summary>Clears the stored handle.</summary>
     internal ValueTask ForgetAsync() => context.RememberAsync("", CancellationToken.None);
 
     private void Heed(IReadOnlyList<ProgramAnswer> answers)
@@ -98,7 +96,7 @@ internal sealed class ProgramRun(string path, ActivityContext context, ProgramJo
         }
         catch (SwarmException)
         {
-            // The disk is full. The program runs, and the next look tries again.
+            // The disk is full. The program keeps running, and the next poll retries.
         }
     }
 }

@@ -5,19 +5,19 @@ using Swarm.Plugins.Shell;
 namespace Swarm.Plugins.Python;
 
 /// <summary>
-/// The Python that an activity asked for: the program, how its environment is entered, and the packages it needs.
+/// The Python environment that an activity requests: the interpreter, how to activate it, and the required packages.
 /// </summary>
 internal sealed class PythonHome
 {
-    /// <summary>What activities may say about their Python.</summary>
+    /// <summary>The options that select the environment.</summary>
     internal static readonly string[] Options = ["python", "venv", "conda", "module", "requires"];
 
-    /// <summary>The program that Pythons are called by.</summary>
+    /// <summary>The default interpreter.</summary>
     internal const string Usual = "python3";
     private const string Modules = "SWARM_MODULES";
     private const int MaxLength = 1000;
 
-    // A login shell knows what 'module' is; the names come by a variable, the command as it is.
+    // Only a login shell defines 'module'. The module names are passed in a variable, and the command as arguments.
     private const string ModuleLine = $"module load ${Modules} && exec \"$@\"";
 
     private static readonly Lazy<string> s_driver = new(() => EmbeddedScript.Read("driver.py"));
@@ -29,15 +29,15 @@ internal sealed class PythonHome
     private readonly ActivityContext _context;
     private readonly string _program;
 
-    /// <summary>Reads what an activity says.</summary>
-    /// <param name="context">Its attempt.</param>
-    /// <param name="usual">The program when it names none.</param>
+    /// <summary>Reads an activity's options.</summary>
+    /// <param name="context">The attempt.</param>
+    /// <param name="usual">The interpreter to use if the activity names none.</param>
     internal PythonHome(ActivityContext context, string usual = Usual)
     {
         _context = context;
         _environment = new Dictionary<string, string>(context.Environment, StringComparer.Ordinal)
         {
-            // What a script says is seen when it says it.
+            // Unbuffered, so that output appears in the log at once.
             ["PYTHONUNBUFFERED"] = "1",
         };
         bool isHere = Option("venv") is null && Option("conda") is null && Option("module") is null;
@@ -65,13 +65,13 @@ internal sealed class PythonHome
         _command.Add(_program);
     }
 
-    /// <summary>What speaks against what an activity says about its Python.</summary>
+    /// <summary>Validates an activity's Python options.</summary>
     internal static IEnumerable<string> Check(ActivitySpec activity, params string[] others)
     {
         foreach (string key in activity.Options.Keys.Where(key => !Options.Contains(key) && !others.Contains(key)))
         {
             yield return
-                $"it has no option '{Printable.Of(key)}'; there are {string.Join(", ", Options.Concat(others))}";
+                $"it has no option '{Printable.Of(key)}'; the options are {string.Join(", ", Options.Concat(others))}";
         }
 
         if (activity.Options.ContainsKey("venv") && activity.Options.ContainsKey("conda"))
@@ -80,7 +80,9 @@ internal sealed class PythonHome
         }
     }
 
-    /// <summary>A run of Python with these arguments, in the activity's folder and by its logs.</summary>
+    /// <summary>
+    /// The process that runs Python with these arguments, in the activity's working directory and with its logs.
+    /// </summary>
     internal ProcessSpec Run(params IEnumerable<string> arguments) => new()
     {
         FileName = _command[0],
@@ -91,12 +93,12 @@ internal sealed class PythonHome
         ErrorPath = _context.ErrorLogPath,
     };
 
-    /// <summary>A run of our own few lines of Python: see driver.py.</summary>
+    /// <summary>The process that runs the embedded driver.py.</summary>
     internal ProcessSpec Drive(params IEnumerable<string> arguments) => Run(["-c", s_driver.Value, .. arguments]);
 
-    /// <summary>Looks whether the packages are there that the activity needs.</summary>
-    /// <param name="always">Those that it needs whatever its author says.</param>
-    /// <param name="cancellationToken">Ends the look.</param>
+    /// <summary>Checks that the required packages are installed.</summary>
+    /// <param name="always">The packages that the plugin itself needs.</param>
+    /// <param name="cancellationToken">Cancels the check.</param>
     internal async ValueTask<PluginOutcome> RequireAsync(string? always, CancellationToken cancellationToken)
     {
         string[] wishes = WishesIn($"{always},{Option("requires")}");
@@ -118,7 +120,7 @@ internal sealed class PythonHome
         };
     }
 
-    // A comma is between two packages, and between two bounds of one: numpy >= 1.20, < 2.
+    // A comma separates both packages and the bounds of one package: numpy >= 1.20, < 2.
     private static string[] WishesIn(string text) =>
     [
         .. s_gap.Split(s_sign.Replace(text, "$1$2")).Where(wish => wish.Length > 0),

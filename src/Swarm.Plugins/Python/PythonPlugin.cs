@@ -21,7 +21,7 @@ internal sealed class PythonPlugin : IActivityPlugin
     /// <inheritdoc/>
     public ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken)
     {
-        // The usual link names the version: python3 leads to python3.11.
+        // The symlink's target usually names the version: python3 points to python3.11.
         string? program = ToolLook.Find(_site, "python3");
         return ValueTask.FromResult(program is not null
             ? new PluginReport(true, Path.GetFileName(File.ResolveLinkTarget(program, true)?.FullName ?? program), [])

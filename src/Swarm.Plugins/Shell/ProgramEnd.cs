@@ -2,7 +2,9 @@ using Swarm.Model;
 
 namespace Swarm.Plugins.Shell;
 
-/// <summary>Says how a program ended: a summary line, then the last lines of its output.</summary>
+/// <summary>
+/// Converts a process result to a <see cref="PluginOutcome"/>: a summary line, then the last lines of the output.
+/// </summary>
 internal static class ProgramEnd
 {
     private const int MaxLines = 5;
@@ -25,14 +27,13 @@ internal static class ProgramEnd
         [25] = "SIGXFSZ",
     };
 
-    /// <summary>The outcome of an activity whose program ended in this way.</summary>
     internal static PluginOutcome Describe(ProcessResult result, TimeSpan? limit) => result switch
     {
         { FailureMatch: { } match } => new PluginOutcome(ErrorCode.ExitCode, $"exit code 0, but {match}"),
         { End: ProcessEnd.Exited, ExitCode: 0 } => PluginOutcome.Done,
         { End: ProcessEnd.OutOfMemory } => Failed(
             ErrorCode.OutOfMemory,
-            "held more memory than it asked for and was killed; ask for more with .Needs(memory: \"…\")",
+            "exceeded its memory request and was killed; raise it with .Needs(memory: \"…\")",
             result),
         { End: ProcessEnd.Exited } => Failed(ErrorCode.ExitCode, $"exit code {result.ExitCode}", result),
         { End: ProcessEnd.Signaled } => Failed(ErrorCode.Signal, $"ended by {SignalName(result.ExitCode)}", result),

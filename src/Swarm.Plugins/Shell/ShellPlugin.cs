@@ -3,8 +3,8 @@ using Swarm.Model;
 namespace Swarm.Plugins.Shell;
 
 /// <summary>
-/// Runs a program. Its arguments go to it as they are; only the option <c>shell</c> lets a shell read a line. Exit code
-/// 0 is success.
+/// Runs a program with its arguments unchanged. Only the option <c>shell</c> makes a shell interpret a command line.
+/// Exit code 0 is success.
 /// </summary>
 internal sealed class ShellPlugin : IActivityPlugin
 {
@@ -17,7 +17,7 @@ internal sealed class ShellPlugin : IActivityPlugin
 
     /// <inheritdoc/>
     public string Description =>
-        "runs a program with its arguments, or a line by a shell with the option shell=/bin/bash";
+        "runs a program with its arguments, or a shell command line with the option shell=/bin/bash";
 
     /// <inheritdoc/>
     public ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken)
@@ -45,7 +45,7 @@ internal sealed class ShellPlugin : IActivityPlugin
 
             if (activity.Arguments.Count > 1)
             {
-                objections.Add("with the option shell there is one argument, the whole line");
+                objections.Add("the option shell takes exactly one argument, the whole command line");
             }
         }
 

@@ -3,8 +3,8 @@ using Swarm.Model;
 namespace Swarm.Plugins.Transfer;
 
 /// <summary>
-/// Publishes data: puts its inputs into its one output folder, an input file as itself and an input folder by its
-/// contents. The agent brings the inputs and shows the output; here files only change their place.
+/// Publishes data by moving its inputs into its one output folder: a file as itself, and a folder by its contents. The
+/// agent stages the inputs and delivers the output; this plugin only renames files.
 /// </summary>
 internal sealed class TransferPlugin : IActivityPlugin
 {
@@ -24,7 +24,7 @@ internal sealed class TransferPlugin : IActivityPlugin
         List<string> objections = [];
         if (activity.Inputs.Count == 0)
         {
-            objections.Add("it reads nothing; say what to transfer with .Reads(...)");
+            objections.Add("it has no inputs; name the data to transfer with .Reads(...)");
         }
 
         if (activity.Outputs.Count != 1)
@@ -51,11 +51,11 @@ internal sealed class TransferPlugin : IActivityPlugin
                 string name = Path.GetRelativePath(target, taken);
                 return ValueTask.FromResult(new PluginOutcome(
                     ErrorCode.PluginRefused,
-                    $"two inputs bring '{Printable.Of(name)}'; give one another name with .As(\"name\")"));
+                    $"two inputs contain '{Printable.Of(name)}'; give one another name with .As(\"name\")"));
             }
         }
 
-        // Where the output is to be, inputs may have been; empty folders are left of them.
+        // Inputs may have been staged at the output's path, leaving empty folders.
         string output = context.OutputPaths[0];
         if (Directory.Exists(output))
         {
