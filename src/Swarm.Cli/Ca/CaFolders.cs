@@ -19,8 +19,8 @@ internal sealed class CaFolders(CommandContext context)
         : [];
 
     /// <summary>
-    /// Selects the issuer: the named agent or folder; else the first local agent with a valid delegation, because other
-    /// hosts can reach it; else the CA.
+    /// Selects the issuer: the named agent or folder; else the first agent on this host with a valid delegation,
+    /// because other hosts can reach it; else the CA.
     /// </summary>
     /// <exception cref="SwarmException">There is none.</exception>
     internal (CertificateDesk Desk, string? Agent) Find(DeskChoice choice)

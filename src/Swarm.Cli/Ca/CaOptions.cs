@@ -22,7 +22,7 @@ internal static class CaOptions
     /// <summary><c>--by</c>.</summary>
     internal static Option<string?> By() => new("--by")
     {
-        Description = "Use this local agent as the issuer; it needs a delegation",
+        Description = "Issuing agent on this host; it needs a delegation",
         HelpName = "AGENT",
     };
 

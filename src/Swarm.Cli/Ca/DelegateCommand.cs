@@ -6,7 +6,7 @@ using Swarm.Sdk;
 
 namespace Swarm.Cli.Ca;
 
-/// <summary><c>swarm ca delegate</c>: lets a local agent issue certificates for a limited time.</summary>
+/// <summary><c>swarm ca delegate</c>: lets an agent on this host issue certificates for a limited time.</summary>
 internal static class DelegateCommand
 {
     private static readonly TimeSpan s_goodFor = TimeSpan.FromDays(7);
@@ -28,7 +28,7 @@ internal static class DelegateCommand
         return binder.Bind(
             new Command(
                 "delegate",
-                "Let a local agent issue certificates for a limited time, so that the CA folder can be kept offline. "
+                "Let an agent on this host issue certificates for a time, so that the CA folder can be kept offline. "
                 + "The agent redeems the tokens that 'swarm ca token' prints on its host. Run this again to renew. For "
                 + "an agent on another host, use 'swarm ca token --issuer'. 'swarm ca revoke AGENT' ends the "
                 + "delegation and invalidates the certificates issued under it")
