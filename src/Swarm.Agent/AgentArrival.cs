@@ -166,7 +166,7 @@ internal sealed class AgentArrival(AgentOptions options, AgentParts parts, ILogg
         KnownPeer known = welcome.Members.FirstOrDefault(member => member.Key.Agent == host)
             ?? throw new SwarmException(
                 ErrorCode.PeerUnreachable,
-                $"agent {host} runs the broker and is not in the swarm now, so that it can let nobody new in: start "
+                $"agent {host} runs the broker and is not currently in the swarm, so new agents cannot get access: start "
                     + "it");
         await parts.Peers.JoinAsync(known.Endpoint, cancellationToken);
     }

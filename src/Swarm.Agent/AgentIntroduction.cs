@@ -2,7 +2,7 @@ using Swarm.Agent.Pool;
 
 namespace Swarm.Agent;
 
-/// <summary>How an agent came to its swarm.</summary>
-/// <param name="Pool">Which log at which broker.</param>
-/// <param name="MayFound">Whether it founds the swarm when the log is empty.</param>
+/// <summary>The result of locating the swarm.</summary>
+/// <param name="Pool">The log and its broker.</param>
+/// <param name="MayFound">Whether this agent founds the swarm if the log is empty.</param>
 internal sealed record AgentIntroduction(PoolPlace Pool, bool MayFound);

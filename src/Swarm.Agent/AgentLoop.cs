@@ -5,8 +5,8 @@ using Swarm.Core;
 namespace Swarm.Agent;
 
 /// <summary>
-/// The one place where this agent decides: takes inputs from the mailbox one at a time, steps the core, and has done
-/// what it wants. Everything else only puts inputs in.
+/// The agent's event loop: takes inputs from the mailbox one at a time, steps the core and dispatches its effects. All
+/// other components only post inputs.
 /// </summary>
 internal sealed class AgentLoop : IAsyncDisposable
 {
@@ -45,20 +45,20 @@ internal sealed class AgentLoop : IAsyncDisposable
             _ => _mailbox.PostTick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Completes when the loop ends, with the failure it ended by.</summary>
+    /// <summary>Completes when the loop ends; faulted if it failed.</summary>
     internal Task Running => _running;
 
-    /// <summary>The moment on the core's clock.</summary>
+    /// <summary>The current time on the core's clock.</summary>
     internal Instant Now => new((long)_time.GetElapsedTime(_started).TotalMicroseconds);
 
-    /// <summary>Begins to decide.</summary>
+    /// <summary>Starts the loop and its ticks.</summary>
     internal void Start()
     {
         _running = RunAsync(_ending.Token);
         _ticker.Change(s_restTick, s_restTick);
     }
 
-    /// <summary>Asks what the core believes; answered between two steps.</summary>
+    /// <summary>Runs a read-only query on the core between two steps.</summary>
     internal async Task<T> AskAsync<T>(Func<AgentCore, Instant, T> question, CancellationToken cancellationToken)
     {
         TaskCompletionSource<T> answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -71,7 +71,7 @@ internal sealed class AgentLoop : IAsyncDisposable
                 }
                 catch (Exception failure) when (failure is not InvariantViolationException)
                 {
-                    // It changed nothing: whoever asked gets to know, and the agent decides on.
+                    // A query changes no state, so pass the failure to the caller and keep running.
                     answer.SetException(failure);
                 }
             },
@@ -114,7 +114,7 @@ internal sealed class AgentLoop : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // It was asked to end.
+            // Normal shutdown.
         }
         catch (Exception bug)
         {
@@ -139,9 +139,8 @@ internal sealed class AgentLoop : IAsyncDisposable
         }
     }
 
-    // While something is being decided, lost messages and silent proposers are noticed sooner. However often that
-    // begins and ends, no tick comes later after the last one than at rest: work that comes steadily would put it off
-    // for ever else, and with it the heartbeats.
+    // Ticks faster during consensus, to detect lost messages and silent proposers sooner. Changing the rate never
+    // delays the next tick beyond the idle interval; otherwise steady work would starve ticks and heartbeats.
     private void Pace()
     {
         TimeSpan wanted = _core.IsDeciding ? s_busyTick : s_restTick;

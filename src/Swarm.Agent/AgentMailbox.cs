@@ -5,8 +5,8 @@ using Swarm.Core;
 namespace Swarm.Agent;
 
 /// <summary>
-/// The one queue into the deciding loop. The log and the runs wait for room; peers do not: what they say is repeated
-/// by protocol, so it is dropped and counted. Ticks merge.
+/// The input queue of the agent loop. The log reader and task runner wait for space. Peer messages are dropped and
+/// counted instead, because the protocol retransmits them. Ticks are coalesced.
 /// </summary>
 public sealed class AgentMailbox
 {
@@ -21,19 +21,19 @@ public sealed class AgentMailbox
     /// <summary>How many inputs of peers were dropped.</summary>
     public long Dropped => Interlocked.Read(ref _dropped);
 
-    /// <summary>How many inputs wait.</summary>
+    /// <summary>The number of queued inputs.</summary>
     public int Depth => _inputs.Reader.Count;
 
     internal ChannelReader<AgentInput> Reader => _inputs.Reader;
 
-    /// <summary>Puts an input in, waiting for room.</summary>
+    /// <summary>Posts an input, waiting for space.</summary>
     public ValueTask PostAsync(AgentInput input, CancellationToken cancellationToken) =>
         _inputs.Writer.WriteAsync(input, cancellationToken);
 
-    /// <summary>Puts an input in if there is room, and says whether there was.</summary>
+    /// <summary>Posts an input; false if the queue is full.</summary>
     internal bool TryPost(AgentInput input) => _inputs.Writer.TryWrite(input);
 
-    /// <summary>Puts a peer's input in if there is room.</summary>
+    /// <summary>Posts an input, or drops and counts it if the queue is full.</summary>
     public void PostOrDrop(AgentInput input)
     {
         if (!TryPost(input))

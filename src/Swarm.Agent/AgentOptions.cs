@@ -12,15 +12,17 @@ using Swarm.Plugins;
 
 namespace Swarm.Agent;
 
-/// <summary>How an agent is configured: the YAML file, then <c>SWARM_*</c> variables, then flags.</summary>
+/// <summary>
+/// An agent's configuration: the YAML file, overridden by <c>SWARM_*</c> variables, overridden by flags.
+/// </summary>
 public sealed record AgentOptions
 {
     /// <summary>The agent's name, unique in its swarm and the same across restarts. Default: the host's name.</summary>
     public string Name { get; init; } = "";
 
     /// <summary>
-    /// The folder where it keeps what must survive a restart. Default: <c>$XDG_STATE_HOME/swarm/NAME</c>. It must be on
-    /// a local disk.
+    /// The folder for state that must survive a restart. It must be on a local disk. Default:
+    /// <c>$XDG_STATE_HOME/swarm/NAME</c>.
     /// </summary>
     public string State { get; init; } = "";
 
@@ -30,68 +32,69 @@ public sealed record AgentOptions
     public string Socket { get; init; } = "";
 
     /// <summary>
-    /// The address at which peers reach it, over TLS. Default 127.0.0.1. An agent listens beyond loopback only if its
-    /// swarm's operator has an authority ('swarm ca init').
+    /// The address on which the agent accepts TLS connections from peers. Default 127.0.0.1. Listening beyond loopback
+    /// requires an operator's CA ('swarm ca init').
     /// </summary>
     public string Listen { get; init; } = "127.0.0.1";
 
-    /// <summary>The port at which peers reach it; 0 takes any free one and keeps it. Default 7411.</summary>
+    /// <summary>The port for peer connections; 0 picks a free one and reuses it after restarts. Default 7411.</summary>
     public int Port { get; init; } = 7411;
 
     /// <summary>
-    /// The address it tells its peers, as <c>host:port</c>, when a tunnel makes it another. Default: where it listens,
-    /// or this host's name where it listens on every address.
+    /// The <c>host:port</c> advertised to peers, if a tunnel makes it differ from the listen address. Default: the
+    /// listen address, or the host's name when listening on all addresses.
     /// </summary>
     public string? Advertise { get; init; }
 
     /// <summary>
-    /// The agent through which others reach this one, as <c>host:port</c>, when it can only dial out: <c>advertise</c>
-    /// is then that host with the port that its <c>relays</c> keeps for this agent. Default: they reach it themselves.
+    /// The relay agent, as <c>host:port</c>, for an agent that can only dial out. Set <c>advertise</c> to the relay's
+    /// host and the port that its <c>relays</c> assigns to this agent. Default: none; peers connect directly.
     /// </summary>
     public string? Through { get; init; }
 
     /// <summary>
-    /// Agents that can only dial out and are reached through this one, each with a port that is opened for it here, as
-    /// <c>NAME:PORT</c>. What passes is secured from end to end, and uses this host's line twice. Default none.
+    /// The agents for which this one relays connections, as <c>NAME:PORT</c>; each port is opened on this host. Relayed
+    /// traffic is encrypted end to end and crosses this host's network twice. Default: none.
     /// </summary>
     public IReadOnlyList<string> Relays { get; init; } = [];
 
     /// <summary>
-    /// Agents of the swarm to join, as <c>host:port</c>; the first that answers is taken. Default: found a swarm.
+    /// Members of the swarm to join, as <c>host:port</c>; the first that responds is used. Default: none, which founds
+    /// a swarm.
     /// </summary>
     public IReadOnlyList<string> Join { get; init; } = [];
 
     /// <summary>
-    /// The file with the secret of a swarm without an operator, readable by its owner only: it enrols on loopback.
-    /// Default: made in the state folder.
+    /// The owner-only file with the shared secret of a swarm that has no operator's CA. It allows enrolment on
+    /// loopback. Default: generated in the state folder.
     /// </summary>
     public string? SecretFile { get; init; }
 
     /// <summary>
-    /// Runs although a power cut may lose what the broker acknowledged. Default no: the agent refuses to start and says
-    /// what would make it durable.
+    /// Whether to run even if a power cut could lose acknowledged broker writes. Default false: the agent refuses to
+    /// start and explains how to make them durable.
     /// </summary>
     public bool AcceptDataLoss { get; init; }
 
-    /// <summary>Words that activities may ask for with <c>tag:WORD</c>. Default none.</summary>
+    /// <summary>Tags that activities can require with <c>tag:WORD</c>. Default: none.</summary>
     public IReadOnlyList<string> Tags { get; init; } = [];
 
     /// <summary>
-    /// Other names by which references and placements may call it, such as <c>B</c> in <c>B://file</c>. Default none.
+    /// Other names for this agent in references and placements, such as <c>B</c> in <c>B://file</c>. Default: none.
     /// </summary>
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
-    /// <summary>How many cores runs may use together. Default: those of the host.</summary>
+    /// <summary>The total cores available to activities. Default: all of the host's.</summary>
     public double Cores { get; init; } = Environment.ProcessorCount;
 
-    /// <summary>How much memory runs may ask for together, in MiB. Default: what the host has.</summary>
+    /// <summary>The total memory available to activities, in MiB. Default: all of the host's.</summary>
     public long MemoryMib { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20;
 
-    /// <summary>How many accelerators runs may ask for together. Default none.</summary>
+    /// <summary>The number of GPUs available to activities. Default 0.</summary>
     public int Gpus { get; init; }
 
     /// <summary>
-    /// How fast it is: 1 is the reference, 2 twice as fast. It makes expected times comparable. Default 1.
+    /// The agent's relative speed, which scales expected runtimes: 1 is the reference, 2 is twice as fast. Default 1.
     /// </summary>
     public double Speed { get; init; } = 1;
 
@@ -102,55 +105,55 @@ public sealed record AgentOptions
     public IReadOnlyList<string> Plugins { get; init; } = [];
 
     /// <summary>
-    /// What it does for whom; what no rule allows it refuses. Default: everything for the users of the group
+    /// Authorization rules; anything that no rule allows is refused. Default: everything for users in the group
     /// <c>founder</c>, and nothing for others.
     /// </summary>
     public IReadOnlyList<AllowOptions> Allow { get; init; } = [];
 
-    /// <summary>How long running activities may go on when it is told to end. Default 30 s.</summary>
+    /// <summary>How long running activities may continue when the agent is stopped. Default 30 s.</summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How committees agree, if it founds a swarm.</summary>
+    /// <summary>Consensus and failure detection.</summary>
     public AgreementOptions Agreement { get; init; } = new();
 
     /// <summary>
-    /// How much it says in its log: <c>Trace</c>, <c>Debug</c>, <c>Information</c>, <c>Warning</c>, <c>Error</c>,
-    /// <c>Critical</c> or <c>None</c>. Default <c>Information</c>. <c>Debug</c> tells every decision and every step of
-    /// every activity, and costs a line for each.
+    /// The minimum log level: <c>Trace</c>, <c>Debug</c>, <c>Information</c>, <c>Warning</c>, <c>Error</c>,
+    /// <c>Critical</c> or <c>None</c>. Default <c>Information</c>. <c>Debug</c> logs a line for every decision and
+    /// every step of every activity.
     /// </summary>
     public LogLevel LogLevel { get; init; } = LogLevel.Information;
 
     /// <summary>
-    /// A new file into which it writes all that it decides from, for <c>Swarm.Simulation --replay</c>; it ends at
-    /// 256 MiB. Campaigns and what peers say are in it. Default none.
+    /// A new file in which to record all inputs of the core, for <c>Swarm.Simulation --replay</c>. Recording stops at
+    /// 256 MiB. The file contains campaigns and peer messages. Default: none.
     /// </summary>
     public string? Record { get; init; }
 
-    /// <summary>How it treats its links to others.</summary>
+    /// <summary>Timeouts of the links to other agents.</summary>
     public PeerOptions Peers { get; init; } = new();
 
-    /// <summary>Where the job pool is.</summary>
+    /// <summary>The location and limits of the replicated log.</summary>
     public PoolOptions Pool { get; init; } = new();
 
-    /// <summary>The broker that it runs if the swarm has no other.</summary>
+    /// <summary>The embedded broker, used if the swarm has no external one.</summary>
     public BrokerOptions Broker { get; init; } = new();
 
-    /// <summary>How data is kept and moved.</summary>
+    /// <summary>Data storage and transfer.</summary>
     public FabricOptions Fabric { get; init; } = new() { Root = "" };
 
-    /// <summary>How it reaches data outside the swarm.</summary>
+    /// <summary>Access to data outside the swarm.</summary>
     public MoverOptions Movers { get; init; } = new();
 
     /// <summary>How activities are run.</summary>
     public ExecutionOptions Execution { get; init; } = new();
 
-    /// <summary>How it grows by jobs of a batch system.</summary>
+    /// <summary>Pilot jobs that add agents through a batch system.</summary>
     public PilotOptions Pilots { get; init; } = new();
 
-    /// <summary>When it leaves by itself.</summary>
+    /// <summary>When the agent leaves the swarm automatically.</summary>
     public ShiftOptions Shift { get; init; } = new();
 
-    /// <summary>How it plays that it is far away from others. Default: it does not.</summary>
+    /// <summary>Emulated latency and packet loss, for tests. Default: off.</summary>
     public LabOptions Lab { get; init; } = new();
 
     internal AgentId Id => AgentId.Parse(Name);
@@ -169,15 +172,15 @@ public sealed record AgentOptions
         Pilots = Pilots.Offer,
     };
 
-    /// <summary>What is wrong with <see cref="Allow"/>, each with its key; none where nothing is.</summary>
+    /// <summary>The configuration errors in <see cref="Allow"/>, each naming its key.</summary>
     public IReadOnlyList<string> WhyNotAllow() => [.. Allow.SelectMany((one, i) => one.Problems($"allow.{i}"))];
 
-    /// <summary>What is wrong with <see cref="Relays"/> and <see cref="Through"/>; none where nothing is.</summary>
+    /// <summary>The configuration errors in <see cref="Relays"/> and <see cref="Through"/>.</summary>
     public IReadOnlyList<string> WhyNotRelay() =>
     [
         .. Relays.Where(one => RelayedAgent.Read(one) is null)
             .Select(one => $"'relays' has '{Printable.Of(one, 60)}'; write NAME:PORT"),
         .. Through is not null && Advertise is null
-            ? new[] { "'through' needs 'advertise': the relay's host, and the port that it keeps for this agent" } : [],
+            ? new[] { "'through' needs 'advertise': the relay's host, and the port that it assigns to this agent" } : [],
     ];
 }

@@ -11,27 +11,26 @@ namespace Swarm.Agent;
 public sealed record AgreementOptions
 {
     /// <summary>
-    /// Who hears the votes: <c>AllToAll</c> is the fastest, <c>Collector</c> sends fewer messages and signs more,
-    /// <c>SingleVote</c> signs least and rests on the broker. Default AllToAll.
+    /// How votes are exchanged: <c>AllToAll</c> is the fastest, <c>Collector</c> sends fewer messages but signs more,
+    /// and <c>SingleVote</c> signs least but relies on the broker. Default AllToAll.
     /// </summary>
     public AgreementMode Mode { get; init; } = SwarmRules.Default.Mode;
 
     /// <summary>
-    /// The most members a committee has, 1 to 31; of 3f + 1, f may lie. Higher withstands more and costs more
-    /// signatures a decision. Default 7.
+    /// The maximum committee size, 1 to 31. A committee of 3f + 1 tolerates f Byzantine members; a larger one needs
+    /// more signatures per decision. Default 7.
     /// </summary>
     public int Seats { get; init; } = SwarmRules.Default.Seats;
 
     /// <summary>
-    /// How many decisions of a bucket may be under way at a time, 1 to 16: the next is agreed on before the one before
-    /// is in the log. Higher hides longer ways to the broker and between members; 1 decides one after the other.
-    /// Default 4.
+    /// The pipeline depth: how many decisions of a bucket may be in flight before the first is in the log, 1 to 16. A
+    /// higher value hides latency to the broker and between members; 1 disables pipelining. Default 4.
     /// </summary>
     public int Depth { get; init; } = SwarmRules.Default.Depth;
 
     /// <summary>
-    /// By which rule this agent gives work away when it is its turn to propose. Default Swarm; the others are there to
-    /// compare with, and place worse. Give all agents of a swarm the same.
+    /// The scheduling policy that this agent uses as proposer. Default Swarm; the others are baselines that place work
+    /// worse. Use the same on all agents.
     /// </summary>
     public PolicyKind Policy { get; init; } = PolicyKind.Swarm;
 
@@ -43,8 +42,8 @@ public sealed record AgreementOptions
     public int MaxProtocol { get; init; } = ProtocolVersion.Latest;
 
     /// <summary>
-    /// How long a member may be silent before this agent takes it for failed, 1.5 s to 1 h. Lower reruns its work
-    /// sooner; too low removes members that are only slow. Give all agents the same. Default 2.5 s.
+    /// How long a member may be silent before this agent considers it failed, 1.5 s to 1 h. A lower value reruns its
+    /// work sooner, but may remove members that are only slow. Use the same on all agents. Default 2.5 s.
     /// </summary>
     public TimeSpan DeadAfter { get; init; } = TimeSpan.FromSeconds(2.5);
 

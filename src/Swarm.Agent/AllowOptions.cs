@@ -2,7 +2,9 @@ using Swarm.Core.Authorisation;
 
 namespace Swarm.Agent;
 
-/// <summary>What an agent does for some owners. What is left out is not restricted; the owners have to be named.
+/// <summary>
+/// An authorization rule: what some owners may run on this agent. The owners are required; omitted fields are
+/// unrestricted.
 /// </summary>
 public sealed record AllowOptions
 {
@@ -17,31 +19,32 @@ public sealed record AllowOptions
     public IReadOnlyList<string> Plugins { get; init; } = [];
 
     /// <summary>
-    /// The programs that the plugin <c>shell</c> may start, as activities name them: <c>python3</c>, or
-    /// <c>/opt/tools/*</c> for all below a folder. Who may start a shell may start anything. Default: any.
+    /// The programs that the <c>shell</c> plugin may start, as activities name them: <c>python3</c>, or
+    /// <c>/opt/tools/*</c> for all below a folder. Allowing a shell allows everything. Default: any.
     /// </summary>
     public IReadOnlyList<string> Executables { get; init; } = [];
 
     /// <summary>
-    /// The folders that may be read by reference (<c>AGENT://path</c>): below the root, or elsewhere with a <c>/</c>
-    /// before them; <c>.</c> is all that is below the root. Default: any.
+    /// The folders that <c>AGENT://path</c> references may read: relative to the root, or absolute with a leading
+    /// <c>/</c>. <c>.</c> is the whole root. Default: any.
     /// </summary>
     public IReadOnlyList<string> Data { get; init; } = [];
 
-    /// <summary>The most cores that one activity may ask for. Default: as many as there are.</summary>
+    /// <summary>The most cores that one activity may request. Default: no limit.</summary>
     public double Cores { get; init; }
 
-    /// <summary>The most memory that one activity may ask for, in MiB. Default: as much as there is.</summary>
+    /// <summary>The most memory that one activity may request, in MiB. Default: no limit.</summary>
     public long MemoryMib { get; init; }
 
     /// <summary>
-    /// The longest time limit of one activity, in hours; one that has none is refused. Default: any, and none.
+    /// The maximum time limit of one activity, in hours. If set, activities without a time limit are refused. Default:
+    /// no limit.
     /// </summary>
     public double Hours { get; init; }
 
     /// <summary>
-    /// How much of one owner's outputs the agent keeps together, in MiB; what ran when that was reached is kept too.
-    /// Default: any.
+    /// The quota for one owner's stored outputs, in MiB. Activities that are running when it is reached still keep
+    /// their outputs. Default: no limit.
     /// </summary>
     public long KeepMib { get; init; }
 
@@ -56,7 +59,7 @@ public sealed record AllowOptions
         KeptBytes = KeepMib << 20,
     };
 
-    /// <summary>What is wrong with it, each with its key and what is allowed.</summary>
+    /// <summary>The rule's configuration errors, each with its key and the allowed values.</summary>
     internal IEnumerable<string> Problems(string key)
     {
         if (Owners.Count == 0)
@@ -78,7 +81,7 @@ public sealed record AllowOptions
         foreach (string list in (string[])[.. Plugins.Where(IsBlank).Select(_ => "plugins"),
             .. Executables.Where(IsBlank).Select(_ => "executables")])
         {
-            yield return $"'{key}.{list}' has an empty entry; take it out";
+            yield return $"'{key}.{list}' has an empty entry; remove it";
         }
 
         (string Name, string Allowed, bool IsWrong)[] limits =

@@ -3,20 +3,19 @@ using Swarm.Core;
 
 namespace Swarm.Agent;
 
-/// <summary>Does what the core wants, in order. Nothing here decides, and nothing here waits.</summary>
+/// <summary>Dispatches the core's effects in order, without blocking and without making decisions.</summary>
 internal sealed class EffectRunner(EffectHands hands) : IAsyncDisposable
 {
     private readonly TaskSet _tasks = new();
     private readonly CancellationTokenSource _ending = new();
     private readonly TaskCompletionSource<string> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Completes with the reason when the core wants the process to end.</summary>
+    /// <summary>Completes with the reason when the core requests shutdown.</summary>
     internal Task<string> Stopped => _stopped.Task;
 
-    /// <summary>Completes with the first failure that nobody foresaw.</summary>
+    /// <summary>Completes with the first unexpected exception.</summary>
     internal Task<Exception> Failed => _tasks.Failed;
 
-    /// <summary>Does one thing.</summary>
     internal void Do(Effect effect)
     {
         switch (effect)
@@ -76,7 +75,7 @@ internal sealed class EffectRunner(EffectHands hands) : IAsyncDisposable
         _ending.Dispose();
     }
 
-    // At once: a signature takes less than handing it to another thread and back.
+    // Signs inline, which is faster than two thread switches.
     private void Sign(Effect.Sign sign)
     {
         AgentInput.Signed signed = hands.Signer.Sign(sign);

@@ -5,20 +5,20 @@ using Swarm.Agent.Peers;
 namespace Swarm.Agent;
 
 /// <summary>
-/// Enrols an agent or a user with a token: makes its key here, shows it to whoever the token names, and keeps the
-/// certificate that comes back.
+/// Enrols an agent or user with a token: generates a key locally, sends a signing request to the token's issuer and
+/// stores the certificate.
 /// </summary>
 public static class Enrolment
 {
-    /// <summary>Reads what a token says of itself.</summary>
-    /// <exception cref="FormatException">It is none, or was cut off.</exception>
+    /// <summary>Decodes a token's public fields.</summary>
+    /// <exception cref="FormatException">It is malformed or truncated.</exception>
     public static TokenReading Read(string token)
     {
         EnrolmentToken read = EnrolmentToken.Parse(token);
         return new TokenReading(read.Kind, read.Name, read.Place);
     }
 
-    /// <summary>The user whose certificate a folder holds; null when there is none that can be read.</summary>
+    /// <summary>The user whose certificate a folder holds; null if there is none.</summary>
     public static string? UserIn(string folder)
     {
         IdentityFolder user = IdentityFolder.OfUser(folder);
@@ -26,8 +26,8 @@ public static class Enrolment
     }
 
     /// <summary>Enrols.</summary>
-    /// <exception cref="FormatException">The token is none.</exception>
-    /// <exception cref="SwarmException">The token is not good, or whoever it names does not answer.</exception>
+    /// <exception cref="FormatException">The token is malformed.</exception>
+    /// <exception cref="SwarmException">The token is invalid, or its issuer is unreachable.</exception>
     public static async Task<EnrolmentReport> JoinAsync(
         EnrolmentOrder order, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -39,8 +39,8 @@ public static class Enrolment
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"'{order.Folder}' is of user {present}: name another folder for {order.Name} (--state, or --to with "
-                + "'swarm ca user'), which then counts where XDG_DATA_HOME leads to it, or remove this one");
+                $"'{order.Folder}' belongs to user {present}: name another folder for {order.Name} (--state, or --to with "
+                + "'swarm ca user'), and point XDG_DATA_HOME at it to use it, or remove this one");
         }
 
         using EnrolmentKeys keys = new(folder, token.Kind == PrincipalKind.Issuer, NullLogger.Instance, time);
@@ -70,7 +70,7 @@ public static class Enrolment
         return await desk.EnrolAsync(token.Secret, request, cancellationToken);
     }
 
-    // Whoever enrolled an agent is of the swarm that it will join.
+    // The agent that issued the certificate is a member of the swarm, so save it as a seed.
     private static void Remember(EnrolmentToken token, string stateFolder)
     {
         SeedFile seeds = new(stateFolder);
@@ -92,8 +92,8 @@ public static class Enrolment
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"'{folder.Folder}' is of the swarm {Printable.Of(present.Title, 60)}, and the token is of another, or "
-                + "of the same with a new authority: name another --state folder, or remove this one");
+                $"'{folder.Folder}' belongs to the swarm {Printable.Of(present.Title, 60)}, but the token is for another swarm or "
+                + "a new authority: name another --state folder, or remove this one");
         }
     }
 }

@@ -2,7 +2,7 @@ using Swarm.Core;
 
 namespace Swarm.Agent;
 
-/// <summary>The last inputs, for the report when a bug of ours ends the process.</summary>
+/// <summary>The most recent inputs, for the crash report.</summary>
 internal sealed class InputHistory
 {
     private const int Size = 256;
@@ -21,7 +21,7 @@ internal sealed class InputHistory
         _next = (_next + 1) % Size;
     }
 
-    /// <summary>The inputs, oldest first, one a line.</summary>
+    /// <summary>The inputs, oldest first, one per line.</summary>
     public override string ToString() => string.Join(
         '\n', Enumerable.Range(_next, Size).Select(at => _inputs[at % Size]).OfType<AgentInput>());
 }

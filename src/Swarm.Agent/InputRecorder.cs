@@ -6,12 +6,12 @@ using Swarm.Core;
 namespace Swarm.Agent;
 
 /// <summary>
-/// Writes all that the loop decides from into a file, so that a simulator can repeat it. Called by the loop alone.
-/// It never stands in the loop's way: when the file is full, or the disk, the recording ends and the agent goes on.
+/// Records the loop's inputs to a file for replay in the simulator. Called only by the loop. If the file or the disk is
+/// full, recording stops and the agent continues.
 /// </summary>
 internal sealed class InputRecorder : IDisposable
 {
-    /// <summary>How long a recording may become: a day of a quiet agent, or some hundred thousand activities.</summary>
+    /// <summary>The size limit: about a day of an idle agent, or a few hundred thousand activities.</summary>
     internal const long MaxBytes = 256L << 20;
 
     private readonly FileStream _file;
@@ -28,8 +28,8 @@ internal sealed class InputRecorder : IDisposable
         _logger = logger;
     }
 
-    /// <summary>Begins a recording in a new file that only its owner can read.</summary>
-    /// <exception cref="IOException">The file is there already, or cannot be made.</exception>
+    /// <summary>Starts a recording in a new owner-only file.</summary>
+    /// <exception cref="IOException">The file exists or cannot be created.</exception>
     internal static InputRecorder Begin(string path, RecordedProcess process, long maxBytes, ILogger logger)
     {
         FileStreamOptions options = new()
@@ -45,7 +45,9 @@ internal sealed class InputRecorder : IDisposable
         return recorder;
     }
 
-    /// <summary>Records an input before it is taken in: if deciding fails, the culprit is in the file.</summary>
+    /// <summary>
+    /// Records an input before the core sees it, so that an input that causes a crash is in the file.
+    /// </summary>
     internal void Add(AgentInput input, Instant now)
     {
         if (_isOver)
@@ -61,10 +63,9 @@ internal sealed class InputRecorder : IDisposable
         }
     }
 
-    /// <summary>Takes note of how many effects the input had.</summary>
+    /// <summary>Sets the number of effects of the last input.</summary>
     internal void Note(int effects) => _effects = effects;
 
-    /// <summary>Gives the file what was recorded so far.</summary>
     internal void Flush() => Guard(_file.Flush);
 
     /// <inheritdoc/>

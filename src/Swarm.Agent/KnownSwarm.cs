@@ -2,7 +2,7 @@ using Swarm.Agent.Peers;
 
 namespace Swarm.Agent;
 
-/// <summary>What an agent knows of its swarm, to tell newcomers.</summary>
+/// <summary>The swarm information that an agent gives to joiners.</summary>
 /// <param name="Swarm">The swarm's id.</param>
-/// <param name="Members">Who is in it or asks to be.</param>
+/// <param name="Members">The members and pending joiners.</param>
 internal sealed record KnownSwarm(Digest Swarm, IReadOnlyList<KnownPeer> Members);

@@ -2,9 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Swarm.Agent;
 
-/// <summary>
-/// The calls of the C library for which the framework has no words. Linux, glibc 2.34 or newer, 64 bit.
-/// </summary>
+/// <summary>C library calls that .NET does not offer. Requires 64-bit Linux with glibc 2.34 or newer.</summary>
 internal static class Libc
 {
     internal const int ReadOnly = 0;
@@ -35,7 +33,7 @@ internal static class Libc
     private const long PidFdOpenNumber = 434;
     private const int SetFlags = 4;
 
-    /// <summary>Makes a pipe whose ends no program inherits and whose reading end never blocks.</summary>
+    /// <summary>Creates a close-on-exec pipe with a non-blocking read end.</summary>
     internal static (int Read, int Write) OpenPipe()
     {
         int[] ends = new int[2];
@@ -48,22 +46,21 @@ internal static class Libc
         return (ends[0], ends[1]);
     }
 
-    /// <summary>Opens a descriptor that becomes readable when the process ends.</summary>
+    /// <summary>Opens a pidfd, which becomes readable when the process exits.</summary>
     internal static int OpenProcess(int pid)
     {
         int descriptor = (int)Syscall(PidFdOpenNumber, pid, 0);
         return descriptor >= 0 ? descriptor : throw Failure("pidfd_open");
     }
 
-    /// <summary>Sends a signal to a process group; false when the group has nobody in it.</summary>
+    /// <summary>Signals a process group; false if it has no members.</summary>
     internal static bool SignalGroup(int group, int signal) =>
         Kill(-group, signal) == 0 || Marshal.GetLastPInvokeError() != NoSuchProcess;
 
     /// <summary>
-    /// Waits until all that was written to a file is on the disk. <see cref="FileStream.Flush(bool)"/> does not tell
-    /// when the disk fails to keep it.
+    /// Flushes a file to disk. Unlike <see cref="FileStream.Flush(bool)"/>, it reports fsync failures.
     /// </summary>
-    /// <exception cref="IOException">It is not kept.</exception>
+    /// <exception cref="IOException">The flush failed.</exception>
     internal static void Keep(FileStream file)
     {
         file.Flush();
@@ -83,7 +80,7 @@ internal static class Libc
         return new IOException($"{call}: {Marshal.GetPInvokeErrorMessage(error)} (errno {error})", error);
     }
 
-    /// <summary>What the last failed call says was wrong.</summary>
+    /// <summary>The message of the last call's errno.</summary>
     internal static string LastError() => Marshal.GetLastPInvokeErrorMessage();
 
     [DllImport("libc", EntryPoint = "open", SetLastError = true)]

@@ -2,11 +2,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Swarm.Agent;
 
-/// <summary>What the agent as a whole says.</summary>
+/// <summary>Log messages of the agent's lifecycle.</summary>
 internal static partial class Log
 {
     [LoggerMessage(EventId = 1000, Level = LogLevel.Critical,
-        Message = "a bug ended the deciding loop; the last inputs were:\n{Inputs}")]
+        Message = "an internal error ended the agent loop; the last inputs were:\n{Inputs}")]
     internal static partial void LoopEnded(ILogger logger, Exception bug, string inputs);
 
     [LoggerMessage(EventId = 1001, Level = LogLevel.Information,
@@ -27,13 +27,13 @@ internal static partial class Log
     internal static partial void Recording(ILogger logger, string path);
 
     [LoggerMessage(EventId = 1007, Level = LogLevel.Warning,
-        Message = "the recording in {Path} ends here: it has its {Limit} MiB")]
+        Message = "the recording in {Path} ends here: it reached its limit of {Limit} MiB")]
     internal static partial void RecordingFull(ILogger logger, string path, long limit);
 
     [LoggerMessage(EventId = 1008, Level = LogLevel.Warning, Message = "the recording in {Path} ends here: {Why}")]
     internal static partial void RecordingFailed(ILogger logger, string path, string why);
 
     [LoggerMessage(EventId = 1009, Level = LogLevel.Warning,
-        Message = "the disk of {Folder} is slow: it took {Seconds:0.0} s to keep an empty file")]
+        Message = "the disk of {Folder} is slow: it took {Seconds:0.0} s to sync an empty file")]
     internal static partial void DiskSlow(ILogger logger, string folder, double seconds);
 }

@@ -3,19 +3,14 @@ using Polly.Retry;
 
 namespace Swarm.Agent;
 
-/// <summary>Asks agents of a swarm, or its broker, one after another until one answers, for as long as that may help.
-/// </summary>
+/// <summary>Tries a swarm's seed agents, or its broker, in turn, retrying transient failures for up to 15 s.</summary>
 internal static class SeedRound
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Asks.</summary>
-    /// <param name="seeds">Where they are reached.</param>
-    /// <param name="ask">Asks one of them.</param>
-    /// <param name="time">The time.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="SwarmException">All refuse, or nobody answers in time.</exception>
+    /// <summary>Calls <paramref name="ask"/> for each seed until one succeeds.</summary>
+    /// <exception cref="SwarmException">All seeds refuse, or none responds in time.</exception>
     internal static async Task<T> AskAsync<T>(
         IReadOnlyList<string> seeds, Func<string, Task<T>> ask, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -36,7 +31,7 @@ internal static class SeedRound
         }
         catch (SwarmException refusal) when (refusal.Code == ErrorCode.BrokerUnavailable)
         {
-            // A broker elsewhere may come back; one that this host cannot run does not.
+            // A remote broker may come back, unlike one that this host cannot start, so report it as unreachable.
             throw new SwarmException(ErrorCode.PeerUnreachable, refusal.Message, refusal);
         }
     }

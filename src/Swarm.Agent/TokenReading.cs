@@ -2,8 +2,8 @@ using Swarm.Agent.Identity;
 
 namespace Swarm.Agent;
 
-/// <summary>What a token says of itself; never its secret.</summary>
-/// <param name="Kind">What it enrols.</param>
-/// <param name="Name">For whom; null for any name that is free.</param>
-/// <param name="Place">Who answers: <c>host:port</c> of an agent, or a folder of this host.</param>
+/// <summary>A token's public fields.</summary>
+/// <param name="Kind">The role it enrols.</param>
+/// <param name="Name">The name it is for; null for any free name.</param>
+/// <param name="Place">The issuer: an agent's <c>host:port</c>, or a local directory.</param>
 public sealed record TokenReading(PrincipalKind Kind, string? Name, string Place);

@@ -4,12 +4,9 @@ using Swarm.Core;
 namespace Swarm.Agent;
 
 /// <summary>
-/// Puts a newer list of whom the swarm trusts into the log, by which the orders of users are judged: the first member
-/// at once, each other one a second later than the one before it, if it has not come.
+/// Appends a newer trust list to the log, where it governs user orders. Members take turns one second apart, starting
+/// immediately with the first, until the list appears.
 /// </summary>
-/// <param name="parts">Of the agent.</param>
-/// <param name="append">Puts an entry into the log.</param>
-/// <param name="time">The time.</param>
 internal sealed class TrustTeller(
     AgentParts parts, Func<PoolEvent, CancellationToken, ValueTask<AppendOutcome>> append, TimeProvider time)
 {
@@ -20,7 +17,7 @@ internal sealed class TrustTeller(
     private long? _since;
     private TimeSpan _pause;
 
-    /// <summary>Looks whether the log is behind, and tells it if it is this agent's turn.</summary>
+    /// <summary>Appends the list if the log's is older and it is this agent's turn.</summary>
     internal async Task LookAsync(CancellationToken cancellationToken)
     {
         TrustStore own = parts.Identity.Credentials.Trust;
@@ -34,8 +31,8 @@ internal sealed class TrustTeller(
         int rank = known.Members.TakeWhile(member => member.Key.Agent != parts.Facts.Agent).Count();
         if (time.GetElapsedTime(_since.Value) >= TimeSpan.FromSeconds(Math.Min(rank, LongestSeconds)) + _pause)
         {
-            // What comes of it is read in the log. If nothing does, it is told again, each time later: the log may know
-            // none of those who signed this list, and then it never stands.
+            // The result shows in the log. Retry with exponential backoff, because the log may trust none of this
+            // list's signers and never accept it.
             _since = time.GetTimestamp();
             _pause = _pause == default ? s_firstPause : _pause < s_longestPause ? _pause * 2 : _pause;
             await append(new PoolEvent.Trusted(own.Text), cancellationToken);

@@ -10,11 +10,11 @@ namespace Swarm.Nats.Adapters;
 internal abstract class Subscription(NatsConnection connection, string subject, string? queueGroup)
     : Official.NatsSubBase(connection.Client, connection.Client.SubscriptionManager, subject, queueGroup, opts: null)
 {
-    /// <summary>Takes a message on the reading thread, and copies what it keeps of the payload.</summary>
+    /// <summary>Receives a message on the reader thread. It must copy any part of the payload that it keeps.</summary>
     internal abstract void OnMessage(
         string subject, string? replyTo, NatsHeaders? headers, ReadOnlySequence<byte> payload, int sizeBytes);
 
-    /// <summary>The connection was lost, and with it what the server held for this subscription.</summary>
+    /// <summary>Called when the connection, and with it the server's state for this subscription, is lost.</summary>
     internal virtual void OnConnectionLost()
     {
     }

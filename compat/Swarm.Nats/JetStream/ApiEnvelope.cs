@@ -2,5 +2,5 @@ using System.Text.Json.Serialization;
 
 namespace Swarm.Nats.JetStream;
 
-/// <summary>What every API answer has: an error, or none.</summary>
+/// <summary>The optional error field of every API response.</summary>
 internal sealed record ApiEnvelope([property: JsonPropertyName("error")] ApiError? Error);

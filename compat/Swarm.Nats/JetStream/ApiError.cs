@@ -2,10 +2,10 @@ using System.Text.Json.Serialization;
 
 namespace Swarm.Nats.JetStream;
 
-/// <summary>Why JetStream refused.</summary>
-/// <param name="Code">Like an HTTP status: 400, 404, 503.</param>
-/// <param name="ErrCode">The server's stable number of this very error.</param>
-/// <param name="Description">The server's words.</param>
+/// <summary>A JetStream API error.</summary>
+/// <param name="Code">An HTTP-like status, such as 400, 404 or 503.</param>
+/// <param name="ErrCode">The server's stable error code.</param>
+/// <param name="Description">The server's message.</param>
 [Obsolete("Use NATS.Client.JetStream.Models.ApiError.", DiagnosticId = "SWARM0001")]
 public sealed record ApiError(
     [property: JsonPropertyName("code")] int Code,
@@ -25,8 +25,8 @@ public sealed record ApiError(
     public const int MessageNotFound = 10037;
 
     /// <summary>
-    /// err_code of an account without JetStream; for a moment also of any other, while the server reads its
-    /// configuration anew.
+    /// err_code of an account without JetStream. Any account may get it briefly while the server reloads its
+    /// configuration.
     /// </summary>
     public const int NotEnabledForAccount = 10039;
 

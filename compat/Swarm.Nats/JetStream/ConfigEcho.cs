@@ -3,12 +3,12 @@ using System.Text.Json;
 namespace Swarm.Nats.JetStream;
 
 /// <summary>
-/// Compares what was asked with what the server says it has. A server silently drops the fields it does not know,
-/// and a consumer without its filter gets everything: better none than that.
+/// Compares a requested configuration with the one the server applied. Servers silently drop unknown fields, and a
+/// consumer that lost its filter would receive everything.
 /// </summary>
 internal static class ConfigEcho
 {
-    /// <summary>Every field that was asked for must come back; what the server adds of its own is fine.</summary>
+    /// <summary>Requires every requested field in the response; extra fields are allowed.</summary>
     /// <exception cref="NatsJSConfigEchoException">A field is missing or different.</exception>
     internal static void Check(string what, JsonElement asked, JsonElement answered)
     {
@@ -37,7 +37,7 @@ internal static class ConfigEcho
         }
     }
 
-    /// <summary>An instant may be written in several ways.</summary>
+    /// <summary>Timestamps are compared by value, because their formats vary.</summary>
     private static bool IsSame(JsonElement asked, JsonElement answered) =>
         JsonElement.DeepEquals(asked, answered)
         || (asked.ValueKind == JsonValueKind.String && answered.ValueKind == JsonValueKind.String
@@ -45,7 +45,7 @@ internal static class ConfigEcho
             && answered.TryGetDateTimeOffset(out DateTimeOffset two)
             && one == two);
 
-    /// <summary>Servers leave out what is zero, false or empty.</summary>
+    /// <summary>Servers omit fields that are zero, false or empty.</summary>
     private static bool IsNothing(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.Undefined or JsonValueKind.Null or JsonValueKind.False => true,

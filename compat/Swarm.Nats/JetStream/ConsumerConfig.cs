@@ -1,6 +1,8 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>What a pull consumer is. What is null is left to the server; what is set must come back.</summary>
+/// <summary>
+/// The configuration of a pull consumer. Null fields use the server's defaults; set fields must appear in its response.
+/// </summary>
 [Obsolete("Use NATS.Client.JetStream.Models.ConsumerConfig.", DiagnosticId = "SWARM0001")]
 public sealed record ConsumerConfig
 {
@@ -10,25 +12,25 @@ public sealed record ConsumerConfig
     /// <summary>The name of a consumer that stays until it is deleted.</summary>
     public string? DurableName { get; init; }
 
-    /// <summary>A sentence for people.</summary>
+    /// <summary>A description for display.</summary>
     public string? Description { get; init; }
 
-    /// <summary>Where it starts.</summary>
+    /// <summary>Where delivery starts.</summary>
     public ConsumerConfigDeliverPolicy DeliverPolicy { get; init; }
 
     /// <summary>The first sequence, with <see cref="ConsumerConfigDeliverPolicy.ByStartSequence"/>.</summary>
     public ulong? OptStartSeq { get; init; }
 
-    /// <summary>The first instant, with <see cref="ConsumerConfigDeliverPolicy.ByStartTime"/>.</summary>
+    /// <summary>The start time, with <see cref="ConsumerConfigDeliverPolicy.ByStartTime"/>.</summary>
     public DateTimeOffset? OptStartTime { get; init; }
 
-    /// <summary>What it expects for each message.</summary>
+    /// <summary>The acknowledgement policy.</summary>
     public ConsumerConfigAckPolicy AckPolicy { get; init; }
 
     /// <summary>When an unacknowledged message is delivered again; the server's default is 30 s.</summary>
     public TimeSpan? AckWait { get; init; }
 
-    /// <summary>How often a message is tried; -1 for ever.</summary>
+    /// <summary>The maximum number of deliveries per message; -1 for no limit.</summary>
     public long? MaxDeliver { get; init; }
 
     /// <summary>Only this subject; may have wildcards.</summary>
@@ -40,21 +42,21 @@ public sealed record ConsumerConfig
     /// <summary>How many messages may be unacknowledged; -1 for no limit.</summary>
     public long? MaxAckPending { get; init; }
 
-    /// <summary>How many pulls may wait.</summary>
+    /// <summary>The maximum number of pending pull requests.</summary>
     public int? MaxWaiting { get; init; }
 
     /// <summary>Whether payloads are left out.</summary>
     public bool? HeadersOnly { get; init; }
 
-    /// <summary>When a consumer nobody pulls from is removed.</summary>
+    /// <summary>The idle time after which the consumer is deleted.</summary>
     public TimeSpan? InactiveThreshold { get; init; }
 
-    /// <summary>Copies; zero for as many as the stream.</summary>
+    /// <summary>The number of replicas; zero to match the stream.</summary>
     public int? NumReplicas { get; init; }
 
     /// <summary>Whether its state is in memory only.</summary>
     public bool? MemStorage { get; init; }
 
-    /// <summary>Names and values of the owner's own (nats-server 2.10).</summary>
+    /// <summary>User-defined metadata (nats-server 2.10).</summary>
     public IReadOnlyDictionary<string, string>? Metadata { get; init; }
 }

@@ -2,20 +2,20 @@ using System.Text.Json.Serialization;
 
 namespace Swarm.Nats.JetStream;
 
-/// <summary>What a consumer expects for each message.</summary>
+/// <summary>How a consumer's messages are acknowledged.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<ConsumerConfigAckPolicy>))]
 [Obsolete("Use NATS.Client.JetStream.Models.ConsumerConfigAckPolicy.", DiagnosticId = "SWARM0001")]
 public enum ConsumerConfigAckPolicy
 {
-    /// <summary>An acknowledgement of each.</summary>
+    /// <summary>Each message is acknowledged.</summary>
     [JsonStringEnumMemberName("explicit")]
     Explicit,
 
-    /// <summary>Nothing.</summary>
+    /// <summary>No acknowledgements.</summary>
     [JsonStringEnumMemberName("none")]
     None,
 
-    /// <summary>An acknowledgement that covers all before it.</summary>
+    /// <summary>An acknowledgement covers all earlier messages.</summary>
     [JsonStringEnumMemberName("all")]
     All,
 }

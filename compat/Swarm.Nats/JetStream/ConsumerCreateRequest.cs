@@ -1,4 +1,4 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>Asks for a consumer.</summary>
+/// <summary>The request to create a consumer.</summary>
 internal sealed record ConsumerCreateRequest(string StreamName, ConsumerConfig Config);

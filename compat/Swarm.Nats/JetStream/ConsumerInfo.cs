@@ -1,6 +1,6 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>What a consumer is and where it stands.</summary>
+/// <summary>A consumer's configuration and state.</summary>
 [Obsolete("Use NATS.Client.JetStream.Models.ConsumerInfo.", DiagnosticId = "SWARM0001")]
 public sealed record ConsumerInfo
 {
@@ -10,10 +10,10 @@ public sealed record ConsumerInfo
     /// <summary>Its name.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>What it is.</summary>
+    /// <summary>Its configuration.</summary>
     public required ConsumerConfig Config { get; init; }
 
-    /// <summary>When it was made, by the server's clock.</summary>
+    /// <summary>When it was created, by the server's clock.</summary>
     public DateTimeOffset Created { get; init; }
 
     /// <summary>Messages delivered and not acknowledged.</summary>

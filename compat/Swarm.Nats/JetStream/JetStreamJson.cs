@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Swarm.Nats.JetStream;
 
-/// <summary>How the documents of the JetStream API are read and written.</summary>
+/// <summary>JSON serialization for the JetStream API.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

@@ -1,4 +1,4 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>Asks to delete one message.</summary>
+/// <summary>The request to delete one message.</summary>
 internal sealed record MsgDeleteRequest(ulong Seq, bool NoErase);

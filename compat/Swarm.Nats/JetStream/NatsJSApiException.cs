@@ -1,11 +1,10 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>JetStream refused; nothing was stored or changed.</summary>
-/// <param name="error">Its reason.</param>
+/// <summary>JetStream rejected the request; nothing was stored or changed.</summary>
 [Obsolete("Use NATS.Client.JetStream.NatsJSApiException.", DiagnosticId = "SWARM0001")]
 public sealed class NatsJSApiException(ApiError error)
     : NatsJSException($"JetStream refused: {error.Description} (code {error.Code}, error {error.ErrCode})")
 {
-    /// <summary>Its reason, with stable numbers.</summary>
+    /// <summary>The error, with its stable codes.</summary>
     public ApiError Error { get; } = error;
 }

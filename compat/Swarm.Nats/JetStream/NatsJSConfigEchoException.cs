@@ -1,8 +1,6 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>
-/// The server took a configuration and answered with another: it is too old for what was asked, and dropped it.
-/// </summary>
+/// <summary>The server applied a different configuration, because it is too old for some requested fields.</summary>
 /// <param name="what">The stream or consumer.</param>
 /// <param name="differences">Each as "path: asked X, got Y".</param>
 [Obsolete(
@@ -11,7 +9,7 @@ namespace Swarm.Nats.JetStream;
 public sealed class NatsJSConfigEchoException(string what, IReadOnlyList<string> differences)
     : NatsJSException(
         $"the broker changed the configuration of {what} ({string.Join("; ", differences)}): use a newer nats-server, "
-        + "or ask for less")
+        + "or omit these settings")
 {
     /// <summary>Each as "path: asked X, got Y".</summary>
     public IReadOnlyList<string> Differences { get; } = differences;

@@ -2,11 +2,11 @@ using System.Runtime.CompilerServices;
 
 namespace Swarm.Nats.JetStream;
 
-/// <summary>A pull consumer: the broker remembers what it has delivered and what was acknowledged.</summary>
+/// <summary>A pull consumer, whose delivery and acknowledgement state is kept by the broker.</summary>
 [Obsolete("Use NATS.Client.JetStream.NatsJSConsumer.", DiagnosticId = "SWARM0001")]
 public sealed class NatsJSConsumer
 {
-    /// <summary>How much longer than the server we wait for its word that a pull is over.</summary>
+    /// <summary>How long past a pull's expiry to wait for the server's status message.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
 
@@ -18,23 +18,18 @@ public sealed class NatsJSConsumer
         Info = info;
     }
 
-    /// <summary>What it is, and where it stood when last asked.</summary>
+    /// <summary>The configuration and state as of the last refresh.</summary>
     public ConsumerInfo Info { get; private set; }
 
-    /// <summary>Asks where it stands.</summary>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>Done when <see cref="Info"/> is new.</returns>
-    /// <exception cref="NatsJSApiException">It does not exist any more.</exception>
+    /// <summary>Refreshes <see cref="Info"/>.</summary>
+    /// <exception cref="NatsJSApiException">The consumer no longer exists.</exception>
     public async ValueTask RefreshAsync(CancellationToken ct) =>
         Info = await _context
             .CallAsync($"CONSUMER.INFO.{Info.StreamName}.{Info.Name}", [], JetStreamJson.Default.ConsumerInfo, ct)
             .ConfigureAwait(false);
 
-    /// <summary>Some messages now: ends when there are enough, or the time is over.</summary>
-    /// <typeparam name="T">What payloads are read as: byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="opts">How many and how long.</param>
-    /// <param name="ct">Ends it.</param>
-    /// <returns>The messages; each is to be acknowledged.</returns>
+    /// <summary>Fetches one batch, which ends when it is full or expires. Each message must be acknowledged.</summary>
+    /// <typeparam name="T">The payload type: byte[], ReadOnlyMemory of bytes, or string.</typeparam>
     /// <exception cref="NatsException">The connection was lost, or the consumer is gone.</exception>
     public async IAsyncEnumerable<NatsJSMsg<T>> FetchAsync<T>(
         NatsJSFetchOpts opts, [EnumeratorCancellation] CancellationToken ct)
@@ -64,11 +59,8 @@ public sealed class NatsJSConsumer
         }
     }
 
-    /// <summary>One message, if there is one within the time.</summary>
-    /// <typeparam name="T">What the payload is read as: byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="expires">How long to wait.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The message, or null when there was none.</returns>
+    /// <summary>Fetches one message; null if none arrives in time.</summary>
+    /// <typeparam name="T">The payload type: byte[], ReadOnlyMemory of bytes, or string.</typeparam>
     /// <exception cref="NatsException">The connection was lost, or the consumer is gone.</exception>
     public async ValueTask<NatsJSMsg<T>?> NextAsync<T>(TimeSpan expires, CancellationToken ct)
     {
@@ -81,12 +73,8 @@ public sealed class NatsJSConsumer
         return null;
     }
 
-    /// <summary>
-    /// Messages for as long as wanted, across lost connections; what was not acknowledged comes again.
-    /// </summary>
-    /// <typeparam name="T">What payloads are read as: byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="ct">Ends it.</param>
-    /// <returns>The messages; each is to be acknowledged.</returns>
+    /// <summary>Consumes messages until canceled, across reconnects. Unacknowledged messages are redelivered.</summary>
+    /// <typeparam name="T">The payload type: byte[], ReadOnlyMemory of bytes, or string.</typeparam>
     /// <exception cref="NatsJSException">The consumer is gone.</exception>
     public async IAsyncEnumerable<NatsJSMsg<T>> ConsumeAsync<T>([EnumeratorCancellation] CancellationToken ct)
     {
@@ -109,7 +97,7 @@ public sealed class NatsJSConsumer
         }
     }
 
-    /// <summary>After a broken flow: is the consumer gone, or just the connection?</summary>
+    /// <summary>After an interruption, distinguishes a deleted consumer from a lost connection.</summary>
     private async ValueTask RequireExistsAsync(CancellationToken ct)
     {
         try
@@ -118,7 +106,7 @@ public sealed class NatsJSConsumer
         }
         catch (NatsException e) when (e is not NatsJSApiException { Error.Code: 404 })
         {
-            // Not reachable now: the next pull will tell.
+            // The broker is unreachable; the next pull retries.
         }
     }
 

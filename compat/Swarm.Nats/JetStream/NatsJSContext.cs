@@ -6,8 +6,8 @@ using OfficialJS = NATS.Client.JetStream;
 
 namespace Swarm.Nats.JetStream;
 
-/// <summary>JetStream over a connection: streams that keep what is published, and acknowledge it.</summary>
-/// <remarks>Two doors: Publish throws, TryPublish answers; choose by whether failure is news.</remarks>
+/// <summary>JetStream operations over a connection.</summary>
+/// <remarks>Publish throws on failure; TryPublish returns the failure, for callers that expect some.</remarks>
 [Obsolete("Use NATS.Client.JetStream.NatsJSContext.", DiagnosticId = "SWARM0001")]
 public sealed class NatsJSContext
 {
@@ -21,16 +21,13 @@ public sealed class NatsJSContext
 
     private readonly TimeSpan _timeout;
 
-    /// <summary>Speaks to the server's own JetStream.</summary>
-    /// <param name="connection">The connection, shared.</param>
+    /// <summary>Uses the server's own JetStream over a shared connection.</summary>
     public NatsJSContext(NatsConnection connection)
         : this(connection, new NatsJSOpts())
     {
     }
 
-    /// <summary>Speaks to a chosen JetStream.</summary>
-    /// <param name="connection">The connection, shared.</param>
-    /// <param name="opts">Which one.</param>
+    /// <summary>Uses the JetStream that the options select, over a shared connection.</summary>
     public NatsJSContext(NatsConnection connection, NatsJSOpts opts)
     {
         Connection = connection;
@@ -38,58 +35,46 @@ public sealed class NatsJSContext
         _timeout = opts.RequestTimeout ?? connection.Opts.RequestTimeout;
     }
 
-    /// <summary>The connection it speaks over.</summary>
+    /// <summary>The underlying connection.</summary>
     public NatsConnection Connection { get; }
 
-    /// <summary>The options it was made with.</summary>
+    /// <summary>The options of this context.</summary>
     public NatsJSOpts Opts { get; }
 
-    /// <summary>Publishes and waits until a stream has stored it.</summary>
+    /// <summary>
+    /// Publishes a message and waits until a stream has stored it. A canceled publish may still be stored.
+    /// </summary>
     /// <typeparam name="T">byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="subject">A subject of a stream.</param>
-    /// <param name="data">The payload.</param>
-    /// <param name="ct">Ends the wait; the message may be stored nevertheless.</param>
-    /// <returns>Where it was stored.</returns>
-    /// <exception cref="NatsJSApiException">The stream refused it: it is not stored.</exception>
-    /// <exception cref="NatsException">Any other kind: whether it is stored is unknown.</exception>
+    /// <exception cref="NatsJSApiException">The stream rejected it; it is not stored.</exception>
+    /// <exception cref="NatsException">Any other failure; it may or may not be stored.</exception>
     public ValueTask<PubAck> PublishAsync<T>(string subject, T data, CancellationToken ct) =>
         PublishAsync(subject, data, opts: null, headers: null, ct);
 
-    /// <summary>Publishes with conditions or headers, and waits until a stream has stored it.</summary>
+    /// <summary>
+    /// Publishes with optional conditions and headers, and waits until a stream has stored it. A canceled publish may
+    /// still be stored.
+    /// </summary>
     /// <typeparam name="T">byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="subject">A subject of a stream.</param>
-    /// <param name="data">The payload.</param>
-    /// <param name="opts">What must hold, or null.</param>
-    /// <param name="headers">Headers, or null.</param>
-    /// <param name="ct">Ends the wait; the message may be stored nevertheless.</param>
-    /// <returns>Where it was stored.</returns>
-    /// <exception cref="NatsException">As for the shorter form.</exception>
+    /// <exception cref="NatsException">As for the shorter overload.</exception>
     public async ValueTask<PubAck> PublishAsync<T>(
         string subject, T data, NatsJSPubOpts? opts, NatsHeaders? headers, CancellationToken ct) =>
         (await TryPublishAsync(subject, data, opts, headers, ct).ConfigureAwait(false)).GetValueOrThrow();
 
     /// <summary>
-    /// Publishes; the answer says stored, refused (a <see cref="NatsJSApiException"/>) or unknown (any other). Calls
-    /// that are not awaited one by one are pipelined and keep their order.
+    /// Publishes a message. The result is stored, rejected (a <see cref="NatsJSApiException"/>) or unknown (any other
+    /// exception). Overlapping calls are pipelined in order. Do not modify the payload until the call completes; a
+    /// canceled publish may still be stored.
     /// </summary>
     /// <typeparam name="T">byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="subject">A subject of a stream.</param>
-    /// <param name="data">The payload; unchanged until the answer.</param>
-    /// <param name="ct">Ends the wait; the message may be stored nevertheless.</param>
-    /// <returns>Await it once.</returns>
-    /// <exception cref="NatsException">The message was malformed or too large, and never sent.</exception>
+    /// <returns>A task that may be awaited once.</returns>
+    /// <exception cref="NatsException">The message was malformed or too large, and was not sent.</exception>
     public ValueTask<NatsResult<PubAck>> TryPublishAsync<T>(string subject, T data, CancellationToken ct) =>
         TryPublishAsync(subject, data, opts: null, headers: null, ct);
 
-    /// <summary>As the shorter form, with conditions or headers.</summary>
+    /// <summary>Like the shorter overload, with optional conditions and headers.</summary>
     /// <typeparam name="T">byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="subject">A subject of a stream.</param>
-    /// <param name="data">The payload; unchanged until the answer.</param>
-    /// <param name="opts">What must hold, or null.</param>
-    /// <param name="headers">Headers, or null.</param>
-    /// <param name="ct">Ends the wait; the message may be stored nevertheless.</param>
-    /// <returns>Await it once.</returns>
-    /// <exception cref="NatsException">The message was malformed or too large, and never sent.</exception>
+    /// <returns>A task that may be awaited once.</returns>
+    /// <exception cref="NatsException">The message was malformed or too large, and was not sent.</exception>
     public ValueTask<NatsResult<PubAck>> TryPublishAsync<T>(
         string subject, T data, NatsJSPubOpts? opts, NatsHeaders? headers, CancellationToken ct)
     {
@@ -99,29 +84,24 @@ public sealed class NatsJSContext
         return StoreAsync(subject, payload, Conversions.ToOfficial(headers), ct);
     }
 
-    /// <summary>Makes a stream.</summary>
-    /// <param name="config">What it is to be.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The stream.</returns>
-    /// <exception cref="NatsJSApiException">It exists otherwise, or cannot be made.</exception>
-    /// <exception cref="NatsJSConfigEchoException">It was made, but not as asked: the server is too old.</exception>
+    /// <summary>Creates a stream.</summary>
+    /// <exception cref="NatsJSApiException">It exists with another configuration, or cannot be created.</exception>
+    /// <exception cref="NatsJSConfigEchoException">
+    /// It was created, but the server is too old for some settings.
+    /// </exception>
     public ValueTask<NatsJSStream> CreateStreamAsync(StreamConfig config, CancellationToken ct) =>
         SetStreamAsync("CREATE", config, ct);
 
-    /// <summary>Changes a stream.</summary>
-    /// <param name="config">What it is to be.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The stream.</returns>
-    /// <exception cref="NatsJSApiException">It does not exist, or cannot be changed so.</exception>
-    /// <exception cref="NatsJSConfigEchoException">It was changed, but not as asked: the server is too old.</exception>
+    /// <summary>Updates a stream.</summary>
+    /// <exception cref="NatsJSApiException">It does not exist, or the change is not allowed.</exception>
+    /// <exception cref="NatsJSConfigEchoException">
+    /// It was updated, but the server is too old for some settings.
+    /// </exception>
     public ValueTask<NatsJSStream> UpdateStreamAsync(StreamConfig config, CancellationToken ct) =>
         SetStreamAsync("UPDATE", config, ct);
 
-    /// <summary>Makes a stream, or changes it to what is asked if it exists otherwise.</summary>
-    /// <param name="config">What it is to be.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The stream.</returns>
-    /// <exception cref="NatsJSException">It can neither be made nor changed so.</exception>
+    /// <summary>Creates a stream, or updates it if it exists with another configuration.</summary>
+    /// <exception cref="NatsJSException">Neither is possible.</exception>
     public async ValueTask<NatsJSStream> CreateOrUpdateStreamAsync(StreamConfig config, CancellationToken ct)
     {
         try
@@ -134,33 +114,22 @@ public sealed class NatsJSContext
         }
     }
 
-    /// <summary>Finds a stream.</summary>
-    /// <param name="stream">Its name.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The stream.</returns>
+    /// <summary>Looks up a stream by name.</summary>
     /// <exception cref="NatsJSApiException">It does not exist.</exception>
     public async ValueTask<NatsJSStream> GetStreamAsync(string stream, CancellationToken ct) =>
         new(this, await CallAsync($"STREAM.INFO.{stream}", [], JetStreamJson.Default.StreamInfo, ct)
             .ConfigureAwait(false));
 
-    /// <summary>A reader of a stream in order, each message once; it costs nothing until it is read.</summary>
-    /// <param name="stream">The stream's name.</param>
-    /// <param name="opts">Where it starts and what it sees.</param>
-    /// <returns>The reader.</returns>
+    /// <summary>Creates an ordered consumer of a stream. The broker is not contacted until it is read.</summary>
     public NatsJSOrderedConsumer CreateOrderedConsumer(string stream, NatsJSOrderedConsumerOpts opts) =>
         new(this, stream, opts);
 
-    /// <summary>Deletes a stream with all it holds.</summary>
-    /// <param name="stream">Its name.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>Done when it is gone.</returns>
+    /// <summary>Deletes a stream and its messages.</summary>
     /// <exception cref="NatsJSApiException">It does not exist.</exception>
     public async ValueTask DeleteStreamAsync(string stream, CancellationToken ct) =>
         await CallAsync($"STREAM.DELETE.{stream}", [], JetStreamJson.Default.SuccessResponse, ct).ConfigureAwait(false);
 
-    /// <summary>The names of all streams.</summary>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The names, in no order.</returns>
+    /// <summary>The names of all streams, unordered.</summary>
     public async ValueTask<IReadOnlyList<string>> ListStreamNamesAsync(CancellationToken ct)
     {
         var names = new List<string>();
@@ -178,19 +147,19 @@ public sealed class NatsJSContext
         }
     }
 
-    /// <summary>The same, which waits no longer than this for an answer.</summary>
+    /// <summary>A context whose request timeout is at most the given one.</summary>
     internal NatsJSContext Within(TimeSpan limit) =>
         limit < _timeout ? new(Connection, Opts with { RequestTimeout = limit }) : this;
 
-    /// <summary>Asks the API and reads the answer.</summary>
-    /// <exception cref="NatsJSApiException">It refused.</exception>
+    /// <summary>Calls the API and parses the response.</summary>
+    /// <exception cref="NatsJSApiException">The server rejected the request.</exception>
     internal async ValueTask<T> CallAsync<T>(string verb, byte[] body, JsonTypeInfo<T> type, CancellationToken ct)
     {
         byte[] answer = await AskAsync(verb, body, ct).ConfigureAwait(false);
         return JsonSerializer.Deserialize(answer, type) ?? throw new NatsJSException($"{verb} was answered with null");
     }
 
-    /// <summary>Asks the API for something that has a configuration, and compares it with what was asked.</summary>
+    /// <summary>Calls the API and compares the configuration in the response with the requested one.</summary>
     internal async ValueTask<T> ConfigureAsync<T>(
         (string Verb, string What, byte[] Body) request, JsonElement asked, JsonTypeInfo<T> type, CancellationToken ct)
     {
@@ -219,13 +188,13 @@ public sealed class NatsJSContext
         }
     }
 
-    // A server that reads its configuration anew hears nothing for a moment, or says that it keeps no streams for us.
-    // So nothing was carried out.
+    // During a configuration reload, the server briefly has no responders or no JetStream for the account. The request
+    // was not executed.
     private static bool IsDeaf(NatsException e) =>
         e is NatsNoRespondersException or NatsJSApiException { Error.ErrCode: ApiError.NotEnabledForAccount };
 
-    // What a server has to pass on from one account to another while it reads its configuration anew is lost without a
-    // word. So what does no more when it is asked twice is asked again before the time is over.
+    // A reloading server silently drops requests between accounts, so idempotent requests are retried once within the
+    // timeout.
     private async ValueTask<NatsMsg<byte[]>> RequestAsync(string verb, byte[] body, CancellationToken ct)
     {
         TimeSpan first = s_repeatable.Any(one => verb.StartsWith(one, StringComparison.Ordinal))
@@ -286,6 +255,6 @@ public sealed class NatsJSContext
         }
 
         static NatsJSException NotAnAck() =>
-            new("the answer to a publish was not a stream's: is somebody else replying on this subject?");
+            new("the reply to a publish did not come from a stream: is another client replying on this subject?");
     }
 }

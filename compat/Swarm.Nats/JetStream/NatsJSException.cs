@@ -1,19 +1,16 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>Something went wrong with a stream, a consumer, a bucket or an object.</summary>
+/// <summary>An error in a stream, consumer, bucket or object operation.</summary>
 [Obsolete("Use NATS.Client.JetStream.NatsJSException.", DiagnosticId = "SWARM0001")]
 public class NatsJSException : NatsException
 {
-    /// <summary>Creates it.</summary>
-    /// <param name="message">What happened and the remedy.</param>
+    /// <summary>Creates the exception with a message that names the cause and the remedy.</summary>
     public NatsJSException(string message)
         : base(message)
     {
     }
 
-    /// <summary>Creates it.</summary>
-    /// <param name="message">What happened and the remedy.</param>
-    /// <param name="innerException">What caused it.</param>
+    /// <summary>Creates the exception with a message and an inner exception.</summary>
     public NatsJSException(string message, Exception? innerException)
         : base(message, innerException)
     {

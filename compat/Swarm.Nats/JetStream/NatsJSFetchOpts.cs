@@ -1,12 +1,12 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>How much to fetch, and how long to wait for it.</summary>
+/// <summary>The size and timeout of a fetch.</summary>
 [Obsolete("Use NATS.Client.JetStream.NatsJSFetchOpts.", DiagnosticId = "SWARM0001")]
 public sealed record NatsJSFetchOpts
 {
-    /// <summary>Most messages.</summary>
+    /// <summary>The maximum number of messages.</summary>
     public required int MaxMsgs { get; init; }
 
-    /// <summary>How long to wait for them. Default 5 s; zero to take only what is there.</summary>
+    /// <summary>How long to wait for them. Default 5 s; zero returns only the messages that are available.</summary>
     public TimeSpan Expires { get; init; } = TimeSpan.FromSeconds(5);
 }

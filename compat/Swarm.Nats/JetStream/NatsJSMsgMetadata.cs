@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace Swarm.Nats.JetStream;
 
-/// <summary>What the broker says about a delivered message, beside the message.</summary>
-/// <param name="Stream">Where it is stored.</param>
-/// <param name="Consumer">Who delivered it.</param>
-/// <param name="Sequence">Its place in the stream and among the consumer's deliveries.</param>
-/// <param name="NumDelivered">How often it was delivered, this time included.</param>
-/// <param name="NumPending">How many more the consumer had to deliver at that time.</param>
+/// <summary>The broker's metadata of a delivered message.</summary>
+/// <param name="Stream">The stream that stores it.</param>
+/// <param name="Consumer">The consumer that delivered it.</param>
+/// <param name="Sequence">Its stream and consumer sequence numbers.</param>
+/// <param name="NumDelivered">The number of deliveries, including this one.</param>
+/// <param name="NumPending">How many more messages the consumer had to deliver at that time.</param>
 /// <param name="Timestamp">When the broker stored it.</param>
 [Obsolete("Use NATS.Client.JetStream.NatsJSMsgMetadata.", DiagnosticId = "SWARM0001")]
 public readonly record struct NatsJSMsgMetadata(
@@ -22,9 +22,7 @@ public readonly record struct NatsJSMsgMetadata(
     private const int NewTokens = 11;
 
     /// <summary>
-    /// Reads it from the reply subject: $JS.ACK.stream.consumer.delivered.stream-sequence.consumer-
-    /// sequence.time.pending,
-    /// on some servers with domain and account before the stream.
+    /// Parses the reply subject <c>$JS.ACK.[domain.account.]stream.consumer.count.sequence.delivery.time.pending</c>.
     /// </summary>
     /// <remarks>The official client rounds the time down to milliseconds.</remarks>
     internal static bool TryParse(ReadOnlySpan<char> reply, out NatsJSMsgMetadata metadata)

@@ -19,13 +19,8 @@ public sealed class NatsJSOrderedConsumer
         _opts = opts;
     }
 
-    /// <summary>
-    /// The messages, and then those to come. At most the limits of the options are held here; the server holds the
-    /// rest while the reader works.
-    /// </summary>
-    /// <typeparam name="T">What payloads are read as: byte[], ReadOnlyMemory of bytes, or string.</typeparam>
-    /// <param name="ct">Ends it.</param>
-    /// <returns>Each message with its sequence, its stored time and its subject.</returns>
+    /// <summary>Yields the stored messages and then new ones, buffering at most the limits in the options.</summary>
+    /// <typeparam name="T">The payload type: byte[], ReadOnlyMemory of bytes, or string.</typeparam>
     /// <exception cref="NatsJSException">The stream is gone, or has lost messages that were read.</exception>
     public async IAsyncEnumerable<NatsJSMsg<T>> ConsumeAsync<T>([EnumeratorCancellation] CancellationToken ct)
     {

@@ -1,6 +1,6 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>Where an ordered reader starts and what it wants to see.</summary>
+/// <summary>The start position, filter and buffer limits of an ordered consumer.</summary>
 [Obsolete("Use NATS.Client.JetStream.NatsJSOrderedConsumerOpts.", DiagnosticId = "SWARM0001")]
 public sealed record NatsJSOrderedConsumerOpts
 {
@@ -16,20 +16,18 @@ public sealed record NatsJSOrderedConsumerOpts
     /// <summary>The first sequence, with <see cref="ConsumerConfigDeliverPolicy.ByStartSequence"/>.</summary>
     public ulong? OptStartSeq { get; init; }
 
-    /// <summary>The first instant, with <see cref="ConsumerConfigDeliverPolicy.ByStartTime"/>.</summary>
+    /// <summary>The start time, with <see cref="ConsumerConfigDeliverPolicy.ByStartTime"/>.</summary>
     public DateTimeOffset? OptStartTime { get; init; }
 
     /// <summary>Whether payloads are left out.</summary>
     public bool HeadersOnly { get; init; }
 
-    /// <summary>
-    /// What the names of its consumers start with, so that a broker can grant them. Default "ordered".
-    /// </summary>
+    /// <summary>The prefix of its consumers' names, for use in broker permissions. Default "ordered".</summary>
     public string NamePrefix { get; init; } = "ordered";
 
-    /// <summary>Most messages held for the reader; the server holds the rest. Default 1,000.</summary>
+    /// <summary>The maximum number of buffered messages. Default 1,000.</summary>
     public int MaxMsgs { get; init; } = 1_000;
 
-    /// <summary>Most bytes held for the reader; the server holds the rest. Default 8 MiB.</summary>
+    /// <summary>The maximum number of buffered bytes. Default 8 MiB.</summary>
     public int MaxSizeBytes { get; init; } = 8 * 1024 * 1024;
 }

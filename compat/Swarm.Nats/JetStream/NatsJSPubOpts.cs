@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace Swarm.Nats.JetStream;
 
-/// <summary>What must hold for a message to be stored.</summary>
+/// <summary>The conditions under which a published message is stored.</summary>
 [Obsolete("Use NATS.Client.JetStream.NatsJSPubOpts.", DiagnosticId = "SWARM0001")]
 public sealed record NatsJSPubOpts
 {
-    /// <summary>A message of the same id within the stream's window is stored once.</summary>
+    /// <summary>The deduplication id: messages with the same id within the stream's window are stored once.</summary>
     public string? MsgId { get; init; }
 
-    /// <summary>The stream that must take it.</summary>
+    /// <summary>The stream that must store it.</summary>
     public string? ExpectedStream { get; init; }
 
     /// <summary>The last sequence the stream must have.</summary>
@@ -21,7 +21,7 @@ public sealed record NatsJSPubOpts
     /// <summary>Replaces all earlier messages: "sub" those of the subject, "all" those of the stream.</summary>
     internal string? Rollup { get; init; }
 
-    /// <summary>These wishes as headers, beside others.</summary>
+    /// <summary>These options as headers, added to the given ones.</summary>
     internal NatsHeaders ToHeaders(NatsHeaders? others)
     {
         var headers = new NatsHeaders();

@@ -1,10 +1,10 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>A message read from a stream by its place, without a consumer.</summary>
-/// <param name="Subject">Where it was published.</param>
-/// <param name="Sequence">Its place in the stream.</param>
+/// <summary>A message read directly from a stream, without a consumer.</summary>
+/// <param name="Subject">The subject it was published on.</param>
+/// <param name="Sequence">Its sequence number.</param>
 /// <param name="Timestamp">When the broker stored it.</param>
-/// <param name="Headers">Its headers; null when it has none.</param>
+/// <param name="Headers">Its headers; null if it has none.</param>
 /// <param name="Data">Its payload.</param>
 [Obsolete("Use NATS.Client.JetStream.Models.StoredMessage.", DiagnosticId = "SWARM0001")]
 public sealed record NatsJSStoredMsg(

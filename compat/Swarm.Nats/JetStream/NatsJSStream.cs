@@ -5,7 +5,7 @@ using Swarm.Nats.Adapters;
 
 namespace Swarm.Nats.JetStream;
 
-/// <summary>A stream: messages kept in one order.</summary>
+/// <summary>A stream: an ordered sequence of stored messages.</summary>
 [Obsolete("Use NATS.Client.JetStream.NatsJSStream.", DiagnosticId = "SWARM0001")]
 public sealed class NatsJSStream
 {
@@ -17,24 +17,19 @@ public sealed class NatsJSStream
         Info = info;
     }
 
-    /// <summary>What it is, and what it held when last asked.</summary>
+    /// <summary>The configuration and state as of the last refresh.</summary>
     public StreamInfo Info { get; private set; }
 
     private string Name => Info.Config.Name;
 
-    /// <summary>Asks what it holds.</summary>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>Done when <see cref="Info"/> is new.</returns>
-    /// <exception cref="NatsJSApiException">It does not exist any more.</exception>
+    /// <summary>Refreshes <see cref="Info"/>.</summary>
+    /// <exception cref="NatsJSApiException">The stream no longer exists.</exception>
     public async ValueTask RefreshAsync(CancellationToken ct) =>
         Info = await _context.CallAsync($"STREAM.INFO.{Name}", [], JetStreamJson.Default.StreamInfo, ct)
             .ConfigureAwait(false);
 
-    /// <summary>Gets a message through the API, from the stream's leader.</summary>
-    /// <param name="request">Which one.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The message, or null when there is none.</returns>
-    /// <exception cref="NatsException">The broker refused or did not answer.</exception>
+    /// <summary>Gets a message from the stream's leader; null if there is none.</summary>
+    /// <exception cref="NatsException">The broker refused or did not reply.</exception>
     public async ValueTask<NatsJSStoredMsg?> GetAsync(StreamMsgGetRequest request, CancellationToken ct)
     {
         try
@@ -54,17 +49,13 @@ public sealed class NatsJSStream
         }
     }
 
-    /// <summary>Gets a message from any replica: cheaper, and on a replicated stream perhaps not the newest.</summary>
-    /// <param name="request">Which one.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The message, or null when there is none.</returns>
-    /// <exception cref="NatsException">The stream was made without AllowDirect, or the broker did not
-    /// answer.</exception>
+    /// <summary>Gets a message from any replica, which is cheaper but may be stale; null if there is none.</summary>
+    /// <exception cref="NatsException">The stream lacks AllowDirect, or the broker did not reply.</exception>
     public async ValueTask<NatsJSStoredMsg?> GetDirectAsync(StreamMsgGetRequest request, CancellationToken ct)
     {
         if (Info.Config.AllowDirect != true)
         {
-            throw new NatsJSException($"stream {Name} was made without AllowDirect: set it, or use GetAsync");
+            throw new NatsJSException($"stream {Name} was created without AllowDirect: set it, or use GetAsync");
         }
 
         byte[] body = JetStreamJson.Bytes(request, JetStreamJson.Default.StreamMsgGetRequest);
@@ -80,11 +71,8 @@ public sealed class NatsJSStream
         };
     }
 
-    /// <summary>Removes messages.</summary>
-    /// <param name="request">Which.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>How many were removed.</returns>
-    /// <exception cref="NatsJSApiException">It may not be purged.</exception>
+    /// <summary>Purges messages and returns their number.</summary>
+    /// <exception cref="NatsJSApiException">The stream denies purging.</exception>
     public async ValueTask<ulong> PurgeAsync(StreamPurgeRequest request, CancellationToken ct)
     {
         byte[] body = JetStreamJson.Bytes(request, JetStreamJson.Default.StreamPurgeRequest);
@@ -94,11 +82,8 @@ public sealed class NatsJSStream
         return answer.Purged;
     }
 
-    /// <summary>Deletes one message; its bytes are overwritten.</summary>
-    /// <param name="sequence">Which.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>Done when it is gone.</returns>
-    /// <exception cref="NatsJSApiException">There is none, or it may not be deleted.</exception>
+    /// <summary>Deletes one message and overwrites its bytes.</summary>
+    /// <exception cref="NatsJSApiException">It does not exist, or the stream denies deletion.</exception>
     public async ValueTask DeleteMessageAsync(ulong sequence, CancellationToken ct)
     {
         byte[] body = JetStreamJson.Bytes(
@@ -107,30 +92,23 @@ public sealed class NatsJSStream
             .ConfigureAwait(false);
     }
 
-    /// <summary>Makes a pull consumer, or finds it if it is there as asked.</summary>
-    /// <param name="config">What it is to be.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The consumer.</returns>
-    /// <exception cref="NatsJSApiException">It exists otherwise and cannot be changed so.</exception>
-    /// <exception cref="NatsJSConfigEchoException">It was made, but not as asked: the server is too old.</exception>
+    /// <summary>Creates or updates a pull consumer.</summary>
+    /// <exception cref="NatsJSApiException">It exists and the change is not allowed.</exception>
+    /// <exception cref="NatsJSConfigEchoException">
+    /// It was created, but the server is too old for some settings.
+    /// </exception>
     public async ValueTask<NatsJSConsumer> CreateOrUpdateConsumerAsync(ConsumerConfig config, CancellationToken ct) =>
         new(_context, await SetConsumerAsync(_context, Name, config, ct).ConfigureAwait(false));
 
-    /// <summary>Finds a consumer.</summary>
-    /// <param name="consumer">Its name.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The consumer.</returns>
-    /// <exception cref="NatsJSApiException">There is none.</exception>
+    /// <summary>Looks up a consumer by name.</summary>
+    /// <exception cref="NatsJSApiException">It does not exist.</exception>
     public async ValueTask<NatsJSConsumer> GetConsumerAsync(string consumer, CancellationToken ct) =>
         new(_context, await _context
             .CallAsync($"CONSUMER.INFO.{Name}.{consumer}", [], JetStreamJson.Default.ConsumerInfo, ct)
             .ConfigureAwait(false));
 
     /// <summary>Deletes a consumer.</summary>
-    /// <param name="consumer">Its name.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>Done when it is gone.</returns>
-    /// <exception cref="NatsJSApiException">There is none.</exception>
+    /// <exception cref="NatsJSApiException">It does not exist.</exception>
     public async ValueTask DeleteConsumerAsync(string consumer, CancellationToken ct) =>
         await _context.CallAsync($"CONSUMER.DELETE.{Name}.{consumer}", [], JetStreamJson.Default.SuccessResponse, ct)
             .ConfigureAwait(false);
@@ -138,7 +116,8 @@ public sealed class NatsJSStream
     internal static ValueTask<ConsumerInfo> SetConsumerAsync(
         NatsJSContext context, string stream, ConsumerConfig config, CancellationToken ct)
     {
-        // The way that 2.9 understands: durable consumers have a subject of their own, others name their filter.
+        // The subjects that nats-server 2.9 understands: a separate one for durable consumers, and the filter appended
+        // for others.
         string verb = config.DurableName is not null
             ? $"CONSUMER.DURABLE.CREATE.{stream}.{config.DurableName}"
             : config.FilterSubject is null

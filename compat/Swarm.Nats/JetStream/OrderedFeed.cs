@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace Swarm.Nats.JetStream;
 
 /// <summary>
-/// A stream read in order, each message once. The broker's consumer is thrown away at the first doubt (a gap, a lost
-/// connection, silence) and made anew after the last sequence that was read.
+/// Reads a stream in order, each message once. After a gap, a lost connection or missed heartbeats, it recreates the
+/// consumer after the last sequence read.
 /// </summary>
 internal sealed class OrderedFeed<T>(NatsJSContext context, string stream, NatsJSOrderedConsumerOpts opts)
     : IAsyncDisposable
@@ -13,7 +13,8 @@ internal sealed class OrderedFeed<T>(NatsJSContext context, string stream, NatsJ
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
 
-    // From half a second to 20 s: who asks a stream while it has no leader is never answered; a busy one answers late.
+    // The request timeout grows from 0.5 s to 20 s, because a leaderless stream never replies and a busy one replies
+    // late.
     private const int PausesToAnswer = 10;
 
     private readonly ILogger _log = context.Connection.Opts.LoggerFactory.CreateLogger<NatsJSOrderedConsumer>();
@@ -22,11 +23,11 @@ internal sealed class OrderedFeed<T>(NatsJSContext context, string stream, NatsJ
     private ulong _lastDelivery;
     private ulong _lastSequence;
 
-    /// <summary>Makes the first consumer; the answer is how many messages it has to deliver.</summary>
-    /// <exception cref="NatsException">The stream does not exist, or the broker does not answer.</exception>
+    /// <summary>Creates the first consumer and returns its number of pending messages.</summary>
+    /// <exception cref="NatsException">The stream does not exist, or the broker does not reply.</exception>
     internal ValueTask<ulong> OpenAsync(CancellationToken ct) => CreateAsync(context, ct);
 
-    /// <summary>The next message, however often the connection breaks meanwhile.</summary>
+    /// <summary>The next message, across reconnects.</summary>
     /// <exception cref="NatsJSException">The stream is gone, or has lost messages that were read.</exception>
     /// <exception cref="ObjectDisposedException">The connection was closed.</exception>
     internal async ValueTask<NatsJSMsg<T>> NextAsync(CancellationToken ct)
@@ -79,7 +80,7 @@ internal sealed class OrderedFeed<T>(NatsJSContext context, string stream, NatsJ
         }
     }
 
-    /// <summary>A broker that restarts answers late, not at all, or that it is not ready; the rest is final.</summary>
+    /// <summary>A restarting broker replies late, never, or with 503. Other errors are permanent.</summary>
     private static bool IsPassing(NatsException e) => e switch
     {
         NatsJSApiException refused => refused.Error.Code == 503,
@@ -88,7 +89,7 @@ internal sealed class OrderedFeed<T>(NatsJSContext context, string stream, NatsJ
     };
 
     /// <summary>
-    /// A broker that lost its newest messages would give their numbers to others: better stop than skip.
+    /// A broker that lost its newest messages would reuse their sequence numbers, so fail rather than skip messages.
     /// </summary>
     private async ValueTask RequireNothingLostAsync(NatsJSContext asked, CancellationToken ct)
     {
@@ -126,7 +127,9 @@ internal sealed class OrderedFeed<T>(NatsJSContext context, string stream, NatsJ
         };
     }
 
-    /// <summary>Lets the broker forget the consumer at once; if the word is lost, it does after a while.</summary>
+    /// <summary>
+    /// Deletes the consumer without waiting. If the request is lost, the broker expires the consumer later.
+    /// </summary>
     private async ValueTask DropAsync()
     {
         if (_feed is null)

@@ -1,8 +1,8 @@
 namespace Swarm.Nats.JetStream;
 
 /// <summary>
-/// A steady flow from a pull consumer with bounded memory: half of the limit is asked for at a time, and the next half
-/// when what is here is at most the other. What was not asked for stays with the server.
+/// Pulls continuously with bounded memory. Each pull requests half the limit, and the next is sent when the buffer is
+/// at most half full.
 /// </summary>
 internal sealed class PullFeed<T> : IAsyncDisposable
 {
@@ -22,7 +22,7 @@ internal sealed class PullFeed<T> : IAsyncDisposable
         _inbox = new PullInbox<T>(context.Connection, limits.MaxMsgs, acks);
     }
 
-    /// <summary>The next message, or the reason why this flow has broken.</summary>
+    /// <summary>The next message, or the status that interrupted the feed.</summary>
     internal async ValueTask<PullItem<T>> NextAsync(CancellationToken ct)
     {
         while (true)

@@ -5,12 +5,12 @@ using Swarm.Nats.Adapters;
 namespace Swarm.Nats.JetStream;
 
 /// <summary>
-/// Where the answers to pulls arrive. It never holds more than was pulled for, so the bound of its queue is kept by
-/// asking for less, not by dropping.
+/// The subscription that receives pulled messages. It never holds more than was requested, so its queue stays bounded
+/// without dropping.
 /// </summary>
 internal sealed class PullInbox<T> : Subscription
 {
-    /// <summary>Room for statuses beside the messages.</summary>
+    /// <summary>Extra queue capacity for status messages.</summary>
     private const int StatusRoom = 64;
 
     private const int Heartbeat = 100;
@@ -39,17 +39,17 @@ internal sealed class PullInbox<T> : Subscription
         connection.Add(this);
     }
 
-    /// <summary>Messages the present pull may still bring; 0 when a new one may be sent.</summary>
+    /// <summary>The messages outstanding from the current pull; 0 when a new pull may be sent.</summary>
     internal int Open => Volatile.Read(ref _open);
 
     internal int HeldMsgs => Volatile.Read(ref _heldMsgs);
 
     internal int HeldBytes => Volatile.Read(ref _heldBytes);
 
-    /// <summary>When anything was last heard, as a timestamp of the clock.</summary>
+    /// <summary>The timestamp of the last received message or heartbeat.</summary>
     internal long Heard => Volatile.Read(ref _heard);
 
-    /// <summary>A pull for so many messages is about to be sent; 0 when the last one is given up.</summary>
+    /// <summary>Sets the outstanding count before a pull is sent; 0 abandons the current pull.</summary>
     internal void Expect(int msgs)
     {
         Volatile.Write(ref _heard, _connection.Opts.TimeProvider.GetTimestamp());
@@ -79,7 +79,7 @@ internal sealed class PullInbox<T> : Subscription
     {
         Volatile.Write(ref _heard, _connection.Opts.TimeProvider.GetTimestamp());
 
-        // First: the server passes on headers as a publisher wrote them, also such as look like a status of its own.
+        // Check the reply subject first, because a publisher can write headers that look like a server status.
         if (NatsJSMsgMetadata.TryParse(replyTo, out NatsJSMsgMetadata metadata))
         {
             var msg = new NatsJSMsg<T>(subject, headers, NatsSerializers.Read<T>(payload), metadata)
@@ -109,7 +109,7 @@ internal sealed class PullInbox<T> : Subscription
         Interlocked.Increment(ref _heldMsgs);
         Interlocked.Add(ref _heldBytes, item.SizeBytes);
 
-        // First: whoever reads the last item of a pull must find that it was the last.
+        // Decrement before enqueuing, so that the reader of a pull's last message sees the pull as finished.
         if (Volatile.Read(ref _open) > 0)
         {
             Interlocked.Decrement(ref _open);
@@ -117,7 +117,7 @@ internal sealed class PullInbox<T> : Subscription
 
         if (!_items.Writer.TryWrite(item))
         {
-            // More than was asked for: whoever counts sequences will notice the gap.
+            // More than was requested; an ordered reader will notice the gap.
             Interlocked.Decrement(ref _heldMsgs);
             Interlocked.Add(ref _heldBytes, -item.SizeBytes);
         }

@@ -1,6 +1,6 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>Asks a consumer for messages.</summary>
+/// <summary>The request for a batch of messages.</summary>
 internal sealed record PullRequest
 {
     public required int Batch { get; init; }

@@ -1,6 +1,6 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>The answer to a get through the API: the message as base64.</summary>
+/// <summary>The API response with a stored message, in base64.</summary>
 internal sealed record StoredMsgResponse(StoredMsgResponse.Body Message)
 {
     /// <summary>The message itself.</summary>

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Swarm.Nats.JetStream;
 
-/// <summary>When a stream lets a message go.</summary>
+/// <summary>When a stream deletes a message.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<StreamConfigRetention>))]
 [Obsolete("Use NATS.Client.JetStream.Models.StreamConfigRetention.", DiagnosticId = "SWARM0001")]
 public enum StreamConfigRetention

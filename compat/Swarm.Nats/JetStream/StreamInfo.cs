@@ -1,24 +1,25 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>What a stream is and holds.</summary>
+/// <summary>A stream's configuration and state.</summary>
 [Obsolete("Use NATS.Client.JetStream.Models.StreamInfo.", DiagnosticId = "SWARM0001")]
 public sealed record StreamInfo
 {
-    /// <summary>What it is.</summary>
+    /// <summary>Its configuration.</summary>
     public required StreamConfig Config { get; init; }
 
-    /// <summary>What it holds.</summary>
+    /// <summary>Its state.</summary>
     public required StreamState State { get; init; }
 
-    /// <summary>When it was made.</summary>
+    /// <summary>When it was created.</summary>
     public DateTimeOffset Created { get; init; }
 
-    /// <summary>Where its copies are; may be null for a server that is alone.</summary>
+    /// <summary>Its replica group; may be null on a standalone server.</summary>
     public ClusterInfo? Cluster { get; init; }
 
-    /// <summary>Demands that it still reaches as far as was read.</summary>
+    /// <summary>Throws unless the stream reaches as far as was read.</summary>
     /// <exception cref="NatsJSException">It has lost messages.</exception>
-    /// <exception cref="NatsException">That is not known yet: while nobody leads, a copy that lags may answer.
+    /// <exception cref="NatsException">
+    /// That is not known yet: without a leader, a lagging replica may reply.
     /// </exception>
     internal void RequireUpTo(ulong read)
     {
@@ -26,9 +27,9 @@ public sealed record StreamInfo
         {
             string found = $"stream {Config.Name} ends at sequence {State.LastSeq}, but {read} was read before";
             throw Cluster is { Leader: null or "" }
-                ? new NatsException($"{found}: that is the word of a copy, and nobody leads")
+                ? new NatsException($"{found}: a replica replied, and there is no leader")
                 : new NatsJSException(
-                    $"{found}: the broker lost messages or the stream was made anew; read it from the start");
+                    $"{found}: the broker lost messages or the stream was recreated; read it from the start");
         }
     }
 }

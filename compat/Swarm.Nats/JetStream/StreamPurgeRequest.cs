@@ -1,6 +1,6 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>Which messages of a stream to remove; all of them if nothing is said.</summary>
+/// <summary>Selects the messages to purge; all of them by default.</summary>
 [Obsolete("Use NATS.Client.JetStream.Models.StreamPurgeRequest.", DiagnosticId = "SWARM0001")]
 public sealed record StreamPurgeRequest
 {

@@ -1,19 +1,19 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>What a stream holds now.</summary>
+/// <summary>A stream's current contents.</summary>
 [Obsolete("Use NATS.Client.JetStream.Models.StreamState.", DiagnosticId = "SWARM0001")]
 public sealed record StreamState
 {
-    /// <summary>Messages.</summary>
+    /// <summary>The number of messages.</summary>
     public long Messages { get; init; }
 
-    /// <summary>Bytes.</summary>
+    /// <summary>The size in bytes.</summary>
     public long Bytes { get; init; }
 
     /// <summary>The first sequence it still has.</summary>
     public ulong FirstSeq { get; init; }
 
-    /// <summary>The last sequence it gave, even if the message is gone.</summary>
+    /// <summary>The last assigned sequence, even if that message was deleted.</summary>
     public ulong LastSeq { get; init; }
 
     /// <summary>How many subjects it has.</summary>

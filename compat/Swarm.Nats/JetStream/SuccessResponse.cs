@@ -1,4 +1,4 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>The answer to a deletion.</summary>
+/// <summary>The response to a deletion.</summary>
 internal sealed record SuccessResponse(bool Success);

@@ -2,18 +2,14 @@ using Swarm.Nats.JetStream;
 
 namespace Swarm.Nats.KeyValue;
 
-/// <summary>Buckets of keys and values, each a stream.</summary>
-/// <param name="context">The JetStream that holds them.</param>
+/// <summary>Manages key-value buckets, each backed by a stream.</summary>
 [Obsolete("Use NATS.Client.KeyValueStore.NatsKVContext.", DiagnosticId = "SWARM0001")]
 public sealed class NatsKVContext(NatsJSContext context)
 {
     private const int MostHistory = 64;
 
-    /// <summary>Makes a bucket, or finds it if it is there as asked.</summary>
-    /// <param name="config">What it is to be.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The bucket.</returns>
-    /// <exception cref="NatsJSException">It exists otherwise, or cannot be made so.</exception>
+    /// <summary>Creates a bucket, or opens it if it exists with the same configuration.</summary>
+    /// <exception cref="NatsJSException">It exists with another configuration, or cannot be created.</exception>
     public async ValueTask<NatsKVStore> CreateStoreAsync(NatsKVConfig config, CancellationToken ct)
     {
         RequireBucket(config.Bucket);
@@ -26,11 +22,8 @@ public sealed class NatsKVContext(NatsJSContext context)
         return new NatsKVStore(context, stream, config.Bucket);
     }
 
-    /// <summary>Finds a bucket.</summary>
-    /// <param name="bucket">Its name.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>The bucket.</returns>
-    /// <exception cref="NatsJSApiException">There is none.</exception>
+    /// <summary>Opens a bucket.</summary>
+    /// <exception cref="NatsJSApiException">It does not exist.</exception>
     public async ValueTask<NatsKVStore> GetStoreAsync(string bucket, CancellationToken ct)
     {
         RequireBucket(bucket);
@@ -38,11 +31,8 @@ public sealed class NatsKVContext(NatsJSContext context)
         return new NatsKVStore(context, stream, bucket);
     }
 
-    /// <summary>Deletes a bucket with all it holds.</summary>
-    /// <param name="bucket">Its name.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <returns>Done when it is gone.</returns>
-    /// <exception cref="NatsJSApiException">There is none.</exception>
+    /// <summary>Deletes a bucket and its contents.</summary>
+    /// <exception cref="NatsJSApiException">It does not exist.</exception>
     public ValueTask DeleteStoreAsync(string bucket, CancellationToken ct)
     {
         RequireBucket(bucket);
@@ -66,7 +56,7 @@ public sealed class NatsKVContext(NatsJSContext context)
         AllowDirect = true,
     };
 
-    /// <summary>The server wants the memory for ids not to outlive the values.</summary>
+    /// <summary>The server requires that the duplicate window not exceed the maximum age.</summary>
     private static TimeSpan? DuplicateWindow(TimeSpan maxAge) =>
         maxAge > TimeSpan.Zero && maxAge < TimeSpan.FromMinutes(2) ? maxAge : null;
 

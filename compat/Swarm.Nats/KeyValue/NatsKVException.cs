@@ -2,20 +2,17 @@ using Swarm.Nats.JetStream;
 
 namespace Swarm.Nats.KeyValue;
 
-/// <summary>Something went wrong with a bucket or a key.</summary>
+/// <summary>An error in a bucket or key operation.</summary>
 [Obsolete("Use NATS.Client.KeyValueStore.NatsKVException.", DiagnosticId = "SWARM0001")]
 public class NatsKVException : NatsJSException
 {
-    /// <summary>Creates it.</summary>
-    /// <param name="message">What happened and the remedy.</param>
+    /// <summary>Creates the exception with a message that names the cause and the remedy.</summary>
     public NatsKVException(string message)
         : base(message)
     {
     }
 
-    /// <summary>Creates it.</summary>
-    /// <param name="message">What happened and the remedy.</param>
-    /// <param name="innerException">What caused it.</param>
+    /// <summary>Creates the exception with a message and an inner exception.</summary>
     public NatsKVException(string message, Exception? innerException)
         : base(message, innerException)
     {

@@ -7,8 +7,8 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// Runs the attempts that were given to this agent, each a task of its own, and tells the core how each ends. What an
-/// attempt left is shown when the log accepted its result, and removed when it did not.
+/// Runs the attempts assigned to this agent, each as its own task, and reports their outcomes to the core. Outputs are
+/// published if the log accepts the result and deleted otherwise.
 /// </summary>
 internal sealed class ActivityRunner : IAsyncDisposable
 {
@@ -50,15 +50,13 @@ internal sealed class ActivityRunner : IAsyncDisposable
     internal Func<RunOrder, CancellationToken, Task<Member[]>> CheckpointPeers { get; init; } =
         (_, _) => Task.FromResult<Member[]>([]);
 
-    /// <summary>How many tasks have not ended: attempts, and the publishing and removing of what they left.</summary>
+    /// <summary>The number of unfinished tasks: attempts, publishing and cleanup.</summary>
     internal int Open => _tasks.Count;
 
-    /// <summary>
-    /// Completes with the first failure that nobody foresaw: a bug of ours, for the process to end by.
-    /// </summary>
+    /// <summary>Completes with the first unexpected exception, which is a bug and ends the process.</summary>
     internal Task<Exception> Failed => _tasks.Failed;
 
-    /// <summary>Starts an attempt; its end comes as <see cref="AgentInput.RunEnded"/>.</summary>
+    /// <summary>Starts an attempt. Its outcome is posted as <see cref="AgentInput.RunEnded"/>.</summary>
     internal void Start(RunOrder order)
     {
         Run run = new(order, _fabric, _tools, _environment, _resume);
@@ -70,8 +68,8 @@ internal sealed class ActivityRunner : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends an attempt, which then gives no answer; what it left is removed, but for the elements of a map. A job that
-    /// it began outside of the agent may be left running, for the next attempt here.
+    /// Cancels an attempt without reporting an outcome. Its files are deleted, except the elements of a map. With
+    /// <paramref name="leavesJobs"/>, its external job keeps running for the next attempt on this agent.
     /// </summary>
     internal void Cancel(ActivityId activity, Attempt attempt, string reason, bool leavesJobs = false)
     {
@@ -94,7 +92,8 @@ internal sealed class ActivityRunner : IAsyncDisposable
 
         if (state.Run.MayLeave || state.Run.Workspace.IsCreated)
         {
-            // The next attempt may come here, and take over the job, or what the elements of a map still write.
+            // The next attempt may run here and take over the job, or the output of map elements that are still
+            // running.
             _earlier.Expect(activity, state.Settled.Task);
         }
 
@@ -110,9 +109,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Hears what became of an activity: what an earlier process began for it is ended when it is of no use any more.
-    /// </summary>
+    /// <summary>Handles an activity's state change by canceling a detached job that is no longer useful.</summary>
     internal void OnChange(CampaignChange change)
     {
         Task known = _earlier.WhenKnown(new ActivityId(change.Campaign, change.Activity));
@@ -129,8 +126,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
         });
     }
 
-    /// <summary>Ends what an earlier process began for campaigns that the log, read to its end, does not know.
-    /// </summary>
+    /// <summary>Cancels detached jobs of campaigns that are not in the fully read log.</summary>
     internal void AbandonUnknown(Func<CampaignId, bool> isKnown)
     {
         foreach (EarlierJobs.Job unknown in _earlier.TakeUnknown(isKnown))
@@ -139,9 +135,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// The log accepted an attempt's result: what it left becomes visible, even if an earlier process ran it.
-    /// </summary>
+    /// <summary>Publishes the outputs of an accepted result, even if a previous process ran the attempt.</summary>
     internal void Publish(ActivityId activity, Attempt attempt)
     {
         bool isOwn = _runs.TryRemove((activity, attempt), out RunState? state);
@@ -151,14 +145,12 @@ internal sealed class ActivityRunner : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// An attempt's result is of no use: what it left is removed, even if an earlier process ran it.
-    /// </summary>
+    /// <summary>Deletes the outputs of a rejected result, even if a previous process ran the attempt.</summary>
     internal void Discard(ActivityId activity, Attempt attempt)
     {
         if (_runs.TryGetValue((activity, attempt), out RunState? running) && running.TryCancel())
         {
-            // It has not ended, and may need what is in its folder to do so: the folder goes when it has.
+            // Still running, and it may need its folder to shut down; the folder is deleted when it ends.
             return;
         }
 
@@ -171,8 +163,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends all attempts, SIGTERM first and SIGKILL after the grace, hands them back, and waits for everything that was
-    /// started.
+    /// Stops and releases all attempts (SIGTERM, then SIGKILL after the grace period), and waits for all tasks.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
@@ -209,7 +200,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
 
         if (outcome is not ActivityOutcome.Succeeded)
         {
-            // Before it has ended: what it may have left is not for others to remove.
+            // Remove it before it is marked as ended, so that no other code deletes its files.
             _runs.TryRemove((order.Activity, order.Attempt), out _);
         }
 
@@ -227,7 +218,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
 
         if (mayGoOn && outcome is ActivityOutcome.Failed)
         {
-            // The next attempt may come here, and must not run beside what this one began.
+            // The next attempt may run here and must not overlap with this one's job.
             _earlier.Expect(order.Activity, state.Settled.Task);
         }
 
@@ -240,7 +231,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
             });
         }
 
-        // After the answer: a plugin that reaches nobody takes its time to say so.
+        // After reporting, because a plugin can take long to find that its batch system is unreachable.
         if (mayGoOn)
         {
             await SettleLeftAsync(state.Run, outcome);
@@ -249,8 +240,8 @@ internal sealed class ActivityRunner : IAsyncDisposable
         state.Settled.SetResult();
     }
 
-    // A batch system asks all programs of a job to end at once. One that does so before this agent hears of it did not
-    // fail by itself.
+    // A batch system signals all processes of a job at once. A task that exits just before this agent gets the signal
+    // has not failed.
     private async Task ThrowIfJobEndsAsync()
     {
         if (_tools.JobEnds.CanBeCanceled)
@@ -327,8 +318,8 @@ internal sealed class ActivityRunner : IAsyncDisposable
         }
     }
 
-    // A run ends when it is canceled, also if its plugin did not reach what it had begun elsewhere. By its note that is
-    // found once more when the agent comes back.
+    // A canceled run ends even if its plugin could not cancel the external job. The saved handle lets a restarted agent
+    // try again.
     private async Task<bool> HasLeftNothingAsync(Workspace workspace)
     {
         if (!workspace.IsCreated
@@ -359,7 +350,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
             : await PluginCall.AbandonAsync(plugin, job.Run.Handle, _tools.Time);
         Log.JobAbandoned(_tools.Logger, job.Activity, job.Attempt, why ?? "done");
 
-        // What could not be ended is found once more when the agent comes back.
+        // A job that could not be canceled keeps its folder, so that a restarted agent tries again.
         if ((plugin is null || why is null) && !PublishItem.IsIn(job.Folder))
         {
             FolderRemoval.Remove(job.Folder);
@@ -374,7 +365,7 @@ internal sealed class ActivityRunner : IAsyncDisposable
         }
         catch (System.Threading.Channels.ChannelClosedException)
         {
-            // Nobody decides any more: the process is ending, and its view will leave it out.
+            // The agent loop has stopped. The process is exiting and will be removed from the view.
         }
     }
 

@@ -5,9 +5,8 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// Turns references in arguments into paths: the words <c>@agentdir</c>, <c>@workingdir</c>, <c>@outputdir</c> and the
-/// exact texts of declared inputs, where an argument begins or right after a '=', up to its end or a '/'. Nothing else
-/// is touched.
+/// Expands references in arguments to paths: <c>@agentdir</c>, <c>@workingdir</c>, <c>@outputdir</c> and the exact text
+/// of declared inputs. A reference must start the argument or follow '=', and must end it or precede '/'.
 /// </summary>
 internal sealed partial class ArgumentExpansion
 {
@@ -27,20 +26,17 @@ internal sealed partial class ArgumentExpansion
             Declare(declared[i], inputs[i], workspace.WorkingDir);
         }
 
-        // A declared input may begin with one of the three words, or with another's text: the longest holds.
+        // One reference may be a prefix of another, so the longest match wins.
         _words.Sort((left, right) => right.Text.Length.CompareTo(left.Text.Length));
     }
 
     [GeneratedRegex("#sha256=[0-9A-Fa-f]{64}")]
     private static partial Regex Digests { get; }
 
-    /// <summary>
-    /// A text in which digests are written as references write theirs: in small letters, whatever their author wrote.
-    /// </summary>
+    /// <summary>Lower-cases the digests in a text, as parsed references do.</summary>
     internal static string Normalize(string text) =>
         Digests.Replace(text, digest => digest.Value.ToLowerInvariant());
 
-    /// <summary>The argument as the program gets it.</summary>
     internal string Expand(string argument)
     {
         string normal = Normalize(argument);
@@ -90,12 +86,12 @@ internal sealed partial class ArgumentExpansion
         }
         else if (input.Ref.ToString() is { } text && text != input.Name)
         {
-            // A campaign's own file under its own name is found by that name already.
+            // A bundled file under its own name needs no expansion.
             string path = Path.Combine(workingDir, input.Name);
             _words.Add(new Word(text, path, path));
         }
     }
 
-    /// <summary>A text and what it stands for, alone and with a '/' behind it.</summary>
+    /// <summary>A reference and its expansions when it stands alone and when '/' follows.</summary>
     private sealed record Word(string Text, string Exact, string Below);
 }

@@ -6,8 +6,8 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// Starts the programs of one attempt within what the attempt may use, in a sandbox or container if that is wanted, and
-/// adds up what they used. When it is disposed, nobody of them is left, whatever they did to stay.
+/// Starts the programs of one attempt within its resource limits, optionally in a sandbox or container, and sums their
+/// usage. Disposal kills all remaining processes, including daemons.
 /// </summary>
 internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace, IReadOnlyList<string> hidden)
     : IProcessRunner, IAsyncDisposable
@@ -21,21 +21,21 @@ internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace,
     private SandboxNetwork? _network;
     private IReadOnlyList<int> _gpus = [];
 
-    /// <summary>What those that have ended used.</summary>
+    /// <summary>The total usage of the programs that have exited.</summary>
     internal ProgramUsage Usage { get; private set; } = ProgramUsage.None;
 
     /// <summary>
-    /// Whether the work itself runs elsewhere, where it is kept to its needs; here is only what asks about it.
+    /// Whether the work runs in an external system that enforces its limits; only the client commands run here.
     /// </summary>
     internal bool IsElsewhere { get; init; }
 
-    /// <summary>Whether what runs elsewhere is begun as <see cref="EncloseElsewhere"/> says.</summary>
+    /// <summary>Whether the external work is started through <see cref="EncloseElsewhere"/>.</summary>
     internal bool IsEnclosedElsewhere { get; init; }
 
-    /// <summary>Whether they talk to each other.</summary>
+    /// <summary>Whether the programs communicate with each other over the network.</summary>
     internal bool AreTalking { get; init; }
 
-    /// <summary>Whether they are in a sandbox, where they reach nobody else.</summary>
+    /// <summary>Whether the programs run in a sandbox, without access to other hosts.</summary>
     internal bool IsSandboxed { get; private set; }
 
     /// <summary>How many threads each of them should start.</summary>
@@ -48,15 +48,15 @@ internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace,
     /// <summary>The file for standard input; null for none.</summary>
     internal string? StandardInputPath { get; private set; }
 
-    // What they may use together; null for no limit.
+    // The combined resource limit; null for none.
     private Resources? Needs => IsElsewhere ? null : workspace.Order.Spec.Resources;
 
     private ExecutionOptions Options => runner.Options;
 
-    /// <summary>Makes ready what stands around the programs.</summary>
-    /// <param name="inputs">The inputs, among which a container's image is.</param>
-    /// <param name="cancellationToken">Ends what was started for it.</param>
-    /// <returns>Why they cannot run here; null when they can.</returns>
+    /// <summary>
+    /// Prepares the GPUs and the sandbox or container. The image is one of the <paramref name="inputs"/>.
+    /// </summary>
+    /// <returns>The reason why the programs cannot run here; null if they can.</returns>
     internal async ValueTask<PluginOutcome?> EncloseAsync(
         IReadOnlyList<StagedInput> inputs, CancellationToken cancellationToken)
     {
@@ -80,7 +80,7 @@ internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace,
             if (inputs.FirstOrDefault(input => input.Ref.ToString() == normal) is not { } found)
             {
                 return new PluginOutcome(
-                    ErrorCode.PluginRefused, $"its image '{Printable.Of(image)}' is none of its inputs; .Reads(…) it");
+                    ErrorCode.PluginRefused, $"its image '{Printable.Of(image)}' is not one of its inputs; declare it with .Reads(…)");
             }
 
             _container = await Container.ChooseAsync(
@@ -107,12 +107,12 @@ internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace,
         return _network is { Holder: 0 }
             ? new PluginOutcome(
                 ErrorCode.CannotStart,
-                "its programs talk to each other, and this host makes no network for sandboxes; run it in a container")
+                "its programs need a network, and this host cannot create one for sandboxes; use a container")
             : null;
     }
 
     /// <summary>
-    /// What is to stand around programs that a plugin starts elsewhere, null for nothing, and the variables for them.
+    /// The sandbox or container wrapper for externally started programs (null for none), and their environment.
     /// </summary>
     internal (Enclosure? Enclosure, IReadOnlyDictionary<string, string> Environment) EncloseElsewhere(
         IReadOnlyDictionary<string, string> environment)
@@ -132,7 +132,7 @@ internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace,
         return (enclosure, seen);
     }
 
-    /// <summary>The outcome, with what the enclosure, the streams and the scripts tell about it.</summary>
+    /// <summary>Adds details from the wrapper script, the output streams and script hints to an outcome.</summary>
     internal PluginOutcome Explain(PluginOutcome outcome)
     {
         if (IsElsewhere)
@@ -166,8 +166,8 @@ internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace,
         return true;
     }
 
-    // Each machine takes the image in when a program begins there: by then an earlier one could have put another in its
-    // place, which all who ask for this one would get.
+    // Each node loads the image when a program starts there. Move it out of the programs' reach, or an earlier one
+    // could swap it and poison the image cache.
     private StagedInput SetAside(StagedInput image)
     {
         if (image.Paths.Count != 1 || !File.Exists(image.Paths[0]))
@@ -180,12 +180,12 @@ internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace,
         return image with { Paths = [aside] };
     }
 
-    // Nothing would stand around what it runs: who counts on that is told, and not left without it.
+    // The plugin cannot isolate its programs, so refuse rather than silently run them without isolation.
     private PluginOutcome? WhyNotElsewhere(ActivitySpec spec) =>
         spec.Options.ContainsKey(CommonOptions.Container) || spec.Options.ContainsKey(CommonOptions.Sandbox)
             ? new PluginOutcome(
                 ErrorCode.PluginRefused,
-                $"plugin '{Printable.Of(spec.Plugin)}' has no sandbox and no container; call one in its command")
+                $"plugin '{Printable.Of(spec.Plugin)}' supports neither sandboxes nor containers; start one in the command")
             : Options.Sandbox == SandboxUse.Always
                 ? new PluginOutcome(
                     ErrorCode.CannotStart,
@@ -198,7 +198,7 @@ internal sealed class AttemptPrograms(ProcessRunner runner, Workspace workspace,
         Confinement confinement;
         lock (_gate)
         {
-            // What is apart has a memory group of its own.
+            // A container that runs outside our process tree has its own memory cgroup.
             confinement = _confinement ??= runner.Limits.Take(
                 _container is { IsApart: true } && Needs is { } needs ? needs with { MemoryBytes = 0 } : Needs);
             confinement.Grace = IsElsewhere ? null : Checkpointer.GraceOf(workspace.Order.Spec, Options);

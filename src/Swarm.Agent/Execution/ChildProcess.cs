@@ -1,6 +1,6 @@
 namespace Swarm.Agent.Execution;
 
-/// <summary>A running program: the leader of its group, its two outputs, and its end.</summary>
+/// <summary>A running program: the leader of a process group, with its output pipes and exit status.</summary>
 internal sealed class ChildProcess
 {
     private const long Closed = -1;
@@ -28,26 +28,26 @@ internal sealed class ChildProcess
         _watcher = watcher;
     }
 
-    /// <summary>Its process id, which is its group's too.</summary>
+    /// <summary>The process id, which is also the group id.</summary>
     internal int Pid { get; }
 
-    /// <summary>The last of its standard output.</summary>
+    /// <summary>The tail of its standard output.</summary>
     internal string OutputTail => _output.Tail;
 
-    /// <summary>Whether the file for its standard output lacks some of it.</summary>
+    /// <summary>Whether its standard output file was truncated.</summary>
     internal bool IsOutputCut => _output.IsFileCut;
 
-    /// <summary>The last of its standard error.</summary>
+    /// <summary>The tail of its standard error.</summary>
     internal string ErrorTail => _error.Tail;
 
-    /// <summary>How it ended, when its end and all output of its group were taken.</summary>
+    /// <summary>Completes when the process has been reaped and the group's output has been read.</summary>
     internal Task<ProgramExit> Ended => _ended.Task;
 
-    /// <summary>The end of the leader alone: others of its group may still save their state.</summary>
+    /// <summary>Completes when the leader exits. Other group members may still be saving their state.</summary>
     internal Task Died => _died.Task;
 
-    /// <summary>Takes over a program that was just started; one that cannot be taken over is ended.</summary>
-    /// <exception cref="IOException">This process has no descriptor left for it.</exception>
+    /// <summary>Takes ownership of a newly started process, and kills it on failure.</summary>
+    /// <exception cref="IOException">No file descriptor is available.</exception>
     internal static ChildProcess Adopt(int pid, OutputPipe output, OutputPipe error, ChildWatcher watcher)
     {
         try
@@ -62,13 +62,13 @@ internal sealed class ChildProcess
         }
     }
 
-    /// <summary>Begins to take its output and to wait for its end; a program that cannot be watched is ended.</summary>
-    /// <exception cref="IOException">The system has no more room for that.</exception>
+    /// <summary>Starts reading its output and waiting for its exit, and kills it on failure.</summary>
+    /// <exception cref="IOException">The epoll registration failed.</exception>
     internal void Watch()
     {
         lock (_gate)
         {
-            // Under the gate, so that nobody reads the numbers before they are all there.
+            // Under the lock, so that no callback runs before all watch ids are set.
             try
             {
                 _outputWatch = _watcher.Watch(_output.Descriptor, OnOutput);
@@ -83,12 +83,12 @@ internal sealed class ChildProcess
         }
     }
 
-    /// <summary>Sends a signal to the whole group, unless its leader is gone already.</summary>
+    /// <summary>Signals the process group, unless the leader has been reaped.</summary>
     internal void Signal(int signal)
     {
         lock (_gate)
         {
-            // Once its leader is reaped, the group's number may belong to somebody else.
+            // After the leader is reaped, the group id may be reused.
             if (!_reaped)
             {
                 Libc.SignalGroup(Pid, signal);
@@ -96,9 +96,7 @@ internal sealed class ChildProcess
         }
     }
 
-    /// <summary>
-    /// Asks the whole group to end. From now on the group outlives its leader, until <see cref="Kill"/>.
-    /// </summary>
+    /// <summary>Sends SIGTERM to the group, which may then outlive its leader until <see cref="Kill"/>.</summary>
     internal void Terminate()
     {
         lock (_gate)
@@ -111,7 +109,7 @@ internal sealed class ChildProcess
         }
     }
 
-    /// <summary>Ends whoever is left of the group after <see cref="Terminate"/>.</summary>
+    /// <summary>Kills the rest of the group after <see cref="Terminate"/>.</summary>
     internal void Kill()
     {
         ProgramExit exit;
@@ -158,7 +156,7 @@ internal sealed class ChildProcess
             _died.TrySetResult();
             if (_hasGrace)
             {
-                // As long as nobody reaps the leader, the group's number stays its own.
+                // The group id cannot be reused while the leader is a zombie.
                 Close(_end, ref _endWatch);
                 return;
             }
@@ -169,8 +167,7 @@ internal sealed class ChildProcess
         _ended.SetResult(exit);
     }
 
-    // The leader is dead but not reaped, or is killed here, so the group's number is still its own: nobody it left
-    // behind outlives it.
+    // The leader is not reaped yet, so the group id is still valid: kill the whole group first.
     private ProgramExit Reap(byte[] buffer)
     {
         Libc.SignalGroup(Pid, Libc.SignalKill);

@@ -4,9 +4,7 @@ using System.Runtime.InteropServices;
 
 namespace Swarm.Agent.Execution;
 
-/// <summary>
-/// One thread that waits for the output and the end of all programs together (epoll).
-/// </summary>
+/// <summary>One thread that waits, with epoll, for the output and exit of all child processes.</summary>
 internal sealed class ChildWatcher : IDisposable
 {
     private const int Add = 1;
@@ -18,8 +16,7 @@ internal sealed class ChildWatcher : IDisposable
     // The kernel's struct epoll_event is packed on x86-64 and nowhere else.
     private static readonly int s_dataOffset = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 4 : 8;
 
-    // By numbers of our own: the kernel gives freed descriptors away again, and an event that was reported for the old
-    // one must not reach whoever watches the new one.
+    // Keyed by our own ids, because descriptors are reused and a stale event must not reach the new listener.
     private readonly ConcurrentDictionary<long, Action<byte[]>> _listeners = new();
     private readonly int _epoll = Libc.EpollCreate(Libc.CloseOnExec);
     private readonly int _stop = Libc.EventFd(0, Libc.CloseOnExec);
@@ -39,7 +36,6 @@ internal sealed class ChildWatcher : IDisposable
         _thread.Start();
     }
 
-    /// <summary>Ends the thread.</summary>
     public void Dispose()
     {
         _stopping = true;
@@ -50,8 +46,8 @@ internal sealed class ChildWatcher : IDisposable
         _ = Libc.Close(_epoll);
     }
 
-    /// <summary>Calls the listener, with a buffer it may use meanwhile, whenever there is something to read.</summary>
-    /// <returns>The number of the watch.</returns>
+    /// <summary>Calls the listener with a scratch buffer whenever the descriptor is readable.</summary>
+    /// <returns>The id of the watch.</returns>
     internal long Watch(int descriptor, Action<byte[]> listener)
     {
         long number = Interlocked.Increment(ref _numbers);

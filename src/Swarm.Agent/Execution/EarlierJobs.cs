@@ -4,9 +4,9 @@ using Swarm.Core;
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// What earlier processes of this agent began outside of it and may still run, and what this one did before the swarm
-/// went on without it. Each is taken once: by the next attempt of its activity here, which goes on with it, or to be
-/// ended because the log gave the activity to somebody else or closed it.
+/// External jobs that may still be running for an earlier attempt, started by a previous process or before this one was
+/// removed from the view. Each is taken once: to be resumed by the next attempt here, or canceled because the activity
+/// was reassigned or has finished.
 /// </summary>
 internal sealed class EarlierJobs
 {
@@ -14,7 +14,7 @@ internal sealed class EarlierJobs
     private readonly SortedDictionary<ActivityId, Task> _expected = [];
     private readonly Lock _gate = new();
 
-    /// <summary>Finds what is remembered below an agent's root.</summary>
+    /// <summary>Loads the jobs recorded below an agent's root.</summary>
     internal EarlierJobs(AgentFolders folders)
     {
         if (!Directory.Exists(folders.Runs))
@@ -40,10 +40,10 @@ internal sealed class EarlierJobs
         }
     }
 
-    /// <summary>Those that a later attempt of the same activity outlived: to be ended.</summary>
+    /// <summary>Jobs superseded by a later attempt of the same activity, which must be canceled.</summary>
     internal List<Job> Stale { get; } = [];
 
-    /// <summary>Whether an attempt is among them.</summary>
+    /// <summary>Whether an attempt has a detached job.</summary>
     internal bool Has(ActivityId activity, Attempt attempt)
     {
         lock (_gate)
@@ -52,7 +52,7 @@ internal sealed class EarlierJobs
         }
     }
 
-    /// <summary>Hears that a run is ending which may leave its job here.</summary>
+    /// <summary>Registers a run that is ending and may leave a job behind.</summary>
     internal void Expect(ActivityId activity, Task settled)
     {
         lock (_gate)
@@ -61,7 +61,7 @@ internal sealed class EarlierJobs
         }
     }
 
-    /// <summary>Completes when it is known what there is of an activity.</summary>
+    /// <summary>Completes when no ending run can still add a job for the activity.</summary>
     internal Task WhenKnown(ActivityId activity)
     {
         lock (_gate)
@@ -89,7 +89,7 @@ internal sealed class EarlierJobs
         }
     }
 
-    /// <summary>Takes one that could not be ended, or is to go on: for the next attempt of its activity here.</summary>
+    /// <summary>Adds a job for the next attempt here, because it could not be canceled or should continue.</summary>
     internal void Return(Job job)
     {
         lock (_gate)
@@ -98,7 +98,7 @@ internal sealed class EarlierJobs
         }
     }
 
-    /// <summary>Takes the job that a change of its campaign makes useless, or null.</summary>
+    /// <summary>Takes the job that a campaign change makes obsolete, or null.</summary>
     internal Job? TakeUseless(CampaignChange change, AgentId self)
     {
         lock (_gate)
@@ -133,10 +133,10 @@ internal sealed class EarlierJobs
             ? (new ActivityId(campaign, index), new Attempt(attempt)) : null;
     }
 
-    /// <summary>One of them.</summary>
+    /// <summary>A detached job.</summary>
     /// <param name="Activity">The activity.</param>
-    /// <param name="Attempt">The attempt that began it.</param>
-    /// <param name="Folder">The private folder of that attempt, in which the job works.</param>
-    /// <param name="Run">What was remembered.</param>
+    /// <param name="Attempt">The attempt that started it.</param>
+    /// <param name="Folder">That attempt's workspace, in which the job runs.</param>
+    /// <param name="Run">Its saved handle.</param>
     internal sealed record Job(ActivityId Activity, Attempt Attempt, string Folder, RememberedRun Run);
 }

@@ -7,82 +7,76 @@ namespace Swarm.Agent.Execution;
 public sealed record ExecutionOptions
 {
     /// <summary>
-    /// Variables of the agent's own environment that programs see, beside PATH, HOME, USER, LANG, LC_*, TZ and TMPDIR.
-    /// Default none. More make a site's tools work; each is one more way in which agents differ.
+    /// Variables of the agent's environment that are passed to programs, in addition to PATH, HOME, USER, LANG, LC_*,
+    /// TZ and TMPDIR. Default: none. Site tools may need more, but each can make results differ between agents.
     /// </summary>
     public IReadOnlyList<string> PassEnvironment { get; init; } = [];
 
     /// <summary>
-    /// The most bytes kept of each of a program's two outputs. Default 64 MiB. More keeps more of what talkative
-    /// programs say and costs that much disk for each of them.
+    /// The most bytes stored of each of a program's standard output and standard error. Default 64 MiB.
     /// </summary>
     public long MaxLogBytes { get; init; } = 64L << 20;
 
     /// <summary>
-    /// How long a program may go on after it was asked to end (SIGTERM) before it is killed (SIGKILL). Default 2 s.
-    /// Longer lets programs save their state; a hung one holds its slot that much longer.
+    /// The time between SIGTERM and SIGKILL. Default 2 s. A longer one lets programs save their state, but a hung
+    /// program holds its slot for longer.
     /// </summary>
     public TimeSpan KillGrace { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// How activities are kept to the memory they ask for. Default Auto: a memory group of the kernel where the agent
-    /// may make one, else by looking. Off lets them take what there is, from others too.
+    /// How memory requests are enforced. Default Auto: a memory cgroup if the agent may create one, otherwise polling.
+    /// Watch always polls. Off enforces nothing, so one activity can starve others.
     /// </summary>
     public MemoryLimits MemoryLimits { get; init; } = MemoryLimits.Auto;
 
     /// <summary>
-    /// Whether activities are bound to as many cores as they ask for. Default no. It keeps those with more threads than
-    /// they said from slowing others; on a machine that has other work too, a bound program cannot step aside.
+    /// Whether activities are pinned to as many cores as they request. Default false. Pinning stops an activity with
+    /// too many threads from slowing others, but a pinned program cannot migrate away from other load on the machine.
     /// </summary>
     public bool PinCores { get; init; }
 
     /// <summary>
-    /// The most bytes that a program may write into one file, and an attempt may leave as outputs. Default 0: no limit.
-    /// A limit keeps a runaway from filling the disk for all.
+    /// The limit in bytes for any one file that a program writes, and for an attempt's total outputs. Default 0: no
+    /// limit. A limit stops a runaway program from filling the disk.
     /// </summary>
     public long MaxOutputBytes { get; init; }
 
     /// <summary>
-    /// Which activities run in a sandbox (bubblewrap): the system read-only, nothing of the user's home and of other
-    /// activities, no network. Default those that ask for it. Always protects the agent's user, at about 30 ms a
-    /// program.
+    /// Which activities run in a bubblewrap sandbox: a read-only system, no network, and no access to the user's home
+    /// or to other activities. Default: those that request it. Always protects the agent's user and costs about 30 ms
+    /// per program.
     /// </summary>
     public SandboxUse Sandbox { get; init; } = SandboxUse.Asked;
 
     /// <summary>
-    /// Folders below the user's home that programs in a sandbox see too, read-only. Default none. More make tools work
-    /// that are installed there; secrets beside them are then seen as well.
+    /// Folders below the user's home that sandboxed programs can read. Default: none. Use it for tools installed there;
+    /// secrets in those folders become readable too.
     /// </summary>
     public IReadOnlyList<string> SandboxShows { get; init; } = [];
 
     /// <summary>
-    /// Folders that sandboxes do not see, beside the agent's own and its user's home: those of other agents on this
-    /// host. A pilot is told those of the agent that sent for it. Default none.
+    /// Folders hidden from sandboxes in addition to the agent's own and its user's home, such as those of other agents
+    /// on this host. A pilot inherits those of the agent that launched it. Default: none.
     /// </summary>
     public IReadOnlyList<string> SandboxHides { get; init; } = [];
 
     /// <summary>
-    /// The command that runs containers, podman or apptainer, with what stands before its verb. Default none: podman,
-    /// or apptainer where podman does not work. More words choose a store or a runtime, where a host does not do with
-    /// podman's own choice.
+    /// The container runtime, podman or apptainer, followed by its global options, for example to choose a store or an
+    /// OCI runtime. Default: podman, or apptainer where podman does not work.
     /// </summary>
     public IReadOnlyList<string> Containers { get; init; } = [];
 
     /// <summary>
-    /// More words for podman's verb 'run', or 'exec' of apptainer, such as limits or devices. Default none. Each
-    /// applies to every container.
+    /// Extra arguments for 'podman run' or 'apptainer exec', such as limits or devices. They apply to every container.
+    /// Default: none.
     /// </summary>
     public IReadOnlyList<string> ContainerRun { get; init; } = [];
 
     /// <summary>
-    /// Which private folders stay after their attempt ended. Default those of failed attempts: one can see what
-    /// went wrong, at the price of their disk space.
+    /// Which workspaces are kept after their attempt ends. Default: those of failed attempts, for debugging.
     /// </summary>
     public KeepWorkspaces KeepWorkspaces { get; init; } = KeepWorkspaces.Failed;
 
-    /// <summary>
-    /// How many private folders are kept at most; the oldest go first. Default 20. More shows further back and costs
-    /// the disk space of each.
-    /// </summary>
+    /// <summary>The maximum number of kept workspaces; the oldest are deleted first. Default 20.</summary>
     public int MaxKeptWorkspaces { get; init; } = 20;
 }

@@ -4,13 +4,12 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// Starts a program that is in a group of the kernel (cgroup version 2) before its first instruction, otherwise as
-/// <see cref="Spawner"/> does. Only x86-64 has it.
+/// Like <see cref="Spawner"/>, but starts the program directly inside a cgroup v2 group. x86-64 only.
 /// </summary>
 /// <remarks>
-/// To move a program costs 4 to 19 ms and is late; <c>clone3</c> makes it where it belongs in 0.1 ms. The C library has
-/// words for that since 2.39 only. Until its <c>execve</c> the child shares our memory, as after <c>vfork</c>, and no
-/// managed code may run there: it is a few instructions that make the system calls of a list and touch no stack.
+/// Moving a process into a cgroup takes 4 to 19 ms, during which it is unconfined; <c>clone3</c> creates it there in
+/// 0.1 ms. glibc supports this only from 2.39. Until <c>execve</c> the child shares our memory, as after <c>vfork</c>,
+/// so no managed code may run in it. It runs a few stackless instructions that execute a list of system calls.
 /// </remarks>
 internal static class GroupSpawner
 {
@@ -39,7 +38,7 @@ internal static class GroupSpawner
         0x48, 0x8b, 0x53, 0x18,       // mov  rdx, [rbx + 24]
         0x4c, 0x8b, 0x53, 0x20,       // mov  r10, [rbx + 32]
         0x0f, 0x05,                   // syscall
-        0x48, 0x89, 0x03,             // mov  [rbx], rax     its answer takes the place of its number
+        0x48, 0x89, 0x03,             // mov  [rbx], rax     the result replaces the call number
         0x48, 0x83, 0xc3, 0x28,       // add  rbx, 40
         0x48, 0x85, 0xc0,             // test rax, rax
         0x79, 0xdf,                   // jns  next
@@ -48,14 +47,14 @@ internal static class GroupSpawner
         0x0f, 0x05,                   // syscall
     ];
 
-    // A signal's standard action, and an empty set of signals.
+    // Serves as both the default signal action and the empty signal set.
     private static readonly nint s_zeros = Marshal.AllocHGlobal(PageBytes);
     private static readonly Clone? s_clone = Load();
 
     [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
     private delegate nint Clone(long[] arguments, nint sizeBytes, long[] calls);
 
-    // The numbers that x86-64 has for them.
+    // The x86-64 system call numbers.
     private enum Call
     {
         Open = 2,
@@ -68,15 +67,15 @@ internal static class GroupSpawner
         CloseRange = 436,
     }
 
-    /// <summary>Whether this machine has it.</summary>
+    /// <summary>Whether this machine supports it.</summary>
     internal static bool IsPossible => s_clone is not null;
 
     /// <summary>Starts a program.</summary>
-    /// <param name="command">Its file, arguments and environment, as the kernel takes them.</param>
-    /// <param name="process">Its folder and its input.</param>
-    /// <param name="ends">Where its output goes, and the group's folder.</param>
-    /// <param name="pid">Its process id.</param>
-    /// <returns>0, or the number of the system's error.</returns>
+    /// <param name="command">The native path, argv and envp.</param>
+    /// <param name="process">The working directory and standard input.</param>
+    /// <param name="ends">The output descriptors and the cgroup's descriptor.</param>
+    /// <param name="pid">The new process id.</param>
+    /// <returns>0, or the errno.</returns>
     internal static int Start(
         (nint File, nint Arguments, nint Environment) command, ProcessSpec process, SpawnEnds ends, out int pid)
     {
@@ -97,7 +96,7 @@ internal static class GroupSpawner
             .. Row(Call.Execute, command.File, command.Arguments, command.Environment),
         ];
 
-        // Of its eleven words: flags, the signal of its end, and the group.
+        // struct clone_args has eleven fields; set are the flags, the exit signal and the cgroup.
         long[] arguments = [Flags, 0, 0, 0, SignalChild, 0, 0, 0, 0, 0, ends.Group];
         pid = (int)s_clone!(arguments, arguments.Length * sizeof(long), calls);
         if (pid < 0)

@@ -2,7 +2,9 @@ using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution;
 
-/// <summary>The boundary around a plugin that also submits pilots: a failure is a refusal or no answer.</summary>
+/// <summary>
+/// The error boundary around a plugin that also submits pilots. An exception becomes a refusal or an unknown result.
+/// </summary>
 internal sealed class GuardedPilotHost(IActivityPlugin plugin, IPilotHost host) : GuardedPlugin(plugin), IPilotHost
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(5);

@@ -4,8 +4,9 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// The boundary around a plugin; the catalog gives out no other. An exception or a null result becomes a failed
-/// outcome, an unusable report, or a <see cref="SwarmException"/> that fails the attempt. Properties never throw.
+/// The error boundary around a plugin; the catalog exposes only guarded ones. An exception or a null result becomes a
+/// failed outcome, an unusable report, or a <see cref="SwarmException"/> that fails the attempt. Properties never
+/// throw.
 /// </summary>
 internal class GuardedPlugin : IActivityPlugin, IAsyncDisposable
 {
@@ -150,8 +151,8 @@ internal class GuardedPlugin : IActivityPlugin, IAsyncDisposable
     protected string Describe(Exception failure) => $"plugin '{Name}' failed: {failure.GetType().Name}: "
         + Printable.Of(DataRef.Redact(failure.Message ?? ""), MaxMessageLength);
 
-    /// <summary>Calls a member whose failure is the caller's.</summary>
-    /// <exception cref="SwarmException">It threw.</exception>
+    /// <summary>Calls a plugin member and wraps any exception for the caller.</summary>
+    /// <exception cref="SwarmException">The member threw.</exception>
     protected T Ask<T>(Func<T> member)
     {
         try

@@ -1,12 +1,12 @@
 namespace Swarm.Agent.Execution;
 
-/// <summary>Which attempts' private folders are kept for people to look at.</summary>
+/// <summary>Which workspaces are kept for inspection.</summary>
 public enum KeepWorkspaces
 {
     /// <summary>None.</summary>
     Never = 0,
 
-    /// <summary>Those of failed attempts, and of maps that were handed back before their end.</summary>
+    /// <summary>Those of failed attempts, and of maps that were released before finishing.</summary>
     Failed = 1,
 
     /// <summary>All.</summary>

@@ -3,20 +3,19 @@ using Swarm.Agent.Fabric;
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// Keeps private folders of ended attempts for people to look at, and for maps to go on with, at most so many: beyond
-/// that the oldest go.
+/// Retains a bounded number of finished workspaces, for inspection and for resuming maps. The oldest are deleted first.
 /// </summary>
 internal sealed class KeptWorkspaces
 {
-    // What an earlier process kept is published or removed as soon as the log was read; only what the log knows
-    // nothing of, as when its swarm is gone, ever gets so old.
+    // A previous process's results are published or deleted once the log is read. Only those unknown to the log, for
+    // example of a deleted swarm, reach this age.
     private static readonly TimeSpan s_unpublished = TimeSpan.FromDays(30);
 
     private readonly ExecutionOptions _options;
     private readonly Queue<string> _kept = new();
     private readonly Lock _gate = new();
 
-    /// <summary>Finds what an earlier process of this agent left, oldest first.</summary>
+    /// <summary>Loads the workspaces of previous processes, oldest first.</summary>
     internal KeptWorkspaces(ExecutionOptions options, AgentFolders folders, TimeProvider time)
     {
         _options = options;
@@ -40,14 +39,14 @@ internal sealed class KeptWorkspaces
         }
     }
 
-    /// <summary>The outcome; a failure whose folder is kept ends with a line that says where.</summary>
+    /// <summary>Appends the workspace's location to the message of a failure whose workspace is kept.</summary>
     internal ActivityOutcome WithLocation(Workspace workspace, ActivityOutcome outcome, AgentId agent) =>
         outcome is ActivityOutcome.Failed failed && workspace.IsCreated && Keeps(workspace, outcome)
             && _options.MaxKeptWorkspaces > 0
             ? failed with { Message = $"{failed.Message}\nworkspace kept on {agent}: {workspace.WorkingDir}" }
             : outcome;
 
-    /// <summary>An attempt is settled: it uses no content any more, and its folder is kept or removed.</summary>
+    /// <summary>Finalizes an attempt: releases its pins, and keeps or deletes its workspace.</summary>
     internal void Settle(Workspace workspace, ActivityOutcome outcome)
     {
         workspace.InUse.Dispose();
@@ -59,7 +58,7 @@ internal sealed class KeptWorkspaces
 
         if (full)
         {
-            // Work needs the room more than people need the evidence.
+            // On a full disk, running work takes priority over debugging.
             DropAllBut(0);
         }
 
@@ -73,7 +72,7 @@ internal sealed class KeptWorkspaces
         }
     }
 
-    /// <summary>Keeps the folder of an attempt that has ended, with all that it began.</summary>
+    /// <summary>Keeps the workspace of an attempt whose external jobs have all ended.</summary>
     internal void Keep(string folder)
     {
         RememberedRun.Forget(folder);

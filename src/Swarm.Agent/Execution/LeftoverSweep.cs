@@ -3,9 +3,9 @@ using Microsoft.Extensions.Logging;
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// Before an agent takes work it ends what an earlier process of it left running: the groups in the records, if their
-/// leaders' start times still match, and whoever left its group but carries this root in its environment. Batch jobs
-/// on this very machine are no leftovers: <see cref="EarlierJobs"/> has them.
+/// At startup, kills the processes that a previous agent process left: recorded groups whose leader's start time still
+/// matches, and daemons whose environment names this root. Batch jobs on this machine are spared;
+/// <see cref="EarlierJobs"/> handles them.
 /// </summary>
 internal sealed class LeftoverSweep(AgentFolders folders, RunRecords records, TimeProvider time, ILogger logger)
 {
@@ -13,8 +13,8 @@ internal sealed class LeftoverSweep(AgentFolders folders, RunRecords records, Ti
 
     private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Ends all of them and waits, at most two seconds, until they are gone.</summary>
-    /// <returns>How many groups and processes were ended.</returns>
+    /// <summary>Kills them and waits up to two seconds for them to exit.</summary>
+    /// <returns>The number of groups and processes killed.</returns>
     internal async ValueTask<int> RunAsync(CancellationToken cancellationToken)
     {
         List<int> groups = [.. records.ReadLeftovers().Where(IsStillThere).Select(left => left.Pid)];

@@ -2,10 +2,10 @@ using Microsoft.Extensions.Logging;
 
 namespace Swarm.Agent.Execution;
 
-/// <summary>What running activities says to people.</summary>
+/// <summary>Log messages about running activities.</summary>
 internal static partial class Log
 {
-    [LoggerMessage(1500, LogLevel.Information, "Run {Activity}.{Attempt} is ended: {Reason}")]
+    [LoggerMessage(1500, LogLevel.Information, "Run {Activity}.{Attempt} is canceled: {Reason}")]
     internal static partial void RunCanceled(ILogger logger, ActivityId activity, Attempt attempt, string reason);
 
     [LoggerMessage(1501, LogLevel.Error, "The outputs of {Activity}.{Attempt} are not published: {Reason}")]
@@ -23,12 +23,12 @@ internal static partial class Log
     internal static partial void CheckpointNotReplicated(
         ILogger logger, ActivityId activity, Attempt attempt, string problem);
 
-    [LoggerMessage(1502, LogLevel.Warning, "{Count} programs that an earlier process of this agent left were ended")]
+    [LoggerMessage(1502, LogLevel.Warning, "Killed {Count} programs left by a previous process of this agent")]
     internal static partial void LeftoversEnded(ILogger logger, int count);
 
     [LoggerMessage(
         1503,
         LogLevel.Information,
-        "What an earlier process of this agent began for {Activity}.{Attempt} is of no use and is ended: {Outcome}")]
+        "Canceling the obsolete external job of {Activity}.{Attempt}: {Outcome}")]
     internal static partial void JobAbandoned(ILogger logger, ActivityId activity, Attempt attempt, string outcome);
 }

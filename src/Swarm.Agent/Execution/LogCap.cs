@@ -1,8 +1,8 @@
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// Keeps the logs of work that runs elsewhere within their cap: its programs write to them themselves, always at the
-/// end, so what is too much can go while they write on.
+/// Enforces the size limit on the logs of external jobs. Their programs append to the files directly, so the files can
+/// be truncated while they run.
 /// </summary>
 internal sealed class LogCap : IAsyncDisposable
 {
@@ -13,7 +13,7 @@ internal sealed class LogCap : IAsyncDisposable
     private readonly long _capBytes;
     private readonly string[] _paths;
 
-    /// <summary>Looks once a second.</summary>
+    /// <summary>Starts checking once a second.</summary>
     internal LogCap(long capBytes, TimeProvider time, params string[] paths)
     {
         _capBytes = capBytes;
@@ -51,7 +51,7 @@ internal sealed class LogCap : IAsyncDisposable
         }
         catch (Exception unreachable) when (unreachable is IOException or UnauthorizedAccessException)
         {
-            // It has gone, or a shared file system is away for a moment.
+            // The file was deleted, or a shared file system is briefly unavailable.
         }
     }
 }

@@ -27,7 +27,7 @@ internal sealed class NativeStrings : IDisposable
     /// <summary>Where the list of pointers begins.</summary>
     internal nint Address { get; }
 
-    /// <summary>What the kernel has to carry over, in bytes.</summary>
+    /// <summary>The size of the block, which counts towards the kernel's argument limit.</summary>
     internal int SizeBytes { get; }
 
     /// <summary>The first string.</summary>

@@ -4,17 +4,16 @@ using Microsoft.Win32.SafeHandles;
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// The reading end of a program's output: bytes go to a file up to a cap, and the last of them stay in memory.
+/// The read end of a program's output pipe. Bytes go to a file up to a limit, and the tail stays in memory.
 /// </summary>
 /// <remarks>
-/// A pipe, not the file itself as the program's output: only so does the cap hold at the byte, and a program that says
-/// nothing makes no file. Our own processor time for a program, medians of ten interleaved rounds on two busy cores:
-/// /dev/null 52 µs; silent 64 µs by pipes, 164 µs by files; with one line said 160 µs by pipes, 119 µs by files. Used
-/// by the watcher's thread alone.
+/// Unlike redirecting to a file, a pipe makes the limit exact and creates no file for a silent program. Agent CPU time
+/// per program, as medians of ten interleaved rounds on two busy cores: /dev/null 52 µs; silent, 64 µs with pipes and
+/// 164 µs with files; one line of output, 160 µs with pipes and 119 µs with files. Used only by the watcher thread.
 /// </remarks>
 internal sealed class OutputPipe(int descriptor, string? path, long capBytes, int tailBytes) : IDisposable
 {
-    // More than a pipe holds: what a program that left its group goes on saying is not waited for.
+    // More than a pipe's capacity. Further output from a daemonized process is not awaited.
     private const int MaxDrainBytes = 1 << 20;
 
     private readonly TailText _tail = new(tailBytes);
@@ -22,7 +21,7 @@ internal sealed class OutputPipe(int descriptor, string? path, long capBytes, in
     private long _written;
     private bool _isCut = path is null;
 
-    /// <summary>Whether the file lacks some of what was said; where there is none, nothing is missing.</summary>
+    /// <summary>Whether the file is missing some output. False if no file was requested.</summary>
     internal bool IsFileCut => _isCut && path is not null;
 
     /// <summary>Sees all output, also beyond the cap.</summary>
@@ -31,13 +30,13 @@ internal sealed class OutputPipe(int descriptor, string? path, long capBytes, in
     /// <summary>The descriptor to wait on.</summary>
     internal int Descriptor { get; } = descriptor;
 
-    /// <summary>The last of what was said.</summary>
+    /// <summary>The tail of the output.</summary>
     internal string Tail => _tail.ToString();
 
     /// <inheritdoc/>
     public void Dispose() => _file?.Dispose();
 
-    /// <summary>Takes what is there; false at the end of the output.</summary>
+    /// <summary>Reads the available bytes; false at the end of the output.</summary>
     internal bool TryRead(byte[] buffer)
     {
         nint count = Libc.Read(Descriptor, buffer, buffer.Length);
@@ -49,7 +48,7 @@ internal sealed class OutputPipe(int descriptor, string? path, long capBytes, in
         return count > 0 || (count < 0 && !IsOver());
     }
 
-    /// <summary>Takes what is left after the program ended.</summary>
+    /// <summary>Reads the remaining bytes after the program has exited.</summary>
     internal void Drain(byte[] buffer)
     {
         for (int left = MaxDrainBytes; left > 0;)
@@ -88,7 +87,7 @@ internal sealed class OutputPipe(int descriptor, string? path, long capBytes, in
         }
         catch (Exception full) when (full is IOException or UnauthorizedAccessException)
         {
-            // The program goes on: losing its log must not fail it. What follows lives in the tail only.
+            // Losing the log must not fail the program. Further output goes only to the tail.
             _isCut = true;
             _tail.Add(Encoding.UTF8.GetBytes($"\n[swarm: the log ends here: {full.Message}]\n"));
         }

@@ -1,7 +1,7 @@
 namespace Swarm.Agent.Execution;
 
-/// <summary>Where a declared output is made and where it is seen afterwards.</summary>
+/// <summary>The working and published paths of a declared output.</summary>
 /// <param name="Ref">The declaration.</param>
-/// <param name="WorkPath">Its absolute path in the attempt's private folder.</param>
-/// <param name="PublishedPath">Its path below the agent's root once its result stands.</param>
+/// <param name="WorkPath">Its absolute path in the workspace.</param>
+/// <param name="PublishedPath">Its path below the agent's root once the result is accepted.</param>
 internal sealed record OutputPlace(DataRef Ref, string WorkPath, string PublishedPath);

@@ -10,7 +10,7 @@ internal static class PluginCall
     private static readonly TimeSpan s_deaf = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan s_abandon = TimeSpan.FromMinutes(1);
 
-    /// <summary>Lets a plugin check an attempt, and make ready what it needs.</summary>
+    /// <summary>Has a plugin validate and prepare an attempt.</summary>
     internal static ValueTask<PluginOutcome> PrepareAsync(
         IActivityPlugin plugin, ActivityContext context, CancellationToken cancellationToken)
     {
@@ -27,10 +27,10 @@ internal static class PluginCall
     }
 
     /// <summary>
-    /// Lets a plugin run an attempt, or go on with one by its handle. One that minds the time limit itself can say
-    /// more, so it gets some time beyond it before it is canceled.
+    /// Has a plugin run an attempt, or reattach to one by its handle. A plugin that enforces the time limit itself
+    /// gives a better message, so cancellation comes slightly later.
     /// </summary>
-    /// <returns>How it ended; null when there is nothing to go on with.</returns>
+    /// <returns>The outcome; null if there is nothing to reattach to.</returns>
     internal static async ValueTask<PluginOutcome?> RunInTimeAsync(
         IActivityPlugin plugin,
         ActivityContext context,
@@ -66,8 +66,8 @@ internal static class PluginCall
             ? await plugin.ExecuteAsync(context, token) : await plugin.AttachAsync(context, handle, token);
     }
 
-    /// <summary>Lets a plugin end what an earlier process began.</summary>
-    /// <returns>Why it could not; null when it did.</returns>
+    /// <summary>Has a plugin cancel an external job.</summary>
+    /// <returns>The reason for a failure; null on success.</returns>
     internal static async ValueTask<string?> AbandonAsync(
         IActivityPlugin plugin, string handle, TimeProvider time)
     {
@@ -83,7 +83,7 @@ internal static class PluginCall
         }
     }
 
-    // A plugin that does not mind that it was canceled is left to itself, so that its attempt holds nothing up.
+    // Stops waiting for a plugin that ignores cancellation, so that its attempt cannot block the agent.
     private static async Task<PluginOutcome?> HeedAsync(
         Task<PluginOutcome?> running, ActivityContext context, CancellationToken cancellationToken)
     {
@@ -109,7 +109,7 @@ internal static class PluginCall
         return running.IsCompleted ? await running : await HeedAsync(running.AsTask(), context, cancellationToken);
     }
 
-    /// <summary>Lets a plugin say what it found on this machine.</summary>
+    /// <summary>Has a plugin probe this machine.</summary>
     internal static ValueTask<PluginReport> ReportAsync(IActivityPlugin plugin, CancellationToken cancellationToken) =>
         plugin.ReportAsync(cancellationToken);
 }

@@ -2,13 +2,13 @@ using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution;
 
-/// <summary>The plugins of this agent, by name, each behind its boundary.</summary>
+/// <summary>This agent's plugins by name, each wrapped in a <see cref="GuardedPlugin"/>.</summary>
 internal sealed class PluginCatalog : IAsyncDisposable
 {
     private readonly SortedDictionary<string, IActivityPlugin> _plugins = new(StringComparer.Ordinal);
 
-    /// <summary>Takes plugins; of two with one name the later is refused.</summary>
-    /// <exception cref="SwarmException">Two plugins have one name.</exception>
+    /// <summary>Registers the plugins.</summary>
+    /// <exception cref="SwarmException">Two plugins have the same name.</exception>
     internal PluginCatalog(IEnumerable<IActivityPlugin> plugins)
     {
         foreach (IActivityPlugin plugin in plugins.Select(GuardedPlugin.Of))
@@ -16,7 +16,7 @@ internal sealed class PluginCatalog : IAsyncDisposable
             if (!_plugins.TryAdd(plugin.Name, plugin))
             {
                 throw new SwarmException(
-                    ErrorCode.PluginFailed, $"two plugins are called '{Printable.Of(plugin.Name)}'; take one out");
+                    ErrorCode.PluginFailed, $"two plugins are called '{Printable.Of(plugin.Name)}'; remove one");
             }
         }
     }
@@ -30,7 +30,7 @@ internal sealed class PluginCatalog : IAsyncDisposable
     /// <summary>The plugin of this name, or null.</summary>
     internal IActivityPlugin? Find(string name) => _plugins.GetValueOrDefault(name);
 
-    /// <summary>Ends the plugins that keep something open.</summary>
+    /// <summary>Disposes of the plugins.</summary>
     public async ValueTask DisposeAsync()
     {
         foreach (IAsyncDisposable plugin in _plugins.Values.OfType<IAsyncDisposable>())
@@ -39,7 +39,7 @@ internal sealed class PluginCatalog : IAsyncDisposable
         }
     }
 
-    /// <summary>Tells each plugin where it is.</summary>
+    /// <summary>Initializes each plugin with its site.</summary>
     internal void Begin(PluginSite site)
     {
         foreach (IActivityPlugin plugin in _plugins.Values)
@@ -48,7 +48,7 @@ internal sealed class PluginCatalog : IAsyncDisposable
         }
     }
 
-    /// <summary>What each plugin finds on this machine. One that fails is not usable, and says why.</summary>
+    /// <summary>Has each plugin probe this machine. One that throws is reported as unusable.</summary>
     internal async ValueTask<IReadOnlyDictionary<string, PluginReport>> ReportAsync(CancellationToken cancellationToken)
     {
         Dictionary<string, PluginReport> reports = new(StringComparer.Ordinal);

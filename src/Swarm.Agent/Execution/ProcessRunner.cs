@@ -5,7 +5,7 @@ using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution;
 
-/// <summary>Starts programs on Linux, each the leader of a session and group of its own, and waits for them.</summary>
+/// <summary>Starts programs on Linux, each in its own session and process group, and waits for them.</summary>
 internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records, TimeProvider time)
     : IProcessRunner, IDisposable
 {
@@ -17,20 +17,18 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
     private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan s_glance = TimeSpan.FromMilliseconds(1);
 
-    // Longer limits than the system's timers take are none.
+    // Longer limits exceed the timer range and are treated as infinite.
     private static readonly TimeSpan s_longest = TimeSpan.FromDays(49);
 
     private readonly ChildWatcher _watcher = new();
     private readonly Spawner _spawner = new();
     private ReadOnlyMounts? _mounts;
 
-    /// <summary>How activities are run here.</summary>
     internal ExecutionOptions Options => options;
 
-    /// <summary>The time.</summary>
     internal TimeProvider Time => time;
 
-    /// <summary>What keeps programs to what they asked for.</summary>
+    /// <summary>Enforces resource limits.</summary>
     internal ProgramLimits Limits { get; } = new(options, time);
 
     /// <summary>The agent's GPUs.</summary>
@@ -51,7 +49,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
     public ValueTask<ProcessResult> RunAsync(ProcessSpec process, CancellationToken cancellationToken) =>
         RunAsync(process, Confinement.None, cancellationToken);
 
-    /// <summary>Runs a program to its end, within limits.</summary>
+    /// <summary>Runs a program to completion within resource limits.</summary>
     internal async ValueTask<ProcessResult> RunAsync(
         ProcessSpec process, Confinement confinement, CancellationToken cancellationToken)
     {
@@ -104,8 +102,8 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
         };
     }
 
-    // Between its fork and its exec, a program that is started beside this one holds all that this agent has open: also
-    // a file that is just being written, which no system executes until then.
+    // Retries on ETXTBSY. Between fork and exec, another child holds copies of the agent's descriptors, including one
+    // to a file just written, which cannot be executed until then.
     private async ValueTask<(ChildProcess? Child, int Refused)> StartWhenWritten(
         string path,
         ProcessSpec process,
@@ -123,7 +121,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
         return (child, refused);
     }
 
-    // Null when the system refused to start it. What was opened for it is closed on every way out.
+    // Returns null if the spawn fails. The descriptors opened for it are closed on every path.
     private ChildProcess? Start(
         string path, ProcessSpec process, ProgramStreams streams, Confinement confinement, out int refused)
     {
@@ -168,7 +166,7 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
         return (new OutputPipe(read, path, options.MaxLogBytes, TailSizeBytes) { Lines = lines }, write);
     }
 
-    // What cannot be recorded must not run: a restarted agent would not find it.
+    // Kill a program that cannot be recorded, because a restarted agent would not find it.
     private async Task RecordAsync(int slot, ChildProcess child)
     {
         try
@@ -205,7 +203,8 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
         }
     }
 
-    // A shell mostly dies at once of the signal that the programs behind it heed: they have the grace too.
+    // A shell usually exits on SIGTERM at once while its children handle the signal, so the grace period covers the
+    // whole group.
     private async Task End(ChildProcess child, TimeSpan wait)
     {
         using CancellationTokenSource grace = new(wait, time);
@@ -220,18 +219,18 @@ internal sealed class ProcessRunner(ExecutionOptions options, RunRecords records
         }
         catch (OperationCanceledException)
         {
-            // They had their time.
+            // The grace period is over.
         }
 
         child.Kill();
         await child.Ended;
     }
 
-    // The group was killed with its leader's end; those who were in it need a moment to go. Nobody is there as a rule.
+    // The group was killed when its leader exited, but members may take a moment to disappear. Usually there are none.
     private async Task GroupIsGone(int group)
     {
-        // The first process of a sandbox is, while the kernel takes its mounts away. It is this agent's child by then,
-        // and to bury it is quicker than to look through all processes.
+        // A sandbox's init process lingers while the kernel unmounts. It is this agent's child by then, and reaping it
+        // is faster than scanning all processes.
         for (int glance = 0; glance < MaxGlances && Libc.SignalGroup(group, 0); glance++)
         {
             if (Libc.WaitPid(-group, out _, Libc.DoNotWait) <= 0)

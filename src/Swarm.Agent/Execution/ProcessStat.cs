@@ -2,30 +2,28 @@ using System.Globalization;
 
 namespace Swarm.Agent.Execution;
 
-/// <summary>What the kernel says of a process in <c>/proc/PID/stat</c>.</summary>
-/// <param name="State">One letter, such as R for running.</param>
-/// <param name="Group">Its process group.</param>
-/// <param name="Session">Its session.</param>
-/// <param name="Threads">How many threads it has.</param>
-/// <param name="Start">When it started, in the system's clock ticks since boot.</param>
+/// <summary>Fields of <c>/proc/PID/stat</c>.</summary>
+/// <param name="State">The state letter, such as R for running.</param>
+/// <param name="Group">The process group.</param>
+/// <param name="Session">The session.</param>
+/// <param name="Threads">The number of threads.</param>
+/// <param name="Start">The start time, in clock ticks since boot.</param>
 public sealed record ProcessStat(char State, int Group, int Session, int Threads, long Start)
 {
-    /// <summary>Whether it is dead and waits to be reaped.</summary>
+    /// <summary>Whether the main thread has exited.</summary>
     public bool IsDead => State is 'Z' or 'X';
 
-    /// <summary>Whether all of it is dead: while other threads still end, its files and ports are open.</summary>
+    /// <summary>Whether all threads have exited. Until then, the process's files and ports remain open.</summary>
     public bool IsGone => IsDead && Threads <= 1;
 
-    /// <summary>Reads it.</summary>
-    /// <param name="processId">The process.</param>
-    /// <returns>Null when there is none of this id.</returns>
+    /// <summary>Reads a process's status; null if there is no such process.</summary>
     public static ProcessStat? Read(int processId)
     {
         try
         {
             string text = File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{processId}/stat"));
 
-            // The name stands in brackets and may contain anything; fields are counted from behind it.
+            // The name is in parentheses and may contain anything, so count fields from the last one.
             string[] fields = text[(text.LastIndexOf(')') + 2)..].Split(' ');
             int Number(int field) => int.Parse(fields[field], CultureInfo.InvariantCulture);
             return new ProcessStat(

@@ -5,27 +5,25 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Swarm.Agent.Execution;
 
-/// <summary>What <c>/proc</c> says about processes.</summary>
+/// <summary>Queries processes through <c>/proc</c>.</summary>
 internal static class ProcessTable
 {
-    // What Linux allows by default, together with the arguments.
+    // Linux's default limit for the environment and arguments together.
     private const int MaxEnvironmentBytes = 2 << 20;
 
-    /// <summary>
-    /// When a process started, in the system's clock ticks since boot; 0 when there is none of this id.
-    /// </summary>
+    /// <summary>A process's start time in clock ticks since boot; 0 if there is no such process.</summary>
     internal static long StartOf(int pid) => ProcessStat.Read(pid)?.Start ?? 0;
 
-    /// <summary>Whether somebody in a process group still runs; the dead who nobody reaped do not count.</summary>
+    /// <summary>Whether a process group has a live member. Zombies do not count.</summary>
     internal static bool AnyoneIn(int group) =>
         Libc.SignalGroup(group, 0)
         && All().Any(pid => ProcessStat.Read(pid) is { IsDead: false } seen && seen.Group == group);
 
-    /// <summary>The processes of which <see cref="HasVariable"/> is true, ours left out.</summary>
+    /// <summary>The other processes for which <see cref="HasVariable"/> is true.</summary>
     internal static IEnumerable<int> WithVariable(string start, string? without = null) =>
         All().Where(pid => HasVariable(pid, start, without));
 
-    /// <summary>The processes that a process has started, or taken over from those that died before them.</summary>
+    /// <summary>A process's children, including adopted orphans.</summary>
     internal static IEnumerable<int> ChildrenOf(int pid)
     {
         try
@@ -44,7 +42,10 @@ internal static class ProcessTable
         }
     }
 
-    /// <summary>Whether a process has a variable that begins like this, and none that begins like the other.</summary>
+    /// <summary>
+    /// Whether a process has an environment entry with the prefix <paramref name="start"/> and none with
+    /// <paramref name="without"/>.
+    /// </summary>
     internal static bool HasVariable(int pid, string start, string? without = null)
     {
         if (pid == Environment.ProcessId || ProcessStat.Read(pid) is not { IsDead: false })
@@ -54,7 +55,7 @@ internal static class ProcessTable
 
         try
         {
-            // In one call: between two, the process may become another program, and seem to lack the rest.
+            // Use a single read: an exec between two reads would truncate the result.
             using IMemoryOwner<byte> buffer = MemoryPool<byte>.Shared.Rent(MaxEnvironmentBytes);
             using SafeFileHandle file = File.OpenHandle($"/proc/{pid}/environ");
             Span<byte> bytes = buffer.Memory.Span;
@@ -68,7 +69,7 @@ internal static class ProcessTable
         }
     }
 
-    /// <summary>Whether a process has no program: it loads the next one, or dies and still has its children.</summary>
+    /// <summary>Whether a process has no command line, because it is in exec or is exiting.</summary>
     internal static bool IsBetweenPrograms(int pid)
     {
         try
@@ -92,7 +93,7 @@ internal static class ProcessTable
         }
     }
 
-    /// <summary>What a process has read and written, with all that it waited for; also when it is dead.</summary>
+    /// <summary>The bytes read and written by a process and its reaped children. Works for zombies too.</summary>
     internal static (long ReadBytes, long WrittenBytes) TrafficOf(int pid)
     {
         try

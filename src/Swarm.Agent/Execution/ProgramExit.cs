@@ -1,9 +1,9 @@
 namespace Swarm.Agent.Execution;
 
-/// <summary>What the system says of a program that ended.</summary>
-/// <param name="Status">How it ended, in the system's coding.</param>
+/// <summary>The exit status and resource usage of a program.</summary>
+/// <param name="Status">The raw wait status.</param>
 /// <param name="Usage">
-/// What it used with all that it waited for. Its memory includes the agent's, which it shared while it was started.
+/// Its usage including reaped children. The peak memory includes the agent's, which it shared until exec.
 /// </param>
 internal sealed record ProgramExit(int Status, ProgramUsage Usage)
 {
@@ -18,7 +18,7 @@ internal sealed record ProgramExit(int Status, ProgramUsage Usage)
     /// <summary>Its exit code, if no signal ended it.</summary>
     internal int Code => (Status >> 8) & 0xff;
 
-    /// <summary>The most memory this agent ever held.</summary>
+    /// <summary>This agent's peak resident memory.</summary>
     internal static long OwnPeakBytes()
     {
         long[] usage = new long[UsageWords];
@@ -26,7 +26,7 @@ internal sealed record ProgramExit(int Status, ProgramUsage Usage)
         return usage[4] * KibiBytes;
     }
 
-    /// <summary>Reaps a dead program, or waits for a dying one.</summary>
+    /// <summary>Waits for a program to exit and reaps it.</summary>
     internal static ProgramExit Take(int pid)
     {
         // struct rusage: user time and system time as seconds and microseconds, then the largest memory in KiB.
@@ -34,7 +34,7 @@ internal sealed record ProgramExit(int Status, ProgramUsage Usage)
         (long read, long written) = ProcessTable.TrafficOf(pid);
         if (Libc.WaitPid(pid, out int status, 0, usage) != pid)
         {
-            // Somebody else has taken its end. It may have failed, so it has not succeeded.
+            // It was reaped elsewhere, so its status is unknown; treat that as a failure.
             status = Libc.SignalKill;
         }
 

@@ -2,7 +2,7 @@ using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution;
 
-/// <summary>Finds the file behind a program's name, and says in one line why a program could not start.</summary>
+/// <summary>Resolves program names on PATH, and explains why a program could not start.</summary>
 internal static class ProgramFinder
 {
     private const string UsualPath = "/usr/local/bin:/usr/bin:/bin";
@@ -28,8 +28,7 @@ internal static class ProgramFinder
     }
 
     /// <summary>
-    /// The path of a program that the agent itself counts on, found on its own PATH: that of an activity may lead
-    /// anywhere.
+    /// The path of a tool that the agent relies on. It uses the agent's PATH, because an activity's is untrusted.
     /// </summary>
     internal static string FindOwn(string name, ExecutionOptions options) => Find(new ProcessSpec
     {
@@ -38,7 +37,7 @@ internal static class ProgramFinder
         Environment = RunEnvironment.Read(options, []),
     }) ?? Path.Combine("/usr/bin", name);
 
-    /// <summary>Why it is not on PATH.</summary>
+    /// <summary>The error for a program that is not on PATH.</summary>
     internal static string NotFound(ProcessSpec process) =>
         process.FileName.Length == 0
             ? "the program's name is empty; write a name or a path"
@@ -47,7 +46,7 @@ internal static class ProgramFinder
             : $"'{Show(process.FileName)}' is not on PATH ({Printable.Of(PathOf(process), 200)}); install it on this "
                 + "agent, or write its path";
 
-    /// <summary>Why the system refused.</summary>
+    /// <summary>The error for a failed spawn.</summary>
     internal static string Explain(int error, string path, ProcessSpec process) => error switch
     {
         Libc.NoEntry => ExplainMissing(path, process),
@@ -58,12 +57,12 @@ internal static class ProgramFinder
             $"'{Show(process.FileName)}' is not executable for the agent's user; check its mode, and that its file "
             + "system is not mounted noexec",
         Libc.NoExec =>
-            $"'{Show(process.FileName)}' is no program for this machine; a script begins with a line such as #!/bin/sh",
+            $"'{Show(process.FileName)}' is not an executable for this machine; a script must begin with a line such as #!/bin/sh",
         Libc.TooBig =>
-            $"its arguments and environment have {SizeOf(process)} bytes, more than this system carries over; "
+            $"its arguments and environment have {SizeOf(process)} bytes, more than this system allows; "
             + "put them in a file and .Reads(...) that",
         Libc.TryAgain or Libc.NoMemory =>
-            $"this machine starts no more processes now (errno {error}); raise 'ulimit -u' or the memory limit",
+            $"this machine cannot start more processes (errno {error}); raise 'ulimit -u' or the memory limit",
         _ => $"'{Show(process.FileName)}' cannot be started: "
             + System.Runtime.InteropServices.Marshal.GetPInvokeErrorMessage(error) + $" (errno {error})",
     };
@@ -84,8 +83,8 @@ internal static class ProgramFinder
             ? $"'{Show(process.FileName)}' needs a loader that does not exist here; build it for this machine"
             : interpreter.EndsWith('\r')
             ? ScriptHints.Crlf(process.FileName)
-            : $"'{Show(process.FileName)}' asks in its first line for '{Show(interpreter)}', which does not exist "
-                + "here; mend that line or install it on this agent";
+            : $"'{Show(process.FileName)}' names in its #! line the interpreter '{Show(interpreter)}', which does not exist "
+                + "here; fix that line or install it on this agent";
     }
 
     private static string? InterpreterOf(string path)

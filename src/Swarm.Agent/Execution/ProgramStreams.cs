@@ -82,7 +82,7 @@ internal sealed class ProgramStreams(ProcessSpec process) : IDisposable
             return null;
         }
 
-        // What lies there may be a link to stored content.
+        // The existing file may be a link to stored content.
         string path = Beneath.Prepare(process.WorkingDirectory, name);
         File.Delete(path);
         return File.OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);

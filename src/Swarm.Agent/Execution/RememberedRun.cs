@@ -5,29 +5,26 @@ using Swarm.Core;
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// What lets a restarted agent find what an attempt began outside of it, such as a batch job. It lies in the attempt's
-/// folder and goes with it.
+/// The saved handle by which a restarted agent finds an attempt's external job. It is stored in the workspace and
+/// deleted with it.
 /// </summary>
-/// <param name="Plugin">The plugin that ran it.</param>
-/// <param name="Handle">By what the plugin finds it again.</param>
-/// <param name="Inputs">
-/// The digest of what other activities had left for it: a job that had something else is of no use.
-/// </param>
+/// <param name="Plugin">The plugin that started the job.</param>
+/// <param name="Handle">The plugin's identifier of the job.</param>
+/// <param name="Inputs">The digest of the upstream outputs. A job with different inputs cannot be resumed.</param>
 internal sealed record RememberedRun(string Plugin, string Handle, string Inputs)
 {
     private const string FileName = "job.json";
 
-    /// <summary>Whether an attempt left such a note.</summary>
+    /// <summary>Whether a workspace has a saved handle.</summary>
     internal static bool IsIn(string runFolder) => File.Exists(Path.Combine(runFolder, FileName));
 
-    /// <summary>Writes the note of an attempt durably.</summary>
+    /// <summary>Saves a handle durably.</summary>
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal static void Write(string runFolder, RunOrder order, string handle) =>
         new RememberedRun(order.Spec.Plugin, handle, InputsOf(order)).Write(runFolder);
 
-    /// <summary>Has the note of an attempt that failed fit nothing: what it tells of is ended, not gone on with.
-    /// </summary>
-    /// <returns>The note, or null when there is none that can be read.</returns>
+    /// <summary>Marks the job of a failed attempt as not resumable, so that it will be canceled.</summary>
+    /// <returns>The record; null if it is missing or unreadable.</returns>
     internal static RememberedRun? Condemn(string runFolder)
     {
         if (Read(runFolder) is not { } run)
@@ -42,13 +39,13 @@ internal sealed record RememberedRun(string Plugin, string Handle, string Inputs
         }
         catch (Exception full) when (full is SwarmException or IOException)
         {
-            // After a restart it is gone on with, as if the agent had died.
+            // After a restart the job is then resumed, as if the agent had crashed.
         }
 
         return run;
     }
 
-    /// <summary>Removes the note of an attempt that ended: its folder may stay, and nobody goes on with it.</summary>
+    /// <summary>Deletes the handle of a finished attempt, so that a kept workspace is not resumed.</summary>
     internal static void Forget(string runFolder)
     {
         try
@@ -57,11 +54,11 @@ internal sealed record RememberedRun(string Plugin, string Handle, string Inputs
         }
         catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
         {
-            // The folder went with it, or the plugin is asked once more what became of it.
+            // The folder is gone, or the plugin will be queried about the job again.
         }
     }
 
-    /// <summary>Reads the note of an attempt, or null when there is none that can be read.</summary>
+    /// <summary>Reads a handle; null if it is missing or unreadable.</summary>
     internal static RememberedRun? Read(string runFolder)
     {
         try
@@ -74,13 +71,13 @@ internal sealed record RememberedRun(string Plugin, string Handle, string Inputs
         }
     }
 
-    /// <summary>Whether an order asks for the same, with the same inputs.</summary>
+    /// <summary>Whether an order has the same plugin and inputs.</summary>
     internal bool Fits(RunOrder order) => Plugin == order.Spec.Plugin && Inputs == InputsOf(order);
 
     private void Write(string runFolder) =>
         DurableFile.Replace(Path.Combine(runFolder, FileName), JsonSerializer.Serialize(this));
 
-    // What came from elsewhere lies in the attempt's folder as it was.
+    // Other inputs are not compared; the workspace still holds them as they were staged.
     private static string InputsOf(RunOrder order) => Digest.Of(System.Text.Encoding.UTF8.GetBytes(string.Join(
         ';', order.Inputs.OrderBy(input => input.Key).Select(input => $"{input.Key}={input.Value.Manifest.Digest}"))))
         .ToString();

@@ -6,8 +6,8 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// One attempt from its order to its end: a workspace, its inputs, its plugin, its outputs, in this order. Every way
-/// it can go ends in an outcome.
+/// Runs one attempt: creates the workspace, stages the inputs, calls the plugin and collects the outputs. Every failure
+/// becomes an outcome.
 /// </summary>
 internal sealed class Run(
     RunOrder order, DataFabric fabric, ExecutionTools tools, RunEnvironment environment, ResumeServices resume)
@@ -22,29 +22,29 @@ internal sealed class Run(
     private string _startNote = "";
     private bool _hasProgramStarted;
 
-    /// <summary>The attempt's private folder; on disk only if it needs one.</summary>
+    /// <summary>The attempt's workspace, which is created on disk only if needed.</summary>
     internal Workspace Workspace { get; } = new(fabric.Folders, order, fabric.BeginUse());
 
-    /// <summary>What an earlier attempt left that this agent began for the same activity, if anything.</summary>
+    /// <summary>The external job of an earlier attempt of the same activity on this agent, if any.</summary>
     internal EarlierJobs.Job? Earlier { get; set; }
 
-    /// <summary>Whether that may still run, because its plugin could not end it, or left it once more.</summary>
+    /// <summary>
+    /// Whether that job may still be running, because the plugin could not cancel it or detached from it again.
+    /// </summary>
     internal bool IsEarlierLeft { get; private set; }
 
     /// <summary>
-    /// The folder of that, if it has ended and some elements of a map with it: the plugin takes over what they left.
+    /// That job's workspace, if it ended with some map elements complete. The plugin reuses their results.
     /// </summary>
     internal string? EndedElements { get; private set; }
 
-    /// <summary>
-    /// Whether its plugin, when it is canceled, may leave running what it began outside of the agent.
-    /// </summary>
+    /// <summary>Whether the plugin may leave its external job running when canceled.</summary>
     internal bool MayLeave { get; set; }
 
-    /// <summary>Whether its plugin did.</summary>
+    /// <summary>Whether the plugin left its job running.</summary>
     internal bool HasLeft { get; private set; }
 
-    /// <summary>Whether its plugin said that it ended well: then nothing of it is left outside.</summary>
+    /// <summary>Whether the plugin reported success, which implies that no external job remains.</summary>
     internal bool IsDone { get; private set; }
 
     /// <summary>What its result depends on outside the campaign, or null.</summary>
@@ -54,10 +54,10 @@ internal sealed class Run(
     internal SavedCheckpoint? Checkpoint => _checkpointer?.Latest;
 
     /// <summary>Runs the attempt.</summary>
-    /// <param name="advance">Told when it begins to stage and to run, and how far it is.</param>
-    /// <param name="interruption">Ends staging and the program, but not the storing of outputs.</param>
-    /// <param name="cancellationToken">Ends everything that was started.</param>
-    /// <exception cref="OperationCanceledException">It was canceled; nothing of it runs any more.</exception>
+    /// <param name="advance">Receives state changes and progress.</param>
+    /// <param name="interruption">Cancels staging and the program, but not the storing of outputs.</param>
+    /// <param name="cancellationToken">Cancels everything.</param>
+    /// <exception cref="OperationCanceledException">The attempt was canceled and has stopped.</exception>
     internal async ValueTask<ActivityOutcome> RunAsync(
         Func<ActivityState, string, ValueTask> advance,
         CancellationToken interruption,
@@ -101,7 +101,7 @@ internal sealed class Run(
         {
             return Failed(
                 ErrorCode.TransferFailed,
-                $"the agent's user may not do this below '{fabric.Folders.Root}': "
+                $"the agent's user lacks a permission below '{fabric.Folders.Root}': "
                 + Printable.Of(refused.Message, MaxReasonLength));
         }
         finally
@@ -255,8 +255,8 @@ internal sealed class Run(
         return Judge(outcome, programs);
     }
 
-    // Goes on with what an earlier process began, in that attempt's folder, which becomes this attempt's when nothing
-    // of the job runs any more. What cannot be gone on with is ended before it is run anew: never two at once.
+    // Reattaches to an earlier attempt's job in its workspace, which this attempt takes over when the job ends. A job
+    // that cannot be resumed is canceled before the rerun, so that two never run at once.
     private async ValueTask<(bool IsAttached, ActivityOutcome? Ended)> AttachAsync(
         IActivityPlugin plugin, EarlierJobs.Job earlier, CancellationToken cancellationToken)
     {
@@ -265,7 +265,7 @@ internal sealed class Run(
         await using LogCap? cap = CapOf(Workspace, plugin);
         Workspace old = new(fabric.Folders, order with { Attempt = earlier.Attempt }, Workspace.InUse);
 
-        // Around what runs elsewhere everything stands already.
+        // An external job already has its sandbox or container.
         if (earlier.Run.Fits(order)
             && (plugin.WaitsElsewhere || await programs.EncloseAsync([], cancellationToken) is null))
         {
@@ -295,7 +295,7 @@ internal sealed class Run(
             {
                 IsEarlierLeft = true;
                 return (true, Failed(
-                    ErrorCode.JobLost, $"what attempt {earlier.Attempt} began may still run: {why}"));
+                    ErrorCode.JobLost, $"the job of attempt {earlier.Attempt} may still be running: {why}"));
             }
 
             if (old.HasElements)
@@ -392,8 +392,8 @@ internal sealed class Run(
             AttemptLimits.Explain(AttemptLimits.ForJob(order), outcome.Code, outcome.Message, _figures.Usage));
     }
 
-    // A program can only say that it failed; that the disk is full is no fault of its own, and another agent may have
-    // room. There may be room again by now, if it or its neighbour tidied up: then only its last words tell.
+    // Reclassifies a failure as a full disk, which is not the program's fault and may not recur on another agent. If
+    // space has been freed since, only the program's error output shows it.
     private ErrorCode Cause(PluginOutcome outcome) =>
         outcome.Code is ErrorCode.ExitCode or ErrorCode.Signal
             && Workspace.IsCreated

@@ -3,15 +3,15 @@ using System.Globalization;
 
 namespace Swarm.Agent.Execution;
 
-/// <summary>The variables of programs: what the agent passes on, Swarm's own, then the activity's.</summary>
+/// <summary>
+/// Builds a program's environment from the agent's passed variables, Swarm's own, and the activity's, in that order.
+/// </summary>
 internal sealed class RunEnvironment
 {
-    /// <summary>The variable that says where the attempt works; the sweep knows strays by it.</summary>
+    /// <summary>The attempt's working directory. The leftover sweep identifies stray processes by it.</summary>
     internal const string WorkingDirVariable = "SWARM_WORKINGDIR";
 
-    /// <summary>
-    /// The variable of what a plugin started outside of the agent, to outlive it: the sweep leaves that alone.
-    /// </summary>
+    /// <summary>Marks a process of an external job, which must outlive the agent. The sweep skips it.</summary>
     internal const string JobVariable = "SWARM_JOB";
 
     private static readonly string[] s_allowed = ["PATH", "HOME", "USER", "LANG", "TZ", "TMPDIR"];
@@ -37,7 +37,7 @@ internal sealed class RunEnvironment
     private readonly Dictionary<string, string> _forTools;
     private readonly AgentId _agent;
 
-    /// <summary>Reads once what the agent's own environment says.</summary>
+    /// <summary>Captures the agent's environment once.</summary>
     internal RunEnvironment(ExecutionOptions options, AgentId agent)
     {
         _agent = agent;
@@ -45,7 +45,7 @@ internal sealed class RunEnvironment
         _forTools = SelectForTools(Environment.GetEnvironmentVariables(), options);
     }
 
-    /// <summary>What this process passes on to programs.</summary>
+    /// <summary>The variables that this process passes to programs.</summary>
     internal static Dictionary<string, string> Read(ExecutionOptions options, IEnumerable<string> more) =>
         Select(Environment.GetEnvironmentVariables(), options, more);
 
@@ -70,7 +70,7 @@ internal sealed class RunEnvironment
         return passed;
     }
 
-    /// <summary>What programs see that plugins start outside of attempts.</summary>
+    /// <summary>The environment of programs that plugins start outside attempts.</summary>
     internal IReadOnlyDictionary<string, string> ForTools => _forTools;
 
     /// <summary>The variables of one attempt.</summary>

@@ -3,8 +3,8 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// Passes on what a plugin says about how far an attempt is: the first word at once, then at most one a second, and the
-/// last always.
+/// Rate-limits a plugin's progress reports: the first is sent immediately, then at most one a second, always ending
+/// with the latest.
 /// </summary>
 internal sealed class RunProgress(
     Func<ActivityState, string, ValueTask> tell, bool isWaiting, TimeProvider time, CancellationToken cancellationToken)
@@ -54,7 +54,7 @@ internal sealed class RunProgress(
                 _onBegun?.Invoke();
             }
 
-            // What has begun does not wait again.
+            // A running attempt never goes back to waiting.
             _said = (_said.IsWaiting && value.IsWaiting, line);
             StartTelling();
         }
@@ -75,7 +75,9 @@ internal sealed class RunProgress(
         }
     }
 
-    /// <summary>Has something done when the attempt has begun to run: now, if it has. Null ends the wish.</summary>
+    /// <summary>
+    /// Sets the callback for when the attempt starts running, and calls it now if it already has. Null clears it.
+    /// </summary>
     internal void WhenBegun(Action? action)
     {
         lock (_gate)
@@ -88,7 +90,7 @@ internal sealed class RunProgress(
         }
     }
 
-    /// <summary>Nothing is passed on any more.</summary>
+    /// <summary>Stops reporting.</summary>
     internal async ValueTask EndAsync()
     {
         lock (_gate)

@@ -5,13 +5,12 @@ using Swarm.Agent.Fabric;
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// Remembers beyond a kill -9 which programs this agent runs: one small file of slots, each a process id and its start
-/// time. The file is locked, so two processes never work below one root.
+/// Records running programs so that they can be found after a kill -9: a small file of slots, each with a process id
+/// and start time. Its lock keeps two agents from sharing a root.
 /// </summary>
 /// <remarks>
-/// The kernel could kill programs with their parent, but ties that to the thread that started them, and our threads
-/// come and go; a supervisor for each program would cost a second process. What a dead agent left running cannot do
-/// harm meanwhile: its results have no way into the log.
+/// PR_SET_PDEATHSIG is tied to the starting thread, and our threads are transient; a supervisor would cost a second
+/// process per program. A dead agent's programs do no harm meanwhile, because their results cannot reach the log.
 /// </remarks>
 internal sealed class RunRecords : IDisposable
 {
@@ -24,7 +23,7 @@ internal sealed class RunRecords : IDisposable
     private int _slots;
 
     /// <summary>Opens the records below an agent's root.</summary>
-    /// <exception cref="SwarmException">Another process works below this root.</exception>
+    /// <exception cref="SwarmException">Another process is using this root.</exception>
     internal RunRecords(AgentFolders folders)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(folders.RunRecords)!);
@@ -36,7 +35,7 @@ internal sealed class RunRecords : IDisposable
         {
             throw new SwarmException(
                 ErrorCode.NotReady,
-                $"another agent works below '{Printable.Of(folders.Root)}' ({locked.Message}); "
+                $"another agent is using '{Printable.Of(folders.Root)}' ({locked.Message}); "
                 + "give each its own fabric.root",
                 locked);
         }
@@ -45,9 +44,7 @@ internal sealed class RunRecords : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _file.Dispose();
 
-    /// <summary>
-    /// What an earlier process of this agent recorded and did not take back: process ids and start times.
-    /// </summary>
+    /// <summary>The process ids and start times that a previous agent process left in the file.</summary>
     internal IReadOnlyList<(int Pid, long Start)> ReadLeftovers()
     {
         byte[] all = new byte[RandomAccess.GetLength(_file) / SlotSizeBytes * SlotSizeBytes];
@@ -65,7 +62,7 @@ internal sealed class RunRecords : IDisposable
         return left;
     }
 
-    /// <summary>Forgets everything, and makes room for the usual number of programs while there is some.</summary>
+    /// <summary>Clears the records and preallocates the usual number of slots.</summary>
     internal void Clear()
     {
         RandomAccess.SetLength(_file, 0);
@@ -73,9 +70,9 @@ internal sealed class RunRecords : IDisposable
     }
 
     /// <summary>
-    /// Makes room for a record before its program starts: a program that fills the disk must not get away unrecorded.
+    /// Allocates a slot before its program starts, so that even a program that fills the disk is recorded.
     /// </summary>
-    /// <returns>The slot, to be given back when the program ended.</returns>
+    /// <returns>The slot, to be freed when the program exits.</returns>
     internal int Reserve()
     {
         int slot;
@@ -100,7 +97,7 @@ internal sealed class RunRecords : IDisposable
     /// <summary>Records the program of a slot.</summary>
     internal void Set(int slot, int pid) => Write(slot, pid, ProcessTable.StartOf(pid));
 
-    /// <summary>The program of this slot ended.</summary>
+    /// <summary>Frees the slot of a program that has exited.</summary>
     internal void Free(int slot)
     {
         try
@@ -109,7 +106,7 @@ internal sealed class RunRecords : IDisposable
         }
         catch (IOException)
         {
-            // A record of somebody dead does no harm: its start time matches nobody.
+            // A stale record is harmless, because its start time matches no process.
         }
 
         lock (_gate)

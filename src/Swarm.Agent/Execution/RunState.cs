@@ -1,6 +1,6 @@
 namespace Swarm.Agent.Execution;
 
-/// <summary>An attempt that was started: whether it goes on, was asked to end, or has ended.</summary>
+/// <summary>The lifecycle of a started attempt: running, canceled or ended.</summary>
 internal sealed class RunState : IDisposable
 {
     private readonly CancellationTokenSource _source;
@@ -19,19 +19,18 @@ internal sealed class RunState : IDisposable
         Interruption = _preemption?.Token ?? Token;
     }
 
-    /// <summary>The attempt.</summary>
     internal Run Run { get; }
 
-    /// <summary>Ends it.</summary>
+    /// <summary>Cancels the attempt.</summary>
     internal CancellationToken Token { get; }
 
-    /// <summary>Ends its staging and its program: when it is canceled, and when it is preempted.</summary>
+    /// <summary>Stops staging and the program, on cancellation or preemption.</summary>
     internal CancellationToken Interruption { get; }
 
-    /// <summary>Whether it was asked to end without an answer.</summary>
+    /// <summary>Whether it was canceled, in which case no outcome is reported.</summary>
     internal bool IsCanceled => Volatile.Read(ref _canceled);
 
-    /// <summary>Completes when it has ended and what it left is known.</summary>
+    /// <summary>Completes when it has ended and any detached job is registered.</summary>
     internal TaskCompletionSource Settled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <inheritdoc/>
@@ -50,7 +49,7 @@ internal sealed class RunState : IDisposable
         }
     }
 
-    /// <summary>Asks it to end without an answer; false when it has ended already.</summary>
+    /// <summary>Marks it as canceled; false if it has already ended.</summary>
     internal bool TryCancel()
     {
         lock (_gate)
@@ -60,7 +59,7 @@ internal sealed class RunState : IDisposable
         }
     }
 
-    /// <summary>It has ended; false when its answer is not wanted any more.</summary>
+    /// <summary>Marks it as ended; false if it was canceled.</summary>
     internal bool TryEnd()
     {
         lock (_gate)
@@ -71,12 +70,12 @@ internal sealed class RunState : IDisposable
         }
     }
 
-    /// <summary>Ends it, unless it has ended meanwhile.</summary>
+    /// <summary>Cancels its token, unless it has already ended.</summary>
     internal Task CancelAsync()
     {
         lock (_gate)
         {
-            // Asynchronously, so that nothing of the attempt runs while the gate is held.
+            // Asynchronously, so that no callback of the attempt runs under the lock.
             return _ended ? Task.CompletedTask : _source.CancelAsync();
         }
     }

@@ -3,15 +3,14 @@ using System.Text;
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// The folder name for an activity: its name where that is safe, else a readable likeness with eight digits of its
-/// digest, so that two activities do not share one by accident.
+/// An activity's folder name: its name if that is safe, otherwise a sanitized form plus eight digest digits to avoid
+/// collisions.
 /// </summary>
 internal static class Slug
 {
     private const int MaxLength = 64;
     private const int DigestDigits = 8;
 
-    /// <summary>The folder name of this name.</summary>
     internal static string Of(string name)
     {
         StringBuilder safe = new();

@@ -1,12 +1,13 @@
 namespace Swarm.Agent.Execution;
 
-/// <summary>What a new program is tied to, by descriptors of ours.</summary>
-/// <param name="Output">What becomes its standard output.</param>
-/// <param name="Error">What becomes its standard error.</param>
-/// <param name="Group">The folder of the group (cgroup version 2) that it begins in; <see cref="OurGroup"/> for
-/// that of whoever starts it.</param>
+/// <summary>The descriptors passed to a new program.</summary>
+/// <param name="Output">Its standard output.</param>
+/// <param name="Error">Its standard error.</param>
+/// <param name="Group">
+/// The directory of the cgroup (v2) that it starts in; <see cref="OurGroup"/> to inherit the starter's.
+/// </param>
 internal readonly record struct SpawnEnds(int Output, int Error, int Group)
 {
-    /// <summary>No group of its own.</summary>
+    /// <summary>Inherit the cgroup of the starting thread.</summary>
     internal const int OurGroup = -1;
 }

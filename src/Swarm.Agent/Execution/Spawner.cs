@@ -4,10 +4,9 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// Starts a program by <c>posix_spawn</c>, which costs no copy of our memory and takes effect before any line of the
-/// program runs: a session of its own (so its whole group can be signaled and no terminal reaches it), its folder,
-/// its three streams, no other descriptor of ours, and signals as the system has them (the runtime ignores SIGPIPE,
-/// and a program would inherit that).
+/// Starts programs with <c>posix_spawn</c>, which does not copy our memory. Before its first instruction, each gets its
+/// own session (so that its group can be signaled and no terminal reaches it), its working directory, three streams and
+/// no other descriptors, and default signal handling (the runtime ignores SIGPIPE, which it would inherit).
 /// </summary>
 internal sealed class Spawner : IDisposable
 {
@@ -40,10 +39,10 @@ internal sealed class Spawner : IDisposable
 
     /// <summary>Starts a program.</summary>
     /// <param name="path">The file to execute.</param>
-    /// <param name="process">Its arguments, environment and folder.</param>
-    /// <param name="ends">Where its output goes, and the group it begins in.</param>
-    /// <param name="pid">Its process id, which is its group's and session's too.</param>
-    /// <returns>0, or the number of the system's error.</returns>
+    /// <param name="process">Its arguments, environment and working directory.</param>
+    /// <param name="ends">Its output descriptors and cgroup.</param>
+    /// <param name="pid">Its process id, which is also its group and session id.</param>
+    /// <returns>0, or the errno.</returns>
     internal int Start(string path, ProcessSpec process, SpawnEnds ends, out int pid)
     {
         using NativeStrings arguments = new([process.FileName, .. process.Arguments]);

@@ -2,13 +2,12 @@ using System.Text;
 
 namespace Swarm.Agent.Execution;
 
-/// <summary>The last bytes of an output: memory grows with what is said, up to the limit.</summary>
+/// <summary>A ring buffer of the last bytes of an output. It grows on demand up to the limit.</summary>
 internal sealed class TailText(int limitBytes)
 {
     private byte[] _ring = [];
     private long _total;
 
-    /// <summary>Adds what was said.</summary>
     internal void Add(ReadOnlySpan<byte> said)
     {
         Grow(said.Length);
@@ -24,7 +23,7 @@ internal sealed class TailText(int limitBytes)
         }
     }
 
-    /// <summary>The last of it as text; bytes that are no UTF-8 are replaced.</summary>
+    /// <summary>The buffered bytes as text, with invalid UTF-8 replaced.</summary>
     public override string ToString()
     {
         if (_total <= _ring.Length)

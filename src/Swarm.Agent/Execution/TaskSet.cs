@@ -3,18 +3,16 @@ using System.Threading.Channels;
 
 namespace Swarm.Agent.Execution;
 
-/// <summary>Tasks that were started and are awaited by their owner at the end, at the latest.</summary>
+/// <summary>Tracks background tasks so that their owner can await them at shutdown.</summary>
 internal sealed class TaskSet
 {
     private readonly ConcurrentDictionary<Item, bool> _items = new();
     private readonly TaskCompletionSource<Exception> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>How many have not ended.</summary>
+    /// <summary>The number of running tasks.</summary>
     internal int Count => _items.Count;
 
-    /// <summary>
-    /// Completes with the first failure that nobody foresaw: a bug of ours, for the process to end by.
-    /// </summary>
+    /// <summary>Completes with the first unexpected exception, which is a bug and ends the process.</summary>
     internal Task<Exception> Failed => _failed.Task;
 
     /// <summary>Starts work; its task is kept until it ends.</summary>
@@ -44,11 +42,11 @@ internal sealed class TaskSet
         }
         catch (Exception end) when (end is OperationCanceledException or ChannelClosedException)
         {
-            // It was asked to end, or nobody listens any more.
+            // Canceled, or the mailbox was closed.
         }
         catch (Exception bug)
         {
-            // Told to whoever watches Failed; later ones add nothing, and the owner waits for the others all the same.
+            // Only the first exception is reported. The owner still waits for the other tasks.
             _failed.TrySetResult(bug);
         }
         finally

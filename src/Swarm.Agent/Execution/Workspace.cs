@@ -6,16 +6,18 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution;
 
 /// <summary>
-/// The private view of one attempt: a folder of its own in which <c>@agentdir</c>, <c>@workingdir</c> and
-/// <c>@outputdir</c> exist for nobody else. What it leaves there is seen by others only when its result stands.
+/// An attempt's private folder, which contains its <c>@agentdir</c>, <c>@workingdir</c> and <c>@outputdir</c>. Its
+/// files become visible only when its result is accepted.
 /// </summary>
-/// <remarks>It is on disk only after <see cref="Create"/>: an activity that needs no folder costs none.</remarks>
+/// <remarks>
+/// It exists on disk only after <see cref="Create"/>, so an activity that needs no folder pays nothing.
+/// </remarks>
 internal sealed class Workspace
 {
-    /// <summary>Where the view of the campaign's folder begins, below the attempt's own.</summary>
+    /// <summary>The subfolder that stands for the campaign's folder.</summary>
     private const string View = "view";
 
-    /// <summary>Where outputs lie that are published at the agent's root.</summary>
+    /// <summary>The subfolder for outputs that are published at the agent's root.</summary>
     private const string Out = "out";
 
     private const string InputsFile = "inputs.json";
@@ -41,13 +43,12 @@ internal sealed class Workspace
         Outputs = [.. spec.Outputs.Select(Place)];
     }
 
-    /// <summary>The order it is for.</summary>
     internal RunOrder Order { get; }
 
-    /// <summary>The content that the attempt uses and makes; it stays until its result is settled.</summary>
+    /// <summary>Pins the attempt's inputs and outputs until its result is accepted or rejected.</summary>
     internal ContentPins.Use InUse { get; }
 
-    /// <summary>The attempt's own folder; nothing of the attempt is outside it.</summary>
+    /// <summary>The folder that contains all files of the attempt.</summary>
     internal string Root { get; }
 
     /// <summary>What <c>@agentdir</c> means in this attempt.</summary>
@@ -60,18 +61,15 @@ internal sealed class Workspace
     internal string OutputDir { get; }
 
     /// <summary>
-    /// The folders in which its inputs and outputs lie. What the agent and the scripts of jobs keep for themselves is
-    /// beside them.
+    /// The folders that hold inputs and outputs. The agent's and job scripts' own files are outside them.
     /// </summary>
     internal IEnumerable<string> WorkFolders =>
         new[] { AgentDir, Path.Combine(Root, Out) }.Where(Directory.Exists);
 
-    /// <summary>
-    /// Where its outputs are expected, and where they are published, in the order in which they are declared.
-    /// </summary>
+    /// <summary>The working and published paths of its outputs, in declaration order.</summary>
     internal IReadOnlyList<OutputPlace> Outputs { get; }
 
-    /// <summary>Under what its outputs may be used again; null when they are not.</summary>
+    /// <summary>The result cache key; null if the outputs are not reusable.</summary>
     internal Digest? ReuseKey { get; set; }
 
     /// <summary>How its read-only inputs may be shared.</summary>
@@ -86,20 +84,22 @@ internal sealed class Workspace
     /// <summary>Where the agent keeps the images of containers.</summary>
     internal string Images => _folders.Images;
 
-    /// <summary>Where what its program says on standard output is kept.</summary>
+    /// <summary>The file that stores the program's standard output.</summary>
     internal string OutputLog => _folders.OutputLog(Order.Activity, Order.Attempt);
 
-    /// <summary>Where what its program says on standard error is kept.</summary>
+    /// <summary>The file that stores the program's standard error.</summary>
     internal string ErrorLog => _folders.ErrorLog(Order.Activity, Order.Attempt);
 
     /// <summary>Whether it is on disk.</summary>
     internal bool IsCreated { get; private set; }
 
-    /// <summary>Whether elements of a map have ended in it, with which another attempt can go on.</summary>
+    /// <summary>Whether it has finished map elements that another attempt can reuse.</summary>
     internal bool HasElements => File.Exists(Path.Combine(WorkingDir, ActivityContext.ElementsFile));
 
-    /// <summary>Makes the folders, empty even if an earlier process began the same attempt.</summary>
-    /// <exception cref="SwarmException">The disk is full, or a reference leads into the agent's own folder.</exception>
+    /// <summary>Creates the folders, clearing any left by a previous process.</summary>
+    /// <exception cref="SwarmException">
+    /// The disk is full, or a reference leads into the agent's internal folder.
+    /// </exception>
     internal void Create()
     {
         if (Outputs.FirstOrDefault(place => RefPath.IsWithin(place.PublishedPath, AgentFolders.Hidden)) is { } own)
@@ -158,7 +158,7 @@ internal sealed class Workspace
     /// <summary>Whether an absolute path is that of an input file.</summary>
     internal bool IsInput(string path) => (_inputs ??= ReadInputs()).Contains(Path.GetRelativePath(WorkingDir, path));
 
-    /// <summary>Makes the folders of an earlier attempt its own, with all that is in them.</summary>
+    /// <summary>Takes over an earlier attempt's folders and their contents.</summary>
     internal void TakeOver(Workspace earlier)
     {
         if (Directory.Exists(earlier.Root))
@@ -187,7 +187,7 @@ internal sealed class Workspace
         }
     }
 
-    // The runtime's own way asks after every folder above; here all of them but the last are known to exist.
+    // Directory.CreateDirectory checks every ancestor; skip that when the parent is known to exist.
     private void Make(string folder)
     {
         if (folder == AgentDir || folder == Root)

@@ -17,7 +17,7 @@ internal static partial class Log
     [LoggerMessage(1104, LogLevel.Warning, "{FreeMiB} MiB are free on the broker's disk: the log is rejecting new entries")]
     internal static partial void DiskNearlyFull(ILogger log, long freeMiB);
 
-    [LoggerMessage(1105, LogLevel.Information, "space returned on the broker's disk: the pool takes entries again")]
+    [LoggerMessage(1105, LogLevel.Information, "the broker's disk has free space again: the log is accepting entries")]
     internal static partial void SpaceReturned(ILogger log);
 
     [LoggerMessage(1106, LogLevel.Warning, "the pool's limits could not be set: {Reason}")]

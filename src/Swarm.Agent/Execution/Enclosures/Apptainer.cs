@@ -4,31 +4,31 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution.Enclosures;
 
 /// <summary>
-/// Containers by Apptainer. It has no store of images: the agent keeps a folder for each, which all machines of a
-/// cluster see.
+/// Runs containers with Apptainer. It has no image store, so the agent unpacks each image into a folder that all
+/// cluster nodes can see.
 /// </summary>
 internal sealed class Apptainer(
     ProcessRunner runner, IReadOnlyList<string> command, Workspace workspace, StagedInput image)
     : Container(runner, command, workspace, image)
 {
-    // It takes these off and hands the rest in; others on the host do not see them, as they would its words.
+    // Apptainer strips this prefix and passes the variable in. Unlike arguments, variables are hidden from other users.
     private const string Handed = "APPTAINERENV_";
 
     /// <summary>
-    /// For a shell: the image's file, the folder that it becomes, one for what is not done, and the command that runs
-    /// containers. Its exit code is not 0 when the image cannot be used; it then says why.
+    /// A shell script that unpacks an image. Arguments: the image file, the target folder, a scratch folder and the
+    /// runtime command. On failure it prints the reason and exits nonzero.
     /// </summary>
     private const string Intake = """
         image=$1 folder=$2 work=$3; shift 3
         command -v "$1" >/dev/null || { echo "there is no '$1' to run containers with; install it"; exit 1; }
         [ -e "$folder" ] && exit
 
-        # Many may come at once: one unpacks it, the others wait, where the file system has locks.
+        # Concurrent jobs wait while one unpacks, if the file system supports locks.
         mkdir -p "${folder%/*}" && exec 9>"$folder.lock" || exit
         command -v flock >/dev/null && flock -w 1200 9
         [ -e "$folder" ] && exit
 
-        # Half an image is nobody's: it lies with the attempt, and goes with that.
+        # Unpack in the workspace, so that a partial image is deleted with it.
         new=$(mktemp -d "$work/image-XXXXXX") || exit
         export APPTAINER_TMPDIR="$new"
         ln -s "$image" "$new/image" || exit
@@ -37,23 +37,23 @@ internal sealed class Apptainer(
           *manifest.json*) from=docker-archive:$new/image ;;
           *oci-layout*) from=oci-archive:$new/image ;;
           *)
-            # Devices are no ordinary user's to make, and what is mounted needs a place.
+            # Ordinary users cannot create devices, and mounts need mount points.
             unpack() {
               mkdir "$new/root" && cd "$new/root" &&
                 tar --no-same-owner --exclude='./dev/*' --exclude='dev/*' -xf "$image" &&
                 chmod -R u+rwX . && mkdir -p dev etc proc sys tmp
             }
-            # Its own images stay as they are. To build from one would be to follow any text that looks like a recipe.
+            # Copy SIF images as they are. A build would execute any file that looks like a recipe.
             tar -tf "$image" >/dev/null 2>&1 || unpack() {
               "$@" sif header "$image" >/dev/null 2>&1 && cp "$image" "$new/root" ||
-                { echo "it is no SIF file, and no archive that 'podman save' or 'tar' made"; return 1; }
+                { echo "it is neither a SIF file nor an archive from 'podman save' or 'tar'"; return 1; }
             } ;;
         esac
-        why=$(unpack "$@" 2>&1) || { echo "$1 does not take its image: $why"; exit 1; }
+        why=$(unpack "$@" 2>&1) || { echo "$1 cannot load its image: $why"; exit 1; }
         mv -T "$new/root" "$folder" 2>/dev/null || [ -e "$folder" ]
         """;
 
-    // It would warn of what small images lack, in the log of the program.
+    // Without --silent, Apptainer writes warnings about minimal images into the program's log.
     private static readonly string[] s_exec = ["--silent", "exec", "--workdir"];
 
     private int _started;
@@ -105,7 +105,7 @@ internal sealed class Apptainer(
             scratch=$(mktemp -d {{JobEnclosure.Quote(Path.Combine(Workspace.Root, "scratch-XXXXXX"))}}) ||
               fail {{ErrorCode.CannotStart}} 'there is no room for its temporary files'
 
-            # What the job alone knows goes in as well.
+            # Also pass in the variables that the batch system sets.
             for name in $(env | sed -n 's/^\([A-Za-z_][A-Za-z0-9_]*\)=.*/\1/p'); do
               case $name in {{string.Join('|', OfJobs)}}) eval "export {{Handed}}$name=\"\$$name\"" ;; esac
             done

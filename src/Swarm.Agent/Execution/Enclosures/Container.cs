@@ -4,30 +4,30 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution.Enclosures;
 
 /// <summary>
-/// Lets the programs of one attempt run in containers. Their image is an input like others: it travels once to each
-/// agent, is checked by its digest, and is taken in under it once.
+/// Runs the programs of one attempt in containers. The image is an ordinary input: it is transferred once per agent,
+/// verified, and loaded once under its digest.
 /// </summary>
-/// <param name="runner">Runs what makes containers.</param>
-/// <param name="command">The command that runs containers, with what stands before its verb.</param>
-/// <param name="workspace">The attempt.</param>
+/// <param name="runner">Runs the container runtime.</param>
+/// <param name="command">The runtime's command with its global options.</param>
+/// <param name="workspace">The attempt's workspace.</param>
 /// <param name="image">The input that is the image.</param>
 internal abstract class Container(
     ProcessRunner runner, IReadOnlyList<string> command, Workspace workspace, StagedInput image)
 {
-    /// <summary>What reads the scripts.</summary>
+    /// <summary>The shell that runs the scripts.</summary>
     protected const string Shell = "/bin/sh";
 
-    // With the time in which others take theirs in.
+    // Includes the time spent waiting for other images to load.
     private static readonly TimeSpan s_intakeLimit = TimeSpan.FromMinutes(30);
 
-    // Those that are the image's own matter.
+    // The image defines these itself.
     private static readonly string[] s_own = ["PATH", "HOME", "USER", "TMPDIR"];
 
     // Batch systems also name a job's GPUs by these, for HIP, OpenCL and Intel's Level Zero.
     private static readonly string[] s_jobGpuVariables =
         ["CUDA_DEVICE_ORDER", "HIP_VISIBLE_DEVICES", "GPU_DEVICE_ORDINAL", "ZE_AFFINITY_MASK"];
 
-    /// <summary>What a batch system tells its jobs, and a job its elements.</summary>
+    /// <summary>The variables that a batch system sets for a job, or a job for its elements.</summary>
     protected IReadOnlyList<string> OfJobs =>
     [
         "SWARM_ELEMENT", RunEnvironment.JobVariable, "SLURM_*", "LSB_*", "PBS_*", "FLUX_*", "_CONDOR_*",
@@ -39,34 +39,30 @@ internal abstract class Container(
     protected IEnumerable<string> Mounts => workspace.Mounts.Select(mount => $"{mount.Source}:{mount.Target}:ro");
 
     /// <summary>
-    /// Whether its programs are no children of who starts them, who then cannot limit them.
+    /// Whether the container runs outside the starter's process tree, so that the starter cannot limit it.
     /// </summary>
     internal abstract bool IsApart { get; }
 
-    /// <summary>For a shell: takes the image in, unless it is there, or says why it cannot be used.</summary>
+    /// <summary>The shell arguments that load the image if needed, or print why it is unusable.</summary>
     protected abstract IEnumerable<string> IntakeWords { get; }
 
-    /// <summary>The command that runs containers, with what stands before its verb.</summary>
+    /// <summary>The runtime's command with its global options.</summary>
     protected IReadOnlyList<string> Command => command;
 
-    /// <summary>The attempt.</summary>
     protected Workspace Workspace => workspace;
 
-    /// <summary>The time.</summary>
     protected TimeProvider Time => runner.Time;
 
-    /// <summary>What the site says of containers.</summary>
     protected ExecutionOptions Options => runner.Options;
 
-    /// <summary>The image's file.</summary>
     protected string ImagePath => image.Paths[0];
 
-    /// <summary>The digest of the image; empty until it was looked at.</summary>
+    /// <summary>The image's digest; empty until <see cref="CheckAsync"/> has run.</summary>
     protected string ImageDigest { get; private set; } = "";
 
     /// <summary>
-    /// Not the activity's: what makes containers runs outside of them, and finds its helpers by these. By the last one
-    /// the sweep knows whose it is.
+    /// The environment of the runtime itself, which runs outside the container. The working directory variable lets the
+    /// leftover sweep attribute it.
     /// </summary>
     protected IReadOnlyDictionary<string, string> Outside { get; } =
         new Dictionary<string, string>(RunEnvironment.Read(runner.Options, []))
@@ -74,7 +70,7 @@ internal abstract class Container(
             [RunEnvironment.WorkingDirVariable] = workspace.WorkingDir,
         };
 
-    /// <summary>One by the command that the site names, or by what this host has.</summary>
+    /// <summary>Creates a container with the configured runtime, or else the one that this host has.</summary>
     internal static async ValueTask<Container> ChooseAsync(
         ProcessRunner runner, Workspace workspace, StagedInput image, CancellationToken cancellationToken)
     {
@@ -85,8 +81,8 @@ internal abstract class Container(
             : new Podman(runner, command, workspace, image);
     }
 
-    /// <summary>Takes the image in, unless it is there.</summary>
-    /// <returns>Why it cannot be used; null when it can.</returns>
+    /// <summary>Loads the image if it is not loaded yet.</summary>
+    /// <returns>The reason why it is unusable; null on success.</returns>
     internal virtual async ValueTask<string?> PrepareAsync(CancellationToken cancellationToken)
     {
         if (await CheckAsync(cancellationToken) is { } why)
@@ -97,53 +93,49 @@ internal abstract class Container(
         ProcessResult taken = await CallAsync(Shell, ["-c", .. IntakeWords], s_intakeLimit, cancellationToken);
         return taken is { End: ProcessEnd.Exited, ExitCode: 0 } ? null
             : taken.End == ProcessEnd.TimedOut
-                ? $"{Command[0]} did not take its image in within {s_intakeLimit.TotalMinutes} minutes"
+                ? $"{Command[0]} did not load its image within {s_intakeLimit.TotalMinutes} minutes"
             : Printable.Of((taken.OutputTail + taken.ErrorTail).Trim(), 300);
     }
 
-    /// <summary>Looks whether the image can be one, and names it by its digest.</summary>
-    /// <returns>Why it cannot be used; null when it can.</returns>
+    /// <summary>Validates the environment and the image file, and computes the image's digest.</summary>
+    /// <returns>The reason why it is unusable; null on success.</returns>
     internal async ValueTask<string?> CheckAsync(CancellationToken cancellationToken)
     {
         if (workspace.Order.Spec.Environment.FirstOrDefault(one => one.Value.AsSpan().ContainsAny('\r', '\n'))
             is { Key: { } several })
         {
-            return $"its variable '{Printable.Of(several, 60)}' has several lines, which no container gets; read "
+            return $"its variable '{Printable.Of(several, 60)}' has several lines, which containers do not support; read "
                 + "them from an input";
         }
 
         if (image.Paths.Count != 1 || !File.Exists(image.Paths[0]))
         {
-            return "its image is no single file; name an archive that 'podman save' or 'tar' made";
+            return "its image is not a single file; use an archive from 'podman save' or 'tar'";
         }
 
-        // What lies at this agent came without its digest.
+        // A local file is staged without a digest.
         Digest digest = image.Digest ?? (await FileHasher.HashAsync(image.Paths[0], cancellationToken)).Digest;
         ImageDigest = digest.ToString();
         return null;
     }
 
-    /// <summary>Runs a program in a container of its own.</summary>
-    /// <param name="process">The program.</param>
-    /// <param name="run">Runs what makes the container.</param>
-    /// <returns>How the program ended, and what it used.</returns>
+    /// <summary>Runs a program in a new container. <paramref name="run"/> executes the runtime command.</summary>
+    /// <returns>The program's result and usage.</returns>
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal abstract ValueTask<ProcessResult> RunAsync(
         ProcessSpec process, Func<ProcessSpec, ValueTask<ProcessResult>> run);
 
     /// <summary>
-    /// The lines of a shell that run its own words as a program in a container, on another machine than this one, and
-    /// the variables that they see.
+    /// A shell script that runs its arguments in a container on another machine, and the script's environment.
     /// </summary>
-    /// <param name="environment">The program's variables.</param>
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal abstract (string Script, IReadOnlyDictionary<string, string> Environment) ScriptOf(
         IReadOnlyDictionary<string, string> environment);
 
-    /// <summary>Removes the containers, and so ends whoever is still in them.</summary>
+    /// <summary>Removes the containers, which kills their remaining processes.</summary>
     internal virtual ValueTask RemoveAsync() => ValueTask.CompletedTask;
 
-    /// <summary>The variables that go in.</summary>
+    /// <summary>The variables passed into the container.</summary>
     protected static IEnumerable<KeyValuePair<string, string>> Inside(
         IReadOnlyDictionary<string, string> environment) => environment.Where(one => !s_own.Contains(one.Key));
 

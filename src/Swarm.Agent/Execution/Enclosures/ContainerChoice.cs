@@ -2,25 +2,22 @@ using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution.Enclosures;
 
-/// <summary>What runs containers at a site that does not name it.</summary>
+/// <summary>Selects the container runtime when none is configured.</summary>
 public static class ContainerChoice
 {
-    /// <summary>The usual one on machines of one's own.</summary>
+    /// <summary>The usual runtime on personal machines.</summary>
     public const string Podman = "podman";
 
-    /// <summary>The usual one on machines that many share.</summary>
+    /// <summary>The usual runtime on shared clusters.</summary>
     public const string Apptainer = "apptainer";
 
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 
-    /// <summary>Podman, unless it does not work on this host and Apptainer is there.</summary>
-    /// <param name="programs">Runs both to see.</param>
-    /// <param name="environment">The variables by which they are found.</param>
-    /// <param name="cancellationToken">Ends the look.</param>
+    /// <summary>Podman, unless it does not work on this host and Apptainer is installed.</summary>
     public static async ValueTask<string> OfAsync(
         IProcessRunner programs, IReadOnlyDictionary<string, string> environment, CancellationToken cancellationToken)
     {
-        // Most hosts have one of them: what is not there costs nothing.
+        // Probe Apptainer first: most hosts have only one runtime, and a missing program fails instantly.
         return await WorksAsync(Apptainer, "--version") && !await WorksAsync(Podman, "info") ? Apptainer : Podman;
 
         async ValueTask<bool> WorksAsync(string program, string verb) => await programs.RunAsync(

@@ -5,27 +5,25 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution.Enclosures;
 
 /// <summary>
-/// Puts the programs of batch jobs into the sandbox or container that their activity asks for: by a script in the
-/// attempt's folder, which the machines of a cluster see too, and which looks there for what it needs.
+/// Wraps the programs of batch jobs in the requested sandbox or container, using a script in the workspace that runs on
+/// the cluster's nodes.
 /// </summary>
 /// <remarks>
-/// This script and those of the job run outside, and again for each element: the programs see only the
-/// <see cref="Workspace.WorkFolders"/> beside them.
+/// This script and the job's own run outside the isolation, once per element. The programs can write only to the
+/// <see cref="Workspace.WorkFolders"/> next to them.
 /// </remarks>
 internal static class JobEnclosure
 {
     private const string ScriptFile = "enclosure";
     private const string FailureFile = "enclosure-failed";
 
-    // As podman has it for its own failures.
+    // The exit code that podman uses for its own failures.
     private const int Failed = 125;
     private const int MaxReasonLength = 300;
     private const int MaxFailureBytes = 4096;
 
-    /// <summary>Writes the script.</summary>
-    /// <param name="workspace">The attempt.</param>
-    /// <param name="lines">The lines that run the script's own words as a program.</param>
-    /// <returns>What stands before the words of a program, so that it runs in there.</returns>
+    /// <summary>Writes the script, whose <paramref name="lines"/> run its arguments as a program.</summary>
+    /// <returns>The command prefix that runs a program through the script.</returns>
     /// <exception cref="SwarmException">The disk is full.</exception>
     internal static IReadOnlyList<string> Write(Workspace workspace, string lines)
     {
@@ -51,7 +49,7 @@ internal static class JobEnclosure
     }
 
     /// <summary>
-    /// The same outcome, unless the script knows better: its own failure looks like one of the program from outside.
+    /// Replaces the outcome if the wrapper script itself failed, which otherwise looks like a failure of the program.
     /// </summary>
     internal static PluginOutcome Explain(PluginOutcome outcome, Workspace workspace)
     {
@@ -61,8 +59,7 @@ internal static class JobEnclosure
             return outcome;
         }
 
-        // A program that nothing stands around could write this as well: it gets no other code by it than one of its
-        // own.
+        // An unisolated program could write this file too, so allow only error codes that it could cause anyway.
         string[] said = failure.Split(' ', 2);
         ErrorCode code = said[0] == nameof(ErrorCode.OutOfMemory) ? ErrorCode.OutOfMemory : ErrorCode.CannotStart;
         string why = Printable.Of(said[^1].Trim(), MaxReasonLength);
@@ -73,10 +70,10 @@ internal static class JobEnclosure
         };
     }
 
-    /// <summary>The beginning of what the script left in a file; null when there is none.</summary>
+    /// <summary>The start of a file that the script wrote; null if it does not exist.</summary>
     internal static string? ReadNote(string path, int maxBytes)
     {
-        // A link would show what the agent alone may read, and a pipe would hold it up.
+        // A link could expose the agent's private files, and a pipe would block the read.
         if (FileCalls.FactsOf(path, follow: false) is not { IsFile: true })
         {
             return null;
@@ -87,7 +84,7 @@ internal static class JobEnclosure
         return Encoding.UTF8.GetString(bytes, 0, file.ReadAtLeast(bytes, bytes.Length, throwOnEndOfStream: false));
     }
 
-    /// <summary>Words as a shell reads them back.</summary>
+    /// <summary>Quotes arguments for a POSIX shell.</summary>
     internal static string Quote(params IEnumerable<string> words) => string.Join(
         ' ', words.Select(word => $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'"));
 }

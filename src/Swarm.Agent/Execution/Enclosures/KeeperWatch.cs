@@ -3,18 +3,19 @@ using System.Globalization;
 namespace Swarm.Agent.Execution.Enclosures;
 
 /// <summary>
-/// Measures a container of podman in a batch job. Its <see cref="Limits.Keeper"/> is nobody's child there, so nobody is
-/// told what it used: the job's shell looks at it and all below it, four times a second.
+/// Measures the usage of a podman container in a batch job. The job cannot wait for its <see cref="Limits.Keeper"/>, so
+/// the job's shell samples that process tree four times a second.
 /// </summary>
 internal static class KeeperWatch
 {
     /// <summary>
-    /// The shell's function <c>watch_keeper PIDFILE PODMAN NOTE</c>, which looks for as long as that process of podman
-    /// lives, and then adds a line to the note: microseconds, and the bytes that were held, read and written.
+    /// The shell function <c>watch_keeper PIDFILE PODMAN NOTE</c>. It samples while the podman process lives, then
+    /// appends a line to NOTE: CPU microseconds, and peak, read and written bytes.
     /// </summary>
     /// <remarks>
-    /// A process counts the children that it waited for, so it is read before those that live: nothing counts twice.
-    /// Its name may hold anything, also lines; what follows the last bracket is the kernel's own (proc(5)).
+    /// A process's counters include its reaped children, so it is read before its live children to avoid double
+    /// counting. Its name may contain anything, even newlines; the fields after the last parenthesis are the kernel's
+    /// (proc(5)).
     /// </remarks>
     internal const string Script = """
         add_tree() {
@@ -42,13 +43,13 @@ internal static class KeeperWatch
 
     private const int MaxNoteBytes = 16 << 20;
 
-    // A program that nothing stands around can write the note too: no sum of its figures may overflow.
+    // An unisolated program can write this file too, so the sums must not overflow.
     private const long MaxSum = long.MaxValue / 4;
 
-    /// <summary>The note of an attempt.</summary>
+    /// <summary>The usage file of an attempt.</summary>
     internal static string FileOf(Workspace workspace) => Path.Combine(workspace.Root, "enclosure-used");
 
-    /// <summary>What all containers of an attempt used.</summary>
+    /// <summary>The total usage of an attempt's containers.</summary>
     internal static ProgramUsage Read(Workspace workspace)
     {
         string[] lines = JobEnclosure.ReadNote(FileOf(workspace), MaxNoteBytes)?.Split('\n') ?? [];

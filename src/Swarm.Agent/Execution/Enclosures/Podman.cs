@@ -6,7 +6,7 @@ using Swarm.Plugins;
 
 namespace Swarm.Agent.Execution.Enclosures;
 
-/// <summary>Containers by podman, which keeps their images, their memory, and them.</summary>
+/// <summary>Runs containers with podman, which manages their images, memory limits and lifetime.</summary>
 internal sealed class Podman(
     ProcessRunner runner, IReadOnlyList<string> command, Workspace workspace, StagedInput image)
     : Container(runner, command, workspace, image)
@@ -50,7 +50,7 @@ internal sealed class Podman(
         ProcessResult result = await run(Wrap(process, number, file));
         if (result.End is ProcessEnd.TimedOut or ProcessEnd.Signaled)
         {
-            // Podman was ended, and perhaps not what is inside.
+            // Podman was killed, but the container may still be running.
             await RemoveAsync([number]);
         }
 
@@ -113,9 +113,9 @@ internal sealed class Podman(
         string script = $$"""
             why=$({{JobEnclosure.Quote([Shell, "-c", .. IntakeWords])}}) || fail {{ErrorCode.CannotStart}} "$why"
 
-            # Its programs are no children of this one: who ends the job would miss them.
+            # The container is not a child of this script, so killing the job would miss it.
             name={{JobEnclosure.Quote(Name(0))}}-$$
-            swarm_keeper=$(mktemp) || fail {{ErrorCode.CannotStart}} 'no temporary file can be made'
+            swarm_keeper=$(mktemp) || fail {{ErrorCode.CannotStart}} 'no temporary file can be created'
             trap 'rm -f "$swarm_keeper"' EXIT
             {{KeeperWatch.Script}}
             end() {
@@ -156,8 +156,8 @@ internal sealed class Podman(
         s_limit,
         CancellationToken.None);
 
-    // Podman tells of a signal by the exit code alone, and nobody but the kernel sends this one to somebody who has a
-    // memory limit and was not asked to end.
+    // Podman reports a signal only through the exit code. With a memory limit and no cancellation, SIGKILL means the
+    // OOM killer.
     private ProcessResult Judge(ProcessResult result) =>
         result is { End: ProcessEnd.Exited, ExitCode: Killed } && Workspace.Order.Spec.Resources.MemoryBytes > 0
             ? result with { End = ProcessEnd.OutOfMemory } : result;
@@ -180,7 +180,7 @@ internal sealed class Podman(
 
     private string VariablesOf(int number) => Path.Combine(Workspace.Root, $"variables-{number}");
 
-    // Everybody on the host can read podman's words, and variables may be secrets.
+    // Use an owner-only file, because variables may be secrets and arguments are visible to all users.
     private static string Write(
         IReadOnlyDictionary<string, string> environment, string path, params IEnumerable<string> passed)
     {

@@ -3,35 +3,35 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution.Enclosures;
 
 /// <summary>
-/// Lets programs see the system read-only, nothing of the agent's, its user's and other attempts' folders, no network,
-/// nobody to talk to, and only their own folder to write in (bubblewrap).
+/// Runs programs under bubblewrap: a read-only system, no network or sockets, the folders of the agent, its user and
+/// other attempts hidden, and only the workspace writable.
 /// </summary>
 internal static class Sandbox
 {
-    /// <summary>The program that makes them.</summary>
+    /// <summary>The bubblewrap executable.</summary>
     internal const string Program = "bwrap";
 
     private const string Temporary = "/tmp";
 
-    // Whoever can open a socket can talk to who listens there, however read-only it is: the user's session, a daemon of
-    // containers, this agent.
+    // A read-only mount does not stop connections to sockets, such as the user's session, a container daemon or this
+    // agent.
     private const string Sockets = "/run";
 
     private const string Env = "/usr/bin/env";
 
     private static readonly string[] s_system = ["--ro-bind", "/", "/", "--dev", "/dev", "--proc", "/proc"];
 
-    // By these the system's library runs code in whatever starts; so they are for the program, not for the sandbox.
+    // These make the C library load code, so they are set only inside the sandbox and not for bubblewrap itself.
     private static readonly string[] s_loading = ["GCONV_PATH", "GLIBC_TUNABLES", "LOCPATH", "MALLOC_TRACE", "NLSPATH"];
 
     private static readonly Lazy<bool> s_canIgnore = new(CanIgnore);
 
-    /// <summary>The same program in a sandbox.</summary>
+    /// <summary>Wraps a program in a sandbox.</summary>
     /// <param name="process">The program.</param>
-    /// <param name="hidden">Folders that it does not see, and files and sockets that it cannot open.</param>
-    /// <param name="workspace">The attempt.</param>
-    /// <param name="options">What it sees beside the system.</param>
-    /// <param name="network">Where it meets the attempt's other programs; null when it is to be alone.</param>
+    /// <param name="hidden">The folders, files and sockets to hide.</param>
+    /// <param name="workspace">The attempt's workspace.</param>
+    /// <param name="options">Further folders to show or hide.</param>
+    /// <param name="network">The network shared with the attempt's other programs; null for none.</param>
     internal static ProcessSpec Wrap(
         ProcessSpec process,
         IEnumerable<string> hidden,
@@ -39,7 +39,8 @@ internal static class Sandbox
         ExecutionOptions options,
         SandboxNetwork? network)
     {
-        // Who ends a program asks its whole group: a sandbox that heeded this would end at once, with its program.
+        // SIGTERM goes to the whole group. Bubblewrap must ignore it, or it would exit at once and deny the program its
+        // grace period.
         string sandbox = ProgramFinder.FindOwn(Program, options);
         bool isDeaf = s_canIgnore.Value && File.Exists(sandbox) && !process.FileName.Contains('=');
         List<string> words =
@@ -61,7 +62,7 @@ internal static class Sandbox
         (IEnumerable<string> shown, Dictionary<string, string> environment) =
             Shown(process.Environment, process.WorkingDirectory, workspace, options);
 
-        // Beside them lie the agent's notes, by which it goes on after a restart: a program must not write its own.
+        // The workspace root holds the agent's recovery records, which a program must not forge.
         words.AddRange(["--ro-bind", workspace.Root, workspace.Root]);
         return process with
         {
@@ -79,8 +80,7 @@ internal static class Sandbox
     }
 
     /// <summary>
-    /// The lines of a shell that run its own words as a program in a sandbox, on another machine than this one, and the
-    /// variables that they see.
+    /// A shell script that runs its arguments in a sandbox on another machine, and the script's environment.
     /// </summary>
     internal static (string Script, IReadOnlyDictionary<string, string> Environment) ScriptOf(
         IReadOnlyDictionary<string, string> variables,
@@ -92,8 +92,8 @@ internal static class Sandbox
         (IEnumerable<string> shown, Dictionary<string, string> environment) =
             Shown(variables, workspace.WorkingDir, workspace, options);
 
-        // Only that machine knows what there is to hide. Words are put before the others, so the last comes first. Who
-        // ends a job asks all of its processes: a sandbox that heeded this would end at once, with the program in it.
+        // Only the target machine knows which paths exist. Arguments are prepended, hence the reverse order. Bubblewrap
+        // must ignore the job's SIGTERM, or it would exit at once with the program in it.
         string script = $"""
             [ -x {program} ] || fail {ErrorCode.CannotStart} "there is no "{program}" to make its sandbox; install it"
             swarm_heed='/usr/bin/env --default-signal=TERM'
@@ -111,7 +111,8 @@ internal static class Sandbox
     private static IEnumerable<string> HiddenWith(IEnumerable<string> hidden, ExecutionOptions options) =>
         hidden.Concat(options.SandboxHides).Prepend(Sockets).Prepend(Temporary).Where(path => path.Length > 1);
 
-    // What comes after the hidden folders, up to the program, and the variables that are for the program alone.
+    // The arguments between the hidden paths and the program, and bubblewrap's environment without the loader
+    // variables.
     private static (IEnumerable<string> Words, Dictionary<string, string> Environment) Shown(
         IReadOnlyDictionary<string, string> variables,
         string workingDirectory,
@@ -133,7 +134,7 @@ internal static class Sandbox
         return (words, environment);
     }
 
-    // Its options tell; older ones, and those of small systems, lack them.
+    // Whether env supports --default-signal; old and minimal versions do not.
     private static bool CanIgnore()
     {
         try

@@ -4,12 +4,12 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Execution.Enclosures;
 
 /// <summary>
-/// A network in which nobody is but the programs of one attempt, each in a sandbox of its own: without it, none of them
-/// reaches another. An idle program keeps it open.
+/// A private network namespace that lets the sandboxed programs of one attempt reach each other. An idle process keeps
+/// it alive.
 /// </summary>
 internal sealed class SandboxNetwork : IAsyncDisposable
 {
-    // It speaks when the network is there; its number leads to it.
+    // Prints its process id once the namespace exists.
     private const string Line = "echo $$; exec sleep infinity";
     private const string NoteFile = "network";
 
@@ -35,14 +35,13 @@ internal sealed class SandboxNetwork : IAsyncDisposable
             _stop.Token).AsTask();
     }
 
-    /// <summary>The program that keeps it open; 0 when this host makes none.</summary>
+    /// <summary>The process that holds the namespace; 0 if this host cannot create one.</summary>
     internal int Holder { get; private set; }
 
-    /// <summary>What stands before the command of a program that is to be in it.</summary>
+    /// <summary>The command prefix that runs a program in the namespace.</summary>
     internal IReadOnlyList<string> EnterWords =>
         [_enter, "--preserve-credentials", $"--user=/proc/{Holder}/ns/user", $"--net=/proc/{Holder}/ns/net", "--"];
 
-    /// <summary>Makes one.</summary>
     internal static async ValueTask<SandboxNetwork> StartAsync(
         ProcessRunner runner, Workspace workspace, CancellationToken cancellationToken)
     {

@@ -1,34 +1,35 @@
 namespace Swarm.Agent.Execution.Limits;
 
-/// <summary>What the programs of one attempt may use, and what keeps them to it.</summary>
+/// <summary>The resource limits of one attempt's programs, and the means of enforcing them.</summary>
 internal sealed class Confinement
 {
     private readonly Lock _gate = new();
     private long _kills;
 
-    /// <summary>Nothing is limited.</summary>
+    /// <summary>No limits.</summary>
     internal static Confinement None { get; } = new();
 
-    /// <summary>The memory they may hold together; 0 for no limit.</summary>
+    /// <summary>The combined memory limit; 0 for none.</summary>
     internal long MemoryBytes { get; init; }
 
-    /// <summary>The size that none of their files may pass; 0 for no limit.</summary>
+    /// <summary>The file size limit; 0 for none.</summary>
     internal long FileBytes { get; init; }
 
     /// <summary>The time between SIGTERM and SIGKILL; null for the agent's setting.</summary>
     internal TimeSpan? Grace { get; set; }
 
-    /// <summary>The memory group they are in; null when the limit is kept by looking.</summary>
+    /// <summary>The memory cgroup; null if the limit is enforced by polling.</summary>
     internal MemoryCell? Cell { get; init; }
 
-    /// <summary>The cores they are bound to, among those of <see cref="Shares"/>; empty for none.</summary>
+    /// <summary>The pinned cores, as indexes into <see cref="Shares"/>; empty for none.</summary>
     internal IReadOnlyList<int> Cores { get; init; } = [];
 
-    /// <summary>The cores of this machine; null when nobody is bound.</summary>
+    /// <summary>The core allocator; null if pinning is off.</summary>
     internal CoreShares? Shares { get; init; }
 
     /// <summary>
-    /// Starts a program within the limits. The start is told <see cref="SpawnEnds.Group"/>, and gives the answer.
+    /// Starts a program within the limits. The callback receives <see cref="SpawnEnds.Group"/>, and its result is
+    /// returned.
     /// </summary>
     internal int Start(Func<int, int> start)
     {
@@ -37,8 +38,8 @@ internal sealed class Confinement
     }
 
     /// <summary>
-    /// Whether somebody was killed for the memory they held since this was last asked: also a part of a pipe whose end
-    /// noticed nothing, and wrote half of what it should.
+    /// Whether the OOM killer has struck since the last call. This also catches a killed pipeline stage, whose pipeline
+    /// may exit with 0 and truncated output.
     /// </summary>
     internal bool HasKilled()
     {
@@ -56,8 +57,8 @@ internal sealed class Confinement
     }
 
     /// <summary>
-    /// Sets the limits that belong to a process, on one that has just been started. Whom it starts sooner than this has
-    /// none: what such a one leaves is refused when it is kept.
+    /// Applies the per-process limits to a newly started process. Children that it forks earlier escape them, but their
+    /// oversized outputs are rejected on collection.
     /// </summary>
     internal void Bound(int pid)
     {

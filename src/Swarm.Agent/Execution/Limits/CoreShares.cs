@@ -1,8 +1,8 @@
 namespace Swarm.Agent.Execution.Limits;
 
 /// <summary>
-/// Gives attempts cores of their own: as many as they asked for, those that the fewest others have. A program started
-/// by a thread that is bound to cores is bound to them too, with all that comes of it, and counts no others.
+/// Assigns the least used cores to each attempt. A program inherits the affinity of the thread that starts it, passes
+/// it to its descendants, and sees only those cores.
 /// </summary>
 internal sealed class CoreShares
 {
@@ -21,8 +21,8 @@ internal sealed class CoreShares
         _users = new int[_cores.Length];
     }
 
-    /// <summary>Takes the cores for an attempt: at least one, at most all.</summary>
-    /// <returns>Their numbers among ours, for giving them back.</returns>
+    /// <summary>Allocates at least one and at most all cores.</summary>
+    /// <returns>Their indexes, for releasing them.</returns>
     internal IReadOnlyList<int> Take(int milliCores)
     {
         int count = Math.Clamp((milliCores + MilliCoresOfOne - 1) / MilliCoresOfOne, 1, Math.Max(1, _cores.Length));
@@ -34,7 +34,6 @@ internal sealed class CoreShares
         }
     }
 
-    /// <summary>Takes them back.</summary>
     internal void GiveBack(IReadOnlyList<int> taken)
     {
         lock (_gate)
@@ -46,7 +45,7 @@ internal sealed class CoreShares
         }
     }
 
-    /// <summary>Starts something from a thread that is bound to these cores for the moment.</summary>
+    /// <summary>Runs a callback with the current thread temporarily pinned to these cores.</summary>
     internal int Run(IReadOnlyList<int> taken, Func<int> start)
     {
         byte[] set = new byte[SetSizeBytes];

@@ -1,13 +1,13 @@
 namespace Swarm.Agent.Execution.Limits;
 
-/// <summary>A memory group of cgroup version 2, where the kernel makes programs directly in their group.</summary>
+/// <summary>A cgroup v2 memory group. The kernel creates programs directly inside it.</summary>
 internal sealed class DirectCell : MemoryCell
 {
     private const string SwapLimit = "memory.swap.max";
 
     private readonly int _descriptor;
 
-    /// <summary>Makes the group.</summary>
+    /// <summary>Creates the cgroup.</summary>
     /// <exception cref="IOException">The kernel refuses.</exception>
     internal DirectCell(string folder)
         : base(folder)

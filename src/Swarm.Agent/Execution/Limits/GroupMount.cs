@@ -1,14 +1,14 @@
 namespace Swarm.Agent.Execution.Limits;
 
-/// <summary>Finds this process' own group in the file system.</summary>
+/// <summary>Locates this process's cgroup in the file system.</summary>
 internal static class GroupMount
 {
     private const int Root = 3;
     private const int Point = 4;
 
-    /// <summary>The folder of our group in one of the kernel's trees; null where it is not to be seen.</summary>
-    /// <param name="isTree">Whether a mount, in words, is that tree.</param>
-    /// <param name="isOurs">Whether a line of our groups, in its three parts, is of that tree.</param>
+    /// <summary>The directory of this process's cgroup in one hierarchy; null if it is not visible.</summary>
+    /// <param name="isTree">Selects the hierarchy from the fields of a mountinfo line.</param>
+    /// <param name="isOurs">Selects it from the three fields of a /proc/self/cgroup line.</param>
     internal static string? Find(Func<string[], bool> isTree, Func<string[], bool> isOurs)
     {
         string[]? mount = Read().FirstOrDefault(isTree);
@@ -23,7 +23,7 @@ internal static class GroupMount
         return Directory.Exists(folder) ? folder : null;
     }
 
-    /// <summary>What is mounted, in words.</summary>
+    /// <summary>The fields of each line of /proc/self/mountinfo.</summary>
     internal static IEnumerable<string[]> Read() =>
         File.ReadLines("/proc/self/mountinfo").Select(line => line.Split(' '));
 }

@@ -1,11 +1,11 @@
 namespace Swarm.Agent.Execution.Limits;
 
-/// <summary>Groups of version 1: memory has a tree of its own, and a thread can live in a group.</summary>
+/// <summary>Cgroup v1: memory has its own hierarchy, and a single thread can join a cgroup.</summary>
 internal sealed class GroupVersion1 : IGroupVersion
 {
     private const string Memory = "memory";
 
-    // Older kernels take a whole process for a victim when one of its threads is in the group.
+    // On older kernels the OOM killer may pick a whole process that has just one thread in the cgroup.
     private static readonly Version s_oldest = new(5, 3);
 
     /// <inheritdoc/>
@@ -19,6 +19,6 @@ internal sealed class GroupVersion1 : IGroupVersion
     /// <inheritdoc/>
     public MemoryCell Make(string folder) => new ThreadCell(folder);
 
-    /// <summary>Whether a line of the mounts, in words, is the tree that limits memory.</summary>
+    /// <summary>Whether a mountinfo line is the memory hierarchy.</summary>
     internal static bool IsMemory(string[] mount) => mount[^3] == "cgroup" && mount[^1].Split(',').Contains(Memory);
 }

@@ -1,15 +1,15 @@
 namespace Swarm.Agent.Execution.Limits;
 
 /// <summary>
-/// Groups of version 2: one tree for all, in which a group that divides its memory has no processes of its own. So this
-/// process moves one step down first, with all it started, and only where nobody else is.
+/// Cgroup v2: one hierarchy, in which a cgroup that delegates the memory controller may hold no processes. This process
+/// and its children therefore move into a leaf first, and only if the cgroup has no other members.
 /// </summary>
 internal sealed class GroupVersion2 : IGroupVersion
 {
     private const string Home = "agent";
     private const string Divided = "cgroup.subtree_control";
 
-    // The first that starts programs directly in a group.
+    // The first kernel with CLONE_INTO_CGROUP.
     private static readonly Version s_oldest = new(5, 7);
 
     /// <inheritdoc/>
@@ -48,7 +48,7 @@ internal sealed class GroupVersion2 : IGroupVersion
     /// <inheritdoc/>
     public MemoryCell Make(string folder) => new DirectCell(folder);
 
-    /// <summary>Whether a line of the mounts, in words, is the tree of version 2.</summary>
+    /// <summary>Whether a mountinfo line is the v2 hierarchy.</summary>
     internal static bool IsTree(string[] mount) => mount[^3] == "cgroup2";
 
     private static IEnumerable<int> FamilyOf(int pid) => [pid, .. ProcessTable.ChildrenOf(pid).SelectMany(FamilyOf)];

@@ -1,9 +1,9 @@
 namespace Swarm.Agent.Execution.Limits;
 
-/// <summary>What this host offers for keeping programs to what they asked for.</summary>
+/// <summary>This host's support for enforcing resource limits.</summary>
 public static class HostLimits
 {
-    /// <summary>Where the kernel lets this user limit memory; null where it does not.</summary>
+    /// <summary>The cgroup below which this user can limit memory; null if there is none.</summary>
     public static string? MemoryGroups => Limits.MemoryGroups.Find().Place;
 
     /// <summary>Whether this host limits memory by cgroup version 2.</summary>

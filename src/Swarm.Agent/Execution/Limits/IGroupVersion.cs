@@ -1,16 +1,18 @@
 namespace Swarm.Agent.Execution.Limits;
 
-/// <summary>What differs between the two versions of the kernel's groups.</summary>
+/// <summary>The operations that differ between cgroup v1 and v2.</summary>
 internal interface IGroupVersion
 {
-    /// <summary>Where this process could make memory groups now; null where it may not. Changes nothing.</summary>
+    /// <summary>
+    /// The directory in which this process could create memory cgroups; null if it may not. Has no side effects.
+    /// </summary>
     string? Find();
 
-    /// <summary>Makes the folder below which this process makes its groups, so that they limit memory.</summary>
+    /// <summary>Creates the parent of this process's cgroups and enables the memory controller.</summary>
     /// <exception cref="IOException">The kernel refuses.</exception>
     void Prepare(string folder);
 
-    /// <summary>Makes a group.</summary>
+    /// <summary>Creates a cgroup.</summary>
     /// <exception cref="IOException">The kernel refuses.</exception>
     MemoryCell Make(string folder);
 }

@@ -4,8 +4,8 @@ using System.Globalization;
 namespace Swarm.Agent.Execution.Limits;
 
 /// <summary>
-/// Who waits for the programs of a container that are no children of what started it: podman's conmon. It leaves its
-/// parent, and so the kernel gives it to this agent. What it used with all it waited for is what they used.
+/// Podman's conmon, which is the parent of a container's processes. It daemonizes and is reparented to this agent, and
+/// its resource usage includes that of the container.
 /// </summary>
 internal sealed class Keeper : IDisposable
 {
@@ -13,7 +13,7 @@ internal sealed class Keeper : IDisposable
 
     private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(10);
 
-    // Of all runners in this process: any of them may bury the dead.
+    // Shared by all runners in this process, because any of them may reap orphans.
     private static readonly ConcurrentDictionary<Keeper, bool> s_all = new();
 
     private readonly string _file;
@@ -21,8 +21,8 @@ internal sealed class Keeper : IDisposable
     private int _pid;
     private long _peakBytes;
 
-    /// <summary>Expects one.</summary>
-    /// <param name="file">Where its process id will be, before it is given to this agent.</param>
+    /// <summary>Registers an expected conmon.</summary>
+    /// <param name="file">The PID file, which is written before the process is reparented.</param>
     /// <param name="limitBytes">The memory above which the agent kills the container; 0 if it does not.</param>
     internal Keeper(string file, long limitBytes = 0)
     {
@@ -33,7 +33,7 @@ internal sealed class Keeper : IDisposable
 
     private int Pid => _pid != 0 ? _pid : _pid = Read();
 
-    /// <summary>Whether a process is one that somebody here expects, and nobody else may bury.</summary>
+    /// <summary>Whether a process is a registered conmon, which other code must not reap.</summary>
     internal static bool Has(int pid) => s_all.Any(one => one.Key.Pid == pid);
 
     /// <summary>Measures the memory of each container, and kills those above their limit.</summary>
@@ -51,15 +51,15 @@ internal sealed class Keeper : IDisposable
         }
     }
 
-    /// <summary>Leaves it to others.</summary>
+    /// <summary>Unregisters it, so that the orphan reaper may take it.</summary>
     public void Dispose()
     {
         s_all.TryRemove(this, out _);
         File.Delete(_file);
     }
 
-    /// <summary>Waits until it has cleaned up after the programs, which have ended.</summary>
-    /// <returns>What they used; nothing where there was no such process, or it does not end.</returns>
+    /// <summary>Waits for conmon to exit after the container has ended.</summary>
+    /// <returns>The container's usage; none if there was no conmon or it does not exit.</returns>
     internal async ValueTask<ProgramUsage> EndAsync(TimeProvider time)
     {
         for (int look = 0; look < MaxLooks && ProcessStat.Read(Pid) is { } seen; look++)
@@ -101,7 +101,7 @@ internal sealed class Keeper : IDisposable
         }
         catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
         {
-            // It was just removed, or is not for us.
+            // It was just deleted, or is not readable.
             return 0;
         }
     }

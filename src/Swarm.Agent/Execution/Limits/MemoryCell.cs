@@ -3,15 +3,15 @@ using System.Globalization;
 namespace Swarm.Agent.Execution.Limits;
 
 /// <summary>
-/// A memory group of the kernel for one attempt at a time: whoever is started by it is in the group from its first
-/// instruction, and so is everything that comes of it, whatever it does to leave.
+/// A memory cgroup used by one attempt at a time. Programs are inside it from their first instruction, and their
+/// descendants cannot leave it by daemonizing.
 /// </summary>
 internal abstract class MemoryCell : IDisposable
 {
     private const string Members = "cgroup.procs";
     private const string KillsWord = "oom_kill ";
 
-    /// <summary>Makes the group.</summary>
+    /// <summary>Creates the cgroup.</summary>
     /// <exception cref="IOException">The kernel refuses.</exception>
     private protected MemoryCell(string folder)
     {
@@ -19,29 +19,28 @@ internal abstract class MemoryCell : IDisposable
         Directory.CreateDirectory(folder);
     }
 
-    /// <summary>How many processes the kernel has ended here because they held too much.</summary>
+    /// <summary>The number of OOM kills in this cgroup.</summary>
     internal long Kills => File.ReadLines(Path.Combine(Folder, Events))
         .Where(line => line.StartsWith(KillsWord, StringComparison.Ordinal))
         .Select(line => long.Parse(line.AsSpan(KillsWord.Length), CultureInfo.InvariantCulture))
         .FirstOrDefault();
 
-    /// <summary>The group's folder.</summary>
     protected string Folder { get; }
 
-    /// <summary>The file that counts those ended for their memory.</summary>
+    /// <summary>The file that counts OOM kills.</summary>
     protected abstract string Events { get; }
 
-    /// <summary>Removes the group, which must be empty.</summary>
+    /// <summary>Removes the cgroup, which must be empty.</summary>
     public abstract void Dispose();
 
-    /// <summary>Sets what all who are in it may hold together.</summary>
-    /// <exception cref="IOException">The kernel cannot make it so small now.</exception>
+    /// <summary>Sets the memory limit.</summary>
+    /// <exception cref="IOException">The kernel cannot lower it that far now.</exception>
     internal abstract void Limit(long sizeBytes);
 
-    /// <summary>Starts a program in the group; the start is told <see cref="SpawnEnds.Group"/>.</summary>
+    /// <summary>Starts a program in the cgroup. The callback receives <see cref="SpawnEnds.Group"/>.</summary>
     internal abstract int Run(Func<int, int> start);
 
-    /// <summary>Kills all who are in it; false when there was nobody.</summary>
+    /// <summary>Kills all members; false if there were none.</summary>
     internal bool KillAll()
     {
         int[] members = [.. MembersOf(Folder).Where(pid => pid != Environment.ProcessId)];
@@ -49,17 +48,14 @@ internal abstract class MemoryCell : IDisposable
         return members.Length > 0;
     }
 
-    /// <summary>The processes in a group, without those in groups below it.</summary>
+    /// <summary>The processes in a cgroup, excluding those in its children.</summary>
     internal static IEnumerable<int> MembersOf(string folder) =>
         File.ReadLines(Path.Combine(folder, Members)).Select(line => int.Parse(line, CultureInfo.InvariantCulture));
 
-    /// <summary>Moves a process into a group.</summary>
     internal static void Move(int pid, string folder) => Write(folder, Members, pid);
 
-    /// <summary>Sets something of this group.</summary>
     protected void Write(string file, long value) => Write(Folder, file, value);
 
-    /// <summary>Removes the folder.</summary>
     protected void Remove()
     {
         try
@@ -68,7 +64,7 @@ internal abstract class MemoryCell : IDisposable
         }
         catch (IOException)
         {
-            // Somebody in it cannot be ended just now; the next agent here removes it.
+            // A member cannot be killed yet; the next agent on this host removes the cgroup.
         }
     }
 

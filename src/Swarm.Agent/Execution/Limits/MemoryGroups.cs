@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Swarm.Agent.Execution.Limits;
 
 /// <summary>
-/// Finds where this process may make memory groups, removes those of dead agents, and keeps some cells ready.
+/// A pool of memory cgroups. It finds where this process may create them and removes those of dead agents.
 /// </summary>
 internal sealed class MemoryGroups(bool isWanted) : IDisposable
 {
@@ -18,7 +18,9 @@ internal sealed class MemoryGroups(bool isWanted) : IDisposable
     private IGroupVersion? _version;
     private string _folder = "";
 
-    /// <summary>Where this process could make memory groups now, and of which version; null where it may not.</summary>
+    /// <summary>
+    /// The driver and directory with which this process could create memory cgroups; nulls if it may not.
+    /// </summary>
     internal static (IGroupVersion? Version, string? Place) Find()
     {
         try
@@ -31,14 +33,14 @@ internal sealed class MemoryGroups(bool isWanted) : IDisposable
         }
     }
 
-    /// <summary>Whether the kernel limits memory by groups of version 2 here.</summary>
+    /// <summary>Whether this host limits memory with cgroup v2.</summary>
     internal static bool AreOfVersion2() => AreOfVersion2([.. GroupMount.Read()]);
 
-    /// <summary>The same, by a list of mounts in words.</summary>
+    /// <summary>The same, from parsed mountinfo lines.</summary>
     internal static bool AreOfVersion2(IReadOnlyList<string[]> mounts) =>
         !mounts.Any(GroupVersion1.IsMemory) && mounts.Any(GroupVersion2.IsTree);
 
-    /// <summary>The folder of this process' groups, below a place.</summary>
+    /// <summary>The parent directory of this process's cgroups.</summary>
     internal static string OwnBelow(string place) =>
         Path.Combine(place, Prefix + Environment.ProcessId.ToString(CultureInfo.InvariantCulture));
 
@@ -56,7 +58,7 @@ internal sealed class MemoryGroups(bool isWanted) : IDisposable
         }
     }
 
-    /// <summary>A cell in which programs may hold so much together; null where there are none.</summary>
+    /// <summary>Takes a cgroup with the given limit; null if cgroups are unavailable.</summary>
     internal MemoryCell? Take(long sizeBytes)
     {
         MemoryCell? cell = null;
@@ -73,13 +75,13 @@ internal sealed class MemoryGroups(bool isWanted) : IDisposable
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            // The limit is then kept by looking: see MemoryWatch.
+            // MemoryWatch then enforces the limit by polling.
             cell?.Dispose();
             return null;
         }
     }
 
-    /// <summary>Takes a cell back, with nobody in it.</summary>
+    /// <summary>Returns an empty cgroup to the pool.</summary>
     internal void GiveBack(MemoryCell cell)
     {
         lock (_gate)
@@ -102,7 +104,7 @@ internal sealed class MemoryGroups(bool isWanted) : IDisposable
         }
     }
 
-    // The place is looked for when the first asks: whoever started this agent is in its group for a while.
+    // Deferred to the first request, because the process that started this agent shares its cgroup for a while.
     private MemoryCell? Make()
     {
         lock (_gate)
@@ -141,7 +143,7 @@ internal sealed class MemoryGroups(bool isWanted) : IDisposable
         }
         catch (Exception busy) when (busy is IOException or UnauthorizedAccessException)
         {
-            // Somebody is still in there, or it belongs to somebody else.
+            // It still has members, or belongs to another user.
         }
     }
 }

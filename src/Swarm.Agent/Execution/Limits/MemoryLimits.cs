@@ -1,12 +1,12 @@
 namespace Swarm.Agent.Execution.Limits;
 
-/// <summary>How an attempt is kept to the memory it asked for.</summary>
+/// <summary>How an attempt's memory request is enforced.</summary>
 public enum MemoryLimits
 {
-    /// <summary>By a memory group of the kernel where the agent may make one, else by looking.</summary>
+    /// <summary>With a memory cgroup if the agent may create one, otherwise by polling.</summary>
     Auto = 0,
 
-    /// <summary>By looking, four times a second: works everywhere, and is late for those who grow fast.</summary>
+    /// <summary>By polling four times a second. Works everywhere, but reacts late to fast growth.</summary>
     Watch = 1,
 
     /// <summary>Not at all.</summary>

@@ -4,12 +4,12 @@ using System.Globalization;
 namespace Swarm.Agent.Execution.Limits;
 
 /// <summary>
-/// Looks four times a second how much memory each running program holds with all that it started. It remembers the most
-/// it saw, and kills the largest program of an attempt that holds more than it may, where no memory group does that.
+/// Samples the memory of each running process tree four times a second and records the peak. Without a cgroup, it kills
+/// the largest program of an attempt that exceeds its limit.
 /// </summary>
 /// <remarks>
-/// What the kernel itself says of a dead program's peak includes the agent's, whose memory it shared for the moment
-/// between its fork and its exec: it is right only where it is larger than the agent ever was.
+/// The kernel's peak for an exited program includes the agent's memory, which it shared between fork and exec. That
+/// figure is reliable only if it exceeds the agent's own peak.
 /// </remarks>
 internal sealed class MemoryWatch : IDisposable
 {
@@ -18,7 +18,7 @@ internal sealed class MemoryWatch : IDisposable
 
     private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(250);
 
-    // Of all runners in this process: what one of them started is no orphan to another.
+    // Shared by all runners in this process, so that one does not treat another's program as an orphan.
     private static readonly ConcurrentDictionary<int, bool> s_known = new();
 
     private readonly ConcurrentDictionary<int, Watched> _programs = new();
@@ -30,32 +30,32 @@ internal sealed class MemoryWatch : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _timer.Dispose();
 
-    /// <summary>Begins to look after a program.</summary>
+    /// <summary>Starts monitoring a program.</summary>
     internal void Add(ChildProcess program, Confinement confinement)
     {
         s_known[program.Pid] = true;
         _programs[program.Pid] = new Watched(program, confinement);
     }
 
-    /// <summary>Whether a process is one that was started here and has not been taken back.</summary>
+    /// <summary>Whether a process was started here and is still monitored.</summary>
     internal static bool Has(int pid) => s_known.ContainsKey(pid);
 
-    /// <summary>The most memory a program was seen to hold, and whether it was killed for that.</summary>
+    /// <summary>A program's sampled peak, and whether it was killed for exceeding its limit.</summary>
     internal (long PeakBytes, bool WasKilled) SeenOf(int pid) =>
         _programs.TryGetValue(pid, out Watched? watched) ? (watched.PeakBytes, watched.WasKilled) : (0, false);
 
-    /// <summary>A program ended.</summary>
+    /// <summary>Stops monitoring a program.</summary>
     internal void Remove(int pid)
     {
         _programs.TryRemove(pid, out _);
         s_known.TryRemove(pid, out _);
     }
 
-    /// <summary>The most that a program held, by what the kernel says of it and what was seen.</summary>
+    /// <summary>A program's peak, from the kernel's figure and the sampled one.</summary>
     internal static long PeakOf(long toldBytes, long seenBytes) =>
         toldBytes > ProgramExit.OwnPeakBytes() ? Math.Max(toldBytes, seenBytes) : seenBytes;
 
-    /// <summary>How much memory a process holds now with all that it started.</summary>
+    /// <summary>The resident memory of a process tree.</summary>
     internal static long HeldBy(int pid) => HeldBy(pid, MaxDepth, ResidentOf);
 
     /// <summary>The same with shared pages counted once, which takes longer.</summary>
@@ -97,7 +97,7 @@ internal sealed class MemoryWatch : IDisposable
             return;
         }
 
-        // Pages that processes share since a fork were counted for each of them. To count them once costs more.
+        // RSS counts shared pages once per process. Confirm with PSS, which costs more to read.
         programs =
             [.. programs.Select(one => (one.Watched, HeldBy(one.Watched.Program.Pid, MaxDepth, ShareOf)))];
         if (programs.Sum(one => one.Bytes) > confinement.MemoryBytes)
@@ -122,12 +122,12 @@ internal sealed class MemoryWatch : IDisposable
         }
     }
 
-    // The second word counts the pages that are in memory.
+    // The second field is the number of resident pages.
     private static long ResidentOf(int pid) =>
         long.Parse(File.ReadAllText($"/proc/{pid}/statm").Split(' ')[1], CultureInfo.InvariantCulture)
             * Environment.SystemPageSize;
 
-    // Its part of what it shares, in KiB behind the word.
+    // The proportional set size, which the file gives in KiB.
     private static long ShareOf(int pid)
     {
         try
@@ -139,12 +139,12 @@ internal sealed class MemoryWatch : IDisposable
         catch (Exception closed) when (
             closed is IOException or UnauthorizedAccessException or InvalidOperationException)
         {
-            // An old kernel, or a process that lets nobody look.
+            // An old kernel, or a process that may not be inspected.
             return ResidentOf(pid);
         }
     }
 
-    /// <summary>What is known of one program.</summary>
+    /// <summary>The state of one monitored program.</summary>
     private sealed class Watched(ChildProcess program, Confinement confinement)
     {
         internal ChildProcess Program { get; } = program;

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Swarm.Agent.Execution.Limits;
 
 /// <summary>
-/// Ends what programs leave behind when they left their group, as daemons do. The kernel gives us whoever loses its
-/// parent below us, so there are few to look through.
+/// Kills and reaps processes that left their group, such as daemons. The agent is a subreaper, so it only has to scan
+/// its own children.
 /// </summary>
 internal sealed class Orphans(TimeProvider time)
 {
@@ -14,10 +14,10 @@ internal sealed class Orphans(TimeProvider time)
     private static readonly string s_ours = $"/proc/self/task/{Environment.ProcessId}/children";
     private static readonly int s_session = ProcessStat.Read(Environment.ProcessId)?.Session ?? 0;
 
-    /// <summary>Asks the kernel for those who lose their parents.</summary>
+    /// <summary>Makes this process a child subreaper.</summary>
     internal static void Adopt() => _ = Libc.ProcessControl(Libc.KeepOrphans, 1, 0, 0, 0);
 
-    /// <summary>Ends all that an attempt left, and buries the dead.</summary>
+    /// <summary>Kills all orphans of an attempt and reaps zombies.</summary>
     internal async ValueTask EndAsync(string runFolder)
     {
         for (int look = 0; look < MaxLooks && EndOnce(runFolder); look++)
@@ -26,7 +26,8 @@ internal sealed class Orphans(TimeProvider time)
         }
     }
 
-    // Orphans are children of our first thread; programs that we start ourselves are known, and tools in our session.
+    // Orphans become children of the main thread. Programs that we started are registered, and helper tools are in our
+    // session.
     private static bool EndOnce(string runFolder)
     {
         bool any = false;
@@ -49,7 +50,7 @@ internal sealed class Orphans(TimeProvider time)
             }
             else
             {
-                // Who is becoming another program, or was a moment ago, showed no variables.
+                // A process in the middle of exec shows no environment, so check again.
                 any |= ProcessTable.IsBetweenPrograms(pid) || IsOf(runFolder, pid);
             }
         }
@@ -69,7 +70,7 @@ internal sealed class Orphans(TimeProvider time)
         }
         catch (IOException)
         {
-            // A kernel without this list: the next start of the agent finds them.
+            // The kernel lacks this file; the sweep at the next start finds them.
             return [];
         }
     }

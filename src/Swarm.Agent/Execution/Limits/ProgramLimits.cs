@@ -1,6 +1,6 @@
 namespace Swarm.Agent.Execution.Limits;
 
-/// <summary>What this agent has for keeping programs to what they asked for.</summary>
+/// <summary>This agent's means of enforcing resource limits.</summary>
 internal sealed class ProgramLimits : IDisposable
 {
     private const int MaxLooks = 100;
@@ -24,7 +24,7 @@ internal sealed class ProgramLimits : IDisposable
         Orphans.Adopt();
     }
 
-    /// <summary>Looks how much memory programs hold.</summary>
+    /// <summary>Samples the programs' memory.</summary>
     internal MemoryWatch Watch { get; }
 
     /// <inheritdoc/>
@@ -34,13 +34,13 @@ internal sealed class ProgramLimits : IDisposable
         _groups.Dispose();
     }
 
-    /// <summary>Why outputs of this size are not kept; null when they are.</summary>
+    /// <summary>The error for outputs that exceed the size limit; null if they fit.</summary>
     internal string? WhyTooMuch(long sizeBytes) => _options.MaxOutputBytes > 0 && sizeBytes > _options.MaxOutputBytes
-        ? $"it left {sizeBytes} bytes, and this agent keeps at most {_options.MaxOutputBytes} of an attempt; "
-            + "let it leave less, or raise execution.maxOutputBytes"
+        ? $"it produced {sizeBytes} bytes, and this agent allows at most {_options.MaxOutputBytes} per attempt; "
+            + "reduce its outputs, or raise execution.maxOutputBytes"
         : null;
 
-    /// <summary>Reserves what an attempt's programs may use.</summary>
+    /// <summary>Allocates an attempt's cgroup and cores.</summary>
     internal Confinement Take(Resources? needs)
     {
         long memory = _options.MemoryLimits == MemoryLimits.Off ? 0 : needs?.MemoryBytes ?? 0;
@@ -54,14 +54,14 @@ internal sealed class ProgramLimits : IDisposable
             Cores = cores?.Take(needs!.MilliCores) ?? [],
         };
 
-        // The cell counts on from those who had it before.
+        // A reused cgroup keeps its OOM counter, so take a baseline.
         _ = confinement.HasKilled();
         return confinement;
     }
 
-    /// <summary>Ends whoever an attempt left, and takes back what it had.</summary>
-    /// <param name="confinement">What <see cref="Take"/> gave.</param>
-    /// <param name="runFolder">The private folder of the attempt, by which its programs are known.</param>
+    /// <summary>Kills an attempt's remaining processes and releases its resources.</summary>
+    /// <param name="confinement">The result of <see cref="Take"/>.</param>
+    /// <param name="runFolder">The attempt's workspace, which identifies its processes.</param>
     internal async ValueTask GiveBackAsync(Confinement confinement, string runFolder)
     {
         confinement.Shares?.GiveBack(confinement.Cores);

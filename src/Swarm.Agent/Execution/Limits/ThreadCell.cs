@@ -3,13 +3,13 @@ using System.Runtime.ExceptionServices;
 namespace Swarm.Agent.Execution.Limits;
 
 /// <summary>
-/// A memory group of the kernel (cgroup version 1) in which one thread of ours lives: what it starts is in the group
-/// from its first instruction, and so is everything that comes of it, whatever it does to leave.
+/// A cgroup v1 memory group that contains one agent thread. Programs started by that thread are inside it from their
+/// first instruction, as are their descendants.
 /// </summary>
 /// <remarks>
-/// Moving a program into a group costs 4 to 19 ms, for the kernel waits until all processors have seen it; a thread
-/// that is there already starts one in 0.3 ms. The thread's own memory is charged to the agent's group, and the kernel
-/// (5.3 or newer) never takes it for a victim.
+/// Moving a process into a cgroup takes 4 to 19 ms, because the kernel waits for all processors; starting one from a
+/// member thread takes 0.3 ms. The thread's own memory is charged to the agent's cgroup, and from Linux 5.3 the OOM
+/// killer never selects it.
 /// </remarks>
 internal sealed class ThreadCell : MemoryCell
 {
@@ -24,7 +24,7 @@ internal sealed class ThreadCell : MemoryCell
     private ExceptionDispatchInfo? _failure;
     private int _result;
 
-    /// <summary>Makes the group and lets its thread move in.</summary>
+    /// <summary>Creates the cgroup and moves its thread into it.</summary>
     /// <exception cref="IOException">The kernel refuses.</exception>
     internal ThreadCell(string folder)
         : base(folder)
@@ -60,7 +60,7 @@ internal sealed class ThreadCell : MemoryCell
         Write("memory.limit_in_bytes", sizeBytes);
     }
 
-    /// <summary>Runs it in the cell's thread, and waits for it.</summary>
+    /// <summary>Runs the callback on the cgroup's thread and waits for it.</summary>
     internal override int Run(Func<int, int> start)
     {
         lock (_gate)
@@ -87,7 +87,7 @@ internal sealed class ThreadCell : MemoryCell
             _asked.Wait();
             if (_start is not { } start)
             {
-                // It leaves by itself, for a dead thread stays in its group for a moment, and the group with it.
+                // Leave explicitly: an exited thread lingers in its cgroup and would block its removal.
                 Try(() =>
                 {
                     File.WriteAllText(Path.Combine(Path.GetDirectoryName(Folder)!, Tasks), Here);
