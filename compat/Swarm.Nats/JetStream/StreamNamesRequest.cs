@@ -1,4 +1,4 @@
 namespace Swarm.Nats.JetStream;
 
-/// <summary>Asks for one page of stream names.</summary>
+/// <summary>The request for one page of stream names.</summary>
 internal sealed record StreamNamesRequest(int Offset);

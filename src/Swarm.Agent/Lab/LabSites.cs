@@ -17,6 +17,7 @@ public sealed class LabSites
         _names = [.. table.Names.Select(AsAgent)];
     }
 
+    /// <summary>The number of sites.</summary>
     public int Count => _names.Length;
 
     /// <summary>Reads a matrix of one-way latencies in milliseconds.</summary>
