@@ -34,7 +34,7 @@ internal sealed class CallerCheck(AgentIdentity identity, ILogger log)
         refusal = caller is null ? "this connection is not secured"
             : identity.Trust.WhyNot(caller)
                 ?? (caller.Who!.Kind == kind ? null : $"{caller.Who} may not make this request; it requires a certificate of another "
-                    + " kind");
+                    + "kind");
         if (refusal is not null && note?.IsFirstRefusal() != false)
         {
             Log.CallerRefused(log, inquiry.Caller, inquiry.What, refusal);
