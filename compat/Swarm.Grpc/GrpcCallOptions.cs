@@ -1,6 +1,6 @@
 namespace Swarm.Grpc;
 
-/// <summary>What one call may have of its own; everything is optional.</summary>
+/// <summary>The options of one call. All are optional.</summary>
 [Obsolete("Use Grpc.Core.CallOptions.", DiagnosticId = "SWARM0002")]
 public sealed record GrpcCallOptions
 {
@@ -10,11 +10,9 @@ public sealed record GrpcCallOptions
     /// <summary>Metadata sent with the call; null for none.</summary>
     public GrpcMetadata? Metadata { get; init; }
 
-    /// <summary>
-    /// How long the call may take from its start to its status, told to the server as its deadline; null for ever.
-    /// </summary>
+    /// <summary>The time limit of the whole call, sent to the server as its deadline; null for none.</summary>
     public TimeSpan? Timeout { get; init; }
 
-    /// <summary>Message sizes for this call; null for the channel's.</summary>
+    /// <summary>The message size limits of this call; null for the channel's.</summary>
     public GrpcLimits? Limits { get; init; }
 }

@@ -7,8 +7,8 @@ using OfficialOptions = Grpc.Net.Client.GrpcChannelOptions;
 namespace Swarm.Grpc;
 
 /// <summary>
-/// The client's end of the wire to one server: HTTP/2 over TCP, TLS or a Unix socket. Connects when first used and
-/// again when the connection was lost; many calls share it, from any thread.
+/// A client channel to one server: HTTP/2 over TCP, TLS or a Unix socket. It connects on first use and reconnects after
+/// a lost connection. It is thread-safe, and many calls can share it.
 /// </summary>
 [Obsolete("Use Grpc.Net.Client.GrpcChannel.", DiagnosticId = "SWARM0002")]
 public sealed class GrpcChannel : IDisposable
@@ -27,7 +27,7 @@ public sealed class GrpcChannel : IDisposable
         Official = CreateOfficial(options.Limits, null);
     }
 
-    /// <summary>Where the server is, as it was given.</summary>
+    /// <summary>The server's address, as given.</summary>
     public Uri Address { get; }
 
     internal GrpcChannelOptions Options { get; }
@@ -36,22 +36,22 @@ public sealed class GrpcChannel : IDisposable
 
     internal CancellationToken Disposed => _disposed.Token;
 
-    /// <summary>Makes a channel; nothing is sent yet.</summary>
+    /// <summary>Creates a channel. Nothing is sent yet.</summary>
     /// <param name="address">
     /// <c>http://host:port</c> for HTTP/2 without TLS (the server must expect it), <c>https://host:port</c>, or
     /// <c>unix:/absolute/path</c>.
     /// </param>
-    /// <param name="options">How to connect; null for the defaults.</param>
-    /// <exception cref="ArgumentException">The address is none of the three, or a socket's too long path.</exception>
+    /// <param name="options">The connection options; null for the defaults.</param>
+    /// <exception cref="ArgumentException">The address has another scheme, or its socket path is too long.</exception>
     public static GrpcChannel ForAddress(Uri address, GrpcChannelOptions? options = null) =>
         new(address, options ?? new GrpcChannelOptions());
 
-    /// <summary>Calls a unary method and gives its response.</summary>
-    /// <param name="method">A method of one request and one response.</param>
+    /// <summary>Calls a unary method and returns its response.</summary>
+    /// <param name="method">A unary method.</param>
     /// <param name="request">The request.</param>
-    /// <param name="options">What this call has of its own.</param>
-    /// <param name="cancellationToken">Gives the call up, on both sides.</param>
-    /// <exception cref="GrpcException">The call did not end with OK; the status says why.</exception>
+    /// <param name="options">The call's options.</param>
+    /// <param name="cancellationToken">Cancels the call on both sides.</param>
+    /// <exception cref="GrpcException">The call did not end with OK.</exception>
     public async Task<TResponse> UnaryAsync<TRequest, TResponse>(
         GrpcMethod<TRequest, TResponse> method,
         TRequest request,
@@ -61,12 +61,12 @@ public sealed class GrpcChannel : IDisposable
         where TResponse : class, IMessage<TResponse> =>
         (await UnaryReplyAsync(method, request, options, cancellationToken).ConfigureAwait(false)).Message;
 
-    /// <summary>Calls a unary method and gives its response with headers and trailers.</summary>
-    /// <param name="method">A method of one request and one response.</param>
+    /// <summary>Calls a unary method and returns its response with headers and trailers.</summary>
+    /// <param name="method">A unary method.</param>
     /// <param name="request">The request.</param>
-    /// <param name="options">What this call has of its own.</param>
-    /// <param name="cancellationToken">Gives the call up, on both sides.</param>
-    /// <exception cref="GrpcException">The call did not end with OK; the status says why.</exception>
+    /// <param name="options">The call's options.</param>
+    /// <param name="cancellationToken">Cancels the call on both sides.</param>
+    /// <exception cref="GrpcException">The call did not end with OK.</exception>
     public Task<GrpcReply<TResponse>> UnaryReplyAsync<TRequest, TResponse>(
         GrpcMethod<TRequest, TResponse> method,
         TRequest request,
@@ -80,13 +80,13 @@ public sealed class GrpcChannel : IDisposable
     }
 
     /// <summary>
-    /// Calls a server-streaming method. The call begins when the result is first enumerated and ends with the
+    /// Calls a server-streaming method. The call starts when the result is first enumerated and ends with the
     /// enumeration.
     /// </summary>
-    /// <param name="method">A method of one request and many responses.</param>
+    /// <param name="method">A server-streaming method.</param>
     /// <param name="request">The request.</param>
-    /// <param name="options">What this call has of its own.</param>
-    /// <param name="cancellationToken">Gives the call up, on both sides.</param>
+    /// <param name="options">The call's options.</param>
+    /// <param name="cancellationToken">Cancels the call on both sides.</param>
     public ServerStreamCall<TRequest, TResponse> ServerStreaming<TRequest, TResponse>(
         GrpcMethod<TRequest, TResponse> method,
         TRequest request,
@@ -100,13 +100,10 @@ public sealed class GrpcChannel : IDisposable
             () => new ClientCall(this, method.Path, options, null, cancellationToken), method, request);
     }
 
-    /// <summary>
-    /// Opens a call whose client streams: a duplex one, or one with a single response. The call begins at once;
-    /// dispose it.
-    /// </summary>
-    /// <param name="method">A method of many requests.</param>
-    /// <param name="options">What this call has of its own.</param>
-    /// <param name="cancellationToken">Gives the call up, on both sides.</param>
+    /// <summary>Starts a duplex or client-streaming call at once. The caller must dispose it.</summary>
+    /// <param name="method">A method with a request stream.</param>
+    /// <param name="options">The call's options.</param>
+    /// <param name="cancellationToken">Cancels the call on both sides.</param>
     public DuplexCall<TRequest, TResponse> Duplex<TRequest, TResponse>(
         GrpcMethod<TRequest, TResponse> method, GrpcCallOptions options, CancellationToken cancellationToken)
         where TRequest : class, IMessage<TRequest>

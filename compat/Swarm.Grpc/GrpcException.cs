@@ -1,15 +1,13 @@
 namespace Swarm.Grpc;
 
-/// <summary>
-/// A call that did not end with OK: thrown by clients, and by server methods to choose the status they answer.
-/// </summary>
+/// <summary>A call did not end with OK. Clients throw it, and server methods throw it to choose their status.</summary>
 [Obsolete("Use Grpc.Core.RpcException.", DiagnosticId = "SWARM0002")]
 public sealed class GrpcException : Exception
 {
-    /// <summary>Makes the exception of a status.</summary>
-    /// <param name="status">How the call ended; never OK.</param>
-    /// <param name="trailers">Metadata that came, or shall go, with the status; null for none.</param>
-    /// <param name="cause">What the transport said, if it said something.</param>
+    /// <summary>Creates the exception from a status.</summary>
+    /// <param name="status">The call's status; never OK.</param>
+    /// <param name="trailers">The trailers that were received or are to be sent; null for none.</param>
+    /// <param name="cause">The transport's exception, if any.</param>
     public GrpcException(GrpcStatus status, GrpcMetadata? trailers = null, Exception? cause = null)
         : base($"{status.Code}: {status.Detail}", cause)
     {
@@ -17,20 +15,20 @@ public sealed class GrpcException : Exception
         Trailers = trailers ?? [];
     }
 
-    /// <summary>Makes the exception of a code and its sentence.</summary>
-    /// <param name="code">How the call ended; never OK.</param>
-    /// <param name="detail">The sentence for people; it should name the remedy.</param>
+    /// <summary>Creates the exception from a code and a message.</summary>
+    /// <param name="code">The status code; never OK.</param>
+    /// <param name="detail">The message, which should name the remedy.</param>
     public GrpcException(GrpcStatusCode code, string detail)
         : this(new GrpcStatus(code, detail))
     {
     }
 
-    /// <summary>How the call ended.</summary>
+    /// <summary>The call's status.</summary>
     public GrpcStatus Status { get; }
 
-    /// <summary>The code of <see cref="Status"/>, at hand for exception filters.</summary>
+    /// <summary>The code of <see cref="Status"/>, for exception filters.</summary>
     public GrpcStatusCode Code => Status.Code;
 
-    /// <summary>Metadata beside the status; empty if there was none.</summary>
+    /// <summary>The trailers; empty if there were none.</summary>
     public GrpcMetadata Trailers { get; }
 }

@@ -5,8 +5,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Swarm.Grpc;
 
 /// <summary>
-/// Who a client is, and which authority a server must be of: a certificate with its key, and the authority's own. The
-/// name of the host is not looked at, for the certificates of such authorities name no hosts.
+/// A client's TLS identity: its certificate and key, and the CA that must have issued the server's certificate. The
+/// host name is not checked, because such a CA's certificates name no hosts.
 /// </summary>
 [Obsolete("Use SslClientAuthenticationOptions with Grpc.Net.Client.", DiagnosticId = "SWARM0002")]
 public sealed class GrpcIdentity
@@ -25,17 +25,17 @@ public sealed class GrpcIdentity
         Context = SslStreamCertificateContext.Create(own, others, offline: true);
     }
 
-    /// <summary>The certificate and those that lead from it to the authority, each in DER.</summary>
+    /// <summary>The certificate and its chain, each in DER.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Certificates { get; }
 
     internal SslStreamCertificateContext Context { get; }
 
-    /// <summary>Reads it from files in PEM.</summary>
-    /// <param name="certificateFile">The certificate, and those that lead from it to the authority.</param>
+    /// <summary>Loads an identity from PEM files.</summary>
+    /// <param name="certificateFile">The certificate and its chain.</param>
     /// <param name="keyFile">Its key, as PKCS#8.</param>
-    /// <param name="rootsFile">The authority's certificates.</param>
+    /// <param name="rootsFile">The CA certificates.</param>
     /// <exception cref="IOException">A file cannot be read.</exception>
-    /// <exception cref="CryptographicException">A file holds something else.</exception>
+    /// <exception cref="CryptographicException">A file has invalid content.</exception>
     public static GrpcIdentity Load(string certificateFile, string keyFile, string rootsFile)
     {
         X509Certificate2Collection chain = [];
@@ -46,8 +46,10 @@ public sealed class GrpcIdentity
         return new GrpcIdentity(leaf, [.. chain.Skip(1)], roots);
     }
 
-    /// <summary>Signs with the certificate's key: ECDSA over the SHA-256, sixty-four bytes for P-256.</summary>
-    /// <exception cref="CryptographicException">The key is of another kind.</exception>
+    /// <summary>
+    /// Signs a message with the certificate's key, using ECDSA with SHA-256. A P-256 signature has 64 bytes.
+    /// </summary>
+    /// <exception cref="CryptographicException">The key is not an ECDSA key.</exception>
     public byte[] Sign(ReadOnlySpan<byte> message)
     {
         using ECDsa key = _own.GetECDsaPrivateKey()
@@ -55,7 +57,7 @@ public sealed class GrpcIdentity
         return key.SignData(message, HashAlgorithmName.SHA256);
     }
 
-    /// <summary>The options of a channel that shows this certificate and believes that authority.</summary>
+    /// <summary>Returns channel options that present this certificate and trust this CA.</summary>
     public GrpcChannelOptions Secure(GrpcChannelOptions options) => options with
     {
         ClientCertificateContext = Context,

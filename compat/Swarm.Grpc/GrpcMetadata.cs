@@ -4,10 +4,10 @@ using System.Diagnostics.CodeAnalysis;
 namespace Swarm.Grpc;
 
 /// <summary>
-/// Headers or trailers of a call: names with text, or, where the name ends in <c>-bin</c>, with bytes.
-/// A name may occur more than once; the order is kept.
+/// The headers or trailers of a call. Values are text, or bytes if the name ends in <c>-bin</c>. Names may repeat, and
+/// order is preserved.
 /// </summary>
-/// <remarks>Each entry is a lower-case name and its value as on the wire: bytes are base64 text.</remarks>
+/// <remarks>Each entry is a lowercase name and its wire value, so bytes appear as base64.</remarks>
 [SuppressMessage("Naming", "CA1710", Justification = "It is called metadata in every gRPC library.")]
 [Obsolete("Use Grpc.Core.Metadata.", DiagnosticId = "SWARM0002")]
 public sealed class GrpcMetadata : IReadOnlyCollection<KeyValuePair<string, string>>
@@ -16,15 +16,14 @@ public sealed class GrpcMetadata : IReadOnlyCollection<KeyValuePair<string, stri
 
     private readonly List<KeyValuePair<string, string>> _entries = [];
 
-    /// <summary>How many entries there are.</summary>
+    /// <summary>The number of entries.</summary>
     public int Count => _entries.Count;
 
-    /// <summary>Adds text.</summary>
-    /// <param name="name">Letters, digits, <c>_</c>, <c>-</c> and <c>.</c>; made lower case.</param>
+    /// <summary>Adds a text value.</summary>
+    /// <param name="name">Letters, digits, <c>_</c>, <c>-</c> and <c>.</c>; converted to lower case.</param>
     /// <param name="value">Printable ASCII.</param>
     /// <exception cref="ArgumentException">
-    /// The name or the value cannot travel as a header, belongs to the protocol itself, or the name ends in
-    /// <c>-bin</c>.
+    /// The name or value is not valid in a header, or the name is reserved or ends in <c>-bin</c>.
     /// </exception>
     public void Add(string name, string value)
     {
@@ -44,10 +43,10 @@ public sealed class GrpcMetadata : IReadOnlyCollection<KeyValuePair<string, stri
         _entries.Add(new(key, value));
     }
 
-    /// <summary>Adds bytes.</summary>
+    /// <summary>Adds a binary value.</summary>
     /// <param name="name">As for text, and ending in <c>-bin</c>.</param>
     /// <param name="value">Any bytes.</param>
-    /// <exception cref="ArgumentException">The name cannot travel or does not end in <c>-bin</c>.</exception>
+    /// <exception cref="ArgumentException">The name is invalid or does not end in <c>-bin</c>.</exception>
     public void Add(string name, ReadOnlySpan<byte> value)
     {
         string key = CheckName(name);
@@ -59,19 +58,20 @@ public sealed class GrpcMetadata : IReadOnlyCollection<KeyValuePair<string, stri
         _entries.Add(new(key, Convert.ToBase64String(value).TrimEnd('=')));
     }
 
-    /// <summary>The last text under a name, or null.</summary>
-    /// <param name="name">In any case.</param>
+    /// <summary>The last text value for a case-insensitive name, or null.</summary>
     public string? GetText(string name)
     {
         int index = _entries.FindLastIndex(entry => entry.Key.Equals(name, StringComparison.OrdinalIgnoreCase));
         return index < 0 ? null : _entries[index].Value;
     }
 
-    /// <summary>The last bytes under a name, or null if there are none or they are not base64.</summary>
-    /// <param name="name">In any case, ending in <c>-bin</c>.</param>
+    /// <summary>
+    /// The last binary value for a case-insensitive name ending in <c>-bin</c>; null if there is none or it is not
+    /// base64.
+    /// </summary>
     public byte[]? GetBytes(string name) => GetText(name) is { } text ? DecodeBytes(text) : null;
 
-    /// <summary>Walks the entries in their order.</summary>
+    /// <summary>Enumerates the entries in order.</summary>
     public IEnumerator<KeyValuePair<string, string>> GetEnumerator() => _entries.GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
@@ -86,7 +86,7 @@ public sealed class GrpcMetadata : IReadOnlyCollection<KeyValuePair<string, stri
         return Convert.TryFromBase64String(padded, bytes, out int sizeBytes) ? bytes[..sizeBytes] : null;
     }
 
-    /// <summary>Takes a header off the wire, unless it belongs to HTTP or to gRPC itself.</summary>
+    /// <summary>Adds a received header, unless it is reserved by HTTP or gRPC.</summary>
     internal void AddReceived(string name, string? value)
     {
         string key = name.ToLowerInvariant();
@@ -116,7 +116,7 @@ public sealed class GrpcMetadata : IReadOnlyCollection<KeyValuePair<string, stri
         return valid && !IsReserved(key)
             ? key
             : throw new ArgumentException(
-                $"'{name}' cannot name metadata: use letters, digits, '_', '-' and '.', and no name of the protocol.",
+                $"'{name}' is not a valid metadata name: use letters, digits, '_', '-' and '.', and no reserved name.",
                 nameof(name));
     }
 

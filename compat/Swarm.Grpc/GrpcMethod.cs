@@ -5,11 +5,9 @@ using Grpc.Core;
 
 namespace Swarm.Grpc;
 
-/// <summary>
-/// One method of a service, bound from its protobuf descriptor: what generated stubs would know, without them.
-/// </summary>
-/// <typeparam name="TRequest">The message the client sends.</typeparam>
-/// <typeparam name="TResponse">The message the server sends.</typeparam>
+/// <summary>A service method bound from its protobuf descriptor, in place of a generated stub.</summary>
+/// <typeparam name="TRequest">The request type.</typeparam>
+/// <typeparam name="TResponse">The response type.</typeparam>
 [Obsolete("Use the stubs that Grpc.Tools generates.", DiagnosticId = "SWARM0002")]
 public sealed class GrpcMethod<TRequest, TResponse>
     where TRequest : class, IMessage<TRequest>
@@ -27,7 +25,8 @@ public sealed class GrpcMethod<TRequest, TResponse>
             (true, true) => GrpcMethodKind.Duplex,
         };
 
-        // All kinds look the same on the wire. Bound as a stream, a request is read after the rules have passed.
+        // All kinds are the same on the wire. Binding as a stream defers reading the request until authorisation has
+        // passed.
         Official = new Method<TRequest, TResponse>(
             MethodType.DuplexStreaming,
             descriptor.Service.FullName,
@@ -36,7 +35,7 @@ public sealed class GrpcMethod<TRequest, TResponse>
             MessageMarshaller.Create<TResponse>(descriptor.OutputType, guard));
     }
 
-    /// <summary>What the <c>.proto</c> file says about the method.</summary>
+    /// <summary>The method's protobuf descriptor.</summary>
     public MethodDescriptor Descriptor { get; }
 
     /// <summary>The HTTP path of the method: <c>/package.Service/Method</c>.</summary>
@@ -49,10 +48,10 @@ public sealed class GrpcMethod<TRequest, TResponse>
 
     /// <summary>Finds a method in its service's descriptor.</summary>
     /// <param name="service">The generated descriptor, as in <c>PeerReflection.Descriptor.Services[0]</c>.</param>
-    /// <param name="name">The method's short name, as the <c>.proto</c> file writes it.</param>
-    /// <param name="guard">Looks at every message that comes in, request or response, before it is parsed.</param>
+    /// <param name="name">The method's short name in the <c>.proto</c> file.</param>
+    /// <param name="guard">Validates every received request or response before it is parsed.</param>
     /// <exception cref="ArgumentException">
-    /// The service has no such method, or its messages are not the two type arguments.
+    /// The service has no such method, or its messages differ from the type arguments.
     /// </exception>
     [SuppressMessage("Design", "CA1000", Justification = "The two messages are what a caller must name anyway.")]
     public static GrpcMethod<TRequest, TResponse> From(
@@ -79,7 +78,7 @@ public sealed class GrpcMethod<TRequest, TResponse>
     {
         if (!fits)
         {
-            throw new ArgumentException($"{Path} is a {Kind} method, which {door} cannot carry.");
+            throw new ArgumentException($"{Path} is a {Kind} method, which {door} does not support.");
         }
     }
 }

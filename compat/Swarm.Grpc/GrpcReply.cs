@@ -1,9 +1,9 @@
 namespace Swarm.Grpc;
 
-/// <summary>The answer to a unary call with the metadata round it.</summary>
-/// <typeparam name="TResponse">The message the server sends.</typeparam>
+/// <summary>The response of a unary call, with its metadata.</summary>
+/// <typeparam name="TResponse">The response type.</typeparam>
 /// <param name="Message">The response.</param>
-/// <param name="Headers">Metadata that came before it.</param>
-/// <param name="Trailers">Metadata that came after it.</param>
+/// <param name="Headers">The response headers.</param>
+/// <param name="Trailers">The trailers.</param>
 [Obsolete("Use Grpc.Core.AsyncUnaryCall<T>.", DiagnosticId = "SWARM0002")]
 public sealed record GrpcReply<TResponse>(TResponse Message, GrpcMetadata Headers, GrpcMetadata Trailers);

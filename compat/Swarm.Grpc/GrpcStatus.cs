@@ -1,10 +1,8 @@
 namespace Swarm.Grpc;
 
-/// <summary>How a call ended: a code for programs and a sentence for people.</summary>
-/// <param name="Code">The code the trailers carry as <c>grpc-status</c>.</param>
-/// <param name="Detail">
-/// The sentence the trailers carry as <c>grpc-message</c>; any Unicode, empty if there is none.
-/// </param>
+/// <summary>The final status of a call.</summary>
+/// <param name="Code">The code, sent as <c>grpc-status</c>.</param>
+/// <param name="Detail">The message, sent as <c>grpc-message</c>; any Unicode text, or empty.</param>
 [Obsolete("Use Grpc.Core.Status.", DiagnosticId = "SWARM0002")]
 public sealed record GrpcStatus(GrpcStatusCode Code, string Detail)
 {

@@ -1,16 +1,16 @@
 namespace Swarm.Core;
 
-/// <summary>Where one activity stands.</summary>
+/// <summary>The current state of one activity.</summary>
 /// <param name="State">Its state.</param>
-/// <param name="Attempt">The attempt that is, was or will next be open.</param>
-/// <param name="Agent">Who holds or held it, or null.</param>
-/// <param name="Outputs">What it left behind, once it is completed.</param>
-/// <param name="ReadyMicros">When it became ready, by the broker's clock; 0 when it has not.</param>
-/// <param name="BeganMicros">When it began, by the broker's clock; 0 when it has not.</param>
+/// <param name="Attempt">The current, last or next attempt.</param>
+/// <param name="Agent">The agent that it is or was assigned to, or null.</param>
+/// <param name="Outputs">Its outputs, once it has completed.</param>
+/// <param name="ReadyMicros">When it became ready, in broker time; 0 if it has not.</param>
+/// <param name="BeganMicros">When it started, in broker time; 0 if it has not.</param>
 public sealed record ActivityReading(
     ActivityState State, Attempt Attempt, AgentId? Agent, OutputManifest? Outputs, long ReadyMicros, long BeganMicros)
 {
-    /// <summary>How far its open attempt is, in one line for people; may be empty.</summary>
+    /// <summary>A one-line progress note for the open attempt; may be empty.</summary>
     public string Note { get; init; } = "";
 
     /// <summary>Whether its result was taken from the campaign that this one resumes.</summary>

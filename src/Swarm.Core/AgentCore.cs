@@ -10,10 +10,13 @@ using Swarm.Core.Scheduling;
 namespace Swarm.Core;
 
 /// <summary>
-/// Everything one agent decides. Feed it one input at a time; do what it puts in the outbox.
-/// The same settings, seed and inputs always give the same effects.
+/// The deterministic core of one agent. The host feeds it one input at a time and executes the effects that it adds to
+/// the outbox. The same settings, seed and inputs always produce the same effects.
 /// </summary>
-/// <remarks>It routes; its parts decide. Facts come from the log alone, what peers say only makes proposals.</remarks>
+/// <remarks>
+/// This class only routes inputs to its components. State changes come from the log alone; peer messages only lead to
+/// proposals.
+/// </remarks>
 public sealed class AgentCore
 {
     private readonly AgentId _agent;
@@ -43,10 +46,10 @@ public sealed class AgentCore
     private bool _isDraining;
     private bool _wasMember;
 
-    /// <summary>Makes an agent that has read nothing yet.</summary>
-    /// <param name="settings">Every number it decides by.</param>
-    /// <param name="self">Its name.</param>
-    /// <param name="seed">Where its randomness begins; another one in each process.</param>
+    /// <summary>Creates a core that has not read any log entry.</summary>
+    /// <param name="settings">The tuning parameters.</param>
+    /// <param name="self">The agent's name.</param>
+    /// <param name="seed">The random seed, which differs for each process.</param>
     public AgentCore(CoreSettings settings, AgentId self, ulong seed)
     {
         _agent = self;
@@ -72,25 +75,25 @@ public sealed class AgentCore
         Reading = new CoreReading(new CoreParts(_fold, _detector, _runs, _consensus, costs, _market, permit));
     }
 
-    /// <summary>What it believes, for those who ask. Only to be read between two steps.</summary>
+    /// <summary>Read-only queries on the core's state. Use them only between two steps.</summary>
     public CoreReading Reading { get; }
 
-    /// <summary>Which process of its agent it is; default until it has read its own entry.</summary>
+    /// <summary>This process's member key; default until it has read its own join entry.</summary>
     public MemberKey Self => _own.Key;
 
-    /// <summary>Whether something is being decided, so that time should be told more often.</summary>
+    /// <summary>Whether decisions are pending, so that the host should tick more often.</summary>
     public bool IsDeciding =>
         _needs.IsWaiting || _fold.Ledger.Ready.Count > 0
         || _consensus.Open.Any(round => round.WaitingSince is not null);
 
-    /// <summary>Whether it has said goodbye and the log has it.</summary>
+    /// <summary>Whether the agent has finished leaving and the log records it.</summary>
     public bool HasLeft =>
         _own.IsLeaving && _runs.IsIdle && (_own.Key == default || _fold.Views.Roster.IsLeaving(_agent));
 
-    /// <summary>Whether it takes nothing new.</summary>
+    /// <summary>Whether the agent accepts no new work.</summary>
     public bool IsDraining => _isDraining || _own.IsLeaving;
 
-    /// <summary>Takes in one thing that happened.</summary>
+    /// <summary>Processes one input.</summary>
     public void Step(AgentInput input, Instant now, Outbox outbox)
     {
         Invariant.That(now >= _now, "time runs forward");
@@ -189,7 +192,7 @@ public sealed class AgentCore
         Settle(outbox);
     }
 
-    // What is decided once for many inputs: who is in, who runs what, what is told.
+    // Work that is done once per batch of inputs: membership, starting runs, reporting and scheduling.
     private void Settle(Outbox outbox)
     {
         if (!_isCaughtUp)
@@ -257,7 +260,7 @@ public sealed class AgentCore
         }
     }
 
-    // A word about a view that is not folded yet waits for it.
+    // A message for a view that has not been applied yet is buffered until it is.
     private void OnMember(AgentInput.Peer peer, Outbox outbox)
     {
         long epoch = EarlyWords.EpochOf(peer.Message);
@@ -320,7 +323,7 @@ public sealed class AgentCore
         _market.OnFolded(_news, _own.Key);
     }
 
-    // What an entry changed: a new view voids rounds; opened attempts run; closed ones end.
+    // Reacts to an applied entry: a new view cancels rounds, opened attempts start and closed attempts stop.
     private void Follow(Outbox outbox)
     {
         if (_news.Joining is { } joining)
@@ -358,8 +361,8 @@ public sealed class AgentCore
         _wasMember = IsMember;
         if (wasDropped)
         {
-            // The others went on without this process: it comes back as a new incarnation, with nothing of the old.
-            _runs.Clear("the swarm went on without this agent", outbox);
+            // This process was removed from the view. It rejoins as a new incarnation and discards its old state.
+            _runs.Clear("this agent was removed from the view", outbox);
             _appends.Clear();
             _own.BeginAnew(_now);
         }
@@ -371,7 +374,8 @@ public sealed class AgentCore
         }
     }
 
-    // Members too that said goodbye: where all did and some come back, those have to miss the others.
+    // Leaving members are monitored too: if all members left and some return, those must detect that the others are
+    // gone.
     private void BeginView()
     {
         _detector.Watch(

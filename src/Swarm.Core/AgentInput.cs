@@ -3,7 +3,7 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Core;
 
-/// <summary>Everything that can happen to an agent, one at a time.</summary>
+/// <summary>An input to the core.</summary>
 public abstract record AgentInput
 {
     private AgentInput()
@@ -13,30 +13,26 @@ public abstract record AgentInput
     /// <summary>Time has passed.</summary>
     public sealed record Tick : AgentInput
     {
-        /// <summary>The only one.</summary>
         public static Tick Instance { get; } = new();
     }
 
     /// <summary>
-    /// Nothing else waits at present: decide what was put off so that it is decided once for many inputs.
+    /// The input queue is empty. The core runs the work that it defers in order to do it once per batch of inputs.
     /// </summary>
     public sealed record Pause : AgentInput
     {
-        /// <summary>The only one.</summary>
         public static Pause Instance { get; } = new();
     }
 
-    /// <summary>A peer said something; its link vouches for who it is.</summary>
-    /// <param name="From">Who said it.</param>
-    /// <param name="Message">What it said.</param>
+    /// <summary>A message from a peer, authenticated by its connection.</summary>
     public sealed record Peer(MemberKey From, PeerMessage Message) : AgentInput;
 
-    /// <summary>What this agent wants to say was signed.</summary>
-    /// <param name="Draft">The message as the core made it.</param>
-    /// <param name="Signature">This agent's signature under what it says.</param>
+    /// <summary>An outgoing message was signed.</summary>
+    /// <param name="Draft">The unsigned message, as the core created it.</param>
+    /// <param name="Signature">This agent's signature.</param>
     public sealed record Signed(PeerMessage Draft, ReadOnlyMemory<byte> Signature) : AgentInput
     {
-        /// <summary>The message with the signature in its place.</summary>
+        /// <summary>The message with its signature attached.</summary>
         public PeerMessage Message => Draft switch
         {
             PeerMessage.Proposal proposal => proposal with { Vote = proposal.Vote with { Signature = Signature } },
@@ -49,54 +45,50 @@ public abstract record AgentInput
         };
     }
 
-    /// <summary>The next entry of the log was read.</summary>
-    /// <param name="Sequence">Its place.</param>
-    /// <param name="Author">Who appended it; the broker vouches for it.</param>
+    /// <summary>The next log entry was read.</summary>
+    /// <param name="Sequence">Its sequence number.</param>
+    /// <param name="Author">The agent that appended it, authenticated by the broker.</param>
     /// <param name="BrokerMicros">When the broker stored it, in microseconds since 1970.</param>
-    /// <param name="Event">What it says.</param>
+    /// <param name="Event">Its content.</param>
     public sealed record PoolEntry(ulong Sequence, AgentId Author, long BrokerMicros, PoolEvent Event) : AgentInput;
 
-    /// <summary>The log was read up to where it ended when reading began: from here on entries are news.</summary>
+    /// <summary>
+    /// Replay reached the position at which the log ended when reading began. Later entries are live.
+    /// </summary>
     public sealed record CaughtUp : AgentInput;
 
-    /// <summary>The broker answered an append, or did not.</summary>
+    /// <summary>An append succeeded, was rejected or timed out.</summary>
     /// <param name="Number">The number of the <see cref="Effect.Append"/>.</param>
-    /// <param name="Outcome">What it answered.</param>
+    /// <param name="Outcome">The outcome.</param>
     public sealed record AppendAnswered(long Number, AppendOutcome Outcome) : AgentInput;
 
-    /// <summary>A run went on to its next stage.</summary>
-    /// <param name="Report">Which run, and where it stands.</param>
+    /// <summary>A local run advanced to its next stage.</summary>
     public sealed record RunAdvanced(RunReport Report) : AgentInput;
 
-    /// <summary>A run of this agent ended.</summary>
-    /// <param name="Result">Which run, and how it ended.</param>
+    /// <summary>A local run ended.</summary>
     public sealed record RunEnded(RunResult Result) : AgentInput;
 
-    /// <summary>A run of this agent needs content that is not here.</summary>
-    /// <param name="Need">What it needs; its number is the hand's own.</param>
+    /// <summary>A local run needs content that is not stored here. The caller chooses the request number.</summary>
     public sealed record DataWanted(DataNeed Need) : AgentInput;
 
-    /// <summary>The answer to an <see cref="Effect.Look"/>.</summary>
-    /// <param name="Asker">Who asked.</param>
-    /// <param name="Number">The number of the peer's need.</param>
-    /// <param name="Offer">What this agent can offer, or null.</param>
+    /// <summary>The result of an <see cref="Effect.Look"/>.</summary>
+    /// <param name="Asker">The requesting member.</param>
+    /// <param name="Number">The peer's request number.</param>
+    /// <param name="Offer">This agent's offer, or null.</param>
     public sealed record DataLooked(MemberKey Asker, long Number, DataOffer? Offer) : AgentInput;
 
-    /// <summary>A transfer ended; what it measured improves the next choice.</summary>
-    /// <param name="Holder">Who sent it: a peer to this agent, or this agent to a peer.</param>
-    /// <param name="Bytes">How much.</param>
-    /// <param name="Micros">How long it took.</param>
+    /// <summary>A transfer ended. Its measurements update the link estimates.</summary>
+    /// <param name="Holder">The sender: a peer for a download, or this agent for an upload.</param>
+    /// <param name="Bytes">The bytes transferred.</param>
+    /// <param name="Micros">The duration.</param>
     public sealed record TransferMeasured(AgentId Holder, long Bytes, long Micros) : AgentInput;
 
     /// <summary>This agent now holds all outputs of an activity's attempt.</summary>
-    /// <param name="Activity">The activity that made them.</param>
     public sealed record OutputsHeld(ActivityId Activity) : AgentInput;
 
-    /// <summary>Rings were found or weighed: the answer to an <see cref="Effect.Arrange"/>.</summary>
-    /// <param name="Finding">What came out.</param>
+    /// <summary>The result of an <see cref="Effect.Arrange"/>: rings were built or evaluated.</summary>
     public sealed record RingsArranged(Overlay.RingFinding Finding) : AgentInput;
 
-    /// <summary>The operator wants something, or somebody asks through this agent.</summary>
-    /// <param name="Command">What is wanted.</param>
+    /// <summary>An operator command.</summary>
     public sealed record Operator(OperatorCommand Command) : AgentInput;
 }

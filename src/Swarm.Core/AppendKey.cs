@@ -2,8 +2,8 @@ using Swarm.Core.Consensus;
 
 namespace Swarm.Core;
 
-/// <summary>What an append is for, so that the same thing is not appended twice at a time.</summary>
-/// <param name="Purpose">Its purpose.</param>
-/// <param name="Slot">Which slot, for decisions.</param>
-/// <param name="About">Which agent, for proofs.</param>
+/// <summary>Identifies the purpose of an append, so that only one append per purpose is in flight.</summary>
+/// <param name="Purpose">The kind of entry.</param>
+/// <param name="Slot">The slot, for decisions.</param>
+/// <param name="About">The accused agent, for equivocation proofs.</param>
 internal readonly record struct AppendKey(AppendPurpose Purpose, Slot Slot = default, AgentId About = default);

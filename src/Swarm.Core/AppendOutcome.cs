@@ -1,22 +1,20 @@
 namespace Swarm.Core;
 
-/// <summary>What the broker said to an append. Only reading the entry settles it.</summary>
+/// <summary>The broker's response to an append. An entry takes effect only when it is read back from the log.</summary>
 public abstract record AppendOutcome
 {
     private AppendOutcome()
     {
     }
 
-    /// <summary>It was stored.</summary>
-    /// <param name="Sequence">Its place in the log.</param>
+    /// <summary>The entry was stored at a sequence number.</summary>
     public sealed record Stored(ulong Sequence) : AppendOutcome;
 
-    /// <summary>It was refused and is not in the log.</summary>
-    /// <param name="Code">Why.</param>
-    /// <param name="Message">What the broker said.</param>
+    /// <summary>The entry was rejected and is not in the log.</summary>
     public sealed record Refused(ErrorCode Code, string Message) : AppendOutcome;
 
-    /// <summary>Nobody knows: the answer may have been lost. Read on before appending again.</summary>
-    /// <param name="Message">What went wrong.</param>
+    /// <summary>
+    /// The outcome is unknown because the response may have been lost. Keep reading the log before appending again.
+    /// </summary>
     public sealed record Unknown(string Message) : AppendOutcome;
 }

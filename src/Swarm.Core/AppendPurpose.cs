@@ -1,38 +1,38 @@
 namespace Swarm.Core;
 
-/// <summary>What entries are for.</summary>
+/// <summary>The purpose of an append.</summary>
 internal enum AppendPurpose
 {
-    /// <summary>To be in the swarm.</summary>
+    /// <summary>Join the swarm.</summary>
     Join = 0,
 
-    /// <summary>To leave it.</summary>
+    /// <summary>Leave the swarm.</summary>
     Leave = 1,
 
-    /// <summary>To install a view.</summary>
+    /// <summary>Install a view.</summary>
     View = 2,
 
-    /// <summary>To claim a loss.</summary>
+    /// <summary>Claim that members have failed.</summary>
     Loss = 3,
 
-    /// <summary>To answer such a claim.</summary>
+    /// <summary>Refute such a claim.</summary>
     Presence = 4,
 
-    /// <summary>To make a decision known.</summary>
+    /// <summary>Publish a decision.</summary>
     Decision = 5,
 
-    /// <summary>To report progress.</summary>
+    /// <summary>Report progress.</summary>
     Progress = 6,
 
-    /// <summary>To report results.</summary>
+    /// <summary>Report results.</summary>
     Results = 7,
 
-    /// <summary>To show that a member lies.</summary>
+    /// <summary>Publish an equivocation proof.</summary>
     Proof = 8,
 
-    /// <summary>To install rings.</summary>
+    /// <summary>Install overlay rings.</summary>
     Rings = 9,
 
-    /// <summary>To activate a protocol version.</summary>
+    /// <summary>Activate a protocol version.</summary>
     Protocol = 10,
 }

@@ -1,8 +1,8 @@
 namespace Swarm.Core;
 
 /// <summary>
-/// The appends under way, one for each purpose. An answer alone settles nothing: whoever wanted the entry looks into
-/// the log for it and, if it does not come, asks again.
+/// Tracks in-flight appends, one per purpose. An acknowledgement alone changes nothing: the caller waits for the entry
+/// to appear in the log, and appends again if it does not.
 /// </summary>
 internal sealed class AppendTable(CoreSettings settings)
 {
@@ -11,8 +11,8 @@ internal sealed class AppendTable(CoreSettings settings)
     private long _last;
     private ulong _folded;
 
-    /// <summary>Appends, unless an append for the same purpose is under way.</summary>
-    /// <returns>The number of the append, or 0 when one was under way.</returns>
+    /// <summary>Appends an entry unless an append for the same purpose is in flight.</summary>
+    /// <returns>The number of the append, or 0 if one was in flight.</returns>
     internal long TryAppend(AppendKey key, PoolEvent entry, Instant now, Outbox outbox)
     {
         if (_pending.TryGetValue(key, out Pending? pending))
@@ -32,11 +32,12 @@ internal sealed class AppendTable(CoreSettings settings)
         return _last;
     }
 
-    /// <summary>Whether an append for this purpose is under way.</summary>
     internal bool IsUnderWay(AppendKey key, Instant now) =>
         _pending.TryGetValue(key, out Pending? it) && now < it.Until;
 
-    /// <summary>Hears the broker's answer. Unless it was stored, the purpose is free again after a while.</summary>
+    /// <summary>
+    /// Handles the broker's response. If the entry was not stored, the purpose becomes free after a delay.
+    /// </summary>
     internal void OnAnswer(long number, AppendOutcome outcome, Instant now)
     {
         if (!_keys.TryGetValue(number, out AppendKey key))
@@ -46,7 +47,7 @@ internal sealed class AppendTable(CoreSettings settings)
 
         if (outcome is AppendOutcome.Stored stored && stored.Sequence <= _folded)
         {
-            // The entry was read before its answer came.
+            // The entry was read before its acknowledgement arrived.
             Free(number, key);
             return;
         }
@@ -74,7 +75,7 @@ internal sealed class AppendTable(CoreSettings settings)
         }
     }
 
-    /// <summary>Forgets everything: a new incarnation begins.</summary>
+    /// <summary>Discards all state, for a new incarnation.</summary>
     internal void Clear()
     {
         _pending.Clear();
@@ -87,9 +88,9 @@ internal sealed class AppendTable(CoreSettings settings)
         _keys.Remove(number);
     }
 
-    /// <summary>An append under way.</summary>
+    /// <summary>An in-flight append.</summary>
     /// <param name="Number">Its number.</param>
-    /// <param name="Until">When it no longer counts as under way.</param>
-    /// <param name="Sequence">Where it was stored, or 0 while nobody said.</param>
+    /// <param name="Until">When it expires.</param>
+    /// <param name="Sequence">Its sequence number, or 0 until it is acknowledged.</param>
     private sealed record Pending(long Number, Instant Until, ulong Sequence);
 }

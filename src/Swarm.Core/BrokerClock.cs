@@ -1,21 +1,20 @@
 namespace Swarm.Core;
 
 /// <summary>
-/// The broker's time as far as this agent can tell: that of the newest entry, and what passed here since it was read.
-/// The log's own time stands still while nobody writes, so whatever waits for time to pass must not wait for that.
-/// Nothing that is folded may depend on it.
+/// Estimates the broker's time as the time of the newest entry plus the local time since it was read. Log time stops
+/// while nothing is appended, so timers must use this estimate. The replicated state must not depend on it.
 /// </summary>
 internal sealed class BrokerClock
 {
     private long _storedMicros;
     private Instant _foldedAt;
 
-    /// <summary>Takes note of when an entry was read, by this agent's own clock.</summary>
-    /// <param name="storedMicros">The time of the log after it, in microseconds since 1970.</param>
-    /// <param name="now">The moment.</param>
+    /// <summary>Records when an entry was applied.</summary>
+    /// <param name="storedMicros">The log time after the entry, in microseconds since 1970.</param>
+    /// <param name="now">The local time.</param>
     internal void OnFolded(long storedMicros, Instant now) => (_storedMicros, _foldedAt) = (storedMicros, now);
 
-    /// <summary>For how long nothing was read.</summary>
+    /// <summary>The time since the last entry was read.</summary>
     internal long QuietMicros(Instant now) => now.Since(_foldedAt);
 
     /// <summary>The broker's time now, in microseconds since 1970.</summary>

@@ -1,21 +1,19 @@
 namespace Swarm.Core;
 
 /// <summary>
-/// One change of a campaign. It follows from the log alone, so every agent numbers the changes alike and a watcher
-/// can go on with any of them.
+/// One state change in a campaign. Changes are derived from the log, so all agents number them identically and a
+/// watcher can resume at any agent.
 /// </summary>
 /// <param name="Campaign">The campaign.</param>
-/// <param name="Number">Its place among the campaign's changes, from 1, without gaps.</param>
+/// <param name="Number">Its position among the campaign's changes, from 1, without gaps.</param>
 /// <param name="BrokerMicros">When the broker stored the entry that caused it, in microseconds since 1970.</param>
-/// <param name="Activity">
-/// The index of the activity, or -1 when the campaign itself was accepted, ended or reopened.
-/// </param>
-/// <param name="State">The state now; of the campaign when no activity is named.</param>
-/// <param name="Attempt">The attempt it is about; 0 for the campaign.</param>
-/// <param name="Agent">The agent that holds it, or null.</param>
-/// <param name="Code">Why it failed, if it did.</param>
-/// <param name="Message">One line for people; may be empty.</param>
-/// <param name="Figures">What the attempt cost, when it ended.</param>
+/// <param name="Activity">The activity's index, or -1 if the campaign itself was accepted, ended or reopened.</param>
+/// <param name="State">The new state of the activity or campaign.</param>
+/// <param name="Attempt">The attempt; 0 for the campaign.</param>
+/// <param name="Agent">The assigned agent, or null.</param>
+/// <param name="Code">The cause of a failure.</param>
+/// <param name="Message">A one-line description; may be empty.</param>
+/// <param name="Figures">The timings and resource usage of an attempt that ended.</param>
 public sealed record CampaignChange(
     CampaignId Campaign,
     long Number,

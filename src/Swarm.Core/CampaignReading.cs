@@ -3,32 +3,32 @@ using Swarm.Core.Ledger;
 
 namespace Swarm.Core;
 
-/// <summary>One campaign as the log tells it, for those who ask.</summary>
+/// <summary>Read-only access to one campaign in the replicated state.</summary>
 public sealed class CampaignReading
 {
     private readonly CampaignRecord _campaign;
 
     internal CampaignReading(CampaignRecord campaign) => _campaign = campaign;
 
-    /// <summary>What its author said.</summary>
     public CampaignGraph Graph => _campaign.Graph;
 
     /// <summary>The digest of the submitted bytes.</summary>
     public Digest Body => _campaign.Body;
 
-    /// <summary>Whose campaign it is.</summary>
     public CampaignOwner Owner => _campaign.Owner;
 
-    /// <summary>How many activities a retry of some would try anew; of none named, of all that ended badly.</summary>
+    /// <summary>
+    /// The number of activities that retrying the named ones would rerun. An empty list selects all that did not
+    /// succeed.
+    /// </summary>
     public int CountRetried(IReadOnlyList<int> named) => RetryChoice.Of(_campaign, named).Count;
 
-    /// <summary>How it stands.</summary>
     public ActivityState State => _campaign.State;
 
-    /// <summary>When it was accepted, by the broker's clock, in microseconds since 1970.</summary>
+    /// <summary>When it was accepted, in broker time (microseconds since 1970).</summary>
     public long AcceptedMicros => _campaign.AcceptedMicros;
 
-    /// <summary>When it ended, by the broker's clock; 0 while it goes on.</summary>
+    /// <summary>When it ended, in broker time; 0 while it is running.</summary>
     public long EndedMicros => _campaign.EndedMicros;
 
     /// <summary>The number of its last change.</summary>
@@ -37,10 +37,9 @@ public sealed class CampaignReading
     /// <summary>The index of the activity that failed first, or -1.</summary>
     public int RootCause => _campaign.RootCause;
 
-    /// <summary>What it said.</summary>
+    /// <summary>The failure message of <see cref="RootCause"/>.</summary>
     public string RootCauseMessage => _campaign.RootCauseMessage;
 
-    /// <summary>How many activities stand so.</summary>
     public int Count(ActivityState state) => _campaign.Count(state);
 
     /// <summary>The checkpoints that later attempts would start from.</summary>
@@ -49,7 +48,6 @@ public sealed class CampaignReading
     /// <summary>The checkpoints that are no longer needed.</summary>
     public IEnumerable<OutputManifest> SupersededCheckpoints => _campaign.Checkpoints.Superseded;
 
-    /// <summary>Where an activity stands.</summary>
     public ActivityReading Activity(int index)
     {
         ActivityRecord record = _campaign.Activities[index];

@@ -1,12 +1,12 @@
 namespace Swarm.Core;
 
-/// <summary>What an activity would cost at one agent. Times are expected, in microseconds.</summary>
+/// <summary>The estimated cost of an activity at one agent. Times are in microseconds.</summary>
 /// <param name="Agent">The agent.</param>
-/// <param name="Refusal">Why it cannot run it; empty when it can.</param>
-/// <param name="WaitMicros">How long it would wait there before it begins.</param>
-/// <param name="MoveBytes">How much would have to be moved there; known for the asked agent itself.</param>
-/// <param name="MoveMicros">How long that takes.</param>
-/// <param name="RunMicros">How long it would run there.</param>
+/// <param name="Refusal">Why the agent cannot run it; empty if it can.</param>
+/// <param name="WaitMicros">The queueing time.</param>
+/// <param name="MoveBytes">The bytes to transfer; known for the queried agent itself.</param>
+/// <param name="MoveMicros">The transfer time.</param>
+/// <param name="RunMicros">The run time.</param>
 public sealed record CandidateReading(
     AgentId Agent, string Refusal, long WaitMicros, long MoveBytes, long MoveMicros, long RunMicros)
 {

@@ -7,7 +7,8 @@ using Swarm.Core.Membership;
 namespace Swarm.Core;
 
 /// <summary>
-/// Writes what is voted on as bytes, one way only, so that everybody computes the same digest whatever the wire.
+/// The canonical encoding of values that are voted on, so that all members compute the same digest regardless of the
+/// wire format.
 /// </summary>
 internal sealed class CanonicalBytes
 {
@@ -58,7 +59,7 @@ internal sealed class CanonicalBytes
             Add(rule.MilliCores).Add(rule.MemoryBytes).Add(rule.MaxMicros).Add(rule.KeptBytes);
         }
 
-        // Views of agents without either have the digests that they had before there was such a thing.
+        // Both fields are omitted when unset, which keeps the digests of views that do not use them compatible.
         if (offered.EndsMicros > 0)
         {
             Add("ends").Add(offered.EndsMicros);

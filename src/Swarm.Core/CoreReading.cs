@@ -8,7 +8,7 @@ using Swarm.Core.Scheduling.Policies;
 
 namespace Swarm.Core;
 
-/// <summary>What an agent believes, for those who ask: status, lists, explanations. It changes nothing.</summary>
+/// <summary>Read-only queries on an agent's core, for status, listings and explanations.</summary>
 public sealed class CoreReading
 {
     private readonly LogFold _fold;
@@ -30,16 +30,16 @@ public sealed class CoreReading
         _permit = parts.Permit;
     }
 
-    /// <summary>The name of the swarm; zero before it was founded.</summary>
+    /// <summary>The swarm's id; zero before it is founded.</summary>
     public Digest Swarm => _fold.Views.Swarm;
 
-    /// <summary>The view in force.</summary>
+    /// <summary>The current view.</summary>
     public MemberView View => _fold.View;
 
-    /// <summary>The rings that the view uses.</summary>
+    /// <summary>The overlay rings of the current view.</summary>
     public Overlay.RingMap Rings => _fold.Rings.In(_fold.View);
 
-    /// <summary>Who observes a member, so that it is missed when it dies.</summary>
+    /// <summary>The members that monitor an agent for failure.</summary>
     public IReadOnlySet<AgentId> ObserversOf(AgentId agent) => new ObserverRings(_fold.View).ObserversOf(agent);
 
     /// <summary>The swarm's active protocol version.</summary>
@@ -48,40 +48,40 @@ public sealed class CoreReading
     /// <summary>The highest protocol version that an agent supports; 0 until the log shows it joining.</summary>
     public int ProtocolOf(AgentId agent) => Knows(agent) ? _fold.Views.Roster.ProtocolOf(agent) : 0;
 
-    /// <summary>The sequence of the last entry read.</summary>
+    /// <summary>The sequence number of the last applied entry.</summary>
     public ulong Folded => _fold.Folded;
 
-    /// <summary>The latest time of an entry by the broker's clock, in microseconds since 1970.</summary>
+    /// <summary>The latest broker time of an entry, in microseconds since 1970.</summary>
     public long BrokerMicros => _fold.BrokerMicros;
 
-    /// <summary>The broker's time at a moment as far as this agent can tell, in microseconds since 1970.</summary>
+    /// <summary>Estimates the broker's time at a local instant, in microseconds since 1970.</summary>
     public long EstimateBrokerMicros(Instant now) => _fold.Clock.EstimateMicros(now);
 
-    /// <summary>How many rounds decided here.</summary>
+    /// <summary>The number of rounds that this agent saw decide.</summary>
     public long Decisions => _consensus.DecidedCount;
 
-    /// <summary>How many silent proposers were replaced.</summary>
+    /// <summary>The number of ballots that timed out.</summary>
     public long RoundTimeouts => _consensus.TimedOut;
 
-    /// <summary>How many runs go on here.</summary>
+    /// <summary>The number of local runs in progress.</summary>
     public int Running => _runs.Running;
 
-    /// <summary>Whether everything that ran here has ended, and the log knows.</summary>
+    /// <summary>Whether all local runs have ended and their results are in the log.</summary>
     public bool IsIdle => _runs.IsIdle;
 
-    /// <summary>How many runs wait here.</summary>
+    /// <summary>The number of local runs that are queued.</summary>
     public int Queued => _runs.Queued;
 
-    /// <summary>What the running use together.</summary>
+    /// <summary>The resources that the local runs use together.</summary>
     public Resources Used => _runs.Used;
 
-    /// <summary>The runs held here.</summary>
+    /// <summary>The runs assigned to this agent.</summary>
     public IEnumerable<(ActivityId Activity, Attempt Attempt, ActivityState State, Instant Since)> Runs => _runs.Held;
 
-    /// <summary>Everybody who is in the swarm or asks to be.</summary>
+    /// <summary>The members and joiners.</summary>
     public IEnumerable<Member> Candidates => _fold.Views.Roster.Candidates;
 
-    /// <summary>Everybody who was in the swarm or asked to be, and is gone.</summary>
+    /// <summary>The former members and joiners that have left or were removed.</summary>
     public IEnumerable<Departure> Departures => _fold.Views.Roster.Departures;
 
     /// <summary>The ids of all campaigns, the newest first.</summary>
@@ -92,23 +92,25 @@ public sealed class CoreReading
                 .Select(campaign => campaign.Graph.Id),
         ];
 
-    /// <summary>For how long a member was silent, in microseconds, and its usual round trip; 0 when unknown.</summary>
+    /// <summary>
+    /// The time since a member's last message and its smoothed round-trip time, in microseconds; 0 if unknown.
+    /// </summary>
     public (long SilentMicros, long RoundTripMicros) Liveness(AgentId agent, Instant now) =>
         (_detector.SilentMicros(agent, now), _detector.RoundTripMicros(agent));
 
-    /// <summary>What showed an agent to lie; null when nothing did, or it was cleared since.</summary>
+    /// <summary>The equivocation proof against an agent; null if there is none or it was cleared.</summary>
     public Contradiction? ProofAgainst(AgentId agent) => _fold.Views.Bars.ProofAgainst(agent);
 
-    /// <summary>Why an operator put an agent out; null when none did.</summary>
+    /// <summary>The operator's reason for evicting an agent; null if it is not evicted.</summary>
     public string? WhyEvicted(AgentId agent) => _fold.Views.Bars.WhyEvicted(agent);
 
-    /// <summary>Whether an agent ever asked to join.</summary>
+    /// <summary>Whether an agent ever requested to join.</summary>
     public bool Knows(AgentId agent) => _fold.Views.Roster.Find(agent) is not null;
 
-    /// <summary>Whether a member was silent for too long.</summary>
+    /// <summary>Whether the failure detector suspects a member.</summary>
     public bool IsSuspected(AgentId agent, Instant now) => _detector.IsSuspected(agent, now);
 
-    /// <summary>How many attempts a member holds.</summary>
+    /// <summary>The number of open attempts assigned to a member.</summary>
     public int HeldBy(MemberKey member) => _fold.Ledger.Campaigns
         .Where(campaign => !campaign.IsFinal)
         .Sum(campaign => campaign.Activities.Count(record => record.State.IsOpen() && record.Holder == member));
@@ -117,12 +119,9 @@ public sealed class CoreReading
     public CampaignReading? Find(CampaignId id) =>
         _fold.Ledger.Find(id) is { } campaign ? new CampaignReading(campaign) : null;
 
-    /// <summary>Says for each member what an activity would cost there, as far as this agent knows.</summary>
-    /// <param name="graph">The campaign, submitted or not.</param>
-    /// <param name="index">The activity.</param>
-    /// <param name="owner">Whose campaign it is, or would be.</param>
-    /// <param name="self">This agent.</param>
-    /// <param name="now">The moment.</param>
+    /// <summary>
+    /// Estimates the cost of an activity at each member, best first. The campaign need not have been submitted.
+    /// </summary>
     public IReadOnlyList<CandidateReading> Candidacies(
         CampaignGraph graph, int index, CampaignOwner owner, AgentId self, Instant now)
     {
@@ -160,18 +159,16 @@ public sealed class CoreReading
         ];
     }
 
-    /// <summary>Why neither a member nor a pilot of it would run an owner's activity, for people; null when one would.
-    /// </summary>
+    /// <summary>Why neither a member nor its pilots would run an owner's activity; null if one would.</summary>
     public string? WhyNot(Member member, CampaignOwner owner, ActivitySpec activity) =>
         CanPilotsRun(member, owner, activity) ? null : _permit.WhyNot(member, owner, activity);
 
-    /// <summary>Why an agent that offers this does not give somebody a path, for people; null when it does.</summary>
+    /// <summary>Why an agent with these capabilities denies a user a path; null if it is allowed.</summary>
     public string? WhyNotRead(AgentId self, Capabilities own, DataRef.At at, CampaignOwner reader) =>
         _permit.Data.WhyNotRead(self, own, at, reader);
 
     /// <summary>
-    /// How many thousandths of cores the ready activities need together that a pilot with such an offer would run,
-    /// counted up to a limit.
+    /// The total millicores of the ready activities that a pilot with these capabilities could run, up to a maximum.
     /// </summary>
     public long WantedOf(Capabilities offered, long most)
     {
@@ -198,11 +195,11 @@ public sealed class CoreReading
         return wanted;
     }
 
-    /// <summary>Says why an activity stands where it stands, in sentences.</summary>
+    /// <summary>Explains why an activity is in its current state.</summary>
     /// <param name="id">Its campaign.</param>
-    /// <param name="index">Its place there.</param>
-    /// <param name="now">The moment.</param>
-    /// <param name="draining">This agent if it takes nothing new: the log does not tell who does not.</param>
+    /// <param name="index">Its index.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="draining">This agent, if it is draining. The log does not record draining.</param>
     public IReadOnlyList<string> Explain(CampaignId id, int index, Instant now, AgentId? draining = null)
     {
         CampaignRecord campaign = _fold.Ledger.Find(id)!;
@@ -214,7 +211,7 @@ public sealed class CoreReading
             ActivityState.Created => [.. Blockers(campaign, index)],
             ActivityState.Queued => [.. Unplaced(campaign, index, now, draining)],
             ActivityState.Assigned =>
-                [$"{record.Holder.Agent} was chosen for attempt {record.Attempt} and has not reported that it began"],
+                [$"attempt {record.Attempt} is assigned to {record.Holder.Agent}, which has not reported a start"],
             ActivityState.StagingIn =>
                 [note.Length > 0 ? $"at {record.Holder.Agent}{far}" : $"{record.Holder.Agent} fetches its inputs"],
             ActivityState.Running =>
@@ -261,7 +258,7 @@ public sealed class CoreReading
 
         if (able.Length == 0)
         {
-            yield return "no agent that is here can run it: "
+            yield return "no current member can run it: "
                 + string.Join("; ", _fold.View.Members.Select(member => $"{member.Agent}: {WhyNot(member)}"));
             yield break;
         }
@@ -271,7 +268,7 @@ public sealed class CoreReading
         {
             if (_fold.Ledger.WhyNotGiven(id, member.Agent) is { } why)
             {
-                yield return $"{member.Agent} is not given it: {why}";
+                yield return $"{member.Agent} is not eligible: {why}";
             }
         }
 
@@ -323,13 +320,13 @@ public sealed class CoreReading
         int heard = committee.Members.Count(member => !_detector.IsLost(member.Agent, now));
         if (heard < committee.Quorum.Size)
         {
-            yield return $"its committee is silent: {heard} of {committee.Members.Count} are heard, "
+            yield return $"its committee has no quorum: {heard} of {committee.Members.Count} are reachable, "
                 + $"{committee.Quorum.Size} must agree";
         }
         else if (takers.Length > 0)
         {
             yield return $"it is ready; {string.Join(", ", takers)} could run it "
-                + $"and {(takers.Length == 1 ? "is" : "are")} busy or about to";
+                + $"and {(takers.Length == 1 ? "is" : "are")} busy or about to start it";
         }
     }
 }

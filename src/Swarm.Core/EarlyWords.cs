@@ -1,18 +1,16 @@
 namespace Swarm.Core;
 
-/// <summary>
-/// Words about a view that was not read from the log yet. They wait for it, as many as there is room for.
-/// </summary>
+/// <summary>A bounded buffer for peer messages about a view that this agent has not yet read from the log.</summary>
 internal sealed class EarlyWords
 {
     private const int Capacity = 1024;
 
-    // Whoever is further behind hears it all again when it has read the log.
+    // An agent that is further behind relies on resends after it has caught up.
     private const int MostEpochs = 8;
 
     private readonly Queue<AgentInput.Peer> _words = new();
 
-    /// <summary>The epoch that a word between members is about.</summary>
+    /// <summary>The epoch that a message between members belongs to.</summary>
     internal static long EpochOf(PeerMessage message) => message switch
     {
         PeerMessage.BidMade made => made.Bid.Epoch,
@@ -26,7 +24,8 @@ internal sealed class EarlyWords
         _ => throw Invariant.Unreachable(message),
     };
 
-    /// <summary>Keeps a word about one of the next views, if there is room: what is dropped is said again by protocol.
+    /// <summary>
+    /// Buffers a message for one of the next views if there is space. The protocol resends dropped messages.
     /// </summary>
     internal void Keep(AgentInput.Peer word, long epoch)
     {
@@ -36,7 +35,7 @@ internal sealed class EarlyWords
         }
     }
 
-    /// <summary>Takes out everything; what is about earlier views than this is dropped.</summary>
+    /// <summary>Empties the buffer and returns the messages for this epoch or later.</summary>
     internal IReadOnlyList<AgentInput.Peer> TakeFrom(long epoch)
     {
         AgentInput.Peer[] words = [.. _words.Where(word => EpochOf(word.Message) >= epoch)];

@@ -3,45 +3,40 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Core;
 
-/// <summary>What an agent wants done in the world. Effects are done in the order in which they were decided.</summary>
+/// <summary>
+/// An action that the core asks its host to perform. Effects are executed in the order in which they were emitted.
+/// </summary>
 public abstract record Effect
 {
     private Effect()
     {
     }
 
-    /// <summary>Tell a peer. It may be lost.</summary>
-    /// <param name="To">Whom.</param>
-    /// <param name="Message">What.</param>
+    /// <summary>Send a message to a peer. Delivery is not guaranteed.</summary>
     public sealed record Send(AgentId To, PeerMessage Message) : Effect;
 
-    /// <summary>
-    /// Sign what a message says; answered by <see cref="AgentInput.Signed"/>. Nothing is sent before that.
-    /// </summary>
-    /// <param name="Draft">The message, without this agent's signature.</param>
+    /// <summary>Sign a message, which returns as <see cref="AgentInput.Signed"/>. Nothing is sent until then.</summary>
+    /// <param name="Draft">The unsigned message.</param>
     /// <param name="Statement">The digest to sign.</param>
     public sealed record Sign(PeerMessage Draft, Digest Statement) : Effect;
 
     /// <summary>
-    /// Append to the log; answered by <see cref="AgentInput.AppendAnswered"/>, settled by reading the entry.
+    /// Append an entry to the log. The response is <see cref="AgentInput.AppendAnswered"/>, and the entry takes effect
+    /// when it is read.
     /// </summary>
-    /// <param name="Number">Names the append in its answer.</param>
-    /// <param name="Event">What to append.</param>
+    /// <param name="Number">Correlates the response.</param>
+    /// <param name="Event">The entry.</param>
     public sealed record Append(long Number, PoolEvent Event) : Effect;
 
-    /// <summary>Run an activity; answered by <see cref="AgentInput.RunEnded"/>.</summary>
-    /// <param name="Order">All that is needed for it.</param>
+    /// <summary>Run an activity. The response is <see cref="AgentInput.RunEnded"/>.</summary>
     public sealed record Run(RunOrder Order) : Effect;
 
-    /// <summary>Stop a run: its attempt is no longer this agent's. It ends without an answer.</summary>
-    /// <param name="Activity">The activity.</param>
-    /// <param name="Attempt">The attempt.</param>
-    /// <param name="Reason">One line for people.</param>
+    /// <summary>Stop a run whose attempt is no longer assigned to this agent. There is no response.</summary>
     public sealed record Cancel(ActivityId Activity, Attempt Attempt, string Reason) : Effect
     {
         /// <summary>
-        /// Whether what it began outside of the agent, such as a batch job, goes on until the log says who runs the
-        /// activity next: as after a restart.
+        /// Whether external jobs that the run started, such as batch jobs, keep running until the log shows who runs
+        /// the activity next, as after a restart.
         /// </summary>
         public bool LeavesJobs { get; init; }
     }
@@ -54,44 +49,38 @@ public abstract record Effect
     /// <param name="Attempt">The attempt.</param>
     public sealed record Preempt(ActivityId Activity, Attempt Attempt) : Effect;
 
-    /// <summary>The result of a run stands: its outputs become visible at their place.</summary>
-    /// <param name="Activity">The activity.</param>
-    /// <param name="Attempt">The attempt.</param>
+    /// <summary>A run's result was accepted: make its outputs visible at their destinations.</summary>
     public sealed record Publish(ActivityId Activity, Attempt Attempt) : Effect;
 
-    /// <summary>The result of a run was refused or is of no use: what it left is removed.</summary>
-    /// <param name="Activity">The activity.</param>
-    /// <param name="Attempt">The attempt.</param>
+    /// <summary>A run's result was rejected or is obsolete: delete its outputs.</summary>
     public sealed record Discard(ActivityId Activity, Attempt Attempt) : Effect;
 
     /// <summary>
-    /// See whether this agent holds what a peer needs; answered by <see cref="AgentInput.DataLooked"/>.
+    /// Check whether this agent holds the content that a peer requested. The response is
+    /// <see cref="AgentInput.DataLooked"/>.
     /// </summary>
-    /// <param name="Peer">Who needs it.</param>
-    /// <param name="Need">What it needs.</param>
     public sealed record Look(MemberKey Peer, DataNeed Need) : Effect;
 
-    /// <summary>Fetch content from the first of these that gives it; empty when nobody has it.</summary>
-    /// <param name="Number">The number of the need.</param>
-    /// <param name="Offers">The offers, best first.</param>
+    /// <summary>Fetch content from the first holder that serves it.</summary>
+    /// <param name="Number">The request number.</param>
+    /// <param name="Offers">The offers, best first; empty if no holder was found.</param>
     public sealed record Fetch(long Number, IReadOnlyList<DataOffer> Offers) : Effect
     {
-        /// <summary>Whether nobody has it because everybody whose place it names says that there is nothing.</summary>
+        /// <summary>Whether every agent that the reference names replied that the path does not exist.</summary>
         public bool IsDenied { get; init; }
     }
 
     /// <summary>
-    /// Find or weigh rings, beside the loop that decides; answered by <see cref="AgentInput.RingsArranged"/>.
+    /// Build or evaluate rings off the core's thread. The response is <see cref="AgentInput.RingsArranged"/>.
     /// </summary>
-    /// <param name="Task">What is to be done.</param>
     public sealed record Arrange(Overlay.RingTask Task) : Effect;
 
-    /// <summary>Something happened that people, watchers or counters want to know.</summary>
-    /// <param name="Event">What happened.</param>
+    /// <summary>Report an event to logs, metrics and watchers.</summary>
     public sealed record Observe(AgentEvent Event) : Effect;
 
-    /// <summary>The process ends: another process of this agent has taken over, or the view left it out.</summary>
-    /// <param name="Reason">One line for people.</param>
+    /// <summary>
+    /// End the process, because another process of this agent has taken over or it was removed from the view.
+    /// </summary>
     public sealed record Stop(string Reason) : Effect
     {
         /// <summary>Whether the agent cannot run until an operator acts; it then exits with an error.</summary>

@@ -1,16 +1,16 @@
 namespace Swarm.Core;
 
-/// <summary>A moment on one agent's own monotonic clock. Moments of different agents are never compared.</summary>
+/// <summary>A time on one agent's monotonic clock. Instants of different agents are never compared.</summary>
 /// <param name="Micros">Microseconds since the agent started.</param>
 public readonly record struct Instant(long Micros) : IComparable<Instant>
 {
     /// <inheritdoc/>
     public int CompareTo(Instant other) => Micros.CompareTo(other.Micros);
 
-    /// <summary>The moment some microseconds later.</summary>
+    /// <summary>The instant some microseconds later.</summary>
     public Instant Plus(long micros) => new(Micros + micros);
 
-    /// <summary>The microseconds from an earlier moment to this one.</summary>
+    /// <summary>The microseconds elapsed since an earlier instant.</summary>
     public long Since(Instant earlier) => Micros - earlier.Micros;
 
     /// <summary>Whether <paramref name="left"/> is earlier.</summary>

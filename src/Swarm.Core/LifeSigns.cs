@@ -2,18 +2,16 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Core;
 
-/// <summary>
-/// Writes entries that say nothing and are there: to keep the log's time going, and to show that this agent can write.
-/// </summary>
+/// <summary>Appends no-op entries, to advance log time and to show that this agent can still write.</summary>
 /// <remarks>
-/// The log's time moves with entries alone, and by no more than a little with each. When nobody writes, a run whose
-/// agent died to its work would be within its time for ever. So while something is open and nothing was written for so
-/// long that the time stands still, or that a holder should be overdue by this agent's own clock, an empty report of
-/// progress goes into the log; its stored time is what everybody judges by.
+/// Log time advances only with entries, and by a bounded amount per entry. If nothing were appended, an attempt whose
+/// agent has hung would never become overdue. So while an attempt is open and the log has been idle long enough for its
+/// time to stall, or for a holder to be overdue by the local clock, this class appends an empty progress report. All
+/// agents then use that entry's timestamp.
 /// </remarks>
 internal sealed class LifeSigns(CoreSettings settings, LogFold fold, AppendTable appends)
 {
-    /// <summary>Writes, if this agent has to be heard of or the log's time has to move.</summary>
+    /// <summary>Appends an entry if this agent is marked silent or log time has to advance.</summary>
     internal void Give(MemberKey self, Instant now, Outbox outbox)
     {
         if (fold.Ledger.IsSilent(self.Agent) || IsMyTurn(self, now))
@@ -23,7 +21,7 @@ internal sealed class LifeSigns(CoreSettings settings, LogFold fold, AppendTable
         }
     }
 
-    // Those who would take the run back write, in the order of their seats: one of them does, the others read it.
+    // The committee that would revoke the attempt writes, staggered by rank, so usually only one member does.
     private bool IsMyTurn(MemberKey self, Instant now)
     {
         long quietMicros = fold.Clock.QuietMicros(now);

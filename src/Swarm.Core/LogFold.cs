@@ -8,8 +8,8 @@ using Swarm.Core.Scheduling.Policies;
 namespace Swarm.Core;
 
 /// <summary>
-/// All that the log says, folded entry by entry. Whether an entry stands depends on the entries before it and on
-/// nothing else, so every agent that read as far believes the same.
+/// The replicated state machine. Whether an entry is valid depends only on the entries before it, so all agents that
+/// have applied the same prefix of the log have the same state.
 /// </summary>
 internal sealed class LogFold
 {
@@ -24,42 +24,41 @@ internal sealed class LogFold
         Record = new TrackRecord(settings, History);
     }
 
-    /// <summary>Who is in the swarm.</summary>
     internal ViewLog Views { get; } = new();
 
-    /// <summary>Over which rings news goes.</summary>
+    /// <summary>The overlay rings used for gossip.</summary>
     internal RingLog Rings { get; } = new();
 
-    /// <summary>What is to be done and what was done.</summary>
+    /// <summary>The campaigns and their activities.</summary>
     internal CampaignLedger Ledger { get; }
 
-    /// <summary>How long things run.</summary>
+    /// <summary>Run time and output size estimates.</summary>
     internal RunHistory History { get; }
 
-    /// <summary>What agents hold, and how fast they were.</summary>
+    /// <summary>Each agent's load and measured speed.</summary>
     internal TrackRecord Record { get; }
 
-    /// <summary>How agents' runs end.</summary>
+    /// <summary>Each agent's recent failures.</summary>
     internal Conduct Conduct { get; } = new();
 
-    /// <summary>By which rule work is given away.</summary>
+    /// <summary>The scheduling policy.</summary>
     internal ISchedulingPolicy Policy { get; }
 
-    /// <summary>The sequence of the last entry.</summary>
+    /// <summary>The sequence number of the last applied entry.</summary>
     internal ulong Folded { get; private set; }
 
-    /// <summary>The latest time the broker gave an entry; it never runs backwards.</summary>
+    /// <summary>The latest broker timestamp of an entry. It never decreases.</summary>
     internal long BrokerMicros { get; private set; }
 
-    /// <summary>What time it may be there now: not folded, for whoever waits.</summary>
+    /// <summary>An estimate of the broker's current time, for timers. It is not replicated.</summary>
     internal BrokerClock Clock { get; } = new();
 
     /// <summary>
-    /// The working time of the log, by which holders of runs are judged: the broker's, with long silences cut short.
+    /// The log's working time, used for attempt deadlines: broker time with long idle gaps shortened.
     /// </summary>
     internal long WorkMicros { get; private set; }
 
-    /// <summary>The view in force.</summary>
+    /// <summary>The current view.</summary>
     internal MemberView View => Views.View;
 
     /// <summary>The timeouts and counts of the founding entry.</summary>
@@ -72,13 +71,13 @@ internal sealed class LogFold
     internal Slot NextSlot(int bucket) => _decisions.NextSlot(bucket);
 
     /// <summary>
-    /// Whether the first proposer of a bucket has nothing given away again and again while there is work. An honest one
-    /// closes no more slots so than may be under way at a time.
+    /// Whether a bucket's first proposer keeps deciding batches without effect while work is ready. A correct proposer
+    /// does so for at most the pipeline depth.
     /// </summary>
     internal bool IsWorkHeldBack(int bucket) =>
         _decisions.EmptyIn(bucket) > Views.Rules.Depth && Ledger.Ready.CountIn(bucket) > 0;
 
-    /// <summary>Folds the next entry and tells what it changed.</summary>
+    /// <summary>Applies the next entry and records its changes.</summary>
     internal void Apply(AgentInput.PoolEntry entry, FoldNews news)
     {
         Invariant.That(entry.Sequence > Folded, "the log is read in order, each entry once");
@@ -113,7 +112,7 @@ internal sealed class LogFold
 
         Learn(news);
 
-        // After learning: a reuse check says nothing about an agent's load or speed.
+        // After the statistics, because a reuse check says nothing about an agent's load or speed.
         Ledger.AssignChecks(news);
     }
 
@@ -203,14 +202,14 @@ internal sealed class LogFold
 
                 break;
             case PoolEvent.Running or PoolEvent.Finished:
-                news.Ignored = "it speaks for another agent than its author";
+                news.Ignored = "it reports for an agent other than its author";
                 break;
             default:
                 throw Invariant.Unreachable(entry.Event);
         }
     }
 
-    // The slot is used up whatever is in the batch; each line then stands or falls alone.
+    // The decision consumes the slot whatever its batch contains. Each assignment is then validated separately.
     private void Assign(PoolEvent.Assigned assigned, FoldNews news)
     {
         news.Ignored = _decisions.Apply(assigned);

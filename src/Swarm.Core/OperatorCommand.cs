@@ -1,14 +1,14 @@
 namespace Swarm.Core;
 
-/// <summary>What an operator, or a client through this agent, asks of it.</summary>
+/// <summary>A command from an operator or a client to this agent.</summary>
 public enum OperatorCommand
 {
-    /// <summary>Take nothing new. Runs go on to their end, unless they can continue from a checkpoint.</summary>
+    /// <summary>Accept no new work. Runs continue to their end, unless they can resume from a checkpoint.</summary>
     Drain = 0,
 
-    /// <summary>Take new work again.</summary>
+    /// <summary>Accept new work again.</summary>
     Resume = 1,
 
-    /// <summary>Say goodbye: hand back what has not begun and leave the view.</summary>
+    /// <summary>Release the runs that have not started, and leave the view.</summary>
     Leave = 2,
 }

@@ -3,13 +3,13 @@ using Swarm.Core.Membership;
 namespace Swarm.Core;
 
 /// <summary>
-/// This process as the log knows it: it asks to join, learns its incarnation by reading its own entry, answers those
-/// who think it lost, and says goodbye.
+/// This process's own membership: it requests to join, learns its incarnation from its own log entry, refutes loss
+/// claims, and announces its leave.
 /// </summary>
 internal sealed class OwnProcess(CoreSettings settings, AgentId agent, Rng rng, LogFold fold, AppendTable appends)
 {
-    // Whoever is left out again soon after it came back waits longer each time, so that one poor line does not give the
-    // swarm a new view every few seconds.
+    // An agent that is removed again soon after rejoining backs off exponentially, so that one bad link does not cause
+    // a view change every few seconds.
     private const long SoonMicros = 120_000_000;
     private const long FirstPauseMicros = 4_000_000;
     private const long LongestPauseMicros = 32_000_000;
@@ -22,10 +22,12 @@ internal sealed class OwnProcess(CoreSettings settings, AgentId agent, Rng rng, 
     private (MemberView View, MemberKey Key) _looked = (MemberView.None, default);
     private bool _isMember;
 
-    /// <summary>The agent and its incarnation; default until its own entry was read.</summary>
+    /// <summary>The agent and its incarnation; default until its own entry is read.</summary>
     internal MemberKey Key { get; private set; }
 
-    /// <summary>Whether the view lists this very process: asked at every step.</summary>
+    /// <summary>
+    /// Whether the view lists this process. The result is cached, because it is needed at every step.
+    /// </summary>
     internal bool IsMember
     {
         get
@@ -40,13 +42,11 @@ internal sealed class OwnProcess(CoreSettings settings, AgentId agent, Rng rng, 
         }
     }
 
-    /// <summary>Whether it is on its way out.</summary>
     internal bool IsLeaving { get; private set; }
 
-    /// <summary>Begins to leave.</summary>
     internal void Leave() => IsLeaving = true;
 
-    /// <summary>The swarm went on without this process: it asks anew, as another incarnation.</summary>
+    /// <summary>Prepares to join as a new incarnation after this process was removed from the view.</summary>
     internal void BeginAnew(Instant now)
     {
         _pauseMicros = _leftOutAt is not { } before || now.Since(before) > SoonMicros ? 0
@@ -57,8 +57,8 @@ internal sealed class OwnProcess(CoreSettings settings, AgentId agent, Rng rng, 
         _nonce = rng.Nonce();
     }
 
-    /// <summary>Reads an entry of its own agent that stands.</summary>
-    /// <returns>Whether it is the one that gives this process its incarnation.</returns>
+    /// <summary>Handles an applied entry of this agent.</summary>
+    /// <returns>Whether the entry gives this process its incarnation.</returns>
     internal bool OnEntry(AgentInput.PoolEntry entry, Outbox outbox)
     {
         Digest? nonce = entry.Event switch
@@ -81,19 +81,18 @@ internal sealed class OwnProcess(CoreSettings settings, AgentId agent, Rng rng, 
         return false;
     }
 
-    /// <summary>Ends the process when an operator has put this agent out.</summary>
+    /// <summary>Stops the process if an operator has evicted this agent.</summary>
     internal void HeedEviction(Outbox outbox)
     {
         if (!_isEvicted && fold.Views.Bars.WhyEvicted(agent) is { } why)
         {
             _isEvicted = true;
             outbox.Add(new Effect.Stop(
-                $"an operator put agent '{agent}' out ({why}); 'swarm agent pardon {agent}' at another agent lets it "
-                + "in again"));
+                $"an operator evicted agent '{agent}' ({why}); run 'swarm agent pardon {agent}' at another agent to readmit it"));
         }
     }
 
-    /// <summary>Asks for what is wanted next: to be in, or to be out.</summary>
+    /// <summary>Appends the pending request to found, join or leave the swarm.</summary>
     internal void JoinOrLeave(Instant now, Outbox outbox)
     {
         if (IsLeaving)
@@ -106,7 +105,7 @@ internal sealed class OwnProcess(CoreSettings settings, AgentId agent, Rng rng, 
         }
         else if (_leftOutAt is { } since && now.Since(since) < _pauseMicros)
         {
-            // It is not time yet.
+            // Still backing off.
         }
         else if (fold.Views.IsFounded)
         {
@@ -131,7 +130,7 @@ internal sealed class OwnProcess(CoreSettings settings, AgentId agent, Rng rng, 
         }
     }
 
-    /// <summary>Tells whoever claims that it is lost that it is there.</summary>
+    /// <summary>Refutes a claim that this agent has failed.</summary>
     internal void AnswerClaims(Instant now, Outbox outbox)
     {
         foreach ((ulong sequence, IReadOnlyCollection<AgentId> absent) in fold.Views.Claims)

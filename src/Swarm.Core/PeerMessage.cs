@@ -6,38 +6,42 @@ using Swarm.Core.Scheduling;
 
 namespace Swarm.Core;
 
-/// <summary>What agents say to each other. It makes proposals; only entries of the log make facts.</summary>
+/// <summary>
+/// A message between agents. Messages only lead to proposals; only log entries change the replicated state.
+/// </summary>
 public abstract record PeerMessage
 {
     private PeerMessage()
     {
     }
 
-    /// <summary>"I am here." Answered with its own numbers, it measures the round trip.</summary>
-    /// <param name="Number">Counts the sender's heartbeats.</param>
-    /// <param name="Folded">The sequence up to which the sender has folded the log.</param>
-    /// <param name="Echo">The number of the receiver's heartbeat that this one answers, or 0.</param>
+    /// <summary>A heartbeat or its reply, which measures the round-trip time.</summary>
+    /// <param name="Number">The sender's heartbeat number.</param>
+    /// <param name="Folded">The last log entry that the sender has applied.</param>
+    /// <param name="Echo">The number of the heartbeat that this one answers, or 0.</param>
     public sealed record Heartbeat(long Number, ulong Folded, long Echo) : PeerMessage;
 
-    /// <summary>"These I observe and hear no more": told to all members of a large swarm.</summary>
-    /// <param name="Epoch">The epoch in which the sender observes them.</param>
-    /// <param name="Silent">All of them, in order of their names; whoever is left out is heard.</param>
+    /// <summary>An observer's suspicion report, broadcast in a large swarm.</summary>
+    /// <param name="Epoch">The sender's epoch.</param>
+    /// <param name="Silent">
+    /// All its silent subjects, sorted by name. Subjects that are not listed are reachable.
+    /// </param>
     public sealed record Suspected(long Epoch, IReadOnlyList<AgentId> Silent) : PeerMessage;
 
-    /// <summary>What the sender would take, see <see cref="Scheduling.Bid"/>.</summary>
+    /// <summary>A bid; see <see cref="Scheduling.Bid"/>.</summary>
     /// <param name="Bid">The bid.</param>
     /// <param name="IsPassedOver">
-    /// Whether the bidder waited in vain for the proposer's word, so that the whole committee hears it.
+    /// Whether the proposer has ignored the bidder for too long, so that the bid goes to the whole committee.
     /// </param>
     public sealed record BidMade(Bid Bid, bool IsPassedOver = false) : PeerMessage;
 
     /// <summary>The proposer's batch for a slot.</summary>
-    /// <param name="Slot">Which decision.</param>
-    /// <param name="Ballot">Whose turn.</param>
-    /// <param name="Basis">The sequence up to which the proposer had folded the log.</param>
-    /// <param name="Batch">What it proposes.</param>
-    /// <param name="Vote">The proposer's own vote in the first show of hands, signed.</param>
-    /// <param name="Justification">In ballots above 0, what a quorum told it; empty in ballot 0.</param>
+    /// <param name="Slot">The slot.</param>
+    /// <param name="Ballot">The ballot.</param>
+    /// <param name="Basis">The last log entry that the proposer had applied.</param>
+    /// <param name="Batch">The proposed batch.</param>
+    /// <param name="Vote">The proposer's own signed vote in the first phase.</param>
+    /// <param name="Justification">A quorum of ballot changes; empty in ballot 0.</param>
     public sealed record Proposal(
         Slot Slot, int Ballot, ulong Basis, Batch Batch, SignedVote Vote, IReadOnlyList<BallotChange> Justification)
         : PeerMessage;
@@ -45,8 +49,8 @@ public abstract record PeerMessage
     /// <summary>A prepare or commit vote.</summary>
     /// <param name="Vote">The vote.</param>
     /// <param name="Proposed">
-    /// The proposer's signature under what is voted for, so that a proposer that signs two things is found out; empty
-    /// in a commit vote that follows a prepare.
+    /// The proposer's signature on the batch, which exposes an equivocating proposer; empty in a commit that follows a
+    /// prepare.
     /// </param>
     public sealed record VoteCast(SignedVote Vote, ReadOnlyMemory<byte> Proposed) : PeerMessage
     {
@@ -55,56 +59,56 @@ public abstract record PeerMessage
             Vote with { Voter = committee.Proposer(Vote.Ballot), Signature = Proposed };
     }
 
-    /// <summary>The collector of a ballot shows that a quorum prepared a batch.</summary>
-    /// <param name="Slot">Which decision.</param>
-    /// <param name="Ballot">In whose turn.</param>
+    /// <summary>The collector's proof that a quorum prepared a batch.</summary>
+    /// <param name="Slot">The slot.</param>
+    /// <param name="Ballot">The ballot.</param>
     /// <param name="Batch">The digest of the batch.</param>
     /// <param name="Prepares">A quorum of signed prepare votes.</param>
     public sealed record PreparesCollected(Slot Slot, int Ballot, Digest Batch, IReadOnlyList<SignedVote> Prepares)
         : PeerMessage
     {
-        /// <summary>Whether a vote is one that belongs here.</summary>
+        /// <summary>Whether a vote is a prepare for this slot, ballot and batch.</summary>
         public bool Contains(SignedVote vote) => vote.Phase == VotePhase.Prepare
             && vote.Slot == Slot && vote.Ballot == Ballot && vote.Batch == Batch;
     }
 
-    /// <summary>The sender gives up on a silent proposer.</summary>
-    /// <param name="Change">What it tells the next proposer.</param>
-    /// <param name="Locked">The batch it is locked on, so that the next proposer can propose it again; or null.</param>
+    /// <summary>The sender abandons a proposer and enters a later ballot.</summary>
+    /// <param name="Change">Its ballot change.</param>
+    /// <param name="Locked">
+    /// The batch that it is locked on, which the next proposer may have to propose again; or null.
+    /// </param>
     public sealed record BallotChanged(BallotChange Change, Batch? Locked) : PeerMessage;
 
-    /// <summary>The sender's vote for a next view.</summary>
-    /// <param name="Vote">The vote.</param>
+    /// <summary>The sender's vote for the next view.</summary>
     public sealed record CutProposed(CutVote Vote) : PeerMessage;
 
-    /// <summary>How far others are from the sender, told to those who choose the rings.</summary>
-    /// <param name="Epoch">The view that is meant.</param>
-    /// <param name="Places">Whose latencies they are: places in the view.</param>
-    /// <param name="Micros">For each of them the latency, one way, in microseconds.</param>
+    /// <summary>The sender's measured latencies, sent to the ring committee.</summary>
+    /// <param name="Epoch">The view.</param>
+    /// <param name="Places">The indexes of the measured members.</param>
+    /// <param name="Micros">The one-way latency to each, in microseconds.</param>
     public sealed record LatenciesTold(long Epoch, IReadOnlyList<int> Places, IReadOnlyList<int> Micros) : PeerMessage;
 
-    /// <summary>The sender would have the view use these rings.</summary>
-    /// <param name="Rings">The rings.</param>
+    /// <summary>The sender proposes rings for the view.</summary>
     public sealed record RingsProposed(RingProposal Rings) : PeerMessage;
 
     /// <summary>The sender's vote for rings.</summary>
-    /// <param name="Vote">The vote.</param>
     public sealed record RingsVoted(RingVote Vote) : PeerMessage;
 
-    /// <summary>A member's need that others pass on over the rings; its links vouch for nothing of it.</summary>
-    /// <param name="Origin">Who needs it.</param>
-    /// <param name="Number">Tells it from all else that the member says, so that nobody passes it on twice.</param>
-    /// <param name="Epoch">The view whose rings it goes over.</param>
-    /// <param name="Generation">Which of its rings; below zero for all links of whatever rings one has.</param>
-    /// <param name="Word">What it needs.</param>
+    /// <summary>
+    /// A data query that is gossiped over the rings. The connection authenticates only the last hop, not the content.
+    /// </summary>
+    /// <param name="Origin">The requesting member.</param>
+    /// <param name="Number">Identifies the message among the origin's, so that it is forwarded only once.</param>
+    /// <param name="Epoch">The view whose rings it follows.</param>
+    /// <param name="Generation">The generation of those rings; negative to flood all links.</param>
+    /// <param name="Word">The query.</param>
     public sealed record Passed(MemberKey Origin, long Number, long Epoch, long Generation, Needed Word) : PeerMessage;
 
-    /// <summary>The sender needs content.</summary>
-    /// <param name="Need">What it needs.</param>
+    /// <summary>Asks whether the receiver holds some content.</summary>
     public sealed record Needed(DataNeed Need) : PeerMessage;
 
-    /// <summary>The sender has the content, or says plainly that it has not.</summary>
-    /// <param name="Number">The number of the need.</param>
-    /// <param name="Offer">What it offers, or null when it has nothing to offer.</param>
+    /// <summary>The reply to a data query.</summary>
+    /// <param name="Number">The request number.</param>
+    /// <param name="Offer">The offer, or null if the sender does not hold the content.</param>
     public sealed record Offered(long Number, DataOffer? Offer) : PeerMessage;
 }

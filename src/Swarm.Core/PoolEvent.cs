@@ -4,7 +4,7 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Core;
 
-/// <summary>What an entry of the log says. The log is the only thing that makes facts.</summary>
+/// <summary>The content of a log entry. Only log entries change the replicated state.</summary>
 public abstract record PoolEvent
 {
     private PoolEvent()
@@ -18,16 +18,18 @@ public abstract record PoolEvent
     internal bool IsKnownIn(int protocol) =>
         this is not ActivitiesCanceled || protocol >= ProtocolVersion.CampaignControls;
 
-    /// <summary>The first entry: it founds the swarm, and its digest with its author is the swarm's id.</summary>
-    /// <param name="Nonce">Thirty-two random bytes, so that no two swarms are alike.</param>
-    /// <param name="Rules">What all its agents do alike.</param>
-    /// <param name="PublicKey">What the founder's signatures are checked by.</param>
-    /// <param name="Endpoint">Where the founder is reached, as <c>host:port</c>.</param>
-    /// <param name="Capabilities">What the founder offers.</param>
+    /// <summary>
+    /// The first entry, which founds the swarm. Its digest, together with its author, is the swarm's id.
+    /// </summary>
+    /// <param name="Nonce">Thirty-two random bytes that make the id unique.</param>
+    /// <param name="Rules">The swarm-wide rules.</param>
+    /// <param name="PublicKey">The founder's public key.</param>
+    /// <param name="Endpoint">The founder's peer endpoint, as <c>host:port</c>.</param>
+    /// <param name="Capabilities">The founder's capabilities.</param>
     public sealed record Founded(
         Digest Nonce, SwarmRules Rules, PublicKey PublicKey, string Endpoint, Capabilities Capabilities) : PoolEvent
     {
-        /// <summary>Whom the swarm trusts, signed by its authority; empty where orders need not be signed.</summary>
+        /// <summary>The CA-signed trust list; empty if user requests need no signature.</summary>
         public string Trust { get; init; } = "";
 
         /// <summary>The protocol version that the swarm starts with, and the highest that its founder supports.</summary>
@@ -38,111 +40,110 @@ public abstract record PoolEvent
     /// <param name="Protocol">The version.</param>
     public sealed record ProtocolActivated(int Protocol) : PoolEvent;
 
-    /// <summary>Whom the swarm trusts from here on, when orders are judged.</summary>
-    /// <param name="List">The list, signed by an authority that was trusted before.</param>
+    /// <summary>Replaces the trust list by which later user requests are verified.</summary>
+    /// <param name="List">The list, signed by a CA that was already trusted.</param>
     public sealed record Trusted(string List) : PoolEvent
     {
-        /// <summary>Why it does not stand, as everybody finds who reads the log; null when it does.</summary>
+        /// <summary>Why the list is invalid, as every reader of the log determines it; null if it is valid.</summary>
         public string? Problem { get; init; }
     }
 
-    /// <summary>What a user asked an agent for, and signed.</summary>
+    /// <summary>A signed user request, appended by an agent on the user's behalf.</summary>
     public abstract record Order : PoolEvent
     {
         private protected Order()
         {
         }
 
-        /// <summary>Who asked.</summary>
+        /// <summary>The requesting user.</summary>
         public Asker Asker { get; init; } = Asker.Local;
 
-        /// <summary>What was asked for, in the words that are signed.</summary>
+        /// <summary>The text that the user signs.</summary>
         public abstract string Wish { get; }
     }
 
-    /// <summary>A process of the author asks to be in the next view; the entry's sequence is its incarnation.</summary>
-    /// <param name="Nonce">Tells the process its own entry from another's of the same name.</param>
-    /// <param name="PublicKey">What its signatures are checked by.</param>
-    /// <param name="Endpoint">Where it is reached, as <c>host:port</c>.</param>
-    /// <param name="Capabilities">What it offers.</param>
+    /// <summary>
+    /// A process of the author requests to join the next view. The entry's sequence number is its incarnation.
+    /// </summary>
+    /// <param name="Nonce">
+    /// Lets the process distinguish its entry from those of other processes with the same name.
+    /// </param>
+    /// <param name="PublicKey">Its public key.</param>
+    /// <param name="Endpoint">Its peer endpoint, as <c>host:port</c>.</param>
+    /// <param name="Capabilities">Its capabilities.</param>
     public sealed record Joining(Digest Nonce, PublicKey PublicKey, string Endpoint, Capabilities Capabilities)
         : PoolEvent
     {
-        /// <summary>The incarnation that the same process had until a view left it out; 0 when it is new.</summary>
+        /// <summary>
+        /// The incarnation that this process had before it was removed from a view; 0 for a new process.
+        /// </summary>
         public Incarnation Before { get; init; }
 
         /// <summary>The highest protocol version that the process supports.</summary>
         public int Protocol { get; init; } = ProtocolVersion.Latest;
     }
 
-    /// <summary>The author says goodbye: it runs nothing any more and wants to be left out of the next view.</summary>
-    /// <param name="Incarnation">Which of its processes.</param>
+    /// <summary>The author's process has no more runs and requests removal from the next view.</summary>
     public sealed record Leaving(Incarnation Incarnation) : PoolEvent;
 
-    /// <summary>A new view, if its evidence holds.</summary>
+    /// <summary>Installs a view if its votes are valid.</summary>
     /// <param name="View">The view.</param>
-    /// <param name="Evidence">Votes of a quorum of the view before it.</param>
-    /// <param name="LossClaim">The sequence of the claim that lowers the quorum, or 0.</param>
+    /// <param name="Evidence">The votes of a quorum of the previous view.</param>
+    /// <param name="LossClaim">The sequence number of the loss claim that lowers the quorum, or 0.</param>
     public sealed record ViewInstalled(MemberView View, IReadOnlyList<CutVote> Evidence, ulong LossClaim) : PoolEvent;
 
-    /// <summary>Other rings for the view in force, if their evidence holds.</summary>
+    /// <summary>Installs rings for the current view if their votes are valid.</summary>
     /// <param name="Rings">The rings.</param>
-    /// <param name="Evidence">Votes of a quorum of the view's ring committee.</param>
+    /// <param name="Evidence">The votes of a quorum of the ring committee.</param>
     public sealed record RingsInstalled(Overlay.RingProposal Rings, IReadOnlyList<Overlay.RingVote> Evidence)
         : PoolEvent;
 
-    /// <summary>The author has not heard some members for long; they are asked to answer in the log.</summary>
-    /// <param name="Epoch">The epoch of the view they are members of.</param>
-    /// <param name="Absent">Who is not heard.</param>
+    /// <summary>Claims that some members have failed, and challenges them to reply in the log.</summary>
+    /// <param name="Epoch">The epoch of their view.</param>
+    /// <param name="Absent">The unreachable members.</param>
     public sealed record LossClaimed(long Epoch, IReadOnlyList<AgentId> Absent) : PoolEvent;
 
-    /// <summary>The author is there after all.</summary>
-    /// <param name="Claim">The sequence of the claim it answers.</param>
+    /// <summary>The author refutes a loss claim.</summary>
+    /// <param name="Claim">The claim's sequence number.</param>
     public sealed record Present(ulong Claim) : PoolEvent;
 
-    /// <summary>The author shows that a member lies: it is barred from committees.</summary>
-    /// <param name="Proof">What the member signed.</param>
+    /// <summary>Proves that a member equivocated, which bans it from committees.</summary>
     public sealed record MemberBarred(Contradiction Proof) : PoolEvent;
 
-    /// <summary>An operator puts an agent out of the swarm, through the author.</summary>
-    /// <param name="Agent">Whom.</param>
-    /// <param name="Reason">One line for people.</param>
+    /// <summary>An operator evicts an agent from the swarm.</summary>
     public sealed record MemberEvicted(AgentId Agent, string Reason) : Order
     {
         /// <inheritdoc/>
         public override string Wish => $"evict {Agent}";
     }
 
-    /// <summary>An operator clears an agent that is barred or evicted, through the author.</summary>
-    /// <param name="Agent">Whom.</param>
+    /// <summary>An operator lifts an agent's ban or eviction.</summary>
     public sealed record MemberCleared(AgentId Agent) : Order
     {
         /// <inheritdoc/>
         public override string Wish => $"pardon {Agent}";
     }
 
-    /// <summary>A campaign was accepted.</summary>
-    /// <param name="Graph">Its checked graph.</param>
-    /// <param name="Body">The digest of the submitted bytes: the same id with another body is a conflict.</param>
+    /// <summary>A campaign was submitted.</summary>
+    /// <param name="Graph">Its validated DAG.</param>
+    /// <param name="Body">The digest of the submitted bytes. The same id with another body is a conflict.</param>
     public sealed record CampaignSubmitted(CampaignGraph Graph, Digest Body) : PoolEvent
     {
-        /// <summary>Whose campaign it is.</summary>
+        /// <summary>The campaign's owner.</summary>
         public CampaignOwner Owner { get; init; } = CampaignOwner.Nobody;
     }
 
-    /// <summary>Whatever of a campaign is not final is to end.</summary>
-    /// <param name="Campaign">Which campaign.</param>
-    /// <param name="Reason">One line for people.</param>
+    /// <summary>Cancels all activities of a campaign that are not final.</summary>
     public sealed record CampaignCanceled(CampaignId Campaign, string Reason) : Order
     {
         /// <inheritdoc/>
         public override string Wish => $"cancel {Campaign}";
     }
 
-    /// <summary>Some activities are canceled, and the activities that depend on them are skipped.</summary>
+    /// <summary>Cancels some activities and skips their dependents.</summary>
     /// <param name="Campaign">Their campaign.</param>
-    /// <param name="Activities">Their indexes. Those that are final stay as they are.</param>
-    /// <param name="Reason">One line for people.</param>
+    /// <param name="Activities">Their indexes. Final activities are unaffected.</param>
+    /// <param name="Reason">A one-line reason.</param>
     public sealed record ActivitiesCanceled(CampaignId Campaign, IReadOnlyList<int> Activities, string Reason) : Order
     {
         /// <inheritdoc/>
@@ -150,29 +151,24 @@ public abstract record PoolEvent
     }
 
     /// <summary>
-    /// Activities that failed, were canceled or skipped are to be tried anew, with what they depend on.
+    /// Retries failed, canceled or skipped activities, together with their unsuccessful dependencies.
     /// </summary>
-    /// <param name="Campaign">Which campaign.</param>
-    /// <param name="Activities">Their indexes; empty for all of them.</param>
+    /// <param name="Campaign">The campaign.</param>
+    /// <param name="Activities">Their indexes; empty for all.</param>
     public sealed record CampaignRetried(CampaignId Campaign, IReadOnlyList<int> Activities) : Order
     {
         /// <inheritdoc/>
         public override string Wish => $"retry {Campaign}";
     }
 
-    /// <summary>A committee decided who runs what.</summary>
-    /// <param name="Slot">Which decision it is.</param>
-    /// <param name="Batch">What was decided.</param>
-    /// <param name="Certificate">The votes that decided it.</param>
+    /// <summary>A committee's decision: a batch of assignments for a slot, with its certificate.</summary>
     public sealed record Assigned(Slot Slot, Batch Batch, Certificate Certificate) : PoolEvent;
 
-    /// <summary>The author has begun with some of its runs, or still is at them.</summary>
+    /// <summary>Progress reports for some of the author's runs.</summary>
     /// <param name="Author">The author and its incarnation.</param>
-    /// <param name="Runs">Which runs, and where they stand; none when the entry only moves the log's time on.</param>
+    /// <param name="Runs">The reports; empty in a no-op entry that only advances log time.</param>
     public sealed record Running(MemberKey Author, IReadOnlyList<RunReport> Runs) : PoolEvent;
 
-    /// <summary>Some of the author's runs ended: well, badly, or handed back.</summary>
-    /// <param name="Author">The author and its incarnation.</param>
-    /// <param name="Runs">Which runs, and how they ended.</param>
+    /// <summary>The results of some of the author's runs: succeeded, failed or released.</summary>
     public sealed record Finished(MemberKey Author, IReadOnlyList<RunResult> Runs) : PoolEvent;
 }

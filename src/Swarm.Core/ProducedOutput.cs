@@ -1,6 +1,6 @@
 namespace Swarm.Core;
 
-/// <summary>What an activity left behind, and where.</summary>
-/// <param name="Holder">The agent that made it.</param>
-/// <param name="Manifest">What there is.</param>
+/// <summary>The outputs of a completed activity.</summary>
+/// <param name="Holder">The agent that produced them.</param>
+/// <param name="Manifest">The output manifest.</param>
 public sealed record ProducedOutput(AgentId Holder, OutputManifest Manifest);

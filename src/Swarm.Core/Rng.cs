@@ -3,7 +3,7 @@ using System.Numerics;
 namespace Swarm.Core;
 
 /// <summary>
-/// The only randomness of the core: xoshiro256** (Blackman, Vigna, ACM TOMS 47, 2021), seeded through splitmix64.
+/// The core's only source of randomness: xoshiro256** (Blackman, Vigna, ACM TOMS 47, 2021), seeded through splitmix64.
 /// </summary>
 public sealed class Rng
 {
@@ -44,7 +44,7 @@ public sealed class Rng
         return bytes.Digest();
     }
 
-    /// <summary>Spreads the bits of a number: the finalizer of splitmix64.</summary>
+    /// <summary>The splitmix64 finalizer, which mixes the bits of a number.</summary>
     internal static ulong Mix(ulong bits)
     {
         bits = (bits ^ (bits >> 30)) * 0xBF58476D1CE4E5B9;

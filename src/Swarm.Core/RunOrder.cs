@@ -2,11 +2,11 @@ using Swarm.Core.Authorisation;
 
 namespace Swarm.Core;
 
-/// <summary>All that is needed to run an attempt.</summary>
+/// <summary>Everything needed to run an attempt.</summary>
 /// <param name="Activity">The activity.</param>
 /// <param name="Attempt">The attempt.</param>
-/// <param name="Graph">The graph it belongs to.</param>
-/// <param name="Inputs">What the activities it depends on left behind, by their index.</param>
+/// <param name="Graph">Its campaign's DAG.</param>
+/// <param name="Inputs">The outputs of its parents, by their index.</param>
 public sealed record RunOrder(
     ActivityId Activity, Attempt Attempt, CampaignGraph Graph, IReadOnlyDictionary<int, ProducedOutput> Inputs)
 {

@@ -1,13 +1,13 @@
 namespace Swarm.Core;
 
-/// <summary>Where a run stands.</summary>
+/// <summary>A progress report for a run.</summary>
 /// <param name="Activity">The activity.</param>
 /// <param name="Attempt">The attempt.</param>
 /// <param name="State">
-/// <see cref="ActivityState.Assigned"/> while it waits for room, <see cref="ActivityState.StagingIn"/> or
+/// <see cref="ActivityState.Assigned"/> while it waits for resources, <see cref="ActivityState.StagingIn"/> or
 /// <see cref="ActivityState.Running"/>.
 /// </param>
-/// <param name="Note">How far it is, in one line for people; may be empty.</param>
+/// <param name="Note">A one-line progress note; may be empty.</param>
 public readonly record struct RunReport(ActivityId Activity, Attempt Attempt, ActivityState State, string Note = "")
 {
     /// <summary>The checkpoint that the run saved last, or null.</summary>

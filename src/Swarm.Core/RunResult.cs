@@ -1,9 +1,6 @@
 namespace Swarm.Core;
 
-/// <summary>How a run ended.</summary>
-/// <param name="Activity">The activity.</param>
-/// <param name="Attempt">The attempt.</param>
-/// <param name="Outcome">How it ended.</param>
+/// <summary>The outcome of one attempt.</summary>
 public sealed record RunResult(ActivityId Activity, Attempt Attempt, ActivityOutcome Outcome)
 {
     /// <summary>What a successful run saw outside the campaign, or null.</summary>

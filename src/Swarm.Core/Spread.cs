@@ -2,15 +2,13 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Core;
 
-/// <summary>
-/// Hashes that spread activities over buckets and members over committees, the same on every machine.
-/// </summary>
+/// <summary>Machine-independent hashes that distribute activities over buckets and members over committees.</summary>
 internal static class Spread
 {
     private const ulong FnvOffset = 14695981039346656037;
     private const ulong FnvPrime = 1099511628211;
 
-    /// <summary>FNV-1a over the characters, then mixed: names that differ a little land far apart.</summary>
+    /// <summary>FNV-1a over the characters, followed by a mixer so that similar names hash far apart.</summary>
     internal static ulong Hash(string text)
     {
         ulong hash = FnvOffset;
@@ -22,10 +20,10 @@ internal static class Spread
         return Rng.Mix(hash);
     }
 
-    /// <summary>The hash of an activity, whose leading bits name its bucket.</summary>
+    /// <summary>The hash of an activity. Its leading bits select the bucket.</summary>
     internal static ulong Hash(ActivityId activity) => Hash(Hash(activity.Campaign.Text), activity.Index);
 
-    /// <summary>The same, where the hash of its campaign's id is known.</summary>
+    /// <summary>The hash of an activity, given the hash of its campaign's id.</summary>
     internal static ulong Hash(ulong campaign, int index) =>
         Rng.Mix(campaign + (ulong)index * 0x9E3779B97F4A7C15);
 

@@ -1,8 +1,6 @@
 namespace Swarm.Model;
 
-/// <summary>
-/// Finds everything that is wrong with one activity, and fills in what follows from what its author wrote.
-/// </summary>
+/// <summary>Validates one activity and infers its placement from its outputs.</summary>
 internal sealed class ActivityCheck(ActivitySpec activity, ProblemList problems)
 {
     private const int MaxArgumentBytes = 128 * 1024 - 1;
@@ -11,7 +9,7 @@ internal sealed class ActivityCheck(ActivitySpec activity, ProblemList problems)
 
     private static readonly string[] s_written = ["sftp", "rsync", "globus", "s3"];
 
-    /// <summary>Checks the activity; the answer is the activity with its placement settled.</summary>
+    /// <summary>Validates the activity and returns it with its placement resolved.</summary>
     internal ActivitySpec Run()
     {
         CheckName();
@@ -34,7 +32,7 @@ internal sealed class ActivityCheck(ActivitySpec activity, ProblemList problems)
 
         if (!Names.IsToken(activity.Plugin, AgentId.MaxLength))
         {
-            Add($"'{Printable.Of(activity.Plugin)}' is no plugin's name", "'swarm plugin list' shows what there is");
+            Add($"'{Printable.Of(activity.Plugin)}' is not a valid plugin name", "'swarm plugin list' shows the installed plugins");
         }
     }
 
@@ -54,7 +52,7 @@ internal sealed class ActivityCheck(ActivitySpec activity, ProblemList problems)
 
             if (argument.Contains('\0'))
             {
-                Add("an argument contains a NUL character", "take it out");
+                Add("an argument contains a NUL character", "remove it");
             }
         }
 
@@ -69,7 +67,7 @@ internal sealed class ActivityCheck(ActivitySpec activity, ProblemList problems)
         {
             if (key.Length == 0 || key.Contains('=') || key.Contains('\0') || value.Contains('\0'))
             {
-                Add($"'{Printable.Of(key)}' is no environment variable", "use a name without '=' and NUL");
+                Add($"'{Printable.Of(key)}' is not a valid environment variable", "use a name without '=' and NUL");
             }
         }
     }
@@ -81,7 +79,7 @@ internal sealed class ActivityCheck(ActivitySpec activity, ProblemList problems)
         {
             Add(
                 $"it needs {needs.Cores} cores, {needs.MemoryBytes} bytes and {needs.Gpus} GPUs",
-                "needs are positive; leave out what does not matter");
+                "use positive amounts, and omit the resources it does not need");
         }
 
         if (activity.Retries is < 0 or > MaxRetries)
@@ -91,12 +89,12 @@ internal sealed class ActivityCheck(ActivitySpec activity, ProblemList problems)
 
         if (activity.TimeLimit is { } limit && limit <= TimeSpan.Zero)
         {
-            Add($"it may run for {limit}", "a time limit is positive");
+            Add($"its time limit is {limit}", "use a positive time limit");
         }
 
         if (activity.ExpectedTime is { } expected && expected < TimeSpan.Zero)
         {
-            Add($"it is expected to run for {expected}", "an expected time is not negative");
+            Add($"its expected time is {expected}", "use a time that is not negative");
         }
     }
 
@@ -116,7 +114,7 @@ internal sealed class ActivityCheck(ActivitySpec activity, ProblemList problems)
             }
             else if (input.Name.Length > 0 && !names.Add(input.Name))
             {
-                Add($"two inputs are called '{Printable.Of(input.Name)}'", "give one another name with .As(\"name\")");
+                Add($"two inputs are named '{Printable.Of(input.Name)}'", "give one another name with .As(\"name\")");
             }
 
             CheckPlace(input.Ref, "reads");
@@ -138,7 +136,7 @@ internal sealed class ActivityCheck(ActivitySpec activity, ProblemList problems)
         {
             if (RefPath.Normalize(name, name) != name)
             {
-                Add($"'{Printable.Of(name)}' is no plain path", "write it without '.', '..' and doubled '/'");
+                Add($"'{Printable.Of(name)}' is not a plain relative path", "write it without '.', '..' and doubled '/'");
             }
         }
         catch (FormatException bad)
@@ -163,7 +161,7 @@ internal sealed class ActivityCheck(ActivitySpec activity, ProblemList problems)
             {
                 Add(
                     $"it writes '{Printable.Of(output.ToString())}', with a digest",
-                    "take '#sha256=…' out: only inputs have one");
+                    "remove '#sha256=…': only inputs can have a digest");
             }
             else if (output is DataRef.At { IsAbsolute: true })
             {
@@ -175,7 +173,7 @@ internal sealed class ActivityCheck(ActivitySpec activity, ProblemList problems)
             }
             else if (!names.Add(output.BaseName))
             {
-                Add($"two outputs are called '{output.BaseName}'", "give one another name");
+                Add($"two outputs are named '{output.BaseName}'", "give one another name");
             }
         }
     }

@@ -1,8 +1,8 @@
 namespace Swarm.Model;
 
-/// <summary>Names one activity: its campaign and its place in that campaign's graph.</summary>
-/// <param name="Campaign">The campaign it belongs to.</param>
-/// <param name="Index">Its place in <see cref="CampaignGraph.Activities"/>, from 0.</param>
+/// <summary>Identifies an activity by its campaign and its index in the campaign's DAG.</summary>
+/// <param name="Campaign">The campaign.</param>
+/// <param name="Index">The zero-based index in <see cref="CampaignGraph.Activities"/>.</param>
 public readonly record struct ActivityId(CampaignId Campaign, int Index) : IComparable<ActivityId>
 {
     /// <inheritdoc/>

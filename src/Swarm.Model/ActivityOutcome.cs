@@ -1,28 +1,28 @@
 namespace Swarm.Model;
 
-/// <summary>How an attempt ended, told by the agent that ran it.</summary>
+/// <summary>The outcome of an attempt, as reported by the agent that ran it.</summary>
 public abstract record ActivityOutcome
 {
     private ActivityOutcome()
     {
     }
 
-    /// <summary>It ended well.</summary>
-    /// <param name="Outputs">What it left behind.</param>
-    /// <param name="Figures">What it cost.</param>
+    /// <summary>The attempt succeeded.</summary>
+    /// <param name="Outputs">Its output files.</param>
+    /// <param name="Figures">Its timings and resource usage.</param>
     public sealed record Succeeded(OutputManifest Outputs, RunFigures Figures) : ActivityOutcome;
 
-    /// <summary>It failed.</summary>
-    /// <param name="Code">Why; decides whether it is tried again.</param>
-    /// <param name="Message">One line for people, with the last lines of what the program said.</param>
-    /// <param name="Figures">What it cost.</param>
+    /// <summary>The attempt failed.</summary>
+    /// <param name="Code">The cause, which determines whether the activity is retried.</param>
+    /// <param name="Message">A one-line description that includes the end of the program's output.</param>
+    /// <param name="Figures">Its timings and resource usage.</param>
     public sealed record Failed(ErrorCode Code, string Message, RunFigures Figures) : ActivityOutcome;
 
-    /// <summary>The agent hands it back without having run it to an end.</summary>
-    /// <param name="Code">Why.</param>
-    /// <param name="Message">One line for people.</param>
+    /// <summary>The agent released the attempt without finishing it.</summary>
+    /// <param name="Code">The cause.</param>
+    /// <param name="Message">A one-line description.</param>
     /// <param name="MissingProducer">
-    /// With <see cref="ErrorCode.InputMissing"/>: the index of the activity whose output nobody holds, or -1.
+    /// With <see cref="ErrorCode.InputMissing"/>, the index of the activity whose output no agent holds; otherwise -1.
     /// </param>
     public sealed record Released(ErrorCode Code, string Message, int MissingProducer = -1) : ActivityOutcome;
 }

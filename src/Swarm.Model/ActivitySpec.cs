@@ -1,30 +1,32 @@
 namespace Swarm.Model;
 
-/// <summary>What an author says about one activity. Immutable.</summary>
+/// <summary>The immutable definition of an activity.</summary>
 public sealed record ActivitySpec
 {
     /// <summary>Its name, unique in the campaign.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The plugin that runs it: <c>shell</c>, <c>transfer</c>, <c>noop</c> or one of the site's own.</summary>
+    /// <summary>
+    /// The plugin that runs it: <c>shell</c>, <c>transfer</c>, <c>noop</c> or a site-specific plugin.
+    /// </summary>
     public required string Plugin { get; init; }
 
-    /// <summary>The program and its arguments, or what else the plugin takes in order.</summary>
+    /// <summary>The program and its arguments, or the plugin's positional arguments.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
-    /// <summary>What else the plugin takes, by name.</summary>
+    /// <summary>The plugin's named options.</summary>
     public IReadOnlyDictionary<string, string> Options { get; init; } = NoWords;
 
     /// <summary>Variables added to the program's environment.</summary>
     public IReadOnlyDictionary<string, string> Environment { get; init; } = NoWords;
 
-    /// <summary>What it needs before it can run.</summary>
+    /// <summary>The inputs that are staged before it runs.</summary>
     public IReadOnlyList<ActivityInput> Inputs { get; init; } = [];
 
-    /// <summary>What it leaves behind.</summary>
+    /// <summary>The outputs that it produces.</summary>
     public IReadOnlyList<DataRef> Outputs { get; init; } = [];
 
-    /// <summary>The names of activities that must end well first although no data comes from them.</summary>
+    /// <summary>The names of activities that must succeed first, although it reads no data from them.</summary>
     public IReadOnlyList<string> After { get; init; } = [];
 
     /// <summary>Its working directory; null for <c>@agentdir/ACTIVITY</c>.</summary>
@@ -36,25 +38,26 @@ public sealed record ActivitySpec
     /// <summary>Where it may run.</summary>
     public Placement Placement { get; init; } = Placement.Anywhere;
 
-    /// <summary>What it needs while it runs.</summary>
+    /// <summary>The resources that it needs while it runs.</summary>
     public Resources Resources { get; init; } = Resources.OneCore;
 
-    /// <summary>How often it is tried again after a fault of its own.</summary>
+    /// <summary>The number of retries after a failure caused by the activity itself.</summary>
     public int Retries { get; init; }
 
     /// <summary>How long it may run; null for no limit.</summary>
     public TimeSpan? TimeLimit { get; init; }
 
-    /// <summary>How long its author expects it to run on an agent of speed 1; null when unknown.</summary>
+    /// <summary>Its expected run time on an agent of speed 1; null if unknown.</summary>
     public TimeSpan? ExpectedTime { get; init; }
 
     /// <summary>
-    /// Whether the same command with the same inputs leaves the same outputs, so that earlier ones may be used.
+    /// Whether the same command and inputs produce the same outputs, so that a cached result may be used.
     /// </summary>
     public bool IsRepeatable { get; init; }
 
     /// <summary>
-    /// Whether its outputs are only for other activities: they are not shown, and go when those have ended well.
+    /// Whether its outputs are only for other activities. They are not listed, and are deleted once those activities
+    /// have succeeded.
     /// </summary>
     public bool IsIntermediate { get; init; }
 

@@ -1,32 +1,32 @@
 namespace Swarm.Model;
 
-/// <summary>Where an activity stands, as everybody reads it from the log.</summary>
+/// <summary>The state of an activity, derived from the log.</summary>
 public enum ActivityState
 {
     /// <summary>It waits for activities it depends on.</summary>
     Created = 0,
 
-    /// <summary>It can run; the swarm is agreeing on who runs it.</summary>
+    /// <summary>It is ready to run and waits for the swarm to assign it.</summary>
     Queued = 1,
 
-    /// <summary>An agent was chosen for it and has not said yet that it began.</summary>
+    /// <summary>It is assigned to an agent, which has not yet reported a start.</summary>
     Assigned = 2,
 
-    /// <summary>Its agent is fetching the data it needs.</summary>
+    /// <summary>Its agent is staging its inputs.</summary>
     StagingIn = 3,
 
-    /// <summary>It runs.</summary>
+    /// <summary>It is running.</summary>
     Running = 4,
 
-    /// <summary>It ended well; its outputs are kept.</summary>
+    /// <summary>It succeeded, and its outputs are stored.</summary>
     Completed = 5,
 
-    /// <summary>It failed for good.</summary>
+    /// <summary>It failed and will not be retried automatically.</summary>
     Failed = 6,
 
-    /// <summary>Somebody canceled it.</summary>
+    /// <summary>It was canceled.</summary>
     Canceled = 7,
 
-    /// <summary>It never ran because something it depends on failed.</summary>
+    /// <summary>It never ran because a dependency failed.</summary>
     Skipped = 8,
 }

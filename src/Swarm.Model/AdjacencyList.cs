@@ -1,6 +1,6 @@
 namespace Swarm.Model;
 
-/// <summary>Edges of a graph in two flat arrays: a million activities cost a few megabytes.</summary>
+/// <summary>Graph edges in compressed sparse row form, so that a million activities take a few megabytes.</summary>
 internal sealed class AdjacencyList
 {
     private readonly int[] _starts;
@@ -12,10 +12,10 @@ internal sealed class AdjacencyList
         _targets = targets;
     }
 
-    /// <summary>How many nodes there are.</summary>
+    /// <summary>The number of nodes.</summary>
     internal int Count => _starts.Length - 1;
 
-    /// <summary>Takes one list of targets for each node.</summary>
+    /// <summary>Builds the graph from one list of targets per node.</summary>
     internal static AdjacencyList From(IReadOnlyList<IReadOnlyCollection<int>> targets)
     {
         int[] starts = new int[targets.Count + 1];
@@ -37,7 +37,7 @@ internal sealed class AdjacencyList
     /// <summary>The targets of a node.</summary>
     internal ReadOnlySpan<int> Of(int node) => _targets.AsSpan(_starts[node], _starts[node + 1] - _starts[node]);
 
-    /// <summary>The same edges the other way round.</summary>
+    /// <summary>Returns the graph with every edge reversed.</summary>
     internal AdjacencyList Reversed()
     {
         int[] starts = new int[_starts.Length];

@@ -5,28 +5,28 @@ namespace Swarm.Model;
 /// <summary>The name of an agent, unique in its swarm and the same across restarts.</summary>
 public readonly record struct AgentId : IComparable<AgentId>
 {
-    /// <summary>The most characters a name may have.</summary>
+    /// <summary>The maximum length of a name.</summary>
     public const int MaxLength = 48;
 
     private readonly string? _text;
 
     private AgentId(string text) => _text = text;
 
-    /// <summary>The name as people see it.</summary>
+    /// <summary>The name as a string.</summary>
     public string Text => _text ?? "";
 
     /// <summary>
-    /// Reads a name: 1 to 48 of the characters a–z, 0–9, '-' and '_', beginning with a letter or digit.
+    /// Parses a name: 1 to 48 of the characters a–z, 0–9, '-' and '_', beginning with a letter or digit.
     /// </summary>
-    /// <exception cref="FormatException">The text is no agent name; the message says what is allowed.</exception>
+    /// <exception cref="FormatException">The text is not a valid agent name.</exception>
     public static AgentId Parse(string text) =>
         TryParse(text, out AgentId id)
             ? id
             : throw new FormatException(
-                $"'{Printable.Of(text)}' is no agent name: use 1 to {MaxLength} of a-z, 0-9, '-' and '_', "
+                $"'{Printable.Of(text)}' is not a valid agent name: use 1 to {MaxLength} of a-z, 0-9, '-' and '_', "
                 + "beginning with a letter or digit, and no reserved scheme such as 'file' or 'rsync'.");
 
-    /// <summary>Reads a name if the text is one; see <see cref="Parse"/>.</summary>
+    /// <summary>Tries to parse a name; see <see cref="Parse"/>.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out AgentId id)
     {
         bool valid = Names.IsToken(text, MaxLength) && !DataRef.IsReservedScheme(text!);

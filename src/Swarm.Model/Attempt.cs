@@ -1,8 +1,8 @@
 namespace Swarm.Model;
 
 /// <summary>
-/// Counts how often an activity was opened for running, from 1. It is the fence: a result counts only
-/// for the attempt that is open when the result is read from the log.
+/// The number of an attempt to run an activity. It is a fencing token: a result is applied only if its attempt is the
+/// open one when the log entry is read.
 /// </summary>
 /// <param name="Number">1 for the first attempt.</param>
 public readonly record struct Attempt(int Number) : IComparable<Attempt>
@@ -25,9 +25,9 @@ public readonly record struct Attempt(int Number) : IComparable<Attempt>
     /// <summary>Whether <paramref name="left"/> is a later attempt.</summary>
     public static bool operator >(Attempt left, Attempt right) => left.Number > right.Number;
 
-    /// <summary>Whether <paramref name="left"/> is no later attempt.</summary>
+    /// <summary>Whether <paramref name="left"/> is the same or an earlier attempt.</summary>
     public static bool operator <=(Attempt left, Attempt right) => left.Number <= right.Number;
 
-    /// <summary>Whether <paramref name="left"/> is no earlier attempt.</summary>
+    /// <summary>Whether <paramref name="left"/> is the same or a later attempt.</summary>
     public static bool operator >=(Attempt left, Attempt right) => left.Number >= right.Number;
 }

@@ -1,30 +1,26 @@
 namespace Swarm.Model;
 
-/// <summary>
-/// Finds everything that is wrong with a campaign as a whole; one activity alone is <see cref="ActivityCheck"/>'s.
-/// </summary>
+/// <summary>Validates a whole campaign. <see cref="ActivityCheck"/> validates each activity.</summary>
 internal sealed class CampaignCheck(
     string name, IReadOnlyList<ActivitySpec> activities, IReadOnlyList<CarriedFile> files, CampaignSettings settings)
 {
     private static readonly System.Collections.IComparer s_byPath = Comparer<object>.Create(
         (left, right) => string.CompareOrdinal(PathOf(left), PathOf(right)));
 
-    /// <summary>Everything that was found.</summary>
     internal ProblemList Problems { get; } = new();
 
-    /// <summary>The campaign's settings.</summary>
     internal CampaignSettings Settings => settings;
 
-    /// <summary>The index of each name.</summary>
+    /// <summary>The index of each activity by name.</summary>
     internal Dictionary<string, int> Indexes { get; } = new(activities.Count, StringComparer.Ordinal);
 
-    /// <summary>The activities with what follows from what their author wrote filled in.</summary>
+    /// <summary>The activities with their placements resolved.</summary>
     internal ActivitySpec[] Settled { get; } = new ActivitySpec[activities.Count];
 
-    /// <summary>The files the campaign brings along, in order of path.</summary>
+    /// <summary>The bundled files, sorted by path.</summary>
     internal CarriedFile[] Files { get; } = [.. files.OrderBy(file => file.Path, StringComparer.Ordinal)];
 
-    /// <summary>Checks everything; the answer is each activity's parents, or null when there are problems.</summary>
+    /// <summary>Validates the campaign. Returns each activity's parents, or null if there are problems.</summary>
     internal AdjacencyList? Run()
     {
         if (!CheckSize())
@@ -43,7 +39,7 @@ internal sealed class CampaignCheck(
                 Add(
                     activities[i].Name,
                     "its name is taken by another activity",
-                    "give each activity a name of its own");
+                    "give each activity a unique name");
             }
         }
 
@@ -76,7 +72,7 @@ internal sealed class CampaignCheck(
         return true;
     }
 
-    // The files are in order of path, so a path that comes twice stands beside itself.
+    // The files are sorted by path, so duplicates are adjacent.
     private void CheckFiles()
     {
         for (int i = 0; i < Files.Length; i++)
@@ -87,18 +83,18 @@ internal sealed class CampaignCheck(
             {
                 Add(
                     null,
-                    $"'{shown}' is no plain path of a file that it brings along",
-                    "write it from the campaign's folder, without '.', '..', doubled '/' and control characters");
+                    $"the bundled file '{shown}' does not have a plain relative path",
+                    "write it relative to the campaign's folder, without '.', '..', doubled '/' and control characters");
             }
 
             if (file.SizeBytes < 0)
             {
-                Add(null, $"the file '{shown}' that it brings along has {file.SizeBytes} bytes", "dispatch it anew");
+                Add(null, $"the bundled file '{shown}' has {file.SizeBytes} bytes", "dispatch the campaign again");
             }
 
             if (i > 0 && Files[i - 1].Path == file.Path)
             {
-                Add(null, $"it brings '{shown}' along twice", "dispatch it anew");
+                Add(null, $"the file '{shown}' is bundled twice", "dispatch the campaign again");
             }
         }
     }
@@ -134,7 +130,7 @@ internal sealed class CampaignCheck(
             Add(
                 activity.Name,
                 $"{how} '{Printable.Of(other, 60)}', which is not in the campaign",
-                "add it, or take the word out");
+                "add it, or remove the dependency");
         }
         else if (other == activity.Name)
         {
@@ -169,7 +165,7 @@ internal sealed class CampaignCheck(
         }
     }
 
-    // A folder is there when the first file behind its own name and a '/' lies in it.
+    // A folder is bundled if the first file that sorts after "path/" is inside it.
     private bool IsCarried(string path)
     {
         int first = ~Array.BinarySearch(Files, path + "/", s_byPath);
@@ -188,7 +184,7 @@ internal sealed class CampaignCheck(
         List<int> cycle = CriticalPath.FindCycle(parents, children);
         string members =
             string.Join(" -> ", cycle.Append(cycle[0]).Select(i => $"'{Printable.Of(activities[i].Name, 40)}'"));
-        Add(null, $"activities depend on each other in a circle: {members}", "break it");
+        Add(null, $"the dependencies form a cycle: {members}", "remove one of them");
     }
 
     private static string? PathOf(object? file) => file is CarriedFile carried ? carried.Path : file as string;

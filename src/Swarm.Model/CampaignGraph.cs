@@ -1,12 +1,12 @@
 namespace Swarm.Model;
 
 /// <summary>
-/// A campaign that was checked: unique names, no cycle, every input made or external. Immutable; made only by
-/// <c>Create</c>, which reports every problem at once.
+/// A validated, immutable campaign DAG: names are unique, there is no cycle, and every input is produced by an activity
+/// or is external. <c>Create</c> builds it and reports all problems at once.
 /// </summary>
 public sealed class CampaignGraph
 {
-    /// <summary>The most activities a campaign may have.</summary>
+    /// <summary>The maximum number of activities in a campaign.</summary>
     public const int MaxActivities = 1_000_000;
 
     private readonly AdjacencyList _parents;
@@ -32,29 +32,29 @@ public sealed class CampaignGraph
     /// <summary>The id of this dispatch.</summary>
     public CampaignId Id { get; }
 
-    /// <summary>What its author calls it.</summary>
+    /// <summary>The name that its author gave it.</summary>
     public string Name { get; }
 
-    /// <summary>The activities, in the order in which their author named them.</summary>
+    /// <summary>The activities, in declaration order.</summary>
     public IReadOnlyList<ActivitySpec> Activities { get; }
 
-    /// <summary>The files it brings along, in order of path.</summary>
+    /// <summary>The bundled files, sorted by path.</summary>
     public IReadOnlyList<CarriedFile> Files { get; }
 
     /// <summary>Its priority, and the campaign that it resumes.</summary>
     public CampaignSettings Settings { get; }
 
-    /// <summary>Checks a campaign with default settings and makes its graph.</summary>
+    /// <summary>Validates a campaign with default settings and builds its DAG.</summary>
     /// <exception cref="CampaignInvalidException">
-    /// Something is wrong; the first hundred problems are listed, more are counted.
+    /// The campaign is invalid. The first hundred problems are listed and the rest are counted.
     /// </exception>
     public static CampaignGraph Create(
         CampaignId id, string name, IReadOnlyList<ActivitySpec> activities, IReadOnlyList<CarriedFile> files) =>
         Create(id, name, activities, files, CampaignSettings.Default);
 
-    /// <summary>Checks a campaign and makes its graph.</summary>
+    /// <summary>Validates a campaign and builds its DAG.</summary>
     /// <exception cref="CampaignInvalidException">
-    /// Something is wrong; the first hundred problems are listed, more are counted.
+    /// The campaign is invalid. The first hundred problems are listed and the rest are counted.
     /// </exception>
     public static CampaignGraph Create(
         CampaignId id,
@@ -70,21 +70,21 @@ public sealed class CampaignGraph
             : new CampaignGraph(id, name, check, parents);
     }
 
-    /// <summary>The activities that must end well before this one.</summary>
+    /// <summary>The activities that must succeed before this one starts.</summary>
     public ReadOnlySpan<int> Parents(int index) => _parents.Of(index);
 
     /// <summary>The activities that wait for this one.</summary>
     public ReadOnlySpan<int> Children(int index) => _children.Of(index);
 
     /// <summary>
-    /// The length of the longest way from this activity to the end of the campaign, itself included, in microseconds
-    /// of expected time. Larger ranks are started first (upward rank: Topcuoglu, Hariri, Wu, IEEE TPDS 13(3), 2002).
+    /// The length of the longest path from this activity (inclusive) to the end of the campaign, in microseconds of
+    /// expected time. Higher ranks start first (upward rank: Topcuoglu, Hariri, Wu, IEEE TPDS 13(3), 2002).
     /// </summary>
     public long Rank(int index) => _ranks[index];
 
     /// <summary>
-    /// A number that activities with the same plugin and program have in common, from 0: what one of them taught is
-    /// expected of the others.
+    /// A zero-based number shared by activities with the same plugin and program. Measurements of one activity are used
+    /// as estimates for the others of its kind.
     /// </summary>
     public int Kind(int index) => _kinds[index];
 

@@ -3,36 +3,36 @@ using System.Diagnostics.CodeAnalysis;
 namespace Swarm.Model;
 
 /// <summary>
-/// Names one dispatch of a campaign. It is chosen by whoever dispatches and is the idempotency key:
-/// the same id with the same body is the same run.
+/// Identifies one dispatch of a campaign. The client chooses it, and it is the idempotency key: the same id with the
+/// same body is the same run.
 /// </summary>
 public readonly record struct CampaignId : IComparable<CampaignId>
 {
-    /// <summary>The most characters an id may have.</summary>
+    /// <summary>The maximum length of an id.</summary>
     public const int MaxLength = 64;
 
     private readonly string? _text;
 
     private CampaignId(string text) => _text = text;
 
-    /// <summary>The id as people see it.</summary>
+    /// <summary>The id as a string.</summary>
     public string Text => _text ?? "";
 
-    /// <summary>Makes an id that sorts by the time it was made and that nobody else will make.</summary>
+    /// <summary>Creates a unique id that sorts by creation time.</summary>
     public static CampaignId New() => new(Guid.CreateVersion7().ToString("N"));
 
     /// <summary>
-    /// Reads an id: 1 to 64 of the characters a–z, 0–9, '-' and '_', beginning with a letter or digit.
+    /// Parses an id: 1 to 64 of the characters a–z, 0–9, '-' and '_', beginning with a letter or digit.
     /// </summary>
-    /// <exception cref="FormatException">The text is no campaign id; the message says what is allowed.</exception>
+    /// <exception cref="FormatException">The text is not a valid campaign id.</exception>
     public static CampaignId Parse(string text) =>
         TryParse(text, out CampaignId id)
             ? id
             : throw new FormatException(
-                $"'{Printable.Of(text)}' is no campaign id: use 1 to {MaxLength} of a-z, 0-9, '-' and '_', "
+                $"'{Printable.Of(text)}' is not a valid campaign id: use 1 to {MaxLength} of a-z, 0-9, '-' and '_', "
                 + "beginning with a letter or digit.");
 
-    /// <summary>Reads an id if the text is one; see <see cref="Parse"/>.</summary>
+    /// <summary>Tries to parse an id; see <see cref="Parse"/>.</summary>
     public static bool TryParse([NotNullWhen(true)] string? text, out CampaignId id)
     {
         bool valid = Names.IsToken(text, MaxLength);

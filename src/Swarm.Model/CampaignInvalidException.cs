@@ -1,17 +1,17 @@
 namespace Swarm.Model;
 
-/// <summary>A campaign is wrong. It carries every problem found, not only the first.</summary>
+/// <summary>A campaign is invalid. The exception reports all problems found, not only the first.</summary>
 /// <param name="problems">The problems; at least one.</param>
-/// <param name="unlisted">How many more there were that are only counted.</param>
+/// <param name="unlisted">The number of further problems that are not listed.</param>
 public sealed class CampaignInvalidException(IReadOnlyList<CampaignProblem> problems, int unlisted = 0)
     : SwarmException(ErrorCode.CampaignInvalid, Describe(problems, unlisted))
 {
     private const int MaxListed = 50;
 
-    /// <summary>The problems found, as far as they were kept: a graph's check keeps the first hundred.</summary>
+    /// <summary>The listed problems. Validation lists at most the first hundred.</summary>
     public IReadOnlyList<CampaignProblem> Problems { get; } = problems;
 
-    /// <summary>How many more problems there were that <see cref="Problems"/> does not list.</summary>
+    /// <summary>The number of further problems that <see cref="Problems"/> does not list.</summary>
     public int Unlisted { get; } = unlisted;
 
     private static string Describe(IReadOnlyList<CampaignProblem> problems, int unlisted)

@@ -1,9 +1,9 @@
 namespace Swarm.Model;
 
-/// <summary>One thing that is wrong with a campaign.</summary>
-/// <param name="Activity">The activity it concerns, or null when it concerns the campaign as a whole.</param>
+/// <summary>One validation error in a campaign.</summary>
+/// <param name="Activity">The activity concerned, or null for the campaign as a whole.</param>
 /// <param name="What">What is wrong.</param>
-/// <param name="Remedy">What to do about it; empty where that was said already.</param>
+/// <param name="Remedy">How to fix it; empty if the description already includes that.</param>
 public sealed record CampaignProblem(string? Activity, string What, string Remedy)
 {
     /// <inheritdoc/>

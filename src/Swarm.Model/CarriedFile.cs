@@ -1,8 +1,8 @@
 namespace Swarm.Model;
 
-/// <summary>A file from the campaign's own folder that travels with it.</summary>
-/// <param name="Path">Its path from that folder.</param>
-/// <param name="SizeBytes">Its length.</param>
+/// <summary>A file from the campaign's folder that is bundled with the campaign.</summary>
+/// <param name="Path">Its path relative to that folder.</param>
+/// <param name="SizeBytes">Its size.</param>
 /// <param name="Digest">The digest of its content.</param>
-/// <param name="Executable">Whether it may be executed.</param>
+/// <param name="Executable">Whether it is executable.</param>
 public sealed record CarriedFile(string Path, long SizeBytes, Digest Digest, bool Executable);

@@ -1,17 +1,20 @@
 namespace Swarm.Model;
 
 /// <summary>
-/// The options that activities of every plugin have: the agent itself heeds them, and plugins do not see them.
+/// Options available to activities of every plugin. The agent handles them, and plugins do not see them.
 /// </summary>
 public static class CommonOptions
 {
-    /// <summary>Runs its programs in a sandbox; the value does not matter.</summary>
+    /// <summary>Runs the activity's programs in a sandbox. The value is ignored.</summary>
     public const string Sandbox = "sandbox";
 
-    /// <summary>Runs its programs in a container; the value is the image, one of its inputs as it is written.</summary>
+    /// <summary>
+    /// Runs the activity's programs in a container. The value is the image, written exactly as one of the activity's
+    /// inputs.
+    /// </summary>
     public const string Container = "container";
 
-    /// <summary>The activity as its plugin sees it.</summary>
+    /// <summary>Returns the activity without the common options, as its plugin sees it.</summary>
     public static ActivitySpec Without(ActivitySpec activity) =>
         activity.Options.ContainsKey(Sandbox) || activity.Options.ContainsKey(Container)
             ? activity with

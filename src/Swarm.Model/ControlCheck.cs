@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Swarm.Model;
 
 /// <summary>
-/// Checks how an activity is to be run: priority, limits, retries, checkpoints, streams and patterns.
+/// Validates an activity's execution controls: priority, limits, retries, checkpoints, streams and patterns.
 /// </summary>
 internal readonly struct ControlCheck(ActivitySpec activity, ProblemList problems)
 {

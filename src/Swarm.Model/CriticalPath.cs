@@ -1,6 +1,6 @@
 namespace Swarm.Model;
 
-/// <summary>Orders activities and finds cycles and longest ways.</summary>
+/// <summary>Topological order, cycle detection and longest paths for a campaign DAG.</summary>
 internal static class CriticalPath
 {
     private const long UnknownMicros = 1_000_000;
@@ -56,7 +56,7 @@ internal static class CriticalPath
         return cycle;
     }
 
-    /// <summary>The longest way from each activity to the end, in microseconds of expected time.</summary>
+    /// <summary>The longest path from each activity to the end, in microseconds of expected time.</summary>
     internal static long[] Ranks(IReadOnlyList<ActivitySpec> activities, AdjacencyList parents, AdjacencyList children)
     {
         long[] ranks = new long[activities.Count];

@@ -3,13 +3,13 @@ using System.Text.RegularExpressions;
 namespace Swarm.Model;
 
 /// <summary>
-/// Names data: a folder of the running agent (<c>@agentdir/x</c>), a path at an agent (<c>B://x</c>), a URI
-/// (<c>file:///x</c>), a file of the campaign's own folder (<c>x</c>), or what another activity leaves behind.
+/// A reference to data: a folder of the running agent (<c>@agentdir/x</c>), a path at an agent (<c>B://x</c>), a URI
+/// (<c>file:///x</c>), a bundled file (<c>x</c>), or another activity's output.
 /// </summary>
 /// <remarks>
-/// Read by our own parser: <see cref="System.Uri"/> lowers the case of names and takes <c>B://file</c> for a host.
-/// No reference leaves its root: <c>..</c> is folded away where it can be and refused where it cannot.
-/// Behind each may stand the digest of the one file that it names: <c>file:///x#sha256=…</c>.
+/// References have their own parser because <see cref="System.Uri"/> lowercases names and treats <c>B://file</c> as a
+/// host. A reference cannot escape its root: <c>..</c> is resolved where possible and rejected otherwise. A reference
+/// to a single file may end with its digest: <c>file:///x#sha256=…</c>.
 /// </remarks>
 public abstract record DataRef
 {
@@ -26,10 +26,10 @@ public abstract record DataRef
     {
     }
 
-    /// <summary>The last segment of its path: the name it gets where it is used.</summary>
+    /// <summary>The last segment of the path, which is the default name of the staged file.</summary>
     public abstract string BaseName { get; }
 
-    /// <summary>The digest that its file must have; null when its author told none.</summary>
+    /// <summary>The digest that the file must have; null if none was specified.</summary>
     public Digest? Digest { get; init; }
 
     /// <summary>Its text for messages, logs and listings: a URL's query string, often a secret, is hidden.</summary>
@@ -51,9 +51,9 @@ public abstract record DataRef
             RefPath.Join("@" + Root.ToString().ToLowerInvariant(), Path) + Told;
     }
 
-    /// <summary>A path at an agent that is named, by an alias, or by a tag.</summary>
-    /// <param name="Place">Which agent.</param>
-    /// <param name="Path">The path: below the agent's root, or absolute.</param>
+    /// <summary>A path at an agent that is selected by name, alias or tag.</summary>
+    /// <param name="Place">The agent.</param>
+    /// <param name="Path">The path, either below the agent's root or absolute.</param>
     /// <param name="IsAbsolute">Whether the path begins at the root of the agent's file system (<c>B:///x</c>).</param>
     public sealed record At(Placement Place, string Path, bool IsAbsolute) : DataRef
     {
@@ -98,24 +98,24 @@ public abstract record DataRef
         public override string ToString() => Path + Told;
     }
 
-    /// <summary>What another activity leaves behind: all of it, or one file or folder of it.</summary>
-    /// <param name="Activity">The name of the activity that makes it.</param>
+    /// <summary>The outputs of another activity: all of them, or one file or folder.</summary>
+    /// <param name="Activity">The name of the producing activity.</param>
     /// <param name="Path">The path within its outputs; empty for all.</param>
     public sealed record Output(string Activity, string Path) : DataRef
     {
         /// <inheritdoc/>
         public override string BaseName => RefPath.BaseName(Path);
 
-        /// <summary>The activity's name percent-encoded, and the path as it is.</summary>
+        /// <summary>Formats the reference. The activity's name is percent-encoded and the path is not.</summary>
         public override string ToString() =>
             RefPath.Join($"{ActivityScheme}://{System.Uri.EscapeDataString(Activity)}", Path) + Told;
     }
 
-    /// <summary>Whether a word is a scheme of its own and so cannot be an agent's name or alias.</summary>
+    /// <summary>Whether a name is a reserved URI scheme, and so cannot be an agent's name or alias.</summary>
     public static bool IsReservedScheme(string word) =>
         s_reservedSchemes.Contains(word, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>A text with the query strings of all web addresses in it hidden.</summary>
+    /// <summary>Hides the query string of every HTTP or HTTPS URL in a text.</summary>
     public static string Redact(string text) => text.Contains('?', StringComparison.Ordinal)
         ? Regex.Replace(
             text,
@@ -124,13 +124,13 @@ public abstract record DataRef
             RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)
         : text;
 
-    /// <summary>Why a content is not what it names; null when it is, or when no digest was told.</summary>
+    /// <summary>Describes a digest mismatch. Returns null if the digest matches or none was specified.</summary>
     public string? WhyNot(Digest found) => Digest is not { } told || told == found ? null
         : $"'{Printable.Of((this with { Digest = null }).Redacted)}' has the digest {found}, not {told}: it changed, "
             + "or the campaign names another file";
 
-    /// <summary>Reads a reference.</summary>
-    /// <exception cref="FormatException">The text is no reference; the message says why and what to write.</exception>
+    /// <summary>Parses a reference.</summary>
+    /// <exception cref="FormatException">The text is not a valid reference.</exception>
     public static DataRef Parse(string text)
     {
         int mark = text?.LastIndexOf(DigestMark, StringComparison.Ordinal) ?? -1;
@@ -138,7 +138,7 @@ public abstract record DataRef
             : Model.Digest.TryParse(text![(mark + DigestMark.Length)..], out Digest told)
                 ? ParsePlace(text[..mark]) with { Digest = told }
             : throw new FormatException(
-                $"'{Printable.Of(Redact(text), 200)}' ends in no digest: write 64 hexadecimal digits behind "
+                $"'{Printable.Of(Redact(text), 200)}' does not end in a valid digest: write 64 hexadecimal digits after "
                 + $"'{DigestMark}'");
     }
 
@@ -175,7 +175,7 @@ public abstract record DataRef
     {
         if (scheme.Equals(ActivityScheme, StringComparison.OrdinalIgnoreCase))
         {
-            // After a third '/' the path is percent-encoded too, so that any file name can stand in a command line.
+            // After a third '/' the path is percent-encoded too, so that any file name can be used in a command line.
             bool isEncoded = rest.StartsWith('/');
             string[] parts = rest[(isEncoded ? 1 : 0)..].Split('/', 2);
             string below = parts.Length == 1 ? "" : isEncoded ? System.Uri.UnescapeDataString(parts[1]) : parts[1];
@@ -209,7 +209,7 @@ public abstract record DataRef
                 : throw new FormatException($"'{Printable.Of(text)}' is not absolute: write {scheme}:///path");
         }
 
-        return rest.Length > 0 ? new Uri(scheme, rest) : throw new FormatException($"'{text}' names nothing");
+        return rest.Length > 0 ? new Uri(scheme, rest) : throw new FormatException($"'{text}' has no path");
     }
 
     private static Relative ParseRelative(string text)

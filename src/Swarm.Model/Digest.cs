@@ -4,10 +4,9 @@ using System.Security.Cryptography;
 
 namespace Swarm.Model;
 
-/// <summary>A SHA-256 digest: the name of a file's content, of a campaign's body, of what is voted on.</summary>
+/// <summary>A SHA-256 digest. It identifies file content, a campaign body or a consensus value.</summary>
 /// <remarks>
-/// Hashing is a pure function, so it may be used where deciding happens; signing is not and may not
-/// (docs/decisions/0001).
+/// Hashing is a pure function, so the deterministic core may use it. Signing is not, and happens outside the core.
 /// </remarks>
 public readonly record struct Digest : IComparable<Digest>
 {
@@ -19,7 +18,7 @@ public readonly record struct Digest : IComparable<Digest>
     private readonly ulong _c;
     private readonly ulong _d;
 
-    /// <summary>Takes over 32 bytes that are a digest.</summary>
+    /// <summary>Wraps the 32 bytes of an existing digest.</summary>
     /// <exception cref="ArgumentException">There are not exactly 32 bytes.</exception>
     public Digest(ReadOnlySpan<byte> sha256)
     {
@@ -34,10 +33,10 @@ public readonly record struct Digest : IComparable<Digest>
         _d = BinaryPrimitives.ReadUInt64BigEndian(sha256[24..]);
     }
 
-    /// <summary>The first eight bytes as a number: enough to spread things evenly.</summary>
+    /// <summary>The first eight bytes as a number, for use as a uniform hash.</summary>
     public ulong Prefix => _a;
 
-    /// <summary>The first twelve hexadecimal digits, for people.</summary>
+    /// <summary>The first twelve hexadecimal digits, for display.</summary>
     public string Short => ToString()[..12];
 
     /// <summary>Computes the digest of some bytes.</summary>
@@ -48,7 +47,7 @@ public readonly record struct Digest : IComparable<Digest>
         return new Digest(hash);
     }
 
-    /// <summary>Reads 64 hexadecimal digits.</summary>
+    /// <summary>Tries to parse 64 hexadecimal digits.</summary>
     public static bool TryParse([NotNullWhen(true)] string? hex, out Digest digest)
     {
         Span<byte> bytes = stackalloc byte[SizeBytes];

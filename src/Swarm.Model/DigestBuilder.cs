@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace Swarm.Model;
 
-/// <summary>Computes the digest of content that comes in pieces.</summary>
+/// <summary>Computes a digest incrementally.</summary>
 public sealed class DigestBuilder : IDisposable
 {
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -10,7 +10,7 @@ public sealed class DigestBuilder : IDisposable
     /// <summary>Adds the next piece.</summary>
     public void Append(ReadOnlySpan<byte> piece) => _hash.AppendData(piece);
 
-    /// <summary>The digest of all pieces; the builder then begins anew.</summary>
+    /// <summary>Returns the digest of all pieces and resets the builder.</summary>
     public Digest Finish()
     {
         Span<byte> bytes = stackalloc byte[Digest.SizeBytes];

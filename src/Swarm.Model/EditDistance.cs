@@ -1,11 +1,11 @@
 namespace Swarm.Model;
 
 /// <summary>
-/// How many letters must be added, dropped or changed to make one word of another (Levenshtein, 1966).
+/// The Levenshtein (1966) edit distance: the number of insertions, deletions and substitutions between two strings.
 /// </summary>
 public static class EditDistance
 {
-    /// <summary>The distance of two words.</summary>
+    /// <summary>The edit distance between two strings.</summary>
     public static int Of(string from, string to)
     {
         int[] previous = [.. Enumerable.Range(0, to.Length + 1)];
@@ -25,7 +25,7 @@ public static class EditDistance
         return previous[^1];
     }
 
-    /// <summary>The word that was probably meant: at most two letters away; null when there is none.</summary>
+    /// <summary>The closest known string within an edit distance of 2; null if there is none.</summary>
     public static string? Nearest(string word, IEnumerable<string> known) =>
         known.Where(one => Math.Abs(one.Length - word.Length) <= 2)
             .Select(one => (Word: one, Distance: Of(word, one)))

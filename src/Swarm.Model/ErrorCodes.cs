@@ -1,9 +1,11 @@
 namespace Swarm.Model;
 
-/// <summary>What follows from an <see cref="ErrorCode"/>: a property of the code, never guessed from text.</summary>
+/// <summary>
+/// Classifies an <see cref="ErrorCode"/>. Classification depends only on the code, never on message text.
+/// </summary>
 public static class ErrorCodes
 {
-    /// <summary>Whether another attempt may end better.</summary>
+    /// <summary>Whether another attempt may succeed.</summary>
     public static bool IsRetryable(this ErrorCode code) => (int)code switch
     {
         >= 100 and < 200 => false,
@@ -13,8 +15,8 @@ public static class ErrorCodes
     };
 
     /// <summary>
-    /// Whether the fault lies with the infrastructure rather than with the activity: it raises the attempt but does
-    /// not use up the retries its author granted.
+    /// Whether the infrastructure, rather than the activity, caused the failure. Such a failure starts a new attempt
+    /// but does not use up a retry.
     /// </summary>
     public static bool IsInfrastructure(this ErrorCode code) =>
         code is ErrorCode.DiskFull || ((int)code is >= 300 and < 700 && code is not ErrorCode.OutputRejected);

@@ -3,12 +3,13 @@ using System.Diagnostics.CodeAnalysis;
 namespace Swarm.Model;
 
 /// <summary>
-/// States what must be true of our own code. It stays on in every build: a wrong decision costs more.
+/// Assertions on internal invariants. They are enabled in every build, because a wrong decision costs more than the
+/// check.
 /// </summary>
 public static class Invariant
 {
-    /// <summary>Stops the process when the condition does not hold.</summary>
-    /// <exception cref="InvariantViolationException">The condition is false: a bug of ours.</exception>
+    /// <summary>Throws, which stops the process, if the condition is false.</summary>
+    /// <exception cref="InvariantViolationException">The condition is false, which is a bug in Swarm.</exception>
     public static void That([DoesNotReturnIf(false)] bool condition, string truth)
     {
         if (!condition)
@@ -17,7 +18,7 @@ public static class Invariant
         }
     }
 
-    /// <summary>Marks a case of a closed family that cannot come.</summary>
+    /// <summary>Creates the exception for an unreachable case of an enum or a closed type hierarchy.</summary>
     public static InvariantViolationException Unreachable(object? value) =>
         new($"unreachable case {value?.GetType().Name ?? "null"}");
 }

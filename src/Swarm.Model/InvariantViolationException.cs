@@ -1,7 +1,8 @@
 namespace Swarm.Model;
 
 /// <summary>
-/// A statement about our own code was false: a bug. Nobody handles it; the process ends with exit code 70.
+/// An internal invariant was violated, which is a bug. The exception is not handled, and the process exits with code
+/// 70.
 /// </summary>
-/// <param name="truth">What should have been true.</param>
+/// <param name="truth">The invariant that was violated.</param>
 public sealed class InvariantViolationException(string truth) : Exception($"invariant broken: {truth}");

@@ -1,7 +1,8 @@
 namespace Swarm.Model;
 
 /// <summary>
-/// The folders a reference can begin with; a later one may be defined by an earlier one, never the reverse.
+/// The folders that a reference can begin with. A folder may be defined in terms of an earlier one, but not of a later
+/// one.
 /// </summary>
 public enum NamedFolder
 {
@@ -10,11 +11,9 @@ public enum NamedFolder
     /// </summary>
     AgentDir = 0,
 
-    /// <summary>
-    /// <c>@workingdir</c>: where the activity runs; <c>@agentdir/ACTIVITY</c> unless it says otherwise.
-    /// </summary>
+    /// <summary><c>@workingdir</c>: where the activity runs. The default is <c>@agentdir/ACTIVITY</c>.</summary>
     WorkingDir = 1,
 
-    /// <summary><c>@outputdir</c>: where it leaves its outputs; <c>@workingdir</c> unless it says otherwise.</summary>
+    /// <summary><c>@outputdir</c>: where the activity writes its outputs. The default is <c>@workingdir</c>.</summary>
     OutputDir = 2,
 }

@@ -1,13 +1,13 @@
 namespace Swarm.Model;
 
-/// <summary>What a name may look like, in one place.</summary>
+/// <summary>Validation rules for names.</summary>
 internal static class Names
 {
-    /// <summary>The most characters an activity's name may have.</summary>
+    /// <summary>The maximum length of an activity name.</summary>
     internal const int MaxActivityName = 128;
 
     /// <summary>
-    /// Whether a text is a lower-case word that is safe as a file name, a subject token and a URI scheme.
+    /// Whether a text is a lowercase token that is safe as a file name, a NATS subject token and a URI scheme.
     /// </summary>
     internal static bool IsToken(string? text, int maxLength)
     {
@@ -27,7 +27,7 @@ internal static class Names
         return true;
     }
 
-    /// <summary>Says what is wrong with the name of an activity or a campaign; null when nothing is.</summary>
+    /// <summary>Describes the problem with an activity or campaign name; null if it is valid.</summary>
     internal static string? ProblemOf(string name)
     {
         if (string.IsNullOrWhiteSpace(name))

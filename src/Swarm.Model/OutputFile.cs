@@ -1,12 +1,13 @@
 namespace Swarm.Model;
 
-/// <summary>One file that an activity left behind.</summary>
+/// <summary>One output file of an activity.</summary>
 /// <param name="Path">
-/// Where it belongs: the declared output it came from and the rest of its path, with '/' between, never leaving it.
+/// The declared output that it belongs to, followed by the rest of its path, separated by '/'. The path never escapes
+/// that output.
 /// </param>
-/// <param name="SizeBytes">Its length.</param>
+/// <param name="SizeBytes">Its size.</param>
 /// <param name="Digest">The digest of its content.</param>
-/// <param name="Executable">Whether it may be executed.</param>
+/// <param name="Executable">Whether it is executable.</param>
 public sealed record OutputFile(string Path, long SizeBytes, Digest Digest, bool Executable)
 {
     private static readonly Digest s_noContent = Digest.Of([]);

@@ -4,16 +4,16 @@ using System.Text;
 namespace Swarm.Model;
 
 /// <summary>
-/// Everything one attempt left behind, in order of path. Small manifests travel in the log; the files of a large one
-/// are a file themselves, named by <see cref="Digest"/> and fetched when somebody needs them.
+/// The output files of one attempt, sorted by path. A small manifest is stored inline in the log. A large one is stored
+/// as a blob under <see cref="Digest"/> and fetched on demand.
 /// </summary>
-/// <param name="Digest">The digest over all files, see <see cref="Of"/>.</param>
-/// <param name="Count">How many files there are.</param>
-/// <param name="TotalBytes">How long they are together.</param>
-/// <param name="Files">The files, or null when there are more than <see cref="MaxInline"/>.</param>
+/// <param name="Digest">The digest of the encoded file list; see <see cref="Of"/>.</param>
+/// <param name="Count">The number of files.</param>
+/// <param name="TotalBytes">Their total size.</param>
+/// <param name="Files">The files, or null if there are more than <see cref="MaxInline"/>.</param>
 public sealed record OutputManifest(Digest Digest, int Count, long TotalBytes, IReadOnlyList<OutputFile>? Files)
 {
-    /// <summary>The most files that are named in the log itself.</summary>
+    /// <summary>The maximum number of files listed inline in the log.</summary>
     public const int MaxInline = 24;
 
     // The flags that end an entry. Release 0.1.0 knows only the first, so the others need protocol 6.
@@ -21,10 +21,10 @@ public sealed record OutputManifest(Digest Digest, int Count, long TotalBytes, I
     private const byte DirectoryFlag = 2;
     private const byte WriteOrderFlag = 4;
 
-    /// <summary>A manifest of nothing.</summary>
+    /// <summary>The manifest with no files.</summary>
     public static OutputManifest Empty { get; } = Of([]);
 
-    /// <summary>Makes the manifest of some files.</summary>
+    /// <summary>Creates the manifest of some files.</summary>
     public static OutputManifest Of(IEnumerable<OutputFile> files)
     {
         OutputFile[] sorted = [.. files.OrderBy(file => file.Path, StringComparer.Ordinal)];
@@ -35,7 +35,7 @@ public sealed record OutputManifest(Digest Digest, int Count, long TotalBytes, I
             sorted.Length <= MaxInline ? sorted : null);
     }
 
-    /// <summary>The canonical bytes of a list of files, whose digest names the manifest.</summary>
+    /// <summary>The canonical encoding of a file list. Its digest identifies the manifest.</summary>
     public static byte[] Encode(IReadOnlyList<OutputFile> files)
     {
         using MemoryStream bytes = new();
@@ -61,15 +61,15 @@ public sealed record OutputManifest(Digest Digest, int Count, long TotalBytes, I
         return bytes.ToArray();
     }
 
-    /// <summary>Reads what <see cref="Encode"/> wrote.</summary>
-    /// <exception cref="FormatException">The bytes are no manifest.</exception>
+    /// <summary>Decodes the output of <see cref="Encode"/>.</summary>
+    /// <exception cref="FormatException">The bytes are not a manifest.</exception>
     public static IReadOnlyList<OutputFile> Decode(ReadOnlySpan<byte> bytes) => Decode(bytes, 0, int.MaxValue);
 
-    /// <summary>Reads some of what <see cref="Encode"/> wrote.</summary>
-    /// <param name="bytes">What it wrote.</param>
-    /// <param name="skip">Leave out this many files.</param>
-    /// <param name="take">At most this many.</param>
-    /// <exception cref="FormatException">The bytes are no manifest.</exception>
+    /// <summary>Decodes a range of files from the output of <see cref="Encode"/>.</summary>
+    /// <param name="bytes">The encoded manifest.</param>
+    /// <param name="skip">The number of files to skip.</param>
+    /// <param name="take">The maximum number of files to return.</param>
+    /// <exception cref="FormatException">The bytes are not a manifest.</exception>
     public static IReadOnlyList<OutputFile> Decode(ReadOnlySpan<byte> bytes, int skip, int take)
     {
         const int AfterPath = 8 + Digest.SizeBytes + 1;
@@ -79,7 +79,7 @@ public sealed record OutputManifest(Digest Digest, int Count, long TotalBytes, I
             int length = bytes.Length >= 4 ? BinaryPrimitives.ReadInt32BigEndian(bytes) : -1;
             if (length < 0 || bytes.Length - 4 - AfterPath < length)
             {
-                throw new FormatException("the bytes are no output manifest");
+                throw new FormatException("the bytes are not an output manifest");
             }
 
             ReadOnlySpan<byte> rest = bytes[(4 + length)..];
@@ -87,7 +87,7 @@ public sealed record OutputManifest(Digest Digest, int Count, long TotalBytes, I
             int end = AfterPath + ((flags & WriteOrderFlag) != 0 ? 4 : 0);
             if (flags > (ExecutableFlag | DirectoryFlag | WriteOrderFlag) || rest.Length < end)
             {
-                throw new FormatException("the bytes are no output manifest");
+                throw new FormatException("the bytes are not an output manifest");
             }
 
             if (--skip < 0)

@@ -7,10 +7,10 @@ public sealed record Placement(string? Agent = null, string? Tag = null)
 {
     private const string TagPrefix = "tag:";
 
-    /// <summary>No wish at all.</summary>
+    /// <summary>No placement constraint.</summary>
     public static Placement Anywhere { get; } = new();
 
-    /// <summary>Reads <c>name</c> or <c>tag:name</c>; empty means anywhere.</summary>
+    /// <summary>Parses <c>name</c> or <c>tag:name</c>; empty means anywhere.</summary>
     /// <exception cref="FormatException">The text is neither.</exception>
     public static Placement Parse(string? text)
     {
@@ -23,9 +23,9 @@ public sealed record Placement(string? Agent = null, string? Tag = null)
         string name = tag ? text[TagPrefix.Length..] : text;
         return Names.IsToken(name.ToLowerInvariant(), AgentId.MaxLength)
             ? tag ? new Placement(Tag: name) : new Placement(Agent: name)
-            : throw new FormatException($"'{Printable.Of(text)}' is no place: write an agent's name or 'tag:NAME'");
+            : throw new FormatException($"'{Printable.Of(text)}' is not a valid placement: write an agent's name or 'tag:NAME'");
     }
 
-    /// <summary>The text that <see cref="Parse"/> reads.</summary>
+    /// <summary>Formats the placement as <see cref="Parse"/> accepts it.</summary>
     public override string ToString() => Tag is not null ? TagPrefix + Tag : Agent ?? "";
 }

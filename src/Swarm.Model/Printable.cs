@@ -1,6 +1,6 @@
 namespace Swarm.Model;
 
-/// <summary>Makes a text from outside safe to print: control characters are shown, long texts are cut.</summary>
+/// <summary>Makes untrusted text safe to print by escaping control characters and truncating it.</summary>
 public static class Printable
 {
     /// <summary>

@@ -1,18 +1,18 @@
 namespace Swarm.Model;
 
-/// <summary>Paths inside references: '/' between segments, no way out of the root.</summary>
+/// <summary>Paths inside data references. Segments are separated by '/', and a path cannot escape its root.</summary>
 public static class RefPath
 {
     /// <summary>The longest path in characters.</summary>
     public const int MaxLength = 1024;
 
-    /// <summary>The folder below an agent's root in which each campaign has one, named by its id.</summary>
+    /// <summary>The folder below an agent's root that holds one folder per campaign, named by its id.</summary>
     public const string Campaigns = "campaigns";
 
     private const int MaxSegmentLength = 255;
 
-    /// <summary>Folds '.', '..' and empty segments away.</summary>
-    /// <exception cref="FormatException">The path leaves its root, is too long or has control characters.</exception>
+    /// <summary>Removes '.', '..' and empty segments.</summary>
+    /// <exception cref="FormatException">The path escapes its root, is too long or has control characters.</exception>
     public static string Normalize(string path, string shownAs)
     {
         RefuseControls(path, shownAs);
@@ -28,7 +28,7 @@ public static class RefPath
             {
                 if (segments.Count == 0)
                 {
-                    throw new FormatException($"'{Printable.Of(shownAs)}' leaves its root; take the '..' out");
+                    throw new FormatException($"'{Printable.Of(shownAs)}' leaves its root; remove the '..'");
                 }
 
                 segments.RemoveAt(segments.Count - 1);
@@ -47,7 +47,7 @@ public static class RefPath
         return string.Join('/', segments);
     }
 
-    /// <summary>Whether a path names something below its root and is as short as it can be written.</summary>
+    /// <summary>Whether a path is non-empty, normalized and below its root.</summary>
     public static bool IsPlain(string path)
     {
         try
@@ -61,8 +61,7 @@ public static class RefPath
     }
 
     /// <summary>
-    /// The files that somebody means by a path: those that lie there, and only if there are none those for which it
-    /// leaves out the folders above.
+    /// Selects the files at or below a path. If there are none, selects the files whose path ends with it.
     /// </summary>
     public static IReadOnlyList<T> Meant<T>(IEnumerable<T> files, Func<T, string> pathOf, string path)
     {
@@ -75,11 +74,11 @@ public static class RefPath
     /// <summary>The last segment.</summary>
     public static string BaseName(string path) => path[(path.LastIndexOf('/') + 1)..];
 
-    /// <summary>One path below another; either may be empty.</summary>
+    /// <summary>Joins two paths; either may be empty.</summary>
     public static string Join(string root, string path) =>
         path.Length == 0 ? root : root.Length == 0 ? path : $"{root}/{path}";
 
-    /// <summary>Whether a path is the other one or lies below it.</summary>
+    /// <summary>Whether a path equals the root or is below it.</summary>
     public static bool IsWithin(string path, string root) =>
         root.Length == 0 || path == root
         || (path.Length > root.Length && path[root.Length] == '/' && path.StartsWith(root, StringComparison.Ordinal));

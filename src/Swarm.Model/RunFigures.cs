@@ -1,16 +1,16 @@
 namespace Swarm.Model;
 
-/// <summary>What one attempt cost, measured by the agent that ran it.</summary>
-/// <param name="StagedBytes">Bytes that travelled to the agent for it.</param>
-/// <param name="StagingMicros">Time spent fetching inputs, in microseconds.</param>
+/// <summary>The timings and resource usage of one attempt, measured by the agent that ran it.</summary>
+/// <param name="StagedBytes">Bytes transferred to the agent for its inputs.</param>
+/// <param name="StagingMicros">Time spent staging inputs, in microseconds.</param>
 /// <param name="RunMicros">Time the plugin ran, in microseconds.</param>
-/// <param name="KeepMicros">Time spent hashing and keeping outputs, in microseconds.</param>
+/// <param name="KeepMicros">Time spent hashing and storing outputs, in microseconds.</param>
 public sealed record RunFigures(long StagedBytes = 0, long StagingMicros = 0, long RunMicros = 0, long KeepMicros = 0)
 {
     /// <summary>Nothing was measured.</summary>
     public static RunFigures None { get; } = new();
 
-    /// <summary>What its programs used.</summary>
+    /// <summary>The resource usage of its programs.</summary>
     public ProgramUsage Usage { get; init; } = ProgramUsage.None;
 
     /// <summary>Whether the outputs are those of an earlier run, so that no program was started.</summary>

@@ -1,11 +1,11 @@
 namespace Swarm.Model;
 
-/// <summary>Something was refused or failed for a reason that people can act on.</summary>
-/// <param name="code">What kind of failure it is.</param>
-/// <param name="message">One sentence: what happened, and the remedy.</param>
-/// <param name="inner">What caused it, if another failure did.</param>
+/// <summary>An operation was rejected or failed for a reason that the user can act on.</summary>
+/// <param name="code">The kind of failure.</param>
+/// <param name="message">One sentence with the cause and the remedy.</param>
+/// <param name="inner">The underlying exception, if any.</param>
 public class SwarmException(ErrorCode code, string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>What kind of failure it is.</summary>
+    /// <summary>The kind of failure.</summary>
     public ErrorCode Code { get; } = code;
 }

@@ -37,7 +37,7 @@ public static class TextDecoding
     /// </exception>
     public static string Read(Stream stream, int maxBytes)
     {
-        // A pipe or a device does not tell its length.
+        // A pipe or a device does not report its length.
         using MemoryStream bytes = new();
         byte[] piece = new byte[1 << 16];
         bool isTooLong = stream.CanSeek && stream.Length > maxBytes;

@@ -4,8 +4,10 @@ using Swarm.Model;
 
 namespace Swarm.Protocol;
 
-/// <summary>Translates activities from the wire. What cannot be read becomes a problem and is left out.</summary>
-/// <param name="problems">Where problems go.</param>
+/// <summary>
+/// Decodes activities from the wire format. A value that cannot be parsed is reported as a problem and omitted.
+/// </summary>
+/// <param name="problems">Receives the problems.</param>
 internal sealed class ActivityReader(List<CampaignProblem> problems)
 {
     private const long MaxMicros = long.MaxValue / TimeSpan.TicksPerMicrosecond;
@@ -15,7 +17,6 @@ internal sealed class ActivityReader(List<CampaignProblem> problems)
     private readonly RecentTable<Placement> _placements = new(Placement.Parse);
     private Resources _lastResources = Resources.OneCore;
 
-    /// <summary>Translates one activity.</summary>
     internal ActivitySpec Read(V1.Activity wire) => new()
     {
         Name = wire.Name,
@@ -118,8 +119,8 @@ internal sealed class ActivityReader(List<CampaignProblem> problems)
         DataRef[] outputs = new DataRef[references.Count];
         for (int i = 0; i < outputs.Length; i++)
         {
-            // Something stands in for an unreadable output, lest its readers be told that there is none. No readable
-            // reference has a control character, so it is mistaken for none.
+            // An unparsable output gets a placeholder, so that its readers are not told that there is no output. The
+            // control character keeps it distinct from any valid reference.
             outputs[i] = Parsed(wire, _references, references[i]) ?? new DataRef.Relative($"\0{i}");
         }
 
@@ -147,7 +148,7 @@ internal sealed class ActivityReader(List<CampaignProblem> problems)
             return micros == 0 ? null : TimeSpan.FromMicroseconds(micros);
         }
 
-        Add(wire, $"a time of {micros} microseconds is out of all bounds", "leave it out for no limit");
+        Add(wire, $"a time of {micros} microseconds is out of range", "leave it out for no limit");
         return null;
     }
 

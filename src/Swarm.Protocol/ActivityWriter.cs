@@ -3,10 +3,9 @@ using Swarm.Model;
 
 namespace Swarm.Protocol;
 
-/// <summary>Translates what a campaign is made of to the wire; what follows by itself is left out.</summary>
+/// <summary>Encodes activities and bundled files in the wire format, omitting default values.</summary>
 internal static class ActivityWriter
 {
-    /// <summary>Translates one activity.</summary>
     internal static V1.Activity Write(ActivitySpec activity)
     {
         V1.Activity wire = new()
@@ -44,7 +43,6 @@ internal static class ActivityWriter
         return wire;
     }
 
-    /// <summary>Translates a file that the campaign brings along.</summary>
     internal static V1.CarriedFile Write(CarriedFile file) => new()
     {
         Path = file.Path,
@@ -75,7 +73,7 @@ internal static class ActivityWriter
         GraceMicros = MicrosOf(policy.Grace),
     };
 
-    /// <summary>In order of keys, because a map on the wire has the order in which it was filled.</summary>
+    /// <summary>Sorts by key, because a protobuf map is serialized in insertion order.</summary>
     private static void WritePairs(IReadOnlyDictionary<string, string> pairs, MapField<string, string> wire)
     {
         foreach ((string key, string value) in pairs.OrderBy(pair => pair.Key, StringComparer.Ordinal))

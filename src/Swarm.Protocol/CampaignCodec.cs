@@ -6,15 +6,15 @@ using Swarm.Model;
 namespace Swarm.Protocol;
 
 /// <summary>
-/// Translates campaigns between the checked graph and the bytes that travel. The same graph always gives the same
-/// bytes, for their digest is what tells a repeated submission from a conflicting one.
+/// Converts campaigns between the validated DAG and their serialized form. Encoding is deterministic, because the
+/// digest of the bytes distinguishes a repeated submission from a conflicting one.
 /// </summary>
 public static class CampaignCodec
 {
-    /// <summary>Reads and checks a serialized <see cref="V1.Campaign"/>.</summary>
-    /// <exception cref="CampaignInvalidException">Something is wrong with it; all problems are listed.</exception>
+    /// <summary>Decodes and validates a serialized <see cref="V1.Campaign"/>.</summary>
+    /// <exception cref="CampaignInvalidException">The campaign is invalid; all problems are listed.</exception>
     /// <exception cref="SwarmException">
-    /// It is above a limit (<see cref="ErrorCode.CampaignTooLarge"/>), or the bytes are no campaign at all
+    /// It exceeds a limit (<see cref="ErrorCode.CampaignTooLarge"/>), or the bytes are not a campaign
     /// (<see cref="ErrorCode.CampaignInvalid"/>).
     /// </exception>
     public static CampaignGraph Decode(ReadOnlyMemory<byte> bytes)
@@ -34,21 +34,21 @@ public static class CampaignCodec
         {
             throw new SwarmException(
                 ErrorCode.CampaignInvalid,
-                $"The {bytes.Length} bytes are no campaign: send what the SDK of this version writes.",
+                $"The {bytes.Length} bytes are not a campaign: serialize it with the SDK of this version.",
                 bad);
         }
 
         return reader.Check();
     }
 
-    /// <summary>Writes a campaign as a serialized <see cref="V1.Campaign"/>.</summary>
-    /// <exception cref="SwarmException">It is above a limit; <see cref="ErrorCode.CampaignTooLarge"/>.</exception>
+    /// <summary>Serializes a campaign as a <see cref="V1.Campaign"/>.</summary>
+    /// <exception cref="SwarmException">It exceeds a limit (<see cref="ErrorCode.CampaignTooLarge"/>).</exception>
     public static ReadOnlyMemory<byte> Encode(CampaignGraph graph)
     {
         ArrayBufferWriter<byte> bytes = new();
         new V1.Campaign { Id = graph.Id.Text, Name = graph.Name }.WriteTo(bytes);
 
-        // Messages written one after the other are one message, so a large campaign is never there twice.
+        // Concatenated protobuf messages merge into one, so a large campaign is never held in memory twice.
         V1.Campaign piece = new();
         foreach (ActivitySpec activity in graph.Activities)
         {

@@ -2,20 +2,23 @@ using Swarm.Model;
 
 namespace Swarm.Protocol;
 
-/// <summary>How large a campaign may be, the same for who sends it and who receives it.</summary>
+/// <summary>The size limits of a campaign, shared by clients and agents.</summary>
 public static class CampaignLimits
 {
-    /// <summary>The most bytes a serialized campaign may have: 256 MiB.</summary>
+    /// <summary>The maximum size of a serialized campaign: 256 MiB.</summary>
     public const int MaxEncodedBytes = 256 * 1024 * 1024;
 
-    /// <summary>The most bytes that travel inside a request: 3 MiB. A larger campaign is put, then named.</summary>
+    /// <summary>
+    /// The maximum size of a campaign inside a request: 3 MiB. A larger one is uploaded with Put and referenced by
+    /// digest.
+    /// </summary>
     public const int MaxInlineBytes = 3 * 1024 * 1024;
 
-    /// <summary>The most activities a campaign may have.</summary>
+    /// <summary>The maximum number of activities in a campaign.</summary>
     public const int MaxActivities = CampaignGraph.MaxActivities;
 
-    /// <summary>Refuses a serialized campaign that is too long.</summary>
-    /// <exception cref="SwarmException">It is; <see cref="ErrorCode.CampaignTooLarge"/>.</exception>
+    /// <summary>Rejects a serialized campaign that is too large.</summary>
+    /// <exception cref="SwarmException">It exceeds the limit (<see cref="ErrorCode.CampaignTooLarge"/>).</exception>
     public static void RequireEncodedSize(long sizeBytes)
     {
         if (sizeBytes > MaxEncodedBytes)
@@ -24,8 +27,8 @@ public static class CampaignLimits
         }
     }
 
-    /// <summary>Refuses a campaign of too many activities.</summary>
-    /// <exception cref="SwarmException">It is one; <see cref="ErrorCode.CampaignTooLarge"/>.</exception>
+    /// <summary>Rejects a campaign with too many activities.</summary>
+    /// <exception cref="SwarmException">It exceeds the limit (<see cref="ErrorCode.CampaignTooLarge"/>).</exception>
     public static void RequireActivities(long count)
     {
         if (count > MaxActivities)

@@ -4,8 +4,8 @@ using Swarm.Model;
 namespace Swarm.Protocol;
 
 /// <summary>
-/// Reads a serialized campaign piece by piece, so that its messages are gone as soon as they are translated, and
-/// collects what is wrong with it.
+/// Decodes a serialized campaign one field at a time, so that each protobuf message can be freed once it is converted,
+/// and collects the problems.
 /// </summary>
 internal sealed class CampaignReader
 {
@@ -31,8 +31,8 @@ internal sealed class CampaignReader
 
     internal CampaignReader() => _reader = new ActivityReader(_problems);
 
-    /// <summary>Reads to the end, or until too much is wrong.</summary>
-    /// <exception cref="InvalidProtocolBufferException">The bytes are no message.</exception>
+    /// <summary>Reads to the end, or until there are too many problems.</summary>
+    /// <exception cref="InvalidProtocolBufferException">The bytes are malformed.</exception>
     internal void Read(CodedInputStream input)
     {
         for (uint tag = input.ReadTag(); tag != 0 && _problems.Count < MaxProblems; tag = input.ReadTag())
@@ -57,14 +57,14 @@ internal sealed class CampaignReader
         }
     }
 
-    /// <summary>Checks what was read and makes the graph.</summary>
-    /// <exception cref="CampaignInvalidException">Something is wrong; all problems are listed.</exception>
+    /// <summary>Validates what was read and builds the DAG.</summary>
+    /// <exception cref="CampaignInvalidException">The campaign is invalid; all problems are listed.</exception>
     internal CampaignGraph Check()
     {
         if (!CampaignId.TryParse(_id, out CampaignId id))
         {
             id = CampaignId.Parse(UnreadableId);
-            Add($"'{Printable.Of(_id)}' is no campaign id", "use 1 to 64 of a-z, 0-9, '-' and '_'");
+            Add($"'{Printable.Of(_id)}' is not a valid campaign id", "use 1 to 64 of a-z, 0-9, '-' and '_'");
         }
 
         CampaignGraph? graph = _problems.Count < MaxProblems ? TryCreate(id) : null;
@@ -134,7 +134,7 @@ internal sealed class CampaignReader
         }
         catch (FormatException bad)
         {
-            Add($"the file it brings along is wrong: {bad.Message}", "dispatch it anew");
+            Add($"a bundled file is invalid: {bad.Message}", "dispatch the campaign again");
         }
     }
 

@@ -4,26 +4,26 @@ using Swarm.Model;
 namespace Swarm.Protocol;
 
 /// <summary>
-/// Translates the small nouns between the model and the wire. What comes from outside is checked here: a decoded noun
-/// keeps the model's promises, and a message that cannot be one is a <see cref="FormatException"/>.
+/// Converts small model types to and from protobuf. Decoding validates untrusted input: the result satisfies the
+/// model's invariants, or a <see cref="FormatException"/> is thrown.
 /// </summary>
 public static class ModelCodec
 {
-    // Some 570 years. What is said to have taken longer is cut to this, so that whoever shows it can reckon with it.
+    // About 570 years. Longer durations are clamped to this, so that clients can compute with them without overflow.
     private const long MaxMicros = 1L << 54;
 
-    /// <summary>To the wire.</summary>
+    /// <summary>Encodes a digest.</summary>
     public static V1.Digest Encode(Digest digest) =>
         new() { Sha256 = UnsafeByteOperations.UnsafeWrap(digest.ToArray()) };
 
-    /// <summary>From the wire.</summary>
-    /// <exception cref="FormatException">It is missing or has not 32 bytes.</exception>
+    /// <summary>Decodes a digest.</summary>
+    /// <exception cref="FormatException">It is missing or is not 32 bytes long.</exception>
     public static Digest Decode(V1.Digest? wire) => wire?.Sha256.Length == Digest.SizeBytes
         ? new Digest(wire.Sha256.Span)
         : throw new FormatException(
             wire is null ? "a digest is missing" : $"a digest has {wire.Sha256.Length} bytes, not {Digest.SizeBytes}");
 
-    /// <summary>To the wire.</summary>
+    /// <summary>Encodes resources.</summary>
     public static V1.Resources Encode(Resources resources) => new()
     {
         MilliCores = resources.MilliCores,
@@ -31,10 +31,10 @@ public static class ModelCodec
         Gpus = resources.Gpus,
     };
 
-    /// <summary>From the wire; whether the amounts make sense is judged where they are used.</summary>
+    /// <summary>Decodes resources. The caller validates the amounts.</summary>
     public static Resources Decode(V1.Resources wire) => new(wire.MilliCores, wire.MemoryBytes, wire.Gpus);
 
-    /// <summary>To the wire.</summary>
+    /// <summary>Encodes the figures of a run.</summary>
     public static V1.RunFigures Encode(RunFigures figures) => new()
     {
         StagedBytes = figures.StagedBytes,
@@ -46,7 +46,7 @@ public static class ModelCodec
         RerunReason = figures.RerunReason,
     };
 
-    /// <summary>To the wire; nothing when nothing was measured.</summary>
+    /// <summary>Encodes resource usage; null if nothing was measured.</summary>
     public static V1.ProgramUsage? Encode(ProgramUsage usage) => usage == ProgramUsage.None ? null : new()
     {
         CpuMicros = usage.CpuMicros,
@@ -55,17 +55,17 @@ public static class ModelCodec
         WrittenBytes = usage.WrittenBytes,
     };
 
-    /// <summary>From the wire; nothing was measured when it is missing.</summary>
+    /// <summary>Decodes resource usage; null means that nothing was measured.</summary>
     /// <exception cref="FormatException">A figure is negative.</exception>
     public static ProgramUsage Decode(V1.ProgramUsage? wire) => wire switch
     {
         null => ProgramUsage.None,
         { CpuMicros: >= 0, PeakMemoryBytes: >= 0, ReadBytes: >= 0, WrittenBytes: >= 0 } =>
             new ProgramUsage(Time(wire.CpuMicros), wire.PeakMemoryBytes, wire.ReadBytes, wire.WrittenBytes),
-        _ => throw new FormatException("what a program used is negative"),
+        _ => throw new FormatException("a program's resource usage is negative"),
     };
 
-    /// <summary>From the wire; nothing was measured when it is missing.</summary>
+    /// <summary>Decodes the figures of a run; null means that nothing was measured.</summary>
     /// <exception cref="FormatException">A figure is negative.</exception>
     public static RunFigures Decode(V1.RunFigures? wire)
     {
@@ -84,17 +84,17 @@ public static class ModelCodec
             : throw new FormatException("a run's figures are negative");
     }
 
-    /// <summary>To the wire.</summary>
+    /// <summary>Encodes an activity state.</summary>
     public static V1.ActivityState Encode(ActivityState state) => (V1.ActivityState)state;
 
-    /// <summary>From the wire.</summary>
-    /// <exception cref="FormatException">This version knows no such state.</exception>
+    /// <summary>Decodes an activity state.</summary>
+    /// <exception cref="FormatException">The state is unknown to this version.</exception>
     public static ActivityState Decode(V1.ActivityState wire) =>
         (ActivityState)wire is >= ActivityState.Created and <= ActivityState.Skipped
             ? (ActivityState)wire
-            : throw new FormatException($"{(int)wire} is no activity state");
+            : throw new FormatException($"{(int)wire} is not a known activity state");
 
-    /// <summary>To the wire.</summary>
+    /// <summary>Encodes an output file.</summary>
     public static V1.OutputFile Encode(OutputFile file) => new()
     {
         Path = file.Path,
@@ -105,8 +105,8 @@ public static class ModelCodec
         WriteOrder = file.WriteOrder,
     };
 
-    /// <summary>From the wire.</summary>
-    /// <exception cref="FormatException">Its path is not plain, or its size or digest is impossible.</exception>
+    /// <summary>Decodes an output file.</summary>
+    /// <exception cref="FormatException">Its path is not normalized, or its size or digest is invalid.</exception>
     public static OutputFile Decode(V1.OutputFile wire)
     {
         OutputFile file = new(PlainPath(wire.Path), Size(wire.SizeBytes), Decode(wire.Digest), wire.Executable)
@@ -120,18 +120,18 @@ public static class ModelCodec
                 $"'{Printable.Of(file.Path)}' has a negative write order, or is a folder with content");
     }
 
-    /// <summary>From the wire.</summary>
-    /// <exception cref="FormatException">Its path is not plain, or its size or digest is impossible.</exception>
+    /// <summary>Decodes a bundled file.</summary>
+    /// <exception cref="FormatException">Its path is not normalized, or its size or digest is invalid.</exception>
     public static CarriedFile Decode(V1.CarriedFile wire) =>
         new(PlainPath(wire.Path), Size(wire.SizeBytes), Decode(wire.Digest), wire.Executable);
 
     private static string PlainPath(string path) => path.Length > 0 && RefPath.Normalize(path, path) == path
         ? path
-        : throw new FormatException($"'{Printable.Of(path)}' is no plain path");
+        : throw new FormatException($"'{Printable.Of(path)}' is not a plain relative path");
 
     private static long Size(ulong sizeBytes) => sizeBytes <= long.MaxValue
         ? (long)sizeBytes
-        : throw new FormatException($"{sizeBytes} bytes are more than there can be");
+        : throw new FormatException($"a size of {sizeBytes} bytes is out of range");
 
     private static long Time(long micros) => Math.Min(micros, MaxMicros);
 }

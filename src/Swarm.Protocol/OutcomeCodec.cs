@@ -4,12 +4,12 @@ using Raw = Swarm.Protocol.V1.ActivityOutcome.Types;
 
 namespace Swarm.Protocol;
 
-/// <summary>Translates how attempts ended, and what they left behind, between the model and the wire.</summary>
+/// <summary>Converts attempt outcomes and output manifests to and from protobuf.</summary>
 public static class OutcomeCodec
 {
     private const int MaxErrorCode = 999;
 
-    /// <summary>To the wire.</summary>
+    /// <summary>Encodes an outcome.</summary>
     public static V1.ActivityOutcome Encode(ActivityOutcome outcome) => outcome switch
     {
         ActivityOutcome.Succeeded well => new V1.ActivityOutcome
@@ -41,8 +41,8 @@ public static class OutcomeCodec
         _ => throw Invariant.Unreachable(outcome),
     };
 
-    /// <summary>From the wire.</summary>
-    /// <exception cref="FormatException">It is missing, of an unknown kind, or something in it is wrong.</exception>
+    /// <summary>Decodes an outcome.</summary>
+    /// <exception cref="FormatException">It is missing, of an unknown kind, or invalid.</exception>
     public static ActivityOutcome Decode(V1.ActivityOutcome? wire) => wire?.KindCase switch
     {
         Kind.Succeeded => new ActivityOutcome.Succeeded(
@@ -58,7 +58,7 @@ public static class OutcomeCodec
         _ => throw new FormatException("an outcome is missing, or of a kind that this version does not know"),
     };
 
-    /// <summary>To the wire.</summary>
+    /// <summary>Encodes an output manifest.</summary>
     public static V1.OutputManifest Encode(OutputManifest manifest)
     {
         V1.OutputManifest wire = new()
@@ -72,8 +72,10 @@ public static class OutcomeCodec
         return wire;
     }
 
-    /// <summary>From the wire. Files that are named are held against the digest, the count and the length.</summary>
-    /// <exception cref="FormatException">It is missing, contradicts itself, or a file in it is wrong.</exception>
+    /// <summary>
+    /// Decodes an output manifest. Inline files are verified against its digest, count and total size.
+    /// </summary>
+    /// <exception cref="FormatException">It is missing or inconsistent, or has an invalid file.</exception>
     public static OutputManifest Decode(V1.OutputManifest? wire)
     {
         if (wire is null)
@@ -89,7 +91,7 @@ public static class OutcomeCodec
 
         return wire is { Count: > OutputManifest.MaxInline, TotalBytes: >= 0, Files.Count: 0 }
             ? new OutputManifest(digest, wire.Count, wire.TotalBytes, null)
-            : throw new FormatException("an output manifest leaves its files out although they are few");
+            : throw new FormatException("an output manifest omits its files although they fit inline");
     }
 
     private static OutputManifest DecodeInline(V1.OutputManifest wire, Digest digest)
@@ -107,7 +109,7 @@ public static class OutcomeCodec
             files.Add(file);
             totalBytes = file.SizeBytes <= long.MaxValue - totalBytes
                 ? totalBytes + file.SizeBytes
-                : throw new FormatException("the files of an output manifest are longer than there can be");
+                : throw new FormatException("the total size of an output manifest is out of range");
         }
 
         OutputManifest manifest = OutputManifest.Of(files);
@@ -119,5 +121,5 @@ public static class OutcomeCodec
 
     private static ErrorCode DecodeCode(int number) => number is >= 0 and <= MaxErrorCode
         ? (ErrorCode)number
-        : throw new FormatException($"{number} is no error code");
+        : throw new FormatException($"{number} is not a valid error code");
 }

@@ -1,10 +1,10 @@
 namespace Swarm.Protocol;
 
 /// <summary>
-/// Remembers what was made of recent texts, so that a hundred thousand activities share their plugin's name, their
-/// option keys and their folders. It has a fixed size and forgets on collision: nobody can make it grow.
+/// A direct-mapped cache of values parsed from strings, so that a hundred thousand activities share their plugin name,
+/// option keys and folders. Its size is fixed and a collision evicts, so no input can make it grow.
 /// </summary>
-/// <param name="make">Makes the value of a text; what it throws passes through.</param>
+/// <param name="make">Creates the value for a string. Its exceptions propagate.</param>
 internal sealed class RecentTable<T>(Func<string, T> make)
 {
     private const int Slots = 1024;
@@ -12,7 +12,7 @@ internal sealed class RecentTable<T>(Func<string, T> make)
 
     private readonly (string? Text, T Value)[] _slots = new (string?, T)[Slots];
 
-    /// <summary>The value of a text: the one made before if it is remembered.</summary>
+    /// <summary>The cached or newly created value for a string.</summary>
     internal T Get(string text)
     {
         if (text.Length > MaxTextLength)

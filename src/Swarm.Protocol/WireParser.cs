@@ -5,15 +5,15 @@ using Google.Protobuf.Reflection;
 namespace Swarm.Protocol;
 
 /// <summary>
-/// Parses messages that come from outside. Every one of them is parsed here and not by the protobuf library alone,
-/// which some malformed lengths mislead.
+/// Parses untrusted protobuf messages. Use it instead of the protobuf library alone, which mishandles some malformed
+/// lengths.
 /// </summary>
 public static class WireParser
 {
     private static readonly ConcurrentDictionary<MessageDescriptor, WireShape> s_shapes = new();
 
-    /// <summary>Parses one message that fills all of the bytes.</summary>
-    /// <exception cref="FormatException">The bytes are no such message.</exception>
+    /// <summary>Parses one message from all of the bytes.</summary>
+    /// <exception cref="FormatException">The bytes are not such a message.</exception>
     public static T Parse<T>(MessageParser<T> parser, ReadOnlySpan<byte> bytes)
         where T : IMessage<T>, new()
     {
@@ -24,20 +24,19 @@ public static class WireParser
         }
         catch (InvalidProtocolBufferException bad)
         {
-            throw new FormatException($"the bytes are no {typeof(T).Name}: {bad.Message}", bad);
+            throw new FormatException($"the bytes are not a {typeof(T).Name}: {bad.Message}", bad);
         }
     }
 
     /// <summary>
-    /// Refuses bytes that cannot be a message of this kind because a length in them is wrong: whatever parses messages
-    /// by other means asks first.
+    /// Rejects bytes with an invalid length field for this message type. Call it before parsing by any other means.
     /// </summary>
-    /// <exception cref="FormatException">They cannot.</exception>
+    /// <exception cref="FormatException">A length is invalid.</exception>
     public static void RequireShape(MessageDescriptor message, ReadOnlySpan<byte> bytes) =>
         Require(s_shapes.GetOrAdd(message, WireShape.Of), message.Name, bytes);
 
-    /// <summary>Refuses bytes that cannot be a message of this type because a length in them is wrong.</summary>
-    /// <exception cref="FormatException">They cannot.</exception>
+    /// <summary>Rejects bytes with an invalid length field for this message type.</summary>
+    /// <exception cref="FormatException">A length is invalid.</exception>
     internal static void RequireShape<T>(ReadOnlySpan<byte> bytes)
         where T : IMessage<T>, new() => Require(Shape<T>.Value, typeof(T).Name, bytes);
 
@@ -45,11 +44,11 @@ public static class WireParser
     {
         if (!shape.Fits(bytes))
         {
-            throw new FormatException($"the bytes are no {name}: a length in them is wrong");
+            throw new FormatException($"the bytes are not a {name}: a length in them is wrong");
         }
     }
 
-    /// <summary>Keeps the shape of a message type once it is known.</summary>
+    /// <summary>Caches the shape of a message type.</summary>
     private static class Shape<T>
         where T : IMessage<T>, new()
     {

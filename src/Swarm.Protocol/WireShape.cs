@@ -3,13 +3,13 @@ using Google.Protobuf.Reflection;
 namespace Swarm.Protocol;
 
 /// <summary>
-/// Knows which fields of a message hold messages, and so can tell, before anything is made of some bytes, whether every
-/// length in them stays within what is there.
+/// Records which fields of a message are nested messages, in order to check before parsing that every length stays
+/// within its enclosing bytes.
 /// </summary>
 /// <remarks>
-/// The protobuf library (3.25) adds a nested length to its position without looking for overflow. A length near 2^31
-/// then moves its end beyond the bytes: thirty of them made it allocate two gigabytes, or stumble over the end of the
-/// array. Whoever looks first keeps both out. Groups, which no version of the contract has, are refused too.
+/// The protobuf library (3.25) adds a nested length to its position without an overflow check. With a length near 2^31,
+/// thirty bytes can make it allocate two gigabytes or read past the end of the array. This check prevents both. Groups,
+/// which no version of the contract uses, are rejected too.
 /// </remarks>
 internal sealed class WireShape
 {
@@ -19,7 +19,7 @@ internal sealed class WireShape
 
     private WireShape(WireShape?[] parts) => _parts = parts;
 
-    /// <summary>The shape of a message. The contract has no message that contains itself.</summary>
+    /// <summary>The shape of a message type. The contract has no recursive messages.</summary>
     internal static WireShape Of(MessageDescriptor message)
     {
         IList<FieldDescriptor> fields = message.Fields.InFieldNumberOrder();
@@ -32,7 +32,7 @@ internal sealed class WireShape
         return new WireShape(parts);
     }
 
-    /// <summary>Whether the bytes are fields one after the other, each within them, and so on in each part.</summary>
+    /// <summary>Whether the bytes are a sequence of fields that all stay in bounds, recursively.</summary>
     internal bool Fits(ReadOnlySpan<byte> bytes)
     {
         while (!bytes.IsEmpty)

@@ -4,12 +4,11 @@ using OfficialChannel = Grpc.Net.Client.GrpcChannel;
 namespace Swarm.Grpc.Client;
 
 /// <summary>
-/// What all kinds of call share: the options of the official call, its cancellation, and the translation of its
-/// failures.
+/// The state shared by all kinds of call: the official call's options, cancellation, and the translation of failures.
 /// </summary>
 internal sealed class ClientCall : IDisposable
 {
-    // The longest wait that a .NET timer holds, about 49 days. A longer timeout counts as none.
+    // The longest wait that a .NET timer supports, about 49 days. A longer timeout counts as none.
     private static readonly TimeSpan s_longestTimeout = TimeSpan.FromMilliseconds(uint.MaxValue - 1);
 
     private readonly GrpcChannel _channel;
@@ -20,7 +19,7 @@ internal sealed class ClientCall : IDisposable
     private readonly CancellationTokenSource _end;
     private readonly OfficialChannel? _ownChannel;
 
-    /// <summary>Starts the clock of the call; nothing is sent yet.</summary>
+    /// <summary>Starts the call's timeout. Nothing is sent yet.</summary>
     internal ClientCall(
         GrpcChannel channel, string path, GrpcCallOptions options, RequestBatcher? batcher, CancellationToken caller)
     {
@@ -45,10 +44,10 @@ internal sealed class ClientCall : IDisposable
 
     internal CallOptions Options { get; }
 
-    /// <summary>Metadata before the first response; empty until then.</summary>
+    /// <summary>The response headers; empty until they arrive.</summary>
     internal GrpcMetadata Headers { get; private set; } = [];
 
-    /// <summary>Metadata beside the status; empty until then.</summary>
+    /// <summary>The trailers; empty until the call ends.</summary>
     internal GrpcMetadata Trailers { get; private set; } = [];
 
     /// <summary>Starts the official call.</summary>
@@ -108,14 +107,14 @@ internal sealed class ClientCall : IDisposable
             ?? throw new GrpcException(GrpcStatusCode.Internal, "The call ended with OK and without its response.");
         return await ReadAsync(responses, trailers).ConfigureAwait(false) is null
             ? message
-            : throw new GrpcException(GrpcStatusCode.Internal, "More than the one expected response came.");
+            : throw new GrpcException(GrpcStatusCode.Internal, "The server sent more than the one expected response.");
     }
 
     /// <summary>Lets a token of one read or write cancel the whole call.</summary>
     internal CancellationTokenRegistration CancelWith(CancellationToken cancellationToken) =>
         cancellationToken.UnsafeRegister(static end => ((CancellationTokenSource)end!).Cancel(), _end);
 
-    /// <summary>Whether the official client reports a failed call this way.</summary>
+    /// <summary>Whether an exception is one by which the official client reports a failed call.</summary>
     internal static bool IsOfCall(Exception failure) =>
         failure is RpcException or InvalidDataException || TransportErrors.Covers(failure);
 

@@ -5,11 +5,11 @@ using Grpc.Core;
 namespace Swarm.Grpc.Client;
 
 /// <summary>
-/// Many requests, and many responses or one. One writer and one reader may work at the same time; dispose the call
-/// to end it.
+/// A call with a request stream and either a response stream or one response. One writer and one reader may run
+/// concurrently. Dispose the call to end it.
 /// </summary>
-/// <typeparam name="TRequest">The message the client sends.</typeparam>
-/// <typeparam name="TResponse">The message the server sends.</typeparam>
+/// <typeparam name="TRequest">The request type.</typeparam>
+/// <typeparam name="TResponse">The response type.</typeparam>
 [Obsolete("Use Grpc.Core.AsyncDuplexStreamingCall or AsyncClientStreamingCall.", DiagnosticId = "SWARM0002")]
 public sealed class DuplexCall<TRequest, TResponse> : IAsyncDisposable
     where TRequest : class, IMessage<TRequest>
@@ -26,12 +26,12 @@ public sealed class DuplexCall<TRequest, TResponse> : IAsyncDisposable
         _official = call.Start(method.Official);
     }
 
-    /// <summary>Metadata after the last response; empty until reading ended.</summary>
+    /// <summary>The trailers; empty until all responses are read.</summary>
     public GrpcMetadata Trailers => _call.Trailers;
 
-    /// <summary>Waits for the server's headers: the proof that somebody answers.</summary>
-    /// <param name="cancellationToken">Gives the whole call up.</param>
-    /// <exception cref="GrpcException">The call ended instead.</exception>
+    /// <summary>Waits for the response headers, which show that the server is reachable.</summary>
+    /// <param name="cancellationToken">Cancels the whole call.</param>
+    /// <exception cref="GrpcException">The call ended first.</exception>
     public async Task<GrpcMetadata> ReadHeadersAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenRegistration cancel = _call.CancelWith(cancellationToken);
@@ -41,11 +41,13 @@ public sealed class DuplexCall<TRequest, TResponse> : IAsyncDisposable
     /// <summary>Sends a request.</summary>
     /// <param name="message">The request.</param>
     /// <param name="flush">
-    /// True to send it at once, with all that waits. False to let it wait for the next flush, so that a batch costs
-    /// one write; the call flushes of itself above 64 KiB.
+    /// True to send it and all buffered requests at once. False to buffer it until the next flush, so that a batch
+    /// takes one write; the buffer is flushed automatically at 64 KiB.
     /// </param>
-    /// <param name="cancellationToken">Gives the whole call up.</param>
-    /// <exception cref="GrpcException">The call has ended; reading gives its status if the server sent one.</exception>
+    /// <param name="cancellationToken">Cancels the whole call.</param>
+    /// <exception cref="GrpcException">
+    /// The call has ended. Reading returns its status if the server sent one.
+    /// </exception>
     public async ValueTask WriteAsync(TRequest message, bool flush, CancellationToken cancellationToken)
     {
         MessageMarshaller.RequireSize(message, _call.Limits);
@@ -53,24 +55,26 @@ public sealed class DuplexCall<TRequest, TResponse> : IAsyncDisposable
         await SendAsync(() => _official.RequestStream.WriteAsync(message), cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Sends what waits.</summary>
-    /// <param name="cancellationToken">Gives the whole call up.</param>
-    /// <exception cref="GrpcException">The call has ended; reading gives its status if the server sent one.</exception>
+    /// <summary>Sends the buffered requests.</summary>
+    /// <param name="cancellationToken">Cancels the whole call.</param>
+    /// <exception cref="GrpcException">
+    /// The call has ended. Reading returns its status if the server sent one.
+    /// </exception>
     public async ValueTask FlushAsync(CancellationToken cancellationToken) =>
         await SendAsync(() => _batcher.FlushAsync(_call.Options.CancellationToken), cancellationToken)
             .ConfigureAwait(false);
 
-    /// <summary>Sends what waits and tells the server that no request follows; responses may still come.</summary>
-    /// <param name="cancellationToken">Gives the whole call up.</param>
-    /// <exception cref="GrpcException">The call has ended before.</exception>
+    /// <summary>Sends the buffered requests and closes the request stream. Responses may still arrive.</summary>
+    /// <param name="cancellationToken">Cancels the whole call.</param>
+    /// <exception cref="GrpcException">The call has already ended.</exception>
     public async Task CompleteAsync(CancellationToken cancellationToken)
     {
         await FlushAsync(cancellationToken).ConfigureAwait(false);
         await SendAsync(_official.RequestStream.CompleteAsync, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>The next response, or null when the call ended with OK.</summary>
-    /// <param name="cancellationToken">Gives the whole call up.</param>
+    /// <summary>Reads the next response; null if the call ended with OK.</summary>
+    /// <param name="cancellationToken">Cancels the whole call.</param>
     /// <exception cref="GrpcException">The call did not end with OK.</exception>
     public async ValueTask<TResponse?> ReadAsync(CancellationToken cancellationToken)
     {
@@ -78,8 +82,8 @@ public sealed class DuplexCall<TRequest, TResponse> : IAsyncDisposable
         return await _call.ReadAsync(_official.ResponseStream, _official.GetTrailers).ConfigureAwait(false);
     }
 
-    /// <summary>All responses that are still to come.</summary>
-    /// <param name="cancellationToken">Gives the whole call up.</param>
+    /// <summary>Reads all remaining responses.</summary>
+    /// <param name="cancellationToken">Cancels the whole call.</param>
     /// <exception cref="GrpcException">The call did not end with OK.</exception>
     public async IAsyncEnumerable<TResponse> ReadAllAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -90,8 +94,8 @@ public sealed class DuplexCall<TRequest, TResponse> : IAsyncDisposable
         }
     }
 
-    /// <summary>Completes the requests and gives the one response of a client-streaming method.</summary>
-    /// <param name="cancellationToken">Gives the whole call up.</param>
+    /// <summary>Closes the request stream and returns the single response of a client-streaming method.</summary>
+    /// <param name="cancellationToken">Cancels the whole call.</param>
     /// <exception cref="GrpcException">The call did not end with OK and exactly one response.</exception>
     public async Task<TResponse> CompleteAndReadAsync(CancellationToken cancellationToken)
     {
@@ -100,7 +104,7 @@ public sealed class DuplexCall<TRequest, TResponse> : IAsyncDisposable
         return await _call.ReadSingleAsync(_official.ResponseStream, _official.GetTrailers).ConfigureAwait(false);
     }
 
-    /// <summary>Ends the call; one that has not ended of itself is given up on both sides.</summary>
+    /// <summary>Releases the call, and cancels it on both sides if it has not ended.</summary>
     public ValueTask DisposeAsync()
     {
         _official.Dispose();

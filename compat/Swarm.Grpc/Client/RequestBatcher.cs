@@ -3,8 +3,8 @@ using System.Net;
 namespace Swarm.Grpc.Client;
 
 /// <summary>
-/// Holds the requests of one call back until they are flushed. The official client flushes after every message, so
-/// this handler gives it a buffer to write to.
+/// Buffers the requests of one call until they are flushed. The official client flushes after every message, so this
+/// handler gives it a buffer to write to.
 /// </summary>
 internal sealed class RequestBatcher(HttpMessageHandler shared) : DelegatingHandler(shared)
 {
@@ -12,10 +12,10 @@ internal sealed class RequestBatcher(HttpMessageHandler shared) : DelegatingHand
 
     private volatile Batch? _batch;
 
-    /// <summary>Whether the message that is being written may wait.</summary>
+    /// <summary>Whether the message being written may stay in the buffer.</summary>
     internal bool Holds { get; set; }
 
-    /// <summary>Sends what waits.</summary>
+    /// <summary>Sends the buffered requests.</summary>
     internal Task FlushAsync(CancellationToken cancellationToken) =>
         _batch?.SendAsync(cancellationToken) ?? Task.CompletedTask;
 

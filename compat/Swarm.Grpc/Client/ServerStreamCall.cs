@@ -5,11 +5,11 @@ using Grpc.Core;
 namespace Swarm.Grpc.Client;
 
 /// <summary>
-/// One request, many responses: enumerate it once. Leaving the enumeration early gives the call up on both sides.
+/// A server-streaming call, which can be enumerated once. Leaving the enumeration early cancels the call on both sides.
 /// </summary>
-/// <typeparam name="TRequest">The message the client sends.</typeparam>
-/// <typeparam name="TResponse">The message the server sends.</typeparam>
-/// <remarks>The enumeration throws <see cref="GrpcException"/> when the call does not end with OK.</remarks>
+/// <typeparam name="TRequest">The request type.</typeparam>
+/// <typeparam name="TResponse">The response type.</typeparam>
+/// <remarks>The enumeration throws <see cref="GrpcException"/> if the call does not end with OK.</remarks>
 [Obsolete("Use Grpc.Core.AsyncServerStreamingCall<T>.", DiagnosticId = "SWARM0002")]
 public sealed class ServerStreamCall<TRequest, TResponse> : IAsyncEnumerable<TResponse>
     where TRequest : class, IMessage<TRequest>
@@ -29,15 +29,15 @@ public sealed class ServerStreamCall<TRequest, TResponse> : IAsyncEnumerable<TRe
         _request = request;
     }
 
-    /// <summary>Metadata before the first response; empty until that came.</summary>
+    /// <summary>The response headers; empty until they arrive.</summary>
     public GrpcMetadata Headers => _call?.Headers ?? [];
 
-    /// <summary>Metadata after the last response; empty until the enumeration ended.</summary>
+    /// <summary>The trailers; empty until the enumeration ends.</summary>
     public GrpcMetadata Trailers => _call?.Trailers ?? [];
 
-    /// <summary>Sends the request and walks the responses as they come.</summary>
-    /// <param name="cancellationToken">Gives the call up, as the call's own token does.</param>
-    /// <exception cref="InvalidOperationException">The call was enumerated before.</exception>
+    /// <summary>Sends the request and enumerates the responses as they arrive.</summary>
+    /// <param name="cancellationToken">Cancels the call, like the call's own token.</param>
+    /// <exception cref="InvalidOperationException">The call was already enumerated.</exception>
     public IAsyncEnumerator<TResponse> GetAsyncEnumerator(CancellationToken cancellationToken = default)
     {
         if (Interlocked.Increment(ref _enumerations) > 1)

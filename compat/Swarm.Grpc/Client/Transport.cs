@@ -3,14 +3,14 @@ using System.Net.Security;
 
 namespace Swarm.Grpc.Client;
 
-/// <summary>Sets the BCL's HTTP client up as a gRPC transport.</summary>
+/// <summary>Configures the BCL's HTTP client as a gRPC transport.</summary>
 internal static class Transport
 {
-    // How much a server may send before it hears that some was read. The usual 64 KiB grow where round trips are long;
-    // where they are short, a large transfer would wait for its reader more than for the line.
+    // The HTTP/2 flow-control window. The default of 64 KiB grows only where round trips are long; on a fast link it
+    // would throttle large transfers.
     private const int StreamWindowBytes = 4 << 20;
 
-    /// <summary>The HTTP layer for an address.</summary>
+    /// <summary>Creates the HTTP handler for an address.</summary>
     /// <exception cref="ArgumentException">The address is not http, https or unix.</exception>
     internal static SocketsHttpHandler Create(Uri address, GrpcChannelOptions options)
     {
@@ -40,7 +40,7 @@ internal static class Transport
                 break;
             default:
                 throw new ArgumentException(
-                    $"{address} is no gRPC address; write http://host:port, https://host:port or unix:/path.",
+                    $"{address} is not a gRPC address; write http://host:port, https://host:port or unix:/path.",
                     nameof(address));
         }
 
@@ -59,11 +59,11 @@ internal static class Transport
         }
         else if (options.ClientCertificate is { } certificate)
         {
-            // Offline: showing a certificate must not make the host look for its issuers on the network.
+            // Offline, so that presenting a certificate does not fetch its issuers from the network.
             tls.ClientCertificateContext = SslStreamCertificateContext.Create(certificate, null, offline: true);
         }
 
-        // A resumed session is judged by what an earlier one has shown, or not at all.
+        // A resumed session would skip the certificate checks.
         tls.AllowTlsResume = tls.ClientCertificateContext is null;
 
         return tls;

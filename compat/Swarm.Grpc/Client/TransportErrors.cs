@@ -6,11 +6,11 @@ namespace Swarm.Grpc.Client;
 /// <summary>Reports a failed connection as UNAVAILABLE; the official client uses several codes.</summary>
 internal static class TransportErrors
 {
-    /// <summary>Whether an exception is how the HTTP layer reports that a call broke.</summary>
+    /// <summary>Whether an exception is one by which the HTTP layer reports a failed call.</summary>
     internal static bool Covers(Exception exception) =>
         exception is HttpRequestException or IOException or OperationCanceledException or ObjectDisposedException;
 
-    /// <summary>The status of a call that the transport broke off.</summary>
+    /// <summary>The status of a call that the transport interrupted.</summary>
     internal static GrpcStatus ToStatus(Exception exception, RpcException? reported, Uri address)
     {
         for (Exception? cause = exception; cause is not null; cause = cause.InnerException)
@@ -22,7 +22,7 @@ internal static class TransportErrors
                 case AuthenticationException tls:
                     return Unreachable(address, $"TLS failed: {tls.Message} Check the certificates of both sides.");
                 case TimeoutException:
-                    return Unreachable(address, "the time to connect ran out.");
+                    return Unreachable(address, "the connection timed out.");
             }
         }
 
@@ -40,7 +40,7 @@ internal static class TransportErrors
     private static GrpcStatus OfStreamError(HttpProtocolException protocol, RpcException? reported, Uri address) => new(
         protocol.ErrorCode == 1
             ? GrpcStatusCode.Unavailable : reported?.Status.ToLayer().Code ?? GrpcStatusCode.Internal,
-        $"The call to {address} broke off: {protocol.Message}");
+        $"The call to {address} was interrupted: {protocol.Message}");
 
     private static GrpcStatus OfRequestError(HttpRequestException http, Uri address) => http.HttpRequestError switch
     {

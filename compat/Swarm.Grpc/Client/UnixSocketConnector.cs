@@ -10,7 +10,7 @@ internal sealed class UnixSocketConnector
 
     private readonly UnixDomainSocketEndPoint _endPoint;
 
-    /// <summary>Takes the path out of the address.</summary>
+    /// <summary>Extracts the socket path from an address.</summary>
     /// <exception cref="ArgumentException">The path is missing or longer than the kernel allows.</exception>
     internal UnixSocketConnector(Uri address)
     {

@@ -12,9 +12,9 @@ internal static class CallBodies
     {
         T request = await MoveNextAsync(requests, call.CancellationToken).ConfigureAwait(false)
             ? requests.Current
-            : throw new GrpcException(GrpcStatusCode.Internal, "The one expected message did not come.");
+            : throw new GrpcException(GrpcStatusCode.Internal, "The one expected message did not arrive.");
         return await MoveNextAsync(requests, call.CancellationToken).ConfigureAwait(false)
-            ? throw new GrpcException(GrpcStatusCode.Internal, "More than the one expected message came.")
+            ? throw new GrpcException(GrpcStatusCode.Internal, "The client sent more than the one expected message.")
             : request;
     }
 

@@ -5,16 +5,16 @@ using Microsoft.Extensions.Logging;
 
 namespace Swarm.Grpc.Server;
 
-/// <summary>Puts gRPC methods behind Kestrel's routes.</summary>
+/// <summary>Maps gRPC methods to Kestrel routes.</summary>
 [Obsolete("Use MapGrpcService<T> of Grpc.AspNetCore.", DiagnosticId = "SWARM0002")]
 public static class GrpcEndpoints
 {
     /// <summary>
-    /// Maps the methods a builder lists. Calls to methods nobody mapped are answered with UNIMPLEMENTED, requests
-    /// that are not gRPC with the HTTP status that says so.
+    /// Maps the methods that a builder lists. Calls to unmapped methods get UNIMPLEMENTED, and non-gRPC requests get an
+    /// HTTP error status.
     /// </summary>
-    /// <param name="endpoints">The application; its endpoint must speak <c>HttpProtocols.Http2</c>.</param>
-    /// <param name="configure">Lists methods, rules and limits.</param>
+    /// <param name="endpoints">The application; its endpoint must use <c>HttpProtocols.Http2</c>.</param>
+    /// <param name="configure">Adds methods, authorisation rules and limits.</param>
     /// <returns>The mapped endpoints, for conventions such as a required host.</returns>
     public static IEndpointConventionBuilder MapGrpcService(
         this IEndpointRouteBuilder endpoints, Action<GrpcServiceBuilder> configure)

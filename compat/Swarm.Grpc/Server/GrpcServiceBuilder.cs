@@ -3,7 +3,7 @@ using Grpc.Core;
 
 namespace Swarm.Grpc.Server;
 
-/// <summary>Lists the methods a server answers, what may be called, and how large messages may be.</summary>
+/// <summary>Configures a server's methods, authorisation rules and message size limits.</summary>
 [Obsolete("Use a generated service base class with Grpc.AspNetCore.", DiagnosticId = "SWARM0002")]
 public sealed class GrpcServiceBuilder
 {
@@ -17,8 +17,9 @@ public sealed class GrpcServiceBuilder
 
     internal Action<GrpcStatus>? Ended { get; private set; }
 
-    /// <summary>Sets the message sizes of the methods added after it. Default: 4 MiB both ways.</summary>
-    /// <param name="limits">The largest messages.</param>
+    /// <summary>
+    /// Sets the message size limits of the methods added after this call. Default: 4 MiB in each direction.
+    /// </summary>
     public GrpcServiceBuilder WithLimits(GrpcLimits limits)
     {
         _limits = limits;
@@ -26,27 +27,29 @@ public sealed class GrpcServiceBuilder
     }
 
     /// <summary>
-    /// Adds a rule that is asked before any method of this builder runs and before its request is read.
+    /// Adds an authorisation rule, which runs before any method of this builder and before its request is read.
     /// </summary>
-    /// <param name="decide">Null lets the call pass; a status refuses it. Rules are asked in their order.</param>
+    /// <param name="decide">Returns null to allow the call, or a status to reject it. Rules run in order.</param>
     public GrpcServiceBuilder Authorize(Func<ServerCall, GrpcStatus?> decide)
     {
         _rules.Add(decide);
         return this;
     }
 
-    /// <summary>Adds somebody who hears how each call of this builder's methods ends, before its client does.</summary>
-    /// <param name="hear">Takes the status; it must not wait.</param>
+    /// <summary>Adds a callback that receives each call's final status before the client does.</summary>
+    /// <param name="hear">The callback. It must not block.</param>
     public GrpcServiceBuilder OnEnded(Action<GrpcStatus> hear)
     {
         Ended += hear;
         return this;
     }
 
-    /// <summary>Answers a method of one request and one response.</summary>
+    /// <summary>Adds a unary method.</summary>
     /// <param name="method">The method.</param>
-    /// <param name="answer">Gives the response, or throws <see cref="GrpcException"/> with the status to send.</param>
-    /// <param name="limits">Message sizes of this method; null for the builder's.</param>
+    /// <param name="answer">
+    /// Returns the response, or throws <see cref="GrpcException"/> with the status to send.
+    /// </param>
+    /// <param name="limits">The method's message size limits; null for the builder's.</param>
     public GrpcServiceBuilder Unary<TRequest, TResponse>(
         GrpcMethod<TRequest, TResponse> method,
         Func<TRequest, ServerCall, Task<TResponse>> answer,
@@ -60,10 +63,10 @@ public sealed class GrpcServiceBuilder
             await CallBodies.WriteAsync(call, responses, response).ConfigureAwait(false);
         });
 
-    /// <summary>Answers a method of one request and many responses.</summary>
+    /// <summary>Adds a server-streaming method.</summary>
     /// <param name="method">The method.</param>
-    /// <param name="answer">Gives the responses; each is sent at once.</param>
-    /// <param name="limits">Message sizes of this method; null for the builder's.</param>
+    /// <param name="answer">Yields the responses, each of which is sent at once.</param>
+    /// <param name="limits">The method's message size limits; null for the builder's.</param>
     public GrpcServiceBuilder ServerStreaming<TRequest, TResponse>(
         GrpcMethod<TRequest, TResponse> method,
         Func<TRequest, ServerCall, IAsyncEnumerable<TResponse>> answer,
@@ -76,10 +79,10 @@ public sealed class GrpcServiceBuilder
             await CallBodies.WriteAllAsync(call, responses, answer(request, call)).ConfigureAwait(false);
         });
 
-    /// <summary>Answers a method of many requests and one response.</summary>
+    /// <summary>Adds a client-streaming method.</summary>
     /// <param name="method">The method.</param>
-    /// <param name="answer">Gives the response; it may leave requests unread.</param>
-    /// <param name="limits">Message sizes of this method; null for the builder's.</param>
+    /// <param name="answer">Returns the response. It may leave requests unread.</param>
+    /// <param name="limits">The method's message size limits; null for the builder's.</param>
     public GrpcServiceBuilder ClientStreaming<TRequest, TResponse>(
         GrpcMethod<TRequest, TResponse> method,
         Func<IAsyncEnumerable<TRequest>, ServerCall, Task<TResponse>> answer,
@@ -94,12 +97,10 @@ public sealed class GrpcServiceBuilder
             await CallBodies.WriteAsync(call, responses, response).ConfigureAwait(false);
         });
 
-    /// <summary>Answers a method of many requests and many responses.</summary>
+    /// <summary>Adds a duplex method.</summary>
     /// <param name="method">The method.</param>
-    /// <param name="answer">
-    /// Gives the responses, which need not follow the requests; the call ends when they end.
-    /// </param>
-    /// <param name="limits">Message sizes of this method; null for the builder's.</param>
+    /// <param name="answer">Yields the responses, independently of the requests. The call ends when they end.</param>
+    /// <param name="limits">The method's message size limits; null for the builder's.</param>
     public GrpcServiceBuilder Duplex<TRequest, TResponse>(
         GrpcMethod<TRequest, TResponse> method,
         Func<IAsyncEnumerable<TRequest>, ServerCall, IAsyncEnumerable<TResponse>> answer,

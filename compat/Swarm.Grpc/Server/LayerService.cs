@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Swarm.Grpc.Server;
 
 /// <summary>
-/// The service object that Grpc.AspNetCore calls: asks the rules, runs the method and sets the status.
+/// The service object that Grpc.AspNetCore calls. It checks the rules, runs the method and sets the status.
 /// </summary>
 internal sealed partial class LayerService(
     IReadOnlyList<Func<ServerCall, GrpcStatus?>> rules, Action<GrpcStatus>? ended, ILogger logger)
@@ -14,7 +14,7 @@ internal sealed partial class LayerService(
     // Stock clients refuse header blocks above 8 KiB.
     private const int MaxEncodedDetailBytes = 4096;
 
-    /// <summary>Answers one call.</summary>
+    /// <summary>Handles one call.</summary>
     internal async Task RunAsync(ServerCallContext context, GrpcLimits limits, Func<ServerCall, Task> body)
     {
         using ServerCall call = new(context, limits);

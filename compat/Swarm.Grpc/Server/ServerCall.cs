@@ -8,7 +8,7 @@ using Microsoft.Extensions.Primitives;
 
 namespace Swarm.Grpc.Server;
 
-/// <summary>What a server method knows of the call it answers.</summary>
+/// <summary>The server-side context of a call.</summary>
 [Obsolete("Use Grpc.Core.ServerCallContext.", DiagnosticId = "SWARM0002")]
 public sealed class ServerCall : IDisposable
 {
@@ -25,16 +25,16 @@ public sealed class ServerCall : IDisposable
         Deadline = context.Deadline == DateTime.MaxValue ? null : new DateTimeOffset(context.Deadline, TimeSpan.Zero);
     }
 
-    /// <summary>The method as the client wrote it: <c>/package.Service/Method</c>.</summary>
+    /// <summary>The requested method: <c>/package.Service/Method</c>.</summary>
     public string Method => Http.Request.Path.Value ?? "";
 
-    /// <summary>Fires when the deadline passes, the client gives the call up, or the connection is lost.</summary>
+    /// <summary>Cancelled when the deadline passes, the client cancels the call, or the connection is lost.</summary>
     public CancellationToken CancellationToken { get; }
 
-    /// <summary>When the client stops waiting; null if it never does.</summary>
+    /// <summary>The call's deadline; null if it has none.</summary>
     public DateTimeOffset? Deadline { get; }
 
-    /// <summary>Who calls: <c>ipv4:host:port</c>, <c>ipv6:[host]:port</c> or <c>unix:</c>.</summary>
+    /// <summary>The client's address: <c>ipv4:host:port</c>, <c>ipv6:[host]:port</c> or <c>unix:</c>.</summary>
     public string Peer => Http.Connection.RemoteIpAddress switch
     {
         null => "unix:",
@@ -42,11 +42,11 @@ public sealed class ServerCall : IDisposable
         IPAddress address => $"{Family(address)}:{new IPEndPoint(address, Http.Connection.RemotePort)}",
     };
 
-    /// <summary>The certificate the client showed and TLS accepted; null without one.</summary>
+    /// <summary>The client certificate that TLS accepted; null if there is none.</summary>
     public X509Certificate2? ClientCertificate => Http.Connection.ClientCertificate;
 
     /// <summary>
-    /// What the connection's middleware has noted of it, common to all calls on it; empty where nothing can be noted.
+    /// The items that middleware stored on the connection, shared by all its calls; empty if the transport has none.
     /// </summary>
     public IDictionary<object, object?> ConnectionItems =>
         Http.Features.Get<IConnectionItemsFeature>()?.Items ?? new Dictionary<object, object?>();
@@ -54,7 +54,7 @@ public sealed class ServerCall : IDisposable
     /// <summary>Metadata the client sent.</summary>
     public GrpcMetadata RequestHeaders => _requestHeaders ??= ReadHeaders(Http.Request);
 
-    /// <summary>Metadata to send before the first response; what is added after that is lost.</summary>
+    /// <summary>The headers to send before the first response. Later additions are ignored.</summary>
     public GrpcMetadata ResponseHeaders { get; } = [];
 
     /// <summary>Metadata to send with the status.</summary>
@@ -70,14 +70,15 @@ public sealed class ServerCall : IDisposable
     internal bool IsOver => DeadlinePassed || Http.RequestAborted.IsCancellationRequested;
 
     /// <summary>
-    /// Sends <see cref="ResponseHeaders"/> now, not with the first response, so that the client knows it is heard.
+    /// Sends <see cref="ResponseHeaders"/> now rather than with the first response, so that the client knows the call
+    /// was accepted.
     /// </summary>
     /// <param name="cancellationToken">Stops waiting for the network.</param>
     public async Task SendHeadersAsync(CancellationToken cancellationToken)
     {
         BeginResponse();
 
-        // Starting the response would only note the headers; the flush sends them.
+        // Starting the response only buffers the headers; the flush sends them.
         await Http.Response.BodyWriter.FlushAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -86,7 +87,7 @@ public sealed class ServerCall : IDisposable
     {
     }
 
-    /// <summary>Puts the headers in place, once.</summary>
+    /// <summary>Sets the response headers, once.</summary>
     internal void BeginResponse()
     {
         if (_hasBegun || Http.Response.HasStarted)

@@ -6,9 +6,7 @@ using Microsoft.Extensions.Primitives;
 
 namespace Swarm.Grpc.Server;
 
-/// <summary>
-/// The endpoint behind all others: a gRPC call to a path nobody mapped gets HTTP 200 and UNIMPLEMENTED.
-/// </summary>
+/// <summary>The fallback endpoint: a gRPC call to an unmapped path gets HTTP 200 and UNIMPLEMENTED.</summary>
 internal sealed class UnknownMethods : EndpointDataSource
 {
     /// <inheritdoc />

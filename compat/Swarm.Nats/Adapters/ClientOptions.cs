@@ -14,7 +14,7 @@ internal sealed class ClientOptions(NatsOpts opts) : Official.INatsSocketConnect
     private readonly NatsUri[] _uris = NatsUri.ParseList(opts.Url, opts.AuthOpts);
     private int _current = -1;
 
-    /// <summary>How many addresses there are.</summary>
+    /// <summary>The number of addresses.</summary>
     internal int Count => _uris.Length;
 
     /// <summary>The address of the latest attempt.</summary>

@@ -43,7 +43,7 @@ internal static class Conversions
     }
 
     /// <summary>
-    /// Servers pass on whatever a publisher sent, so a malformed block is read as far as it makes sense.
+    /// Parses a header block up to its first malformed line, since servers forward whatever a publisher sent.
     /// </summary>
     internal static NatsHeaders ToHeaders(ReadOnlySequence<byte> block)
     {
@@ -70,7 +70,7 @@ internal static class Conversions
         {
             Official.NatsServerException refused => new NatsServerException(refused.Error),
             Official.NatsProtocolViolationException =>
-                new NatsProtocolException($"what answers at {uri} is not a NATS server", error),
+                new NatsProtocolException($"the server at {uri} is not a NATS server", error),
             null => new NatsException($"the broker at {uri} cannot be reached: {logged ?? error.Message}", error),
             _ => new NatsException($"the broker at {uri} cannot be reached: {error.GetBaseException().Message}", error),
         };

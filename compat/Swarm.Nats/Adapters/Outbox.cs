@@ -9,7 +9,7 @@ namespace Swarm.Nats.Adapters;
 /// </remarks>
 internal sealed class Outbox(NatsOpts opts) : IAsyncDisposable
 {
-    // What a message takes beside its subject and body.
+    // The estimated size of a message apart from its subject and body.
     private const int OverheadBytes = 48;
 
     private readonly SemaphoreSlim _order = new(1);
@@ -35,9 +35,7 @@ internal sealed class Outbox(NatsOpts opts) : IAsyncDisposable
         return ended.Lost.CancelAsync();
     }
 
-    /// <summary>
-    /// Sends something without a reply. If it fits into the buffer, the caller does not wait for that.
-    /// </summary>
+    /// <summary>Publishes a message. If it fits in the buffer, the caller does not wait for the write.</summary>
     internal ValueTask PublishAsync(Func<CancellationToken, ValueTask> write, int sizeBytes, CancellationToken ct)
     {
         bool isIdle = IsIdle;
@@ -52,7 +50,7 @@ internal sealed class Outbox(NatsOpts opts) : IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Sends a command that nobody waits for.</summary>
+    /// <summary>Sends a command without waiting for it.</summary>
     internal void Post(Func<CancellationToken, ValueTask> write) =>
         _lastPosted = WriteQuietlyAsync(write, sizeBytes: 0);
 
@@ -100,7 +98,7 @@ internal sealed class Outbox(NatsOpts opts) : IAsyncDisposable
     }
 
     /// <summary>
-    /// Fails everything that waits. The semaphore and the token stay usable for calls that are ending.
+    /// Fails all pending calls. The semaphore and the token stay usable for calls that are finishing.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
@@ -153,7 +151,7 @@ internal sealed class Outbox(NatsOpts opts) : IAsyncDisposable
         }
     }
 
-    // False if the client gave up waiting for a connection or for room, before it had written anything.
+    // False if the client timed out waiting for a connection or for buffer space before it wrote anything.
     private async ValueTask<bool> TryWriteAsync(Func<CancellationToken, ValueTask> write, CancellationToken ct)
     {
         try

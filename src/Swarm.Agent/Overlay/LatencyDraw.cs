@@ -4,8 +4,8 @@ using Swarm.Core.Overlay;
 namespace Swarm.Agent.Overlay;
 
 /// <summary>
-/// Makes a matrix of the size that is wanted: some of the nodes, drawn, or several at every node as a site, each pair
-/// of them apart by what its sites are and a normal 5 ms (at least 1 ms) within them.
+/// Resizes a latency matrix, either by sampling nodes or by placing several nodes at each site. In the latter case a
+/// pair's latency is that of its sites plus a normally distributed 5 ms (at least 1 ms).
 /// </summary>
 internal static class LatencyDraw
 {
@@ -39,8 +39,7 @@ internal static class LatencyDraw
     }
 
     /// <summary>
-    /// A number of a normal distribution, no smaller than the least: a sum of many even ones, in whole numbers, so that
-    /// it is the same on every machine.
+    /// A normally distributed number with a lower limit. It sums uniform integers, so it is the same on every machine.
     /// </summary>
     internal static int Normal(int mean, int deviation, int least, Rng rng)
     {
@@ -55,7 +54,7 @@ internal static class LatencyDraw
         return (int)Math.Max(least, mean + ((sum - (Addends * 65535L / 2)) * deviation / (2 * 65536)));
     }
 
-    // Each is taken with the chance that as many as are still wanted are among those still left.
+    // Selection sampling: each node is taken with probability (still wanted) / (still left).
     private static IEnumerable<int> Some(int wanted, int all, Rng rng)
     {
         for (int node = 0; wanted > 0; node++)

@@ -8,15 +8,15 @@ namespace Swarm.Agent.Overlay;
 /// </summary>
 internal sealed class LatencyFile
 {
-    /// <summary>The largest file.</summary>
+    /// <summary>The maximum file size.</summary>
     internal const int MaxBytes = 512 << 20;
 
     private const int MaxNamed = 20;
 
-    // Nothing travels faster, and a clock that says 0 was too coarse.
+    // No real latency is lower; a smaller value comes from a coarse clock.
     private const double LeastMicros = 50;
 
-    // What two directions may differ by is what was rounded when they were written down.
+    // The difference between two directions that rounding alone can explain.
     private const double MaxRoundedMs = 0.0015;
 
     private readonly List<string> _problems = [];
@@ -47,7 +47,7 @@ internal sealed class LatencyFile
 
         foreach (IGrouping<string, string> twice in _names.GroupBy(name => name).Where(same => same.Count() > 1))
         {
-            Add($"{twice.Count()} columns are called '{Printable.Of(twice.Key, 60)}'");
+            Add($"{twice.Count()} columns are named '{Printable.Of(twice.Key, 60)}'");
         }
 
         _cells = new double[_names.Length * _names.Length];
@@ -83,14 +83,14 @@ internal sealed class LatencyFile
     }
 
     /// <summary>Reads a matrix.</summary>
-    /// <exception cref="FormatException">Something is wrong; the message says everything that is.</exception>
+    /// <exception cref="FormatException">It is invalid; the message lists the problems.</exception>
     internal static LatencyTable Read(TextReader text, LatencyReading reading)
     {
         LatencyFile file = new(text, reading);
         int count = file._names.Length;
         if (file._rows != count)
         {
-            // Otherwise every pair would be estimated over every other site, in vain.
+            // Fail early, since otherwise every pair would be estimated through every other site for nothing.
             file.Refuse();
         }
 
@@ -149,7 +149,7 @@ internal sealed class LatencyFile
             }
             else if (hasLabels)
             {
-                Add($"row {row + 1} is called '{Printable.Of(record[0], 60)}' and its column '{NameOf(row)}'");
+                Add($"row {row + 1} is named '{Printable.Of(record[0], 60)}' and its column '{NameOf(row)}'");
             }
 
             if (isRead[row])
@@ -186,13 +186,13 @@ internal sealed class LatencyFile
 
         if (!_numbers.TryParse(text, () => Pair(row, column), out double value))
         {
-            Add($"{Pair(row, column)} is '{Printable.Of(text, 20)}', no number");
+            Add($"{Pair(row, column)} is '{Printable.Of(text, 20)}', which is not a number");
             return double.NaN;
         }
 
         if (row != column && (!double.IsFinite(value) || value < 0))
         {
-            Add($"{Pair(row, column)} is {text}, no length of time");
+            Add($"{Pair(row, column)} is {text}, which is not a valid latency");
             return double.NaN;
         }
 
@@ -217,14 +217,14 @@ internal sealed class LatencyFile
         int most = LatencyMatrix.MaxLatency(_names.Length);
         if (micros > most)
         {
-            Add($"{Pair(a, b)} is more than {most / 1000} ms, the most among {_names.Length} nodes");
+            Add($"{Pair(a, b)} is more than {most / 1000} ms, the maximum for {_names.Length} nodes");
             return most;
         }
 
         return double.IsNaN(micros) ? 1 : (int)micros;
     }
 
-    // The best way over a third node: no more than that it will be.
+    // The shortest path through a third node, which is an upper bound.
     private double Estimate(int a, int b)
     {
         double least = double.PositiveInfinity;
@@ -241,7 +241,7 @@ internal sealed class LatencyFile
         }
 
         _isMendable |= double.IsFinite(least);
-        Add($"{Pair(a, b)} is missing, both ways");
+        Add($"{Pair(a, b)} is missing in both directions");
         return double.NaN;
     }
 

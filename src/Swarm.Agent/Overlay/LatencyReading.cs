@@ -1,8 +1,8 @@
 namespace Swarm.Agent.Overlay;
 
-/// <summary>How the cells of a file of latencies are meant.</summary>
-/// <param name="IsRoundTrip">Whether they are round trips, twice the latency of one way.</param>
+/// <summary>How to interpret the cells of a latency file.</summary>
+/// <param name="IsRoundTrip">Whether they are round-trip times rather than one-way latencies.</param>
 /// <param name="IsMended">
-/// Whether a pair that differs by direction is averaged, and one that is missing estimated, instead of refused.
+/// Whether asymmetric pairs are averaged and missing ones estimated, instead of being rejected.
 /// </param>
 public sealed record LatencyReading(bool IsRoundTrip, bool IsMended);

@@ -2,8 +2,8 @@ using Swarm.Core.Overlay;
 
 namespace Swarm.Agent.Overlay;
 
-/// <summary>Latencies with the names of the nodes.</summary>
-/// <param name="Names">The names in the order of the matrix.</param>
-/// <param name="Latencies">The latencies in microseconds, one way.</param>
-/// <param name="Mended">How many pairs were not measured, or not alike in both directions, and were estimated.</param>
+/// <summary>A latency matrix with node names.</summary>
+/// <param name="Names">The names, in matrix order.</param>
+/// <param name="Latencies">The one-way latencies in microseconds.</param>
+/// <param name="Mended">The number of missing or asymmetric pairs that were estimated.</param>
 internal sealed record LatencyTable(IReadOnlyList<string> Names, LatencyMatrix Latencies, int Mended);

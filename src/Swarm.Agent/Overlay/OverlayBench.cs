@@ -3,8 +3,8 @@ using Swarm.Core.Overlay;
 
 namespace Swarm.Agent.Overlay;
 
-/// <summary>Compares all ways to build an overlay on a matrix of latencies, without a swarm.</summary>
-/// <param name="time">The clock by which builders are timed.</param>
+/// <summary>Compares the overlay builders on a latency matrix, without a running swarm.</summary>
+/// <param name="time">The clock that times the builders.</param>
 public sealed class OverlayBench(TimeProvider time)
 {
     private const int MaxRings = 16;
@@ -18,10 +18,11 @@ public sealed class OverlayBench(TimeProvider time)
 
     /// <summary>Reads a matrix and compares builders on it.</summary>
     /// <param name="matrix">Latencies in milliseconds, with a header line and a first column of names.</param>
-    /// <param name="options">What is compared.</param>
-    /// <param name="cancellationToken">Ends it between two builders.</param>
-    /// <exception cref="FormatException">The matrix or an option is wrong; all of the matrix's problems are
-    /// named.</exception>
+    /// <param name="options">The benchmark's options.</param>
+    /// <param name="cancellationToken">Cancels it between two builders.</param>
+    /// <exception cref="FormatException">
+    /// The matrix or an option is invalid; the message lists the matrix's problems.
+    /// </exception>
     public OverlayBenchReport Run(TextReader matrix, OverlayBenchOptions options, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -47,7 +48,7 @@ public sealed class OverlayBench(TimeProvider time)
         return new OverlayBenchReport(nodes, rings, bound, read.Mended, rows, churn, picture);
     }
 
-    // Rings are looked at as critically as a stranger's, before anything good is said of them.
+    // Validates the rings like an untrusted proposal before reporting them.
     private static OverlayBenchRow Row(IOverlayBuilder builder, BuiltOverlay built, LatencyTable table, int bound)
     {
         OverlayDiameter worst = built.Graph.Diameter();
@@ -76,5 +77,5 @@ public sealed class OverlayBench(TimeProvider time)
 
     private static int Checked(string what, int value, int least, int most) => value >= least && value <= most
         ? value
-        : throw new FormatException($"{value} {what} is not possible; it is a number from {least} to {most}.");
+        : throw new FormatException($"{value} {what} is out of range; use a number from {least} to {most}.");
 }

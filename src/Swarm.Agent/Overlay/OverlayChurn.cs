@@ -3,16 +3,14 @@ using Swarm.Core.Overlay;
 
 namespace Swarm.Agent.Overlay;
 
-/// <summary>Measures how rings bear that nodes come, go and fail.</summary>
+/// <summary>Measures how rings tolerate nodes joining, leaving and failing.</summary>
 internal sealed class OverlayChurn(LatencyMatrix latencies, int rings, TimeProvider time)
 {
     private readonly int _degree = 2 * rings;
 
-    /// <summary>
-    /// Betters the rings of nine tenths of the nodes, lets the others join, then a tenth of all leave.
-    /// </summary>
-    /// <param name="steps">How many moves the searches try.</param>
-    /// <param name="seed">What decides who comes and goes.</param>
+    /// <summary>Optimizes the rings of 90% of the nodes, lets the rest join, and then lets 10% leave.</summary>
+    /// <param name="steps">The number of moves per search.</param>
+    /// <param name="seed">The seed that selects the nodes.</param>
     internal IReadOnlyList<OverlayChurnRow> Run(int steps, ulong seed)
     {
         Rng rng = new(seed);
@@ -37,7 +35,7 @@ internal sealed class OverlayChurn(LatencyMatrix latencies, int rings, TimeProvi
         return [join, Better("-10 % leave", spliced, after, steps, rng).Row];
     }
 
-    /// <summary>In how many of so many trials everybody who is left reaches everybody when a fifth fails.</summary>
+    /// <summary>The number of trials in which the graph stays connected when a fifth of its nodes fail.</summary>
     internal static int Survived(OverlayGraph graph, int trials, Rng rng) =>
         Enumerable.Range(0, trials).Count(_ =>
         {

@@ -1,10 +1,11 @@
 namespace Swarm.Agent.Overlay;
 
-/// <summary>What became of the rings when their members changed.</summary>
-/// <param name="Change">What happened.</param>
-/// <param name="Nodes">How many nodes there were then.</param>
-/// <param name="AtOnce">The diameter as a ratio to the lower bound, of the rings that everybody has without a
-/// message.</param>
-/// <param name="Searched">The same after a search from there.</param>
-/// <param name="Took">How long that search took.</param>
+/// <summary>The effect of one membership change on the rings.</summary>
+/// <param name="Change">The change.</param>
+/// <param name="Nodes">The number of nodes after it.</param>
+/// <param name="AtOnce">
+/// The diameter divided by the lower bound, for the rings that members derive without communicating.
+/// </param>
+/// <param name="Searched">The same ratio after a search from those rings.</param>
+/// <param name="Took">The search time.</param>
 public sealed record OverlayChurnRow(string Change, int Nodes, double AtOnce, double Searched, TimeSpan Took);

@@ -6,8 +6,8 @@ using Swarm.Core.Overlay;
 namespace Swarm.Agent.Overlay;
 
 /// <summary>
-/// Draws an overlay: the nodes on a circle, near ones side by side, their links coloured by latency from green to red,
-/// and in black the way between the two nodes that are furthest apart.
+/// Draws an overlay as SVG. The nodes are on a circle with near ones adjacent, links are coloured by latency from green
+/// to red, and the diameter path is black.
 /// </summary>
 internal static class OverlayPicture
 {
@@ -49,7 +49,7 @@ internal static class OverlayPicture
     private static IReadOnlyList<int> Circle(LatencyMatrix latencies) => OverlayBuilders.All(steps: 0)
         .Single(builder => builder.Name == "all-nearest").Build(latencies, 1, new Rng(1)).Rings!.ToOrders()[0];
 
-    // The longest at the bottom, so that the many short ones stay visible.
+    // Draw the longest links first, so that the many short ones stay visible.
     private static void Links(StringBuilder svg, LatencyMatrix latencies, OverlayGraph graph, double[] angles)
     {
         (int From, int To)[] links = [.. Enumerable.Range(0, graph.Count)
@@ -63,7 +63,7 @@ internal static class OverlayPicture
         }
     }
 
-    // A curve half drawn to the middle, so that links of neighbours stay outside.
+    // The curve bends halfway to the centre, so that links between neighbours stay near the rim.
     private static void Link(StringBuilder svg, double from, double to, string colour, int width)
     {
         (double x1, double y1) = (X(from, Radius), Y(from, Radius));

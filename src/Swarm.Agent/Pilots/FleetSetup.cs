@@ -4,13 +4,13 @@ using Swarm.Plugins;
 
 namespace Swarm.Agent.Pilots;
 
-/// <summary>Makes an agent's fleet as its settings say, and refuses what can never work.</summary>
+/// <summary>Creates an agent's pilot fleet from its settings, and rejects settings that cannot work.</summary>
 internal static class FleetSetup
 {
     private const int MarkLength = 8;
 
-    /// <summary>The fleet; null when the agent is to have no pilots.</summary>
-    /// <exception cref="SwarmException">The settings ask for what is not there; the message names them.</exception>
+    /// <summary>Creates the fleet; null if the agent has no pilots.</summary>
+    /// <exception cref="SwarmException">The settings name an unavailable batch system or invalid options.</exception>
     internal static PilotFleet? Make(
         AgentOptions options, AgentParts parts, IPilotProgram? program, ILoggerFactory loggers, TimeProvider time)
     {
@@ -21,8 +21,8 @@ internal static class FleetSetup
 
         if (parts.Plugins.Find(by) is not IPilotHost host)
         {
-            throw Refused($"'{Printable.Of(by, 60)}' is no batch system that this agent offers; write slurm, lsf, "
-                + "pbs, flux or htcondor, and have it among its plugins");
+            throw Refused($"'{Printable.Of(by, 60)}' is not a batch system that this agent offers; write slurm, lsf, "
+                + "pbs, flux or htcondor, and enable that plugin");
         }
 
         string folder = new AgentFolders(options.Fabric.Root).Pilots;

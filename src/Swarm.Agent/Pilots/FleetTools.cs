@@ -5,24 +5,22 @@ using Swarm.Plugins;
 
 namespace Swarm.Agent.Pilots;
 
-/// <summary>What a fleet works with.</summary>
-/// <param name="Host">Runs their jobs.</param>
-/// <param name="Program">Knows how one is started.</param>
-/// <param name="Desk">Gives them what they need to get in.</param>
+/// <summary>The dependencies of a pilot fleet.</summary>
+/// <param name="Host">Submits the batch jobs.</param>
+/// <param name="Program">Generates the job script.</param>
+/// <param name="Desk">Provides the pilots' scripts and enrolment token.</param>
 internal sealed record FleetTools(IPilotHost Host, IPilotProgram Program, PilotDesk Desk)
 {
-    /// <summary>Asks the core for a number, between two of its steps.</summary>
+    /// <summary>Runs a query on the core between two of its steps.</summary>
     internal required Func<Func<AgentCore, long>, CancellationToken, Task<long>> AskAsync { get; init; }
 
-    /// <summary>The moment on the core's clock.</summary>
+    /// <summary>The current time on the core's clock.</summary>
     internal required Func<Instant> Now { get; init; }
 
-    /// <summary>What a pilot is expected to offer.</summary>
+    /// <summary>The expected capabilities of a pilot.</summary>
     internal required Capabilities Expected { get; init; }
 
-    /// <summary>The time.</summary>
     internal required TimeProvider Time { get; init; }
 
-    /// <summary>Where it is said what became of them.</summary>
     internal required ILogger Logger { get; init; }
 }

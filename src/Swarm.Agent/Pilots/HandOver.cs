@@ -6,16 +6,18 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Agent.Pilots;
 
-/// <summary>Has others keep what this agent made, before it leaves for good and its disk with it.</summary>
-/// <param name="loop">Knows what it made, and who is here.</param>
-/// <param name="store">Has it.</param>
-/// <param name="peers">Ask others to keep something.</param>
-/// <param name="log">Where it is said what nobody took.</param>
+/// <summary>
+/// Replicates this agent's outputs to other agents before it leaves permanently and its disk is lost.
+/// </summary>
+/// <param name="loop">Provides the completed activities and the view.</param>
+/// <param name="store">The local content store.</param>
+/// <param name="peers">Asks peers to keep a replica.</param>
+/// <param name="log">Receives warnings about blobs that no peer took.</param>
 internal sealed class HandOver(AgentLoop loop, DiskContentStore store, IBlobSource peers, ILogger log)
 {
     private const int AtOnce = 8;
 
-    /// <summary>Hands over, first to the agent that it works for, else to another one that stays.</summary>
+    /// <summary>Replicates the outputs to the preferred agent, or else to another permanent member.</summary>
     internal async Task RunAsync(string first, CancellationToken cancellationToken)
     {
         (OutputManifest[] made, Member[] keepers) = await loop.AskAsync(Read, cancellationToken);
@@ -57,7 +59,7 @@ internal sealed class HandOver(AgentLoop loop, DiskContentStore store, IBlobSour
     private async ValueTask<bool> GiveAsync(
         Digest digest, long sizeBytes, Member[] keepers, CancellationToken cancellationToken)
     {
-        string why = "no agent is here that stays";
+        string why = "no permanent agent is reachable";
         foreach (Member keeper in keepers)
         {
             try

@@ -1,8 +1,8 @@
 namespace Swarm.Agent.Pilots;
 
-/// <summary>Knows how this very program is started as another agent: the command line does.</summary>
+/// <summary>Generates the script that starts this program as a pilot. The CLI implements it.</summary>
 public interface IPilotProgram
 {
-    /// <summary>The script, for <c>/bin/sh</c>, that lets a pilot in, runs it, and leaves nothing behind.</summary>
+    /// <summary>A <c>/bin/sh</c> script that enrols a pilot, runs it and cleans up.</summary>
     string ScriptOf(PilotStart start);
 }

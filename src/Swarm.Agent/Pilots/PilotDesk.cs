@@ -5,8 +5,8 @@ using Swarm.Agent.Identity;
 namespace Swarm.Agent.Pilots;
 
 /// <summary>
-/// What a pilot finds in its agent's folder: the script of its job, and a token that lets it in. The token is good for
-/// a quarter of an hour and made anew as long as somebody waits in the queue.
+/// Manages the files that a pilot needs from its launching agent: its job script and an enrolment token. The token is
+/// valid for 15 minutes and is renewed while any pilot is queued.
 /// </summary>
 internal sealed class PilotDesk(AgentOptions options, string folder, string endpoint, TimeProvider time)
 {
@@ -23,10 +23,10 @@ internal sealed class PilotDesk(AgentOptions options, string folder, string endp
 
     private string NumberFile => Path.Combine(folder, "number");
 
-    /// <summary>Where a pilot's job and its agent say what went wrong.</summary>
+    /// <summary>The log file of a pilot's job and agent.</summary>
     internal string WordsOf(AgentId pilot) => Path.Combine(folder, $"{pilot}.log");
 
-    /// <summary>A name that no pilot of this agent ever had.</summary>
+    /// <summary>Allocates a name that no earlier pilot of this agent had.</summary>
     internal AgentId NextName()
     {
         int last = File.Exists(NumberFile)
@@ -36,11 +36,12 @@ internal sealed class PilotDesk(AgentOptions options, string folder, string endp
         return AgentId.Parse(options.Name[..Math.Min(options.Name.Length, AgentId.MaxLength - end.Length)] + end);
     }
 
-    /// <summary>Sees to it that the token lets pilots in for some more minutes, and so many more of them.</summary>
-    /// <exception cref="SwarmException">This agent may let nobody in; the message names the remedy.</exception>
+    /// <summary>Ensures that the token stays valid for some minutes and for this many more pilots.</summary>
+    /// <exception cref="SwarmException">This agent may not enrol others; the message names the remedy.</exception>
     internal async Task RenewTokenAsync(int more, CancellationToken cancellationToken)
     {
-        // One half of its uses is for those that are sent with it, the other for those that waited when it was made.
+        // Half of a token's uses are for the pilots submitted with it, and half for those already queued when it was
+        // issued.
         DateTimeOffset now = time.GetUtcNow();
         if (now < _renewAt && (more == 0 || _sent + more <= _pilots.Max))
         {
@@ -51,8 +52,8 @@ internal sealed class PilotDesk(AgentOptions options, string folder, string endp
         CertificateDesk desk = CertificateDesk.OfIssuer(options.State, time)
             ?? throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"agent {options.Name} may let nobody in: run 'swarm ca delegate {options.Name}' where the authority's "
-                + "folder is, or give it a token of 'swarm ca token --issuer'");
+                $"agent {options.Name} may not enrol others: run 'swarm ca delegate {options.Name}' where the authority's "
+                + "folder is, or give it a token from 'swarm ca token --issuer'");
         TokenOrder order = new(PrincipalKind.Agent, null, s_tokenValid, _pilots.Walltime + s_tokenValid, endpoint)
         {
             Uses = Math.Clamp(2 * _pilots.Max, 1, TokenOrder.MostUses),
@@ -62,7 +63,7 @@ internal sealed class PilotDesk(AgentOptions options, string folder, string endp
         _sent = more;
     }
 
-    /// <summary>What a pilot's job asks for, as an activity would say it.</summary>
+    /// <summary>The resource request of a pilot's job, as an activity.</summary>
     internal ActivitySpec Needs() => new()
     {
         Name = "pilot",
@@ -84,7 +85,7 @@ internal sealed class PilotDesk(AgentOptions options, string folder, string endp
         return script;
     }
 
-    /// <summary>Forgets a pilot that did its part.</summary>
+    /// <summary>Deletes a pilot's script and log.</summary>
     internal void Forget(AgentId pilot)
     {
         foreach (string file in new[] { Path.Combine(folder, $"{pilot}.sh"), WordsOf(pilot) })
@@ -95,7 +96,7 @@ internal sealed class PilotDesk(AgentOptions options, string folder, string endp
             }
             catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
             {
-                // No name is given twice, so what stays is in nobody's way; the other pilots go on.
+                // Names are never reused, so a leftover file is harmless.
             }
         }
     }
@@ -116,7 +117,7 @@ internal sealed class PilotDesk(AgentOptions options, string folder, string endp
             yield return new("Shift:Idle", _pilots.Idle.ToString());
         }
 
-        // Its keys, the token and what campaigns left may lie on a disk that the nodes share.
+        // The launching agent's keys, token and campaign outputs may be on a disk that the nodes share.
         int hidden = options.Execution.SandboxHides.Count;
         yield return new($"Execution:SandboxHides:{hidden}", options.State);
         yield return new($"Execution:SandboxHides:{hidden + 1}", options.Fabric.Root);

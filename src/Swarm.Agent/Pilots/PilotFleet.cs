@@ -6,8 +6,8 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Pilots;
 
 /// <summary>
-/// The pilots of this agent: sends for them as <see cref="FleetPlan"/> says, finds them again after a restart by the
-/// names of their jobs, and cancels them when the agent stops.
+/// Manages this agent's pilots: submits them as <see cref="FleetPlan"/> decides, recovers them by job name after a
+/// restart, and cancels them when the agent stops.
 /// </summary>
 internal sealed class PilotFleet : IAsyncDisposable
 {
@@ -30,10 +30,10 @@ internal sealed class PilotFleet : IAsyncDisposable
     private Submission? _submission;
     private IReadOnlyList<PilotStatus> _shown = [];
 
-    /// <summary>Makes a fleet that has no pilots yet.</summary>
-    /// <param name="options">How large it may be.</param>
-    /// <param name="mark">What tells this agent's jobs from those of others of its name.</param>
-    /// <param name="tools">What it works with.</param>
+    /// <summary>Creates an empty fleet.</summary>
+    /// <param name="options">Its limits.</param>
+    /// <param name="mark">Distinguishes this agent's jobs from those of other agents with the same name.</param>
+    /// <param name="tools">Its dependencies.</param>
     internal PilotFleet(PilotOptions options, string mark, FleetTools tools)
     {
         _options = options;
@@ -43,16 +43,15 @@ internal sealed class PilotFleet : IAsyncDisposable
             options.Min, options.Max, options.Cores * 1000, (long)options.Idle.TotalMicroseconds));
     }
 
-    /// <summary>The pilots, for people.</summary>
+    /// <summary>The pilots, for status output.</summary>
     internal IReadOnlyList<PilotStatus> Shown => Volatile.Read(ref _shown);
 
-    /// <summary>Ends with the first failure that nobody foresaw, or when it is told to.</summary>
+    /// <summary>Completes when the fleet is stopped, or faults on the first unexpected error.</summary>
     internal Task Running { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Begins.</summary>
     internal void Start() => Running = RunAsync(_ending.Token);
 
-    /// <summary>Sends for no more and cancels all there are, so that nothing is left at the site.</summary>
+    /// <summary>Stops submitting and cancels all pilots, so that no job is left at the site.</summary>
     internal async Task EndAsync()
     {
         await _ending.CancelAsync();
@@ -62,7 +61,7 @@ internal sealed class PilotFleet : IAsyncDisposable
             return;
         }
 
-        // One may just have been submitted: the batch system knows it by its name.
+        // A job may just have been submitted, so look the jobs up by name.
         using CancellationTokenSource limit = new(s_endLimit, _tools.Time);
         try
         {
@@ -72,11 +71,11 @@ internal sealed class PilotFleet : IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The batch system does not answer. Pilots whose agent is gone leave by themselves.
+            // The batch system does not respond. Pilots leave by themselves once their agent is gone.
         }
     }
 
-    /// <summary>Sends for no more. Those that there are work on, for an agent that comes back.</summary>
+    /// <summary>Stops submitting. Existing pilots keep running, in case the agent restarts.</summary>
     public async ValueTask DisposeAsync()
     {
         await _ending.CancelAsync();
@@ -90,7 +89,7 @@ internal sealed class PilotFleet : IAsyncDisposable
     {
         try
         {
-            // Those of an earlier process of this agent count, whatever is decided first.
+            // Recover the pilots of an earlier process of this agent before scaling.
             IReadOnlyList<PilotJob>? earlier = null;
             while (earlier is null)
             {
@@ -109,7 +108,7 @@ internal sealed class PilotFleet : IAsyncDisposable
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            // It was told to end.
+            // The fleet was stopped.
         }
         finally
         {
@@ -117,7 +116,7 @@ internal sealed class PilotFleet : IAsyncDisposable
         }
     }
 
-    // The answer may take a while: meanwhile others may be needed.
+    // Polling may be slow, so it does not block new submissions.
     private async Task LookAsync(CancellationToken cancellationToken)
     {
         if (_looking is { IsCompleted: true } looked)
@@ -241,7 +240,7 @@ internal sealed class PilotFleet : IAsyncDisposable
         Log.NoPilot(_tools.Logger, refused.Message);
     }
 
-    // On the loop's thread: who of them is in the swarm, and how much there is to do for more of them.
+    // Runs on the core's thread. Records which pilots have joined, and returns the demand for more.
     private long Read(AgentCore core)
     {
         foreach ((AgentId agent, Pilot pilot) in _pilots)
@@ -258,13 +257,13 @@ internal sealed class PilotFleet : IAsyncDisposable
             return 0;
         }
 
-        // What one of them told is better than what the settings let expect.
+        // A pilot's published capabilities are more accurate than those predicted from the settings.
         Capabilities offered = (_seen ?? _tools.Expected) with { EndsMicros = _tools.Expected.EndsMicros };
         return core.Reading.WantedOf(offered, MaxWanted);
     }
 
-    // Whether the next one may follow. A batch system that takes no more for now may do so for hours, in which those
-    // that it took begin and need their token.
+    // Returns whether the next submission may follow. A full batch system may block for hours, during which the pilots
+    // that it accepted start and need a fresh token.
     private async Task<bool> SendAsync(bool stays, CancellationToken cancellationToken)
     {
         AgentId agent = _tools.Desk.NextName();
@@ -280,7 +279,7 @@ internal sealed class PilotFleet : IAsyncDisposable
         return await SettleAsync();
     }
 
-    // Whether a pilot was taken since the last look.
+    // Returns whether the batch system accepted a pilot since the last call.
     private async Task<bool> SettleAsync()
     {
         if (_submission is not { Job.IsCompleted: true } ended)

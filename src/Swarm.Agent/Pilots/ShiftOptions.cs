@@ -1,19 +1,20 @@
 namespace Swarm.Agent.Pilots;
 
-/// <summary>When an agent leaves by itself. Pilots are told so by the agent that sent for them.</summary>
+/// <summary>When an agent leaves the swarm by itself. The launching agent sets these options for its pilots.</summary>
 public sealed record ShiftOptions
 {
     /// <summary>
-    /// How long it is here from its start. Default: until it is stopped. It takes nothing that would not end before.
+    /// The agent's lifetime from its start. Default: unlimited. It accepts no activity that would not end within its
+    /// lifetime.
     /// </summary>
     public TimeSpan? Lasts { get; init; }
 
-    /// <summary>After how long without work it leaves. Default never.</summary>
+    /// <summary>The idle time after which the agent leaves. Default: never.</summary>
     public TimeSpan? Idle { get; init; }
 
     /// <summary>
-    /// The agent that it works for: it leaves when that one is gone for 2 minutes, and leaves there what only it has.
-    /// Default none.
+    /// The agent that launched this one. This agent leaves once that one has been gone for 2 minutes, and replicates
+    /// its outputs there before it leaves. Default none.
     /// </summary>
     public string? For { get; init; }
 }

@@ -4,12 +4,12 @@ using Swarm.Core.Pilots;
 
 namespace Swarm.Agent.Pilots;
 
-/// <summary>Looks once a second whether this agent has done its part.</summary>
+/// <summary>Checks once a second whether this temporary agent should leave.</summary>
 internal sealed class ShiftWatch(ShiftOptions options, AgentLoop loop, DataFabric fabric, TimeProvider time)
 {
     private static readonly TimeSpan s_pace = TimeSpan.FromSeconds(1);
 
-    /// <summary>Waits until it has; the answer says why.</summary>
+    /// <summary>Waits until the agent should leave, and returns the reason.</summary>
     internal async Task<string> OverAsync(CancellationToken cancellationToken)
     {
         if (options == new ShiftOptions())

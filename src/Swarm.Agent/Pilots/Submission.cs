@@ -1,14 +1,11 @@
 namespace Swarm.Agent.Pilots;
 
-/// <summary>A pilot that the batch system was asked to take. It may be long until it does.</summary>
+/// <summary>A pilot's pending job submission, which the batch system may take a long time to accept.</summary>
 internal sealed class Submission : IDisposable
 {
     private readonly CancellationTokenSource _givingUp;
 
-    /// <summary>Asks.</summary>
-    /// <param name="agent">The pilot.</param>
-    /// <param name="submitAsync">Submits its job.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Starts the submission.</summary>
     internal Submission(
         AgentId agent, Func<CancellationToken, ValueTask<string>> submitAsync, CancellationToken cancellationToken)
     {
@@ -17,20 +14,20 @@ internal sealed class Submission : IDisposable
         Job = submitAsync(_givingUp.Token).AsTask();
     }
 
-    /// <summary>The pilot.</summary>
+    /// <summary>The pilot's name.</summary>
     internal AgentId Agent { get; }
 
-    /// <summary>The id of its job, when there is one.</summary>
+    /// <summary>Completes with the job id.</summary>
     internal Task<string> Job { get; }
 
     /// <inheritdoc/>
     public void Dispose() => _givingUp.Dispose();
 
-    /// <summary>Waits for the answer, so long.</summary>
+    /// <summary>Waits for the submission to finish, up to a timeout.</summary>
     internal async Task EndsWithinAsync(TimeSpan limit, TimeProvider time) =>
         await ((Task)Job).WaitAsync(limit, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    /// <summary>Wants it no more, and waits until that is heard.</summary>
+    /// <summary>Cancels the submission and waits for it to finish.</summary>
     internal async Task GiveUpAsync()
     {
         await _givingUp.CancelAsync();

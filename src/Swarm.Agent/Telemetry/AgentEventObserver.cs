@@ -6,23 +6,22 @@ using Swarm.Core.Membership;
 namespace Swarm.Agent.Telemetry;
 
 /// <summary>
-/// The one switch over what the core tells: logs it, counts it, passes it to watchers and to the links.
+/// Handles the core's events: logs them, updates the metrics, and forwards them to watchers and peer links.
 /// </summary>
 internal sealed class AgentEventObserver(
     CampaignWatch watch, SwarmTelemetry telemetry, ILogger<AgentEventObserver> logger)
 {
     private long _ignored;
 
-    /// <summary>How many entries did not stand.</summary>
+    /// <summary>The number of log entries that were ignored.</summary>
     internal long EntriesIgnored => Interlocked.Read(ref _ignored);
 
-    /// <summary>Hears that somebody joins or left: links follow.</summary>
+    /// <summary>Called when the membership or protocol changes, so that peer links can follow.</summary>
     internal Action? RosterChanged { get; set; }
 
-    /// <summary>Hears what becomes of each activity.</summary>
+    /// <summary>Called for each state change of an activity.</summary>
     internal Action<CampaignChange>? ActivityChanged { get; set; }
 
-    /// <summary>Hears one event.</summary>
     internal void OnEvent(AgentEvent seen)
     {
         switch (seen)

@@ -4,7 +4,7 @@ using Swarm.Core.Consensus;
 
 namespace Swarm.Agent.Telemetry;
 
-/// <summary>What the core's events say.</summary>
+/// <summary>The log messages for the core's events.</summary>
 internal static partial class Log
 {
     [LoggerMessage(EventId = 1020, Level = LogLevel.Information,
@@ -28,11 +28,11 @@ internal static partial class Log
     internal static partial void RoundDecided(ILogger logger, Slot slot, int ballot, int items, long micros);
 
     [LoggerMessage(EventId = 1026, Level = LogLevel.Warning,
-        Message = "slot {Slot}: the proposer of ballot {Ballot} was silent")]
+        Message = "slot {Slot}: ballot {Ballot} timed out waiting for its proposer")]
     internal static partial void RoundTimedOut(ILogger logger, Slot slot, int ballot);
 
     [LoggerMessage(EventId = 1027, Level = LogLevel.Debug,
-        Message = "entry {Sequence} of {Author} does not stand: {Why}")]
+        Message = "entry {Sequence} of {Author} was ignored: {Why}")]
     internal static partial void EntryIgnored(ILogger logger, ulong sequence, AgentId author, string why);
 
     [LoggerMessage(EventId = 1028, Level = LogLevel.Warning,
@@ -50,11 +50,11 @@ internal static partial class Log
     internal static partial void MemberBarred(ILogger logger, string member, Slot slot, int ballot);
 
     [LoggerMessage(EventId = 1032, Level = LogLevel.Information,
-        Message = "view {Epoch} has rings of its own (number {Generation}): diameter {Diameter} us, bound {Bound} us")]
+        Message = "view {Epoch} installed rings (generation {Generation}): diameter {Diameter} us, bound {Bound} us")]
     internal static partial void RingsInstalled(ILogger logger, long epoch, long generation, int diameter, int bound);
 
     [LoggerMessage(EventId = 1033, Level = LogLevel.Warning,
-        Message = "{Member} is not believed about the overlay: {Why}")]
+        Message = "{Member} sent implausible overlay data: {Why}")]
     internal static partial void OverlayDoubted(ILogger logger, string member, string why);
 
     [LoggerMessage(EventId = 1034, Level = LogLevel.Information, Message = "the swarm uses protocol {Protocol}")]

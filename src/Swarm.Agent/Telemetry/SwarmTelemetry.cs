@@ -7,13 +7,12 @@ using Swarm.Core.Consensus;
 namespace Swarm.Agent.Telemetry;
 
 /// <summary>
-/// The meter of this agent and the names on it, and its spans. Tags of the meter have few values: outcome and code,
-/// never an id. All spans of a campaign are in one trace, whichever agent they are of: its number follows from the
-/// campaign's id.
+/// This agent's metrics and trace spans. Metric tags have low cardinality: outcome and code, never an id. All spans of
+/// a campaign share one trace across agents, because the trace id is derived from the campaign's id.
 /// </summary>
 internal sealed class SwarmTelemetry : IDisposable
 {
-    /// <summary>The name of the meter and of the source of spans, for whoever exports them.</summary>
+    /// <summary>The name of the meter and the activity source, for exporters.</summary>
     internal const string Name = "Swarm";
 
     private const int TraceBytes = 16;
@@ -28,11 +27,11 @@ internal sealed class SwarmTelemetry : IDisposable
         _meter = meters.Create(Name);
         ActivitiesEnded = _meter.CreateCounter<long>("swarm.activities.ended", description: "Attempts that ended.");
         ActivityDuration = _meter.CreateHistogram<double>("swarm.activity.duration", "s", "How long attempts ran.");
-        RoundDuration = _meter.CreateHistogram<double>("swarm.round.duration", "s", "From a proposal to its decision.");
-        RoundTimeouts = _meter.CreateCounter<long>("swarm.round.timeouts", description: "Silent proposers replaced.");
+        RoundDuration = _meter.CreateHistogram<double>("swarm.round.duration", "s", "Time from proposal to decision.");
+        RoundTimeouts = _meter.CreateCounter<long>("swarm.round.timeouts", description: "Ballots that timed out.");
         ViewChanges = _meter.CreateCounter<long>("swarm.view.changes", description: "Views installed.");
-        EntriesIgnored = _meter.CreateCounter<long>("swarm.entries.ignored", description: "Entries that do not stand.");
-        PeersMisbehaved = _meter.CreateCounter<long>("swarm.peer.misbehaved", description: "Words of no honest peer.");
+        EntriesIgnored = _meter.CreateCounter<long>("swarm.entries.ignored", description: "Ignored log entries.");
+        PeersMisbehaved = _meter.CreateCounter<long>("swarm.peer.misbehaved", description: "Invalid peer messages.");
     }
 
     internal Counter<long> ActivitiesEnded { get; }
@@ -52,11 +51,11 @@ internal sealed class SwarmTelemetry : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _meter.Dispose();
 
-    /// <summary>Begins the span in which a campaign is taken in.</summary>
+    /// <summary>Starts the span for a campaign's submission.</summary>
     internal static Span Dispatch(CampaignId campaign) =>
         new(s_spans.StartActivity("dispatch", ActivityKind.Server, TraceOf(campaign)));
 
-    /// <summary>Begins the span of a stage of a run: materialise, execute or keep.</summary>
+    /// <summary>Starts the span for one stage of a run: materialise, execute or keep.</summary>
     internal static Span Stage(string name, RunOrder order)
     {
         Activity? span = s_spans.StartActivity(name, ActivityKind.Internal, TraceOf(order.Activity.Campaign));
@@ -65,7 +64,9 @@ internal sealed class SwarmTelemetry : IDisposable
         return new Span(span);
     }
 
-    /// <summary>Tells of a round that decided just now; it is of no campaign, for its batch may be of many.</summary>
+    /// <summary>
+    /// Records a span for a round that has just decided. It belongs to no campaign, because its batch may span several.
+    /// </summary>
     internal static void Decided(Slot slot, int items, long micros)
     {
         using Activity? span = s_spans.StartActivity("decide", ActivityKind.Internal, default(ActivityContext));
@@ -89,10 +90,10 @@ internal sealed class SwarmTelemetry : IDisposable
             isRemote: true);
     }
 
-    /// <summary>A span that ends when it is disposed of; nothing when nobody listens.</summary>
+    /// <summary>A span that ends on disposal. It does nothing if there is no listener.</summary>
     internal readonly struct Span(Activity? span) : IDisposable
     {
-        /// <summary>Says that it went wrong.</summary>
+        /// <summary>Marks the span as failed.</summary>
         internal void Fail(ErrorCode code, string message)
         {
             span?.SetTag("swarm.code", code.ToString());

@@ -3,23 +3,23 @@ using Google.Protobuf.Collections;
 namespace Swarm.Agent.Wire;
 
 /// <summary>
-/// The columns by which lists of activities travel: a table of campaign ids, and for each line its place in that
-/// table, the index and the attempt. With one campaign only, which is the rule, the first column is left out.
+/// The columnar encoding of a list of attempts: a table of campaign ids and, for each row, its index in that table, the
+/// activity index and the attempt. In the usual case of one campaign, the first column is omitted.
 /// </summary>
 /// <param name="Campaigns">The table.</param>
-/// <param name="Campaign">The place of each line's campaign in the table; empty when there is one only.</param>
-/// <param name="Index">The index of each line's activity.</param>
-/// <param name="Attempt">The attempt of each line.</param>
+/// <param name="Campaign">Each row's index in the table; empty if there is only one campaign.</param>
+/// <param name="Index">Each row's activity index.</param>
+/// <param name="Attempt">Each row's attempt.</param>
 internal readonly record struct ActivityColumns(
     RepeatedField<string> Campaigns,
     RepeatedField<int> Campaign,
     RepeatedField<int> Index,
     RepeatedField<int> Attempt)
 {
-    /// <summary>How many lines there are.</summary>
+    /// <summary>The number of rows.</summary>
     internal int Count => Index.Count;
 
-    /// <summary>Writes lines into empty columns.</summary>
+    /// <summary>Writes rows into empty columns.</summary>
     internal void Write<T>(IReadOnlyList<T> lines, Func<T, (ActivityId Activity, Attempt Attempt)> of)
     {
         Dictionary<CampaignId, int> places = [];
@@ -38,8 +38,8 @@ internal readonly record struct ActivityColumns(
         }
     }
 
-    /// <summary>Reads the lines.</summary>
-    /// <exception cref="FormatException">The columns do not fit together, or a number is out of bounds.</exception>
+    /// <summary>Reads the rows.</summary>
+    /// <exception cref="FormatException">The columns differ in length, or a number is out of range.</exception>
     internal (ActivityId Activity, Attempt Attempt)[] Read()
     {
         CampaignId[] campaigns = ReadTable(Campaigns);
@@ -60,7 +60,7 @@ internal readonly record struct ActivityColumns(
         return lines;
     }
 
-    /// <summary>The place of a campaign in a table, where it is added when it is new.</summary>
+    /// <summary>A campaign's index in a table, adding it if it is new.</summary>
     internal static int PlaceOf(CampaignId campaign, Dictionary<CampaignId, int> places, RepeatedField<string> table)
     {
         if (!places.TryGetValue(campaign, out int place))
@@ -74,13 +74,13 @@ internal readonly record struct ActivityColumns(
     }
 
     /// <summary>Reads a table of campaign ids.</summary>
-    /// <exception cref="FormatException">One is no id.</exception>
+    /// <exception cref="FormatException">An id is invalid.</exception>
     internal static CampaignId[] ReadTable(RepeatedField<string> table) => [.. table.Select(CampaignId.Parse)];
 
-    /// <summary>The entry of a table.</summary>
-    /// <exception cref="FormatException">There is none at this place.</exception>
+    /// <summary>A table's element at an index.</summary>
+    /// <exception cref="FormatException">The index is out of range.</exception>
     internal static T At<T>(T[] table, int place) =>
         (uint)place < (uint)table.Length
             ? table[place]
-            : throw new FormatException($"a line points to place {place} of a table of {table.Length}");
+            : throw new FormatException($"a row points to index {place} of a table of {table.Length}");
 }

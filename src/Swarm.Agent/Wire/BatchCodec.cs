@@ -5,7 +5,8 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Wire;
 
 /// <summary>
-/// Translates batches. The order of the lines is kept, for it is voted on; campaigns and winners stand once.
+/// Encodes and decodes batches. The order of assignments is preserved because it is voted on. Campaigns and winners are
+/// stored once.
 /// </summary>
 internal static class BatchCodec
 {
@@ -27,7 +28,7 @@ internal static class BatchCodec
         V1.Batch batch = Checked.Present(wire, "a batch");
         if (batch.Index.Count > Batch.MaxItems)
         {
-            throw new FormatException($"a batch has {batch.Index.Count} lines; {Batch.MaxItems} are allowed");
+            throw new FormatException($"a batch has {batch.Index.Count} assignments; {Batch.MaxItems} are allowed");
         }
 
         (ActivityId Activity, Attempt Attempt)[] lines = ColumnsOf(batch).Read();

@@ -5,7 +5,7 @@ using Raw = Swarm.Protocol.V1.PeerEnvelope.Types;
 
 namespace Swarm.Agent.Wire;
 
-/// <summary>Translates bids.</summary>
+/// <summary>Encodes and decodes bids.</summary>
 internal static class BidCodec
 {
     internal static Raw.Bid Write(PeerMessage.BidMade made)
@@ -56,7 +56,7 @@ internal static class BidCodec
     }
 
     private static long[] ReadLanes(Raw.Bid wire) => wire.BusyMicros.Count <= Bid.MaxLanes
-        ? [.. wire.BusyMicros.Select(micros => Checked.Count(micros, "when a lane becomes free"))]
+        ? [.. wire.BusyMicros.Select(micros => Checked.Count(micros, "a lane's busy time"))]
         : throw new FormatException($"a bid has {wire.BusyMicros.Count} lanes; {Bid.MaxLanes} are allowed");
 
     private static BidItem[] ReadItems(Raw.Bid wire)
@@ -76,7 +76,7 @@ internal static class BidCodec
         return items;
     }
 
-    // A column that says the same in all lines is written once: most bids are about many activities of one kind.
+    // A constant column is written as one value, since most bids list many activities of one kind.
     private static void Write(RepeatedField<long> column, IReadOnlyList<BidItem> items, Func<BidItem, long> of)
     {
         bool isOne = true;

@@ -5,7 +5,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Wire;
 
-/// <summary>Translates slots, votes and certificates (proto/swarm/v1/agreement.proto).</summary>
+/// <summary>Encodes and decodes slots, votes and certificates (proto/swarm/v1/agreement.proto).</summary>
 internal static class ConsensusCodec
 {
     internal static V1.Slot Write(Slot slot) =>
@@ -42,7 +42,7 @@ internal static class ConsensusCodec
                 ModelCodec.Decode(vote.Batch),
                 MembershipCodec.Read(vote.Voter),
                 Checked.Signature(vote.Signature))
-            : throw new FormatException($"{(int)phase} is no phase of a vote");
+            : throw new FormatException($"{(int)phase} is not a known vote phase");
     }
 
     internal static V1.Certificate Write(Certificate certificate)
@@ -75,14 +75,14 @@ internal static class ConsensusCodec
         return new Certificate(slot, ballot, batch, [.. certificate.Commits.Select(part => ReadPart(part, whole))]);
     }
 
-    /// <summary>A vote that stands with others of the same slot, ballot, phase and batch.</summary>
+    /// <summary>Encodes a vote without the slot, ballot, phase and batch that it shares with others.</summary>
     internal static V1.Certificate.Types.Commit WritePart(SignedVote vote) => new()
     {
         Voter = MembershipCodec.Write(vote.Voter),
         Signature = UnsafeByteOperations.UnsafeWrap(vote.Signature),
     };
 
-    /// <summary>Completes a vote that stood with others by what they have in common.</summary>
+    /// <summary>Decodes such a vote, taking the shared fields from a template.</summary>
     internal static SignedVote ReadPart(V1.Certificate.Types.Commit wire, SignedVote whole) => whole with
     {
         Voter = MembershipCodec.Read(wire.Voter),
@@ -105,7 +105,7 @@ internal static class ConsensusCodec
 
     internal static BallotChange Read(V1.BallotChange? wire)
     {
-        V1.BallotChange change = Checked.Present(wire, "a change of ballot");
+        V1.BallotChange change = Checked.Present(wire, "a ballot change");
         return new BallotChange(
             Read(change.Slot),
             ReadBallot(change.Ballot),

@@ -4,7 +4,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Wire;
 
-/// <summary>Translates what clients are told (proto/swarm/v1/control.proto).</summary>
+/// <summary>Converts core types to the messages of the client API (proto/swarm/v1/control.proto).</summary>
 internal static class ControlMapping
 {
     /// <summary>A change of a campaign, with the activity's name.</summary>

@@ -4,7 +4,7 @@ using Raw = Swarm.Protocol.V1.PeerEnvelope.Types;
 
 namespace Swarm.Agent.Wire;
 
-/// <summary>Translates needs for content and offers of it.</summary>
+/// <summary>Encodes and decodes data requests and offers.</summary>
 internal static class DataCodec
 {
     internal static Raw.Need Write(DataNeed need) => new()
@@ -21,9 +21,9 @@ internal static class DataCodec
         Digest? digest = wire.Digest is null ? null : ModelCodec.Decode(wire.Digest);
         DataRef.At? at = wire.At.Length == 0 ? null : ReadAt(wire.At);
         return digest is null && at is null
-            ? throw new FormatException("a need names neither a digest nor a path")
+            ? throw new FormatException("a data request names neither a digest nor a path")
             : new DataNeed(
-                Checked.Count(wire.Number, "a need's number"),
+                Checked.Count(wire.Number, "a data request's number"),
                 digest,
                 at,
                 Checked.Count(wire.SizeBytes, "a content's length"))
@@ -53,5 +53,5 @@ internal static class DataCodec
     };
 
     private static DataRef.At ReadAt(string text) => DataRef.Parse(text) as DataRef.At
-        ?? throw new FormatException($"'{Printable.Of(text)}' is no path at an agent");
+        ?? throw new FormatException($"'{Printable.Of(text)}' is not a path at an agent");
 }

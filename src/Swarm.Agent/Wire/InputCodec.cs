@@ -10,7 +10,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Wire;
 
-/// <summary>Translates what the deciding loop takes in, for recordings of it.</summary>
+/// <summary>Encodes and decodes the core's inputs for recordings.</summary>
 internal static class InputCodec
 {
     internal static V1.RecordedStep Write(AgentInput input) => input switch
@@ -56,15 +56,16 @@ internal static class InputCodec
         _ => WriteData(input),
     };
 
-    /// <exception cref="FormatException">It is no input that this version knows.</exception>
+    /// <summary>Decodes a recorded input.</summary>
+    /// <exception cref="FormatException">The input is of an unknown kind.</exception>
     internal static AgentInput Read(V1.RecordedStep wire) => wire.InputCase switch
     {
         Kind.Simple => Read(wire.Simple),
         Kind.Peer => new Says.Peer(
             MembershipCodec.Read(wire.Peer.From),
-            PeerCodec.Decode(Checked.Present(wire.Peer.Message, "what a peer said"))),
+            PeerCodec.Decode(Checked.Present(wire.Peer.Message, "a peer's message"))),
         Kind.Signed => new Says.Signed(
-            PeerCodec.Decode(Checked.Present(wire.Signed.Message, "what was signed")), wire.Signed.Signature.Memory),
+            PeerCodec.Decode(Checked.Present(wire.Signed.Message, "a signed message")), wire.Signed.Signature.Memory),
         Kind.Entry => Read(wire.Entry),
         Kind.Answer => new Says.AppendAnswered(wire.Answer.Number, ReadOutcome(wire.Answer)),
         Kind.Advanced => new Says.RunAdvanced(new RunReport(
@@ -147,7 +148,7 @@ internal static class InputCodec
         _ => throw new FormatException("a step is of a kind that this version does not know"),
     };
 
-    // A campaign is written anew, so the digest of its first bytes goes with it.
+    // A campaign is re-encoded, so the digest of its original bytes is recorded with it.
     private static Raw.Entry Write(Says.PoolEntry entry)
     {
         PoolEvent.CampaignSubmitted? submitted = entry.Event as PoolEvent.CampaignSubmitted;
@@ -186,7 +187,7 @@ internal static class InputCodec
             });
     }
 
-    // What a process found of an entry's signatures is not in the entry itself.
+    // The result of verifying an entry's signatures is local to the process and not part of the entry.
     private static string? DoubtOf(PoolEvent said) => said switch
     {
         PoolEvent.CampaignSubmitted submitted => submitted.Owner.Doubt,

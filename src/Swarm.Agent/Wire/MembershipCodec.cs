@@ -6,7 +6,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Wire;
 
-/// <summary>Translates who is in the swarm: members, views and votes for them.</summary>
+/// <summary>Encodes and decodes members, views and view votes.</summary>
 internal static class MembershipCodec
 {
     private const int MaxBucketBits = 6;
@@ -58,14 +58,14 @@ internal static class MembershipCodec
 
     internal static SwarmRules Read(V1.SwarmRules? wire)
     {
-        V1.SwarmRules rules = Checked.Present(wire, "what all agents do alike");
+        V1.SwarmRules rules = Checked.Present(wire, "the set of swarm rules");
         AgreementMode mode = (AgreementMode)rules.Mode;
         return mode is >= AgreementMode.AllToAll and <= AgreementMode.SingleVote
             && rules.Seats is >= 1 and <= SwarmRules.MaxSeats
             && rules.Depth is >= 1 and <= SwarmRules.MaxDepth
                 ? new SwarmRules(mode, rules.Seats) { Depth = rules.Depth, Limits = Read(rules.Limits) }
                 : throw new FormatException(
-                    $"committees of {rules.Seats} seats in mode {(int)mode}, {rules.Depth} deep, are not known");
+                    $"committees of {rules.Seats} members in mode {(int)mode} with depth {rules.Depth} are not supported");
     }
 
     internal static V1.Capabilities Write(Capabilities offered)
@@ -86,8 +86,8 @@ internal static class MembershipCodec
 
     internal static Capabilities Read(V1.Capabilities? wire)
     {
-        V1.Capabilities offered = Checked.Present(wire, "what an agent offers");
-        Resources resources = ModelCodec.Decode(Checked.Present(offered.Resources, "what an agent's runs may use"));
+        V1.Capabilities offered = Checked.Present(wire, "an agent's capability list");
+        Resources resources = ModelCodec.Decode(Checked.Present(offered.Resources, "an agent's resource limit"));
         Checked.Count(resources.MilliCores, "an agent's number of cores");
         Checked.Count(resources.MemoryBytes, "an agent's memory");
         Checked.Count(resources.Gpus, "an agent's number of GPUs");
@@ -100,7 +100,7 @@ internal static class MembershipCodec
                 : throw new FormatException($"an agent's speed is {offered.SpeedPermille}"))
         {
             Allow = OwnerCodec.Read(offered.Allow),
-            EndsMicros = Checked.Count(offered.EndsMicros, "when an agent leaves"),
+            EndsMicros = Checked.Count(offered.EndsMicros, "an agent's end time"),
             Pilots = Read(offered.Pilots),
         };
     }
@@ -194,6 +194,6 @@ internal static class MembershipCodec
 
     private static PilotOffer? Read(V1.PilotOffer? wire) => wire is null ? null : new PilotOffer(
         [.. wire.Plugins],
-        ModelCodec.Decode(Checked.Present(wire.Resources, "what a pilot's runs may use")),
-        Checked.Count(wire.LastsMicros, "how long a pilot is here"));
+        ModelCodec.Decode(Checked.Present(wire.Resources, "a pilot's resource limit")),
+        Checked.Count(wire.LastsMicros, "a pilot's lifetime"));
 }

@@ -6,7 +6,7 @@ using Raw = Swarm.Protocol.V1.PoolEntry.Types;
 
 namespace Swarm.Agent.Wire;
 
-/// <summary>Translates the entries of the log that say who is in the swarm.</summary>
+/// <summary>Encodes and decodes the log's membership entries.</summary>
 internal static class MembershipEntries
 {
     internal static Raw.Founded Write(PoolEvent.Founded founded) => new()

@@ -4,7 +4,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Wire;
 
-/// <summary>Translates whose campaign it is, and what agents do for whom.</summary>
+/// <summary>Encodes and decodes campaign owners, requesters and authorisation policies.</summary>
 internal static class OwnerCodec
 {
     private const int MaxGroups = 64;
@@ -23,7 +23,8 @@ internal static class OwnerCodec
         return wire;
     }
 
-    /// <exception cref="FormatException">It breaks the contract.</exception>
+    /// <summary>Decodes an owner.</summary>
+    /// <exception cref="FormatException">The message is invalid.</exception>
     internal static CampaignOwner Read(V1.CampaignOwner? wire) =>
         wire is null ? CampaignOwner.Nobody
         : AgentId.TryParse(wire.Name, out _) && wire.Groups.Count <= MaxGroups
@@ -33,7 +34,8 @@ internal static class OwnerCodec
     internal static V1.PoolEntry.Types.Asker? Write(Asker asker) => asker == Asker.Local ? null
         : new V1.PoolEntry.Types.Asker { Who = Write(asker.Who), AtMicros = asker.AtMicros };
 
-    /// <exception cref="FormatException">It breaks the contract.</exception>
+    /// <summary>Decodes a requester.</summary>
+    /// <exception cref="FormatException">The message is invalid.</exception>
     internal static Asker Read(V1.PoolEntry.Types.Asker? wire) =>
         wire is null ? Asker.Local : new Asker(Read(wire.Who), Checked.Count(wire.AtMicros, "a time"));
 
@@ -44,7 +46,8 @@ internal static class OwnerCodec
         return wire;
     }
 
-    /// <exception cref="FormatException">It breaks the contract.</exception>
+    /// <summary>Decodes an owner proof.</summary>
+    /// <exception cref="FormatException">The message is invalid.</exception>
     internal static OwnerProof Read(V1.OwnerProof wire) =>
         wire.Certificates.Count is > 0 and <= OwnerProof.MaxCertificates
             && wire.Certificates.All(one => one.Length is > 0 and <= OwnerProof.MaxCertificateBytes)
@@ -58,11 +61,11 @@ internal static class OwnerCodec
         return wire;
     }
 
-    // Who says nothing works for those who founded the swarm.
+    // An agent without a policy allows only the swarm's founders.
     internal static Allowance Read(V1.Allowance? wire) =>
         wire is null ? Allowance.Founders
         : wire.Rules.Count <= MaxRules ? new Allowance([.. wire.Rules.Select(Read)])
-        : throw new FormatException($"an agent says for whom it works in {wire.Rules.Count} rules");
+        : throw new FormatException($"an agent's 'allow' has {wire.Rules.Count} rules, which is too many");
 
     private static V1.AllowRule Write(AllowRule rule)
     {

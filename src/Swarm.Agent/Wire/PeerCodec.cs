@@ -11,12 +11,11 @@ using VotePhase = Swarm.Core.Consensus.VotePhase;
 namespace Swarm.Agent.Wire;
 
 /// <summary>
-/// Translates what agents say to each other (proto/swarm/v1/peer.proto). An envelope is not changed once it is made,
-/// so one may be sent to many.
+/// Encodes and decodes peer messages (proto/swarm/v1/peer.proto). An envelope is never modified after creation, so it
+/// can be sent to many peers.
 /// </summary>
 internal static class PeerCodec
 {
-    /// <summary>Puts a message into an envelope.</summary>
     internal static PeerEnvelope Encode(PeerMessage message) => message switch
     {
         Says.Heartbeat beat => new PeerEnvelope
@@ -56,8 +55,8 @@ internal static class PeerCodec
         _ => throw Invariant.Unreachable(message),
     };
 
-    /// <summary>Takes a message out of its envelope.</summary>
-    /// <exception cref="FormatException">It holds none that this version knows, or breaks the contract.</exception>
+    /// <summary>Decodes an envelope.</summary>
+    /// <exception cref="FormatException">Its message is of an unknown kind, or invalid.</exception>
     internal static PeerMessage Decode(PeerEnvelope envelope) => envelope.KindCase switch
     {
         Kind.Heartbeat => new Says.Heartbeat(
@@ -81,7 +80,7 @@ internal static class PeerCodec
         Kind.Passed => RingCodec.Read(envelope.Passed),
         Kind.Needed => new Says.Needed(DataCodec.Read(envelope.Needed)),
         Kind.Offered => new Says.Offered(
-            Checked.Count(envelope.Offered.Number, "a need's number"),
+            Checked.Count(envelope.Offered.Number, "a data request's number"),
             envelope.Offered.Offer is { } offer ? DataCodec.Read(offer) : null),
         _ => throw new FormatException("a peer's message is of a kind that this version does not know"),
     };
@@ -125,7 +124,7 @@ internal static class PeerCodec
         };
         foreach (SignedVote vote in collected.Prepares)
         {
-            Invariant.That(collected.Contains(vote), "the votes that were collected are for what they are shown for");
+            Invariant.That(collected.Contains(vote), "collected prepares match their slot, ballot and batch");
             wire.Prepares.Add(ConsensusCodec.WritePart(vote));
         }
 

@@ -11,21 +11,22 @@ using Says = Swarm.Core.PoolEvent;
 
 namespace Swarm.Agent.Wire;
 
-/// <summary>Translates entries of the log between what they say and their bytes (proto/swarm/v1/pool.proto).</summary>
+/// <summary>Encodes and decodes log entries (proto/swarm/v1/pool.proto).</summary>
 internal static class PoolCodec
 {
-    /// <summary>The most bytes of a campaign in one entry; a larger one is submitted in parts.</summary>
+    /// <summary>The maximum size of a campaign in one entry. A larger one is submitted in parts.</summary>
     internal const int MaxPartBytes = CampaignLimits.MaxEncodedBytes / MaxParts;
 
     private const int MaxParts = 512;
 
-    // Each view repeats what its members joined with: one that said too much would leave no room for the next view.
+    // Every view repeats its members' join data, so an oversized join entry could make the next view too large to
+    // append.
     private const int MaxJoiningBytes = 256 << 10;
 
-    /// <summary>Writes an entry; a submission has bytes of its own, see <see cref="EncodeSubmission"/>.</summary>
+    /// <summary>Encodes an entry. For a submission, use <see cref="EncodeSubmission"/>.</summary>
     internal static byte[] Encode(PoolEvent entry) => ToWire(entry).ToByteArray();
 
-    /// <summary>Writes the entry of a submitted campaign with its bytes inside.</summary>
+    /// <summary>Encodes a submission with the campaign's bytes inline.</summary>
     internal static byte[] EncodeSubmission(ReadOnlyMemory<byte> campaign, CampaignOwner owner) => new PoolEntry
     {
         CampaignSubmitted = new Raw.CampaignSubmitted
@@ -35,13 +36,13 @@ internal static class PoolCodec
         },
     }.ToByteArray();
 
-    /// <summary>Writes an entry that holds some bytes of a large campaign.</summary>
+    /// <summary>Encodes one part of a large campaign.</summary>
     internal static byte[] EncodePart(ReadOnlyMemory<byte> content) => new PoolEntry
     {
         CampaignPart = new Raw.CampaignPart { Content = UnsafeByteOperations.UnsafeWrap(content) },
     }.ToByteArray();
 
-    /// <summary>Writes the entry of a submitted campaign whose bytes stand in earlier entries.</summary>
+    /// <summary>Encodes a submission whose campaign is stored in earlier entries.</summary>
     internal static byte[] EncodeInParts(PoolRead.InParts campaign) => new PoolEntry
     {
         CampaignSubmitted = new Raw.CampaignSubmitted
@@ -56,9 +57,9 @@ internal static class PoolCodec
         },
     }.ToByteArray();
 
-    /// <summary>Reads an entry.</summary>
-    /// <exception cref="FormatException">The bytes are no entry, or break a limit of the contract.</exception>
-    /// <exception cref="SwarmException">The campaign inside is wrong or too large.</exception>
+    /// <summary>Decodes an entry.</summary>
+    /// <exception cref="FormatException">The bytes are malformed or exceed a limit.</exception>
+    /// <exception cref="SwarmException">Its campaign is invalid or too large.</exception>
     internal static PoolRead Decode(ReadOnlyMemory<byte> bytes)
     {
         PoolEntry entry = WireParser.Parse(PoolEntry.Parser, bytes.Span);
@@ -72,9 +73,9 @@ internal static class PoolCodec
         };
     }
 
-    /// <summary>Reads a submitted campaign from the bytes of its parts.</summary>
-    /// <exception cref="FormatException">They are not those that were submitted.</exception>
-    /// <exception cref="SwarmException">The campaign is wrong or too large.</exception>
+    /// <summary>Decodes a submission from the concatenated bytes of its parts.</summary>
+    /// <exception cref="FormatException">The bytes do not match the submitted digest.</exception>
+    /// <exception cref="SwarmException">The campaign is invalid or too large.</exception>
     internal static PoolRead.Complete Decode(PoolRead.InParts campaign, ReadOnlyMemory<byte> bytes) =>
         Model.Digest.Of(bytes.Span) == campaign.Digest
             ? new PoolRead.Complete(DecodeCampaign(bytes, campaign.Owner))
@@ -83,7 +84,7 @@ internal static class PoolCodec
     private static PoolEvent.CampaignSubmitted DecodeCampaign(ReadOnlyMemory<byte> bytes, CampaignOwner owner) =>
         new(CampaignCodec.Decode(bytes), Model.Digest.Of(bytes.Span)) { Owner = owner };
 
-    /// <summary>Puts an entry of any kind into a message, a submission with its campaign written anew.</summary>
+    /// <summary>Converts an entry of any kind to protobuf. A submission's campaign is re-encoded.</summary>
     internal static PoolEntry Wrap(PoolEvent entry) => entry is Says.CampaignSubmitted submitted
         ? new PoolEntry
         {
@@ -95,12 +96,12 @@ internal static class PoolCodec
         }
         : ToWire(entry);
 
-    /// <summary>Takes an entry out of a message that says it all.</summary>
-    /// <exception cref="FormatException">It breaks the contract, or its campaign lies elsewhere.</exception>
+    /// <summary>Converts a self-contained entry from protobuf.</summary>
+    /// <exception cref="FormatException">It is invalid, or its campaign is stored in parts.</exception>
     internal static PoolEvent Unwrap(PoolEntry entry) =>
         entry.KindCase != Kind.CampaignSubmitted ? FromWire(entry)
         : ReadSubmission(entry.CampaignSubmitted) is PoolRead.Complete complete ? complete.Says
-        : throw new FormatException("the campaign of a submission is not with it");
+        : throw new FormatException("a submission does not contain its campaign");
 
     private static PoolRead ReadSubmission(Raw.CampaignSubmitted wire) => wire.BodyCase switch
     {

@@ -3,27 +3,27 @@ using Swarm.Core.Authorisation;
 
 namespace Swarm.Agent.Wire;
 
-/// <summary>What was read from an entry of the log: what it says, or where the rest stands.</summary>
+/// <summary>A decoded log entry: complete, a part of a large campaign, or a reference to such parts.</summary>
 internal abstract record PoolRead
 {
     private PoolRead()
     {
     }
 
-    /// <summary>The entry says it all.</summary>
-    /// <param name="Says">What it says.</param>
+    /// <summary>A self-contained entry.</summary>
     internal sealed record Complete(PoolEvent Says) : PoolRead;
 
-    /// <summary>A campaign was submitted whose bytes stand in earlier entries; together they go to
-    /// <see cref="PoolCodec.Decode(InParts, ReadOnlyMemory{byte})"/>.</summary>
+    /// <summary>
+    /// A submission whose campaign is stored in earlier entries. Pass their concatenated bytes to
+    /// <see cref="PoolCodec.Decode(InParts, ReadOnlyMemory{byte})"/>.
+    /// </summary>
     /// <param name="Digest">The digest of the bytes.</param>
-    /// <param name="SizeBytes">Their length; within the limit.</param>
-    /// <param name="Sequences">Those entries, in the order of the bytes.</param>
-    /// <param name="Owner">Whose campaign it is.</param>
+    /// <param name="SizeBytes">Their size, which is within the limit.</param>
+    /// <param name="Sequences">The sequence numbers of the parts, in byte order.</param>
+    /// <param name="Owner">The campaign's owner.</param>
     internal sealed record InParts(
         Digest Digest, long SizeBytes, IReadOnlyList<ulong> Sequences, CampaignOwner Owner) : PoolRead;
 
-    /// <summary>Some bytes of a campaign that a later entry submits.</summary>
-    /// <param name="Content">The bytes.</param>
+    /// <summary>A part of a campaign that a later entry submits.</summary>
     internal sealed record Part(ReadOnlyMemory<byte> Content) : PoolRead;
 }

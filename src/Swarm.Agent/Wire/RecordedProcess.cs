@@ -2,9 +2,9 @@ using Swarm.Core;
 
 namespace Swarm.Agent.Wire;
 
-/// <summary>A process whose steps are recorded: all that its decisions follow from beside its inputs.</summary>
+/// <summary>The header of a recording: everything besides the inputs that determines a process's decisions.</summary>
 /// <param name="Agent">The agent.</param>
-/// <param name="Version">The version that decides, for people.</param>
-/// <param name="Seed">Where its randomness begins.</param>
-/// <param name="Settings">What it offers and where; the other numbers are those of its version.</param>
+/// <param name="Version">The release, for display.</param>
+/// <param name="Seed">The random seed.</param>
+/// <param name="Settings">Its settings. Those that are not recorded have the release's defaults.</param>
 internal sealed record RecordedProcess(AgentId Agent, string Version, ulong Seed, CoreSettings Settings);

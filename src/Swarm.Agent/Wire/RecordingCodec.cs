@@ -8,8 +8,7 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Wire;
 
 /// <summary>
-/// Writes what a process decided from, and reads it (proto/swarm/v1/recording.proto): messages one after the other,
-/// each after its length.
+/// Writes and reads recordings (proto/swarm/v1/recording.proto), which are sequences of length-prefixed messages.
 /// </summary>
 internal static class RecordingCodec
 {
@@ -18,7 +17,7 @@ internal static class RecordingCodec
     private const int MoreBit = 0x80;
     private const int BitsPerByte = 7;
 
-    /// <summary>Writes the beginning of a recording.</summary>
+    /// <summary>Writes a recording's header.</summary>
     internal static void Write(RecordedProcess process, ArrayBufferWriter<byte> bytes) => Write(
         new V1.RecordedProcess
         {
@@ -44,8 +43,8 @@ internal static class RecordingCodec
         Write(wire, bytes);
     }
 
-    /// <summary>Reads the beginning of a recording.</summary>
-    /// <exception cref="FormatException">It is none.</exception>
+    /// <summary>Reads a recording's header.</summary>
+    /// <exception cref="FormatException">The stream is not a recording.</exception>
     internal static RecordedProcess ReadProcess(Stream recording)
     {
         if (!TryRead(recording, V1.RecordedProcess.Parser, out V1.RecordedProcess? wire))
@@ -66,8 +65,8 @@ internal static class RecordingCodec
         return new RecordedProcess(AgentId.Parse(wire.Agent), wire.Version, wire.Seed, settings);
     }
 
-    /// <summary>Reads the next step; nothing when the recording ends here, in order or torn.</summary>
-    /// <exception cref="FormatException">What is there is no step.</exception>
+    /// <summary>Reads the next step; null at the end of the recording, even if it is truncated.</summary>
+    /// <exception cref="FormatException">The step is malformed.</exception>
     internal static RecordedStep? ReadStep(Stream recording) =>
         TryRead(recording, V1.RecordedStep.Parser, out V1.RecordedStep? wire)
             ? new RecordedStep(
@@ -112,7 +111,7 @@ internal static class RecordingCodec
 
             if (i + 1 == MaxVarintBytes)
             {
-                throw new FormatException("the file is no recording: a length in it is wrong");
+                throw new FormatException("the file is not a recording: a length in it is wrong");
             }
         }
 

@@ -5,8 +5,8 @@ using Raw = Swarm.Protocol.V1.PoolEntry.Types;
 namespace Swarm.Agent.Wire;
 
 /// <summary>
-/// Translates checkpoints and the provenance of results. A malformed one is read as absent: agents that do not know
-/// these fields apply the entry, so it must not be refused for them.
+/// Encodes and decodes checkpoints and result provenance. A malformed one is read as absent: agents that do not know
+/// these fields apply the entry, so all others must too.
 /// </summary>
 internal static class ResumeCodec
 {

@@ -9,8 +9,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Wire;
 
-/// <summary>Translates what agents say about the overlay: latencies, rings, votes for them, what goes over them.
-/// </summary>
+/// <summary>Encodes and decodes overlay messages: latency reports, rings, ring votes and gossip.</summary>
 internal static class RingCodec
 {
     private const int MaxRings = 8;
@@ -51,7 +50,7 @@ internal static class RingCodec
                 [.. proposal.Rings.Select(ring => ring.Members.ToArray())],
                 Checked.Count(proposal.DiameterMicros, "a diameter"))
             {
-                Generation = Checked.Count(proposal.Generation, "the number of a view's rings"),
+                Generation = Checked.Count(proposal.Generation, "a ring generation"),
                 Bound = Checked.Count(proposal.BoundMicros, "a bound"),
                 Latencies = [.. proposal.Rings.Select(ring => ring.Micros.ToArray())],
             };
@@ -98,7 +97,7 @@ internal static class RingCodec
         Checked.Columns(wire.Places.Count, wire.Micros.Count);
         if (wire.Places.Count > LatencyMatrix.MaxCount)
         {
-            throw new FormatException($"{wire.Places.Count} latencies are told");
+            throw new FormatException($"{wire.Places.Count} latencies are reported");
         }
 
         return new PeerMessage.LatenciesTold(
@@ -116,10 +115,10 @@ internal static class RingCodec
 
     internal static PeerMessage.Passed Read(Peer.Passed wire) => new(
         MembershipCodec.Read(wire.Origin),
-        Checked.Count(wire.Number, "the number of what is passed on"),
+        Checked.Count(wire.Number, "a gossip message's number"),
         Checked.Count(wire.Epoch, "an epoch"),
-        Checked.Count(wire.Rings, "the number of a view's rings") - 1,
-        new PeerMessage.Needed(DataCodec.Read(Checked.Present(wire.Need, "what is passed on"))));
+        Checked.Count(wire.Rings, "a ring generation") - 1,
+        new PeerMessage.Needed(DataCodec.Read(Checked.Present(wire.Need, "a gossip message's payload"))));
 
     internal static Recorded.Arranged Write(RingFinding finding)
     {

@@ -5,7 +5,9 @@ using Raw = Swarm.Protocol.V1.PoolEntry.Types;
 
 namespace Swarm.Agent.Wire;
 
-/// <summary>Translates the entries of the log that say who runs what and how it ended: the hot ones.</summary>
+/// <summary>
+/// Encodes and decodes the log entries for assignments, progress and results, which are the hot path.
+/// </summary>
 internal static class RunEntries
 {
     internal static Raw.CampaignRetried Write(PoolEvent.CampaignRetried retried)

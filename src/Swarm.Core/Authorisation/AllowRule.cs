@@ -1,52 +1,55 @@
 namespace Swarm.Core.Authorisation;
 
 /// <summary>
-/// What an agent does for some owners. An empty list, and a limit of 0, is no restriction; the owners alone have to be
-/// said.
+/// One rule of an agent's <c>allow</c> policy. An empty list or a limit of 0 means no restriction; only the owners are
+/// required.
 /// </summary>
-/// <param name="Owners">Names of users, <c>@GROUP</c>, or <c>*</c> for every user of the swarm.</param>
+/// <param name="Owners">User names, <c>@GROUP</c>, or <c>*</c> for every user of the swarm.</param>
 public sealed record AllowRule(IReadOnlyList<string> Owners)
 {
-    /// <summary>Every user.</summary>
+    /// <summary>Matches every user.</summary>
     public const string Anybody = "*";
 
-    /// <summary>How a group begins.</summary>
+    /// <summary>The prefix of a group name.</summary>
     public const char GroupMark = '@';
 
-    /// <summary>All that is below an agent's root.</summary>
+    /// <summary>Matches everything below an agent's root.</summary>
     public const string WholeRoot = ".";
 
     private const string ProgramPlugin = "shell";
     private const string ShellOption = "shell";
 
-    /// <summary>The plugins that may be used; where none is named and programs are, <c>shell</c> alone.</summary>
+    /// <summary>
+    /// The allowed plugins. If the list is empty and <see cref="Executables"/> is not, only <c>shell</c> is allowed.
+    /// </summary>
     public IReadOnlyList<string> Plugins { get; init; } = [];
 
     /// <summary>
-    /// The programs that the plugin <c>shell</c> may start, as activities name them: <c>python3</c>, or
-    /// <c>/opt/tools/*</c> for all below a folder. Who may start a shell may start anything.
+    /// The programs that the <c>shell</c> plugin may start, as activities name them: <c>python3</c>, or
+    /// <c>/opt/tools/*</c> for everything below a folder. Allowing a shell allows every program.
     /// </summary>
     public IReadOnlyList<string> Executables { get; init; } = [];
 
     /// <summary>
-    /// The folders that may be read and written by reference: below the agent's root, or elsewhere with a <c>/</c>
-    /// before them; <c>.</c> is all that is below the root.
+    /// The folders that references may read and write: relative to the agent's root, or absolute. <c>.</c> is the whole
+    /// root.
     /// </summary>
     public IReadOnlyList<string> Data { get; init; } = [];
 
-    /// <summary>The most cores of one activity, in thousandths.</summary>
+    /// <summary>The maximum cores of one activity, in thousandths.</summary>
     public long MilliCores { get; init; }
 
-    /// <summary>The most memory of one activity, in bytes.</summary>
+    /// <summary>The maximum memory of one activity, in bytes.</summary>
     public long MemoryBytes { get; init; }
 
-    /// <summary>The longest time limit of one activity, in microseconds; it has to have one then.</summary>
+    /// <summary>
+    /// The maximum time limit of one activity, in microseconds. If set, every activity must have a time limit.
+    /// </summary>
     public long MaxMicros { get; init; }
 
-    /// <summary>How much of an owner's outputs the agent keeps together, in bytes.</summary>
+    /// <summary>The maximum total size of an owner's outputs stored on the agent, in bytes.</summary>
     public long KeptBytes { get; init; }
 
-    /// <summary>Whether it is about an owner.</summary>
     public bool IsFor(CampaignOwner owner)
     {
         foreach (string one in Owners)
@@ -61,17 +64,17 @@ public sealed record AllowRule(IReadOnlyList<string> Owners)
         return false;
     }
 
-    /// <summary>Why an activity is more than the rule allows, in a clause for people; null when it is not.</summary>
+    /// <summary>Describes how an activity exceeds the rule, as a clause; null if it is allowed.</summary>
     public string? WhyNot(ActivitySpec activity) =>
-        !IsIn(Usable, activity.Plugin) ? $"no plugin but {Words(Usable)}, not '{activity.Plugin}'"
+        !IsIn(Usable, activity.Plugin) ? $"only the plugins {Words(Usable)}, not '{activity.Plugin}'"
         : Executables.Count > 0 && activity.Plugin == ProgramPlugin ? WhyNotProgram(activity) ?? WhyNotLimits(activity)
         : WhyNotLimits(activity);
 
-    /// <summary>Whether a path may be named: below the agent's root, or with a '/' before it anywhere.</summary>
+    /// <summary>Whether a path may be referenced. It is relative to the agent's root, or absolute.</summary>
     public bool MayUse(string path) => Data.Count == 0 || Data.Any(root =>
         root == WholeRoot ? !path.StartsWith('/') : RefPath.IsWithin(path, root));
 
-    // Other plugins start programs too, and nobody looks there which.
+    // Other plugins can start programs too, and Executables is not enforced for them.
     private IReadOnlyList<string> Usable => Plugins.Count == 0 && Executables.Count > 0 ? [ProgramPlugin] : Plugins;
 
     private string? WhyNotLimits(ActivitySpec activity) =>
@@ -84,8 +87,8 @@ public sealed record AllowRule(IReadOnlyList<string> Owners)
                 + (activity.TimeLimit is { } said ? $"{said.TotalHours:0.###}" : "none")
         : null;
 
-    // A path with '..' in it could lead out of a folder that is allowed; a name could mean a file that the campaign
-    // brings along, or one that its own variables lead to.
+    // A path with '..' could escape an allowed folder. A bare name could resolve to a bundled file, or be redirected by
+    // the activity's environment variables.
     private string? WhyNotProgram(ActivitySpec activity)
     {
         string program = activity.Options.TryGetValue(ShellOption, out string? shell) ? shell
@@ -95,11 +98,11 @@ public sealed record AllowRule(IReadOnlyList<string> Owners)
         return !Executables.Any(allowed => allowed == program
             || (!climbs && allowed.EndsWith("/*", StringComparison.Ordinal)
                 && program.StartsWith(allowed[..^1], StringComparison.Ordinal)))
-                ? $"no program but {Words(Executables)}, not '{shown}'"
+                ? $"only the programs {Words(Executables)}, not '{shown}'"
             : activity.Inputs.Any(input => RefPath.IsWithin(program, input.Ref.ToString()!) || input.Name == program)
-                ? $"no program that the campaign brings along, such as its '{shown}'"
+                ? $"no program that is an input of the activity, such as '{shown}'"
             : activity.Environment.Keys.FirstOrDefault(Leads) is { } variable
-                ? $"no variable that leads to other programs, such as '{Printable.Of(variable, 60)}'"
+                ? $"no variable that changes which program is loaded, such as '{Printable.Of(variable, 60)}'"
             : null;
     }
 

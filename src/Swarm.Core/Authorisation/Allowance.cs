@@ -1,19 +1,21 @@
 namespace Swarm.Core.Authorisation;
 
 /// <summary>
-/// What an agent does for whom. What no rule allows is not allowed. It is told with all else that the agent offers, so
-/// that everybody knows what it would refuse; what counts is what the agent itself finds.
+/// An agent's authorisation policy, which denies everything that no rule allows. It is published with the agent's
+/// capabilities so that schedulers can predict refusals, but the agent's own check is authoritative.
 /// </summary>
-/// <param name="Rules">The rules; one that allows is enough.</param>
+/// <param name="Rules">The rules; one matching rule is enough.</param>
 public sealed record Allowance(IReadOnlyList<AllowRule> Rules)
 {
-    /// <summary>For those who founded the swarm, and nobody else: what an agent does that says nothing.</summary>
+    /// <summary>The default policy, which allows only the founder group.</summary>
     public static Allowance Founders { get; } = new([new([$"{AllowRule.GroupMark}{CampaignOwner.Founders}"])]);
 
-    /// <summary>For everybody.</summary>
+    /// <summary>Allows every user.</summary>
     public static Allowance Everybody { get; } = new([new([AllowRule.Anybody])]);
 
-    /// <summary>Whether an owner's activity is run; asked often, so it costs no words.</summary>
+    /// <summary>
+    /// Whether an owner's activity is allowed. This is the hot path, so it builds no combined message.
+    /// </summary>
     public bool Allows(CampaignOwner owner, ActivitySpec activity)
     {
         foreach (AllowRule rule in Rules)
@@ -27,7 +29,7 @@ public sealed record Allowance(IReadOnlyList<AllowRule> Rules)
         return false;
     }
 
-    /// <summary>Why an agent of this name does not run an owner's activity, for people; null when it does.</summary>
+    /// <summary>Why the agent refuses an owner's activity; null if it is allowed.</summary>
     public string? WhyNot(AgentId agent, CampaignOwner owner, ActivitySpec activity)
     {
         List<string>? reasons = null;
@@ -48,7 +50,7 @@ public sealed record Allowance(IReadOnlyList<AllowRule> Rules)
             : $"its 'allow' gives {owner} {string.Join("; or ", reasons.Distinct(StringComparer.Ordinal))}";
     }
 
-    /// <summary>Why an agent of this name lets an owner neither read nor write a path; null when it does.</summary>
+    /// <summary>Why the agent denies an owner access to a path; null if it is allowed.</summary>
     public string? WhyNotUse(AgentId agent, CampaignOwner owner, string path)
     {
         AllowRule[] rules = [.. Rules.Where(rule => rule.IsFor(owner))];
@@ -57,7 +59,7 @@ public sealed record Allowance(IReadOnlyList<AllowRule> Rules)
             : $"'{Printable.Of(path, 100)}' on {agent} is in none of the folders that its 'allow' gives {owner}";
     }
 
-    /// <summary>How much of an owner's outputs may be kept together, in bytes; null when that is not limited.</summary>
+    /// <summary>The quota for an owner's stored outputs, in bytes; null if unlimited.</summary>
     public long? KeptBytesOf(CampaignOwner owner)
     {
         long most = 0;

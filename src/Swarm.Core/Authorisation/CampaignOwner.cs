@@ -1,39 +1,37 @@
 namespace Swarm.Core.Authorisation;
 
-/// <summary>Whose campaign it is: the user that signed it, and the groups that the swarm's authority gave that user.
-/// </summary>
-/// <param name="Name">The user's name; empty when nobody signed.</param>
+/// <summary>The user who signed a campaign, with the groups that the swarm's CA gave that user.</summary>
+/// <param name="Name">The user's name; empty if unsigned.</param>
 /// <param name="Groups">The groups, in order.</param>
 public sealed record CampaignOwner(string Name, IReadOnlyList<string> Groups)
 {
-    /// <summary>The group of those who founded the swarm: agents that say nothing else take their work alone.</summary>
+    /// <summary>The group of the swarm's founders. By default, agents accept work only from this group.</summary>
     public const string Founders = "founder";
 
-    /// <summary>The group of those who may end, retry and read what others own.</summary>
+    /// <summary>The group that may cancel, retry and read other users' campaigns.</summary>
     public const string Operators = "operator";
 
-    /// <summary>Nobody.</summary>
+    /// <summary>The owner of an unsigned request.</summary>
     public static CampaignOwner Nobody { get; } = new("", []);
 
-    /// <summary>Whoever uses an agent of a swarm that has no authority but its founder's own: they are all one.
+    /// <summary>
+    /// The single identity shared by all users of a swarm that has no CA other than its founder's own.
     /// </summary>
     public static CampaignOwner Local { get; } = new("owner", [Founders, Operators]);
 
-    /// <summary>What shows that it is so; null where nothing does.</summary>
+    /// <summary>The certificates and signature that prove the identity; null if there are none.</summary>
     public OwnerProof? Proof { get; init; }
 
     /// <summary>
-    /// Why this agent does not believe it, in a clause for people; null when it does. It is this agent's own finding
-    /// and stands in no log: others may know more or less of who was revoked.
+    /// Why this agent could not verify the identity, as a clause; null if it could. The result is local and never
+    /// logged, because agents may have different revocation lists.
     /// </summary>
     public string? Doubt { get; init; }
 
-    /// <summary>Whether somebody signed.</summary>
+    /// <summary>Whether the request was signed by a user.</summary>
     public bool IsSomebody => Name.Length > 0;
 
-    /// <summary>Whether the user is of a group.</summary>
     public bool IsOf(string group) => Groups.Contains(group, StringComparer.Ordinal);
 
-    /// <summary>The user, for people.</summary>
     public override string ToString() => IsSomebody ? $"user {Name}" : "nobody";
 }

@@ -3,14 +3,16 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Authorisation;
 
 /// <summary>
-/// Which paths at agents somebody may read and write. What lies at an agent is that agent's to give, wherever it is
-/// read; what a campaign left there is its owner's besides.
+/// Decides which paths at agents a user may read and write. The policy of the agent that stores the data applies
+/// wherever the data is read. A campaign's outputs are also restricted to its owner.
 /// </summary>
-/// <param name="view">The members.</param>
-/// <param name="ownerOf">Whose campaign has an id; null when none has.</param>
+/// <param name="view">The current view.</param>
+/// <param name="ownerOf">Finds a campaign's owner by id; null for an unknown id.</param>
 internal readonly struct DataPermit(MemberView view, Func<CampaignId, CampaignOwner?> ownerOf)
 {
-    /// <summary>Why an agent would not read or write what an activity names, for people; null when it would.</summary>
+    /// <summary>
+    /// Why an agent would refuse to read or write an activity's references; null if they are allowed.
+    /// </summary>
     internal string? WhyNot(AgentId self, Capabilities own, CampaignOwner owner, ActivitySpec activity)
     {
         foreach (ActivityInput input in activity.Inputs)
@@ -41,8 +43,8 @@ internal readonly struct DataPermit(MemberView view, Func<CampaignId, CampaignOw
     }
 
     /// <summary>
-    /// Why a path at an agent is not given to somebody, for people; null when it is, or nobody is there. Any of those
-    /// whose place it is may answer, so each has to give it: the one that is asked too, be it in the view or not.
+    /// Why a user may not read a path at an agent; null if allowed or if no agent matches. Any matching agent may serve
+    /// the request, so all of them must allow it, including this agent even if it is not in the view.
     /// </summary>
     internal string? WhyNotRead(AgentId self, Capabilities own, DataRef.At at, CampaignOwner reader) =>
         (own.IsAt(self, at.Place) ? own.Allow.WhyNotUse(self, reader, PathOf(at)) : null)
@@ -53,7 +55,8 @@ internal readonly struct DataPermit(MemberView view, Func<CampaignId, CampaignOw
 
     private static string PathOf(DataRef.At at) => at.IsAbsolute ? "/" + at.Path : at.Path;
 
-    // Where an absolute path leads only its agent knows, which lets no other name lead to campaigns.
+    // Only the owning agent can resolve an absolute path, and it rejects any other path that resolves into the
+    // campaigns folder.
     private string? WhyNotTheirs(DataRef.At at, CampaignOwner user, string deed)
     {
         if (at.IsAbsolute || user.IsOf(CampaignOwner.Operators) || !RefPath.IsWithin(at.Path, RefPath.Campaigns))
@@ -65,7 +68,7 @@ internal readonly struct DataPermit(MemberView view, Func<CampaignId, CampaignOw
         return at.Path.Split('/') is [_, var name, ..]
             && CampaignId.TryParse(name, out CampaignId id) && ownerOf(id) is { } owner
                 ? Rights.WhyNot(user, owner, deed) is { } refusal ? $"'{shown}': {refusal}" : null
-                : $"'{shown}' is for the outputs of others too: name a campaign of your own, as in "
+                : $"'{shown}' also contains other users' outputs: name one of your own campaigns, as in "
                     + $"{at.Place}://{RefPath.Campaigns}/ID/PATH, or another folder";
     }
 }

@@ -1,13 +1,13 @@
 namespace Swarm.Core.Authorisation;
 
-/// <summary>What shows whose campaign it is.</summary>
-/// <param name="Certificates">The user's certificate and those that lead from it to the authority, each in DER.</param>
+/// <summary>Proves who owns a campaign.</summary>
+/// <param name="Certificates">The user's certificate and its chain to the CA, each in DER.</param>
 /// <param name="Signature">The user's signature over the campaign's digest.</param>
 public sealed record OwnerProof(IReadOnlyList<ReadOnlyMemory<byte>> Certificates, ReadOnlyMemory<byte> Signature)
 {
-    /// <summary>The most certificates that lead to an authority.</summary>
+    /// <summary>The maximum length of the certificate chain.</summary>
     public const int MaxCertificates = 3;
 
-    /// <summary>The most bytes of one of them.</summary>
+    /// <summary>The maximum size of one certificate.</summary>
     public const int MaxCertificateBytes = 4096;
 }

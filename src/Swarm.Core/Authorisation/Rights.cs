@@ -1,12 +1,12 @@
 namespace Swarm.Core.Authorisation;
 
-/// <summary>What may be done with a campaign that is there: its owner may all, and so may an operator.</summary>
+/// <summary>Access control for an existing campaign: its owner and operators may do everything.</summary>
 public static class Rights
 {
-    /// <summary>Why somebody may not do something with a campaign, for people; null when they may.</summary>
-    /// <param name="caller">Who wants it.</param>
-    /// <param name="owner">Whose campaign it is.</param>
-    /// <param name="deed">What is wanted, as in <c>cancel it</c>.</param>
+    /// <summary>Why a user may not act on a campaign; null if allowed.</summary>
+    /// <param name="caller">The requesting user.</param>
+    /// <param name="owner">The campaign's owner.</param>
+    /// <param name="deed">The action, such as <c>cancel it</c>.</param>
     public static string? WhyNot(CampaignOwner caller, CampaignOwner owner, string deed)
     {
         if (caller.Doubt is null && caller.IsSomebody
@@ -15,10 +15,10 @@ public static class Rights
             return null;
         }
 
-        string who = caller.Doubt is { } doubt ? $"who asks is not known ({doubt})"
+        string who = caller.Doubt is { } doubt ? $"your identity could not be verified ({doubt})"
             : caller.IsSomebody ? $"you are {caller}"
-            : "nobody signed what you ask: get a certificate with 'swarm ca user' and ask with that";
-        return $"the campaign is of {owner}, and only its owner or a user of the group "
+            : "your request is not signed: get a certificate with 'swarm ca user' and use it";
+        return $"the campaign belongs to {owner}, and only its owner or a member of the group "
             + $"'{CampaignOwner.Operators}' may {deed}; {who}";
     }
 }

@@ -4,8 +4,8 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Authorisation;
 
 /// <summary>
-/// Whether this agent runs an activity: asked before it bids and once more before the activity begins, for between the
-/// two others decided, and a committee may give away what nobody bid for.
+/// Decides whether this agent may run an activity. It is checked before bidding and again before the activity starts,
+/// because a committee may assign work that the agent did not bid for.
 /// </summary>
 internal sealed class WorkPermit(CoreSettings settings, LogFold fold)
 {
@@ -13,10 +13,10 @@ internal sealed class WorkPermit(CoreSettings settings, LogFold fold)
     private readonly Func<CampaignId, CampaignOwner?> _ownerOf = id => fold.Ledger.Find(id)?.Owner;
     private ulong _countedAt;
 
-    /// <summary>Who may read and write what, as the log stands.</summary>
+    /// <summary>The data access rules for the current replicated state.</summary>
     internal DataPermit Data => new(fold.View, _ownerOf);
 
-    /// <summary>Why an activity is not run here, for people; null when it is.</summary>
+    /// <summary>Why this agent refuses an activity; null if it may run here.</summary>
     internal string? WhyNot(CampaignRecord campaign, int index, AgentId self, long brokerMicros)
     {
         ActivitySpec spec = campaign.AttemptSpec(index);
@@ -27,13 +27,12 @@ internal sealed class WorkPermit(CoreSettings settings, LogFold fold)
                 ? null : WhyNotInTime(settings.Capabilities, campaign.Graph, index, brokerMicros));
     }
 
-    /// <summary>Why nothing of an owner is run here now, whatever it is, for people; null when something may be.
-    /// </summary>
+    /// <summary>Why this agent currently refuses all of an owner's activities; null if some may run.</summary>
     internal string? WhyNotOwner(CampaignOwner owner, AgentId self) => WhyNot(owner) ?? WhyNotKept(owner, self);
 
     /// <summary>
-    /// Why an agent would leave before an activity ends, for people; null when it would not. What its author allows it
-    /// counts, or else what is expected of it.
+    /// Describes why an agent would leave before an activity ends; null if it would not. Uses the activity's time
+    /// limit, or else its expected run time.
     /// </summary>
     internal string? WhyNotInTime(Capabilities offered, CampaignGraph graph, int index, long brokerMicros) =>
         offered.EndsMicros == 0 ? null : offered.WhyNotInTime(
@@ -41,18 +40,19 @@ internal sealed class WorkPermit(CoreSettings settings, LogFold fold)
                 ? (long)limit.TotalMicroseconds : fold.History.Expect(graph, index, offered.SpeedPermille),
             brokerMicros);
 
-    /// <summary>Why a member would not run an owner's activity, as far as it has told, for people; null when it would.
+    /// <summary>
+    /// Why a member would refuse an owner's activity, judged by its published capabilities; null if it would not.
     /// </summary>
     internal string? WhyNot(Member member, CampaignOwner owner, ActivitySpec activity) =>
         member.Capabilities.WhyNot(member.Agent, owner, activity)
         ?? Data.WhyNot(member.Agent, member.Capabilities, owner, activity);
 
     private static string? WhyNot(CampaignOwner owner) =>
-        owner.Doubt is { } doubt ? $"it is not known here whose it is: {doubt}" : null;
+        owner.Doubt is { } doubt ? $"the campaign's owner could not be verified: {doubt}" : null;
 
     private string? WhyNotKept(CampaignOwner owner, AgentId self) =>
         settings.Capabilities.Allow.KeptBytesOf(owner) is { } most && KeptBytes(owner, self) is var kept && kept >= most
-            ? $"it keeps {kept} bytes of {owner}'s outputs, and its 'allow' gives them {most}" : null;
+            ? $"it stores {kept} bytes of {owner}'s outputs, and its 'allow' gives them {most}" : null;
 
     private long KeptBytes(CampaignOwner owner, AgentId self)
     {

@@ -3,14 +3,15 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Consensus;
 
 /// <summary>
-/// What a member tells the proposer of a new ballot: it will not vote below it, and what it voted for until now.
+/// A member's message on entering a new ballot (PBFT's view change): a promise not to vote in lower ballots, and its
+/// votes so far.
 /// </summary>
-/// <param name="Slot">What is being decided.</param>
-/// <param name="Ballot">The ballot it enters.</param>
-/// <param name="Lock">Its own highest commit vote, or null.</param>
-/// <param name="Seen">For each batch it sent a prepare for, the highest ballot in which it did.</param>
-/// <param name="Voter">Who says so.</param>
-/// <param name="Signature">The voter's signature; empty until it has signed.</param>
+/// <param name="Slot">The slot.</param>
+/// <param name="Ballot">The ballot that it enters.</param>
+/// <param name="Lock">Its highest commit vote, or null.</param>
+/// <param name="Seen">For each batch that it prepared, the highest ballot in which it did.</param>
+/// <param name="Voter">The sender.</param>
+/// <param name="Signature">The sender's signature; empty until signed.</param>
 public sealed record BallotChange(
     Slot Slot,
     int Ballot,

@@ -3,19 +3,23 @@ using Swarm.Core.Scheduling;
 namespace Swarm.Core.Consensus;
 
 /// <summary>
-/// What the proposer of a ballot above 0 may propose, recomputed by everybody from what a quorum told it: the rule of
-/// PBFT's view change for authenticators (Castro, Liskov, ACM TOCS 20(4), 2002, section 4.4).
+/// The value that the proposer of a ballot above 0 may propose. Every member recomputes it from a quorum of ballot
+/// changes, by the rule of PBFT's view change for authenticators (Castro, Liskov, ACM TOCS 20(4), 2002, section 4.4).
 /// </summary>
-/// <param name="Kind">Whether it must propose a certain batch, may propose any, or must hear more first.</param>
-/// <param name="Batch">The batch it must propose.</param>
+/// <param name="Kind">
+/// Whether the proposer must propose a given batch, may propose any, or needs more ballot changes.
+/// </param>
+/// <param name="Batch">The batch that it must propose.</param>
 internal readonly record struct BallotChoice(BallotChoiceKind Kind, Digest Batch)
 {
-    /// <summary>Any batch will do.</summary>
+    /// <summary>Any batch may be proposed.</summary>
     internal static BallotChoice Free { get; } = new(BallotChoiceKind.Free, default);
 
     private static BallotChoice Unknown { get; } = new(BallotChoiceKind.Unknown, default);
 
-    /// <summary>Computes the choice from the words that a proposal comes with; those of others do not count.</summary>
+    /// <summary>
+    /// Computes the choice from a proposal's justification, ignoring ballot changes from outside the committee.
+    /// </summary>
     internal static BallotChoice In(PeerMessage.Proposal proposal, Committee committee, AgreementMode mode)
     {
         BallotChange[] changes =
@@ -28,12 +32,12 @@ internal readonly record struct BallotChoice(BallotChoiceKind Kind, Digest Batch
         return Of(changes, committee.Quorum, mode);
     }
 
-    /// <summary>Computes the choice from what members said when they entered the ballot, one word of each.</summary>
+    /// <summary>Computes the choice from the members' ballot changes, one per member.</summary>
     internal static BallotChoice Of(IReadOnlyCollection<BallotChange> changes, Quorum quorum, AgreementMode mode)
     {
         if (mode == AgreementMode.SingleVote)
         {
-            // Nobody is ever locked: should an earlier ballot decide as well, the log tells which decision stands.
+            // This mode has no locks. If an earlier ballot also decides, the first decision in the log wins.
             return changes.Count >= quorum.Size ? Free : Unknown;
         }
 
@@ -48,7 +52,7 @@ internal readonly record struct BallotChoice(BallotChoiceKind Kind, Digest Batch
         return changes.Count(change => change.Lock is null) >= quorum.Size ? Free : Unknown;
     }
 
-    // A quorum rules out that anything else was decided since, and f + 1 that a liar made the lock up.
+    // A quorum rules out a later decision for another batch, and f + 1 witnesses rule out a fabricated lock.
     private static bool IsForced(BallotMark locked, IReadOnlyCollection<BallotChange> changes, Quorum quorum)
     {
         int agreeing = changes.Count(change =>

@@ -1,14 +1,14 @@
 namespace Swarm.Core.Consensus;
 
-/// <summary>What the proposer of a new ballot may do.</summary>
+/// <summary>The constraint on the proposer of a new ballot.</summary>
 internal enum BallotChoiceKind
 {
-    /// <summary>Too few have spoken.</summary>
+    /// <summary>Too few ballot changes have arrived.</summary>
     Unknown = 0,
 
-    /// <summary>Nobody can have decided: it may propose what it likes.</summary>
+    /// <summary>No earlier ballot can have decided, so any batch may be proposed.</summary>
     Free = 1,
 
-    /// <summary>Somebody may have decided: it proposes that again.</summary>
+    /// <summary>An earlier ballot may have decided, so its batch must be proposed again.</summary>
     Forced = 2,
 }

@@ -1,6 +1,4 @@
 namespace Swarm.Core.Consensus;
 
-/// <summary>A batch and a ballot in which it was voted for.</summary>
-/// <param name="Batch">The digest of the batch.</param>
-/// <param name="Ballot">The ballot.</param>
+/// <summary>A batch digest and a ballot in which the batch received a vote.</summary>
 public readonly record struct BallotMark(Digest Batch, int Ballot);

@@ -1,14 +1,14 @@
 namespace Swarm.Core.Consensus;
 
-/// <summary>What one round decides: many assignments under one set of votes.</summary>
-/// <param name="Items">The lines, in the proposer's order. It may be empty.</param>
+/// <summary>The value that one round decides: many assignments under one set of votes.</summary>
+/// <param name="Items">The assignments, in the proposer's order; may be empty.</param>
 public sealed record Batch(IReadOnlyList<BatchItem> Items)
 {
-    /// <summary>The most lines a batch may have.</summary>
+    /// <summary>The maximum number of assignments in a batch.</summary>
     public const int MaxItems = 512;
 
     /// <summary>
-    /// The digest that is voted on; it names the swarm and the slot too, so a vote fits nowhere else.
+    /// The digest that is voted on. It covers the swarm and the slot, so a vote cannot be replayed elsewhere.
     /// </summary>
     public Digest DigestIn(Digest swarm, Slot slot)
     {

@@ -2,12 +2,12 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Core.Consensus;
 
-/// <summary>One line of a decision: an activity's attempt goes to a winner, or is taken back.</summary>
+/// <summary>One assignment in a batch: an attempt is given to a member, or revoked.</summary>
 /// <param name="Activity">The activity.</param>
-/// <param name="Attempt">The attempt it is about.</param>
-/// <param name="Winner">Who runs it; nobody (default) when the attempt is taken back.</param>
+/// <param name="Attempt">The attempt.</param>
+/// <param name="Winner">The member that runs it; default for a revocation.</param>
 public readonly record struct BatchItem(ActivityId Activity, Attempt Attempt, MemberKey Winner)
 {
-    /// <summary>Whether the attempt is taken back from an agent that shows no progress.</summary>
+    /// <summary>Whether the attempt is revoked from an agent that reports no progress.</summary>
     public bool IsRevocation => Winner == default;
 }

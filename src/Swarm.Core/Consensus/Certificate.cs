@@ -2,20 +2,21 @@ using Swarm.Core.Scheduling;
 
 namespace Swarm.Core.Consensus;
 
-/// <summary>A quorum of signed commit votes for one batch: whoever holds it can show that the committee decided.
-/// </summary>
-/// <param name="Slot">What was decided.</param>
-/// <param name="Ballot">In whose turn.</param>
+/// <summary>A quorum of signed commit votes for one batch, which proves that the committee decided it.</summary>
+/// <param name="Slot">The slot.</param>
+/// <param name="Ballot">The deciding ballot.</param>
 /// <param name="Batch">The digest of the batch.</param>
-/// <param name="Commits">The votes, one of each voter.</param>
+/// <param name="Commits">The votes, one per voter.</param>
 public sealed record Certificate(Slot Slot, int Ballot, Digest Batch, IReadOnlyList<SignedVote> Commits)
 {
-    /// <summary>Says why this does not show that a committee decided a batch for a slot; null when it does.</summary>
+    /// <summary>
+    /// Why the certificate does not prove that the committee decided the batch for the slot; null if it is valid.
+    /// </summary>
     public string? ProblemFor(Slot slot, Digest batch, Committee committee)
     {
         if (Slot != slot || Batch != batch)
         {
-            return "the certificate is for something else";
+            return "the certificate is for another slot or batch";
         }
 
         int votes = Commits

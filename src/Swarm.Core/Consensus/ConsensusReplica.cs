@@ -5,31 +5,32 @@ using Swarm.Core.Scheduling;
 namespace Swarm.Core.Consensus;
 
 /// <summary>
-/// One member's part in all rounds of the view in force. A new view voids them: their slots belong to its epoch alone.
+/// One member's participation in all rounds of the current view. A new view cancels the rounds, because a slot belongs
+/// to one epoch.
 /// </summary>
 internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBook proofs)
 {
-    // Who has read less of the log than others hears of slots beyond those that may be under way for it.
+    // A member that lags in reading the log receives messages for slots beyond its own pipeline window.
     private const int SlotsBehind = 4;
 
     private readonly SortedDictionary<int, SortedDictionary<long, Round>> _rounds = [];
     private MemberKey _self;
     private int[]? _seats;
 
-    /// <summary>The buckets in whose committees this agent sits.</summary>
+    /// <summary>The buckets whose committees include this agent.</summary>
     internal IReadOnlyList<int> Seats => _seats ??=
         [.. Enumerable.Range(0, fold.View.Buckets).Where(bucket => fold.CommitteeOf(bucket).RankOf(_self) >= 0)];
 
-    /// <summary>How many proposers were replaced.</summary>
+    /// <summary>The number of ballots that timed out.</summary>
     internal long TimedOut { get; private set; }
 
-    /// <summary>How many rounds decided here.</summary>
+    /// <summary>The number of rounds that this agent saw decide.</summary>
     internal long DecidedCount { get; private set; }
 
     /// <summary>The rounds that are not in the log yet.</summary>
     internal IEnumerable<Round> Open => _rounds.Values.SelectMany(rounds => rounds.Values);
 
-    /// <summary>Begins anew in a new view, or as a new incarnation.</summary>
+    /// <summary>Discards all rounds, for a new view or a new incarnation.</summary>
     internal void Reset(MemberKey self)
     {
         _self = self;
@@ -37,10 +38,10 @@ internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBoo
         _seats = null;
     }
 
-    /// <summary>Forgets the rounds that the log has decided.</summary>
-    /// <param name="read">The decision that was just read, if any.</param>
-    /// <param name="now">The moment.</param>
-    /// <param name="outbox">Hears of it, unless its votes were seen here before.</param>
+    /// <summary>Removes the rounds whose decisions are in the log.</summary>
+    /// <param name="read">The decision that was just applied, if any.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="outbox">Receives the decision event, unless it was already reported from the votes.</param>
     internal void Settle(PoolEvent.Assigned? read, Instant now, Outbox outbox)
     {
         if (read is { } decision
@@ -75,7 +76,7 @@ internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBoo
     /// <summary>The round of the next slot of a bucket; null when this agent is not in its committee.</summary>
     internal Round? Next(int bucket) => Find(fold.NextSlot(bucket));
 
-    /// <summary>Hears what another member says about a decision of the view in force.</summary>
+    /// <summary>Handles a consensus message from another member of the current view.</summary>
     internal void OnHeard(MemberKey from, PeerMessage message, Instant now, Outbox outbox)
     {
         switch (message)
@@ -97,7 +98,7 @@ internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBoo
         }
     }
 
-    /// <summary>Hears its own word back, signed.</summary>
+    /// <summary>Handles this member's own message once it is signed.</summary>
     internal void OnSigned(PeerMessage message, Instant now, Outbox outbox)
     {
         (Slot slot, MemberKey voter) = message switch
@@ -108,7 +109,7 @@ internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBoo
             _ => throw Invariant.Unreachable(message),
         };
 
-        // What an earlier incarnation said, or what a new view has voided, is not said any more.
+        // Drop messages of an earlier incarnation, or for a round that a new view has cancelled.
         if (voter == _self && Find(slot) is { } round)
         {
             round.OnSigned(message, now, outbox);
@@ -116,7 +117,7 @@ internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBoo
         }
     }
 
-    /// <summary>Judges the proposals that waited for the log to be read further.</summary>
+    /// <summary>Validates the proposals that were deferred until more of the log was applied.</summary>
     internal void JudgeHeld(Instant now, Outbox outbox)
     {
         foreach (Round round in Open)
@@ -125,7 +126,7 @@ internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBoo
         }
     }
 
-    /// <summary>Proposes in a round whose turn it is; a forced batch goes before a new one.</summary>
+    /// <summary>Proposes in a round that this member leads. A forced batch takes precedence over a new one.</summary>
     internal void Propose(Round round, Func<Batch?> make, Instant now, Outbox outbox)
     {
         BallotChoice choice = round.Choice;
@@ -141,7 +142,10 @@ internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBoo
         }
     }
 
-    /// <summary>Replaces proposers that were silent too long; <paramref name="isLost"/> ones at once.</summary>
+    /// <summary>
+    /// Times out ballots and resends messages. A proposer for which <paramref name="isLost"/> is true is replaced at
+    /// once.
+    /// </summary>
     internal void OnTick(Func<AgentId, bool> isLost, Instant now, Outbox outbox)
     {
         proofs.Publish(now, outbox);
@@ -150,7 +154,7 @@ internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBoo
             MemberKey proposer = round.Committee.Proposer(round.Ballot);
             bool lost = proposer != _self && !round.HasPrepared && (round.IsLeft || isLost(proposer.Agent));
 
-            // It may be decided and wait for the slots before it, without this member hearing of it.
+            // The round may already be decided and waiting for earlier slots, without this member knowing.
             bool waits = round.HasCommitted && AheadOf(round.Slot) > 0;
             if (lost || (!waits && now.Since(round.WaitingSince!.Value) > patience.OfBallot(round, _self)))
             {
@@ -188,7 +192,7 @@ internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBoo
     {
         if (cast.Vote.Voter != from || (cast.Vote.Phase == VotePhase.Commit && !cast.Vote.IsSigned))
         {
-            outbox.Observe(new AgentEvent.PeerMisbehaved(from, "a vote of somebody else, or without a signature"));
+            outbox.Observe(new AgentEvent.PeerMisbehaved(from, "a vote on behalf of another member, or an unsigned commit"));
         }
         else if (Find(cast.Vote.Slot) is { } round)
         {
@@ -214,7 +218,7 @@ internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBoo
         if (change.Voter != from || change.Signature.IsEmpty || !lockShown)
         {
             outbox.Observe(new AgentEvent.PeerMisbehaved(
-                from, "a change of ballot that is not its own or not signed, or hides its lock"));
+                from, "a ballot change that is not its own, is unsigned or omits its locked batch"));
         }
         else if (Find(change.Slot) is { } round)
         {
@@ -239,7 +243,7 @@ internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBoo
             if (!fold.Ledger.Ready.Limits.IsContended)
             {
                 outbox.Observe(new AgentEvent.PeerMisbehaved(
-                    proposal.Vote.Voter, "proposals that change nothing, again and again, while there is work"));
+                    proposal.Vote.Voter, "repeated proposals that have no effect while work is ready"));
             }
 
             round.GiveUp(1, now, outbox);
@@ -252,11 +256,12 @@ internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBoo
         else
         {
             outbox.Observe(new AgentEvent.PeerMisbehaved(
-                proposal.Vote.Voter, "a proposal of work that never was ready, or to somebody who cannot run it"));
+                proposal.Vote.Voter, "a proposal of work that was never ready, or for a member that cannot run it"));
         }
     }
 
-    // Ready at the proposer's basis or since: what changed later is no reason to refuse, the fold will void it.
+    // The attempt must have been ready at or after the proposer's basis. A later change is no reason to reject it,
+    // because the state machine ignores stale assignments.
     private bool IsSound(BatchItem item) =>
         item.IsRevocation
             ? fold.Ledger.IsOverdue(item.Activity, item.Attempt)
@@ -269,7 +274,7 @@ internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBoo
             && winner.Capabilities.CanRun(winner.Agent, campaign.Owner, SpecOf(campaign, item));
     }
 
-    // A later attempt may need more than the proposed one did. The fold ignores the stale assignment anyway.
+    // A later attempt may need more than the proposed one did. The state machine ignores the stale assignment anyway.
     private static ActivitySpec SpecOf(CampaignRecord campaign, BatchItem item) =>
         campaign.Activities[item.Activity.Index].Attempt == item.Attempt
             ? campaign.Spec(item.Activity.Index) : campaign.Graph.Activities[item.Activity.Index];
@@ -297,7 +302,10 @@ internal sealed class ConsensusReplica(LogFold fold, Patience patience, ProofBoo
 
     private long AheadOf(Slot slot) => slot.Number - fold.NextSlot(slot.Bucket).Number;
 
-    /// <summary>The round of a slot; null when this agent has no part in it, or not yet.</summary>
+    /// <summary>
+    /// Gets or creates the round of a slot; null if this agent is not in its committee or the slot is outside the
+    /// window.
+    /// </summary>
     internal Round? Find(Slot slot)
     {
         if (slot.Epoch != fold.View.Epoch || (uint)slot.Bucket >= (uint)fold.View.Buckets)

@@ -1,14 +1,12 @@
 namespace Swarm.Core.Consensus;
 
 /// <summary>
-/// Two votes that one member signed for two batches in one ballot, be it in one show of hands or in both: whoever holds
-/// both can show that it lies, for an honest member prepares one and commits to no other.
+/// Proof of equivocation: two votes that one member signed for different batches in the same ballot, in either phase. A
+/// correct member prepares one batch per ballot and commits no other.
 /// </summary>
-/// <param name="First">One of them.</param>
-/// <param name="Second">The other.</param>
 public sealed record Contradiction(SignedVote First, SignedVote Second)
 {
-    /// <summary>Says why this shows nothing; null when it shows that the voter lies.</summary>
+    /// <summary>Why the proof is invalid; null if it proves equivocation.</summary>
     public string? Problem
     {
         get

@@ -4,8 +4,8 @@ using Swarm.Core.Scheduling;
 namespace Swarm.Core.Consensus;
 
 /// <summary>
-/// The part of the fold that knows which decision comes next in each bucket of the view in force. The first valid one
-/// uses the slot up, whatever is in its batch.
+/// The part of the replicated state that tracks the next slot of each bucket in the current view. The first valid
+/// decision consumes the slot, whatever its batch contains.
 /// </summary>
 internal sealed class DecisionLog
 {
@@ -14,16 +14,15 @@ internal sealed class DecisionLog
     private long[] _next = [0];
     private int[] _empty = [0];
 
-    /// <summary>The committee of a bucket.</summary>
     internal Committee CommitteeOf(int bucket) => _committees.Of(bucket);
 
     /// <summary>The slot that a bucket decides next.</summary>
     internal Slot NextSlot(int bucket) => new(_committees.View.Epoch, bucket, _next[bucket]);
 
-    /// <summary>How many batches that changed nothing the first proposer of a bucket had decided in a row.</summary>
+    /// <summary>The number of consecutive ballot-0 decisions in a bucket that had no effect.</summary>
     internal int EmptyIn(int bucket) => _empty[bucket];
 
-    /// <summary>Begins anew in a new view: the slots of the one before are void.</summary>
+    /// <summary>Starts a new view. The slots of the previous view become invalid.</summary>
     internal void Use(ViewLog views)
     {
         _swarm = views.Swarm;
@@ -32,15 +31,15 @@ internal sealed class DecisionLog
         _empty = new int[views.View.Buckets];
     }
 
-    /// <summary>Folds a decision whose votes were checked.</summary>
-    /// <returns>Why it does not stand, or null.</returns>
+    /// <summary>Applies a decision whose signatures were verified.</summary>
+    /// <returns>Why it is ignored, or null.</returns>
     internal string? Apply(PoolEvent.Assigned assigned)
     {
         Slot slot = assigned.Slot;
         string? problem = PlaceProblemOf(slot) ?? assigned.Certificate.ProblemFor(
             slot, assigned.Batch.DigestIn(_swarm, slot), CommitteeOf(slot.Bucket));
 
-        // The bucket of one that does not stand need not be there.
+        // An invalid decision may name a bucket that does not exist.
         if (problem is null)
         {
             _next[slot.Bucket]++;
@@ -49,7 +48,7 @@ internal sealed class DecisionLog
         return problem;
     }
 
-    /// <summary>Takes note of whether a decision that stands changed anything.</summary>
+    /// <summary>Records whether an applied decision had any effect.</summary>
     internal void Count(PoolEvent.Assigned decided, bool isOfUse)
     {
         if (decided.Certificate.Ballot == 0)
@@ -58,12 +57,12 @@ internal sealed class DecisionLog
         }
     }
 
-    /// <summary>Why nothing can be decided for a slot now; null when something can.</summary>
+    /// <summary>Why a slot cannot be decided now; null if it can.</summary>
     internal string? PlaceProblemOf(Slot slot)
     {
         if (_committees.Of(slot) is null)
         {
-            return $"slot {slot} is of another view than {_committees.View.Epoch}";
+            return $"slot {slot} does not belong to view {_committees.View.Epoch}";
         }
 
         return slot.Number == _next[slot.Bucket] ? null : $"slot {slot} is not the next, {_next[slot.Bucket]}";

@@ -3,13 +3,13 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Consensus;
 
 /// <summary>
-/// Puts decisions into the log: those of a bucket in order, for one that comes before its turn is ignored. The proposer
-/// writes at once; the others by rank, if the entry does not come.
+/// Appends decisions to the log, in slot order per bucket because an out-of-order decision is ignored. The proposer
+/// appends at once. The other members append after a delay by rank, if the entry has not appeared.
 /// </summary>
 internal sealed class DecisionWriter(
     CoreSettings settings, LogFold fold, ConsensusReplica consensus, AppendTable appends)
 {
-    /// <summary>Writes whatever is due.</summary>
+    /// <summary>Appends the decisions that are due.</summary>
     internal void Write(MemberKey self, Instant now, Outbox outbox)
     {
         foreach (int bucket in consensus.Seats)
@@ -17,8 +17,8 @@ internal sealed class DecisionWriter(
             Slot due = fold.NextSlot(bucket);
             foreach (Round round in consensus.OpenIn(bucket))
             {
-                // What this member writes arrives in order, unless something goes wrong, so it does not wait for one to
-                // be read before it writes the next.
+                // This member's appends normally arrive in order, so it pipelines them without waiting to read each one
+                // back.
                 if (round.Slot != due || !IsWriting(round, self, now, outbox))
                 {
                     break;
@@ -39,7 +39,8 @@ internal sealed class DecisionWriter(
         round.DueSince ??= now;
         AppendKey key = new(AppendPurpose.Decision, round.Slot);
 
-        // One that was written ahead and is not in the log may have been ignored: it is written again in its turn.
+        // A decision that was appended ahead of its turn may have been ignored, so it is appended again when it is
+        // next.
         bool isInTurn = round.Slot == fold.NextSlot(round.Slot.Bucket);
         if ((isInTurn || !round.IsWritten) && IsDue(round, decided, self, now))
         {

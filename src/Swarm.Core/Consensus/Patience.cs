@@ -3,18 +3,17 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Consensus;
 
 /// <summary>
-/// How long a member waits for a proposer before it gives up on it: as long as a decision takes at the round trips
-/// that were measured, doubled with each ballot in vain. Late answers lengthen it (Jacobson, SIGCOMM 1988), silence
-/// does not.
+/// Computes the ballot timeout: the time that a decision takes at the measured round-trip times, doubled for each
+/// failed ballot. Late replies lengthen it (Jacobson, SIGCOMM 1988); missing replies do not.
 /// </summary>
 internal sealed class Patience(CoreSettings settings, FailureDetector detector)
 {
-    // A bid, a proposal and two shows of hands are two round trips; a third is for what is lost or slow.
+    // A bid, a proposal and two voting phases take two round trips. The third allows for loss and delay.
     private const int RoundTrips = 3;
     private const int MaxDoublings = 4;
     private const int RepeatsInBallot = 3;
 
-    /// <summary>How long a ballot of a round may take.</summary>
+    /// <summary>The timeout of a round's current ballot.</summary>
     internal long OfBallot(Round round, MemberKey self)
     {
         long first = settings.BallotMicros;
@@ -27,10 +26,11 @@ internal sealed class Patience(CoreSettings settings, FailureDetector detector)
         return first << Math.Min(round.Ballot, MaxDoublings);
     }
 
-    /// <summary>How long to wait before saying again what may have been lost.</summary>
+    /// <summary>The interval between resends of messages that may have been lost.</summary>
     internal long OfWord(Round round, MemberKey self) => OfBallot(round, self) / RepeatsInBallot;
 
-    // To the proposer, or to the last of the nearest quorum; null while some of them were not measured.
+    // The larger of the round trips to the proposer and to the farthest member of the nearest quorum; null until they
+    // are measured.
     private long? RoundTripMicros(Round round, MemberKey self)
     {
         Span<long> trips = stackalloc long[round.Committee.Members.Count];

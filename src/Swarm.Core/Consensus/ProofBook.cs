@@ -3,14 +3,14 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Consensus;
 
 /// <summary>
-/// The proofs of lies that this member holds, until the log has them. Several members may find the same: they append
-/// by rank, so that usually one does.
+/// Holds equivocation proofs until they are in the log. Several members may find the same proof, so they append after a
+/// delay by rank and usually only one does.
 /// </summary>
 internal sealed class ProofBook(CoreSettings settings, LogFold fold, AppendTable appends)
 {
     private readonly SortedDictionary<AgentId, (Contradiction Proof, Instant Since, int Rank)> _proofs = [];
 
-    /// <summary>Keeps what a round found.</summary>
+    /// <summary>Collects the proofs that a round found.</summary>
     internal void Take(Round round, MemberKey self, Instant now)
     {
         foreach (Contradiction proof in round.TakeContradictions())
@@ -19,11 +19,11 @@ internal sealed class ProofBook(CoreSettings settings, LogFold fold, AppendTable
         }
     }
 
-    /// <summary>Keeps a proof that a member of a rank found.</summary>
+    /// <summary>Adds a proof, with this member's rank in the committee.</summary>
     internal void Keep(Contradiction proof, int rank, Instant now) =>
         _proofs.TryAdd(proof.First.Voter.Agent, (proof, now, rank));
 
-    /// <summary>Appends what is due, and forgets what the log has, or would refuse.</summary>
+    /// <summary>Appends the proofs that are due, and drops those that the log already has or would ignore.</summary>
     internal void Publish(Instant now, Outbox outbox)
     {
         foreach ((AgentId agent, (Contradiction proof, Instant since, int rank)) in _proofs.ToArray())

@@ -2,19 +2,19 @@ using Swarm.Core.Scheduling;
 
 namespace Swarm.Core.Consensus;
 
-/// <summary>One member's part in deciding one slot.</summary>
+/// <summary>One member's state for deciding one slot, after PBFT (Castro, Liskov, OSDI 1999).</summary>
 /// <remarks>
-/// Think of a show of hands taken twice: first "did we all hear the same thing?" (prepare), then "do we all know that
-/// we did?" (commit). Two quorums of ceil((n + f + 1) / 2) among n share at least f + 1 hands, so at least one honest
-/// one, and two different batches cannot both win. A silent proposer is replaced by the next ballot; whoever may
-/// already have seen a decision is locked on it and says so. After PBFT (Castro, Liskov, OSDI 1999). What is signed
-/// goes out as a draft first, and is said and counted when it comes back.
+/// A ballot has two voting phases, prepare and commit. Two quorums of ceil((n + f + 1) / 2) share at least f + 1
+/// members, so at least one correct member, and two different batches cannot both win. The next ballot replaces a
+/// silent proposer. A member that may have contributed to a decision is locked on its batch and reports the lock in its
+/// ballot change. A message that needs a signature first goes to the host as a draft, and is sent and counted when it
+/// returns.
 /// </remarks>
 internal sealed class Round(RoundSeat seat)
 {
     private const int MaxSeen = 16;
 
-    // In a committee of two or three, one member's word is followed: there must be ballots left behind it.
+    // With two or three members f is 0, so a single ballot change is followed. The cap leaves room for later ballots.
     private const int MaxFollowedBallot = int.MaxValue / 2;
 
     private readonly VoteTable _proposals = new();
@@ -27,90 +27,91 @@ internal sealed class Round(RoundSeat seat)
     private readonly List<Contradiction> _contradictions = [];
     private BallotMark? _lock;
 
-    /// <summary>This member's place in it.</summary>
     internal RoundSeat Seat => seat;
 
-    /// <summary>What is being decided.</summary>
     internal Slot Slot => seat.Slot;
 
-    /// <summary>Who decides.</summary>
     internal Committee Committee => seat.Committee;
 
-    /// <summary>The ballot this member is in; it never votes below it again.</summary>
+    /// <summary>The current ballot. This member never votes in a lower one again.</summary>
     internal int Ballot { get; private set; }
 
-    /// <summary>Whether the proposer of this ballot has left it for a later one, and will not propose in it.</summary>
+    /// <summary>
+    /// Whether this ballot's proposer has moved to a later ballot, and so will not propose in this one.
+    /// </summary>
     internal bool IsLeft => _changes.IsBeyond(Committee.Proposer(Ballot), Ballot);
 
-    /// <summary>Since when it waits for progress in this ballot; null when it expects nothing.</summary>
+    /// <summary>When the ballot timer started; null if it is not running.</summary>
     internal Instant? WaitingSince { get; private set; }
 
-    /// <summary>When it last said something in this ballot.</summary>
+    /// <summary>When this member last sent a message in this ballot.</summary>
     internal Instant SaidAt { get; private set; }
 
-    /// <summary>When the round began here.</summary>
+    /// <summary>When the round started at this member.</summary>
     internal Instant? Began { get; private set; }
 
-    /// <summary>The proposal of this ballot that is not judged yet, because the log was not read far enough.</summary>
+    /// <summary>The proposal that waits for validation until more of the log is applied.</summary>
     internal PeerMessage.Proposal? Held { get; private set; }
 
     /// <summary>Whether this member prepared a batch in this ballot.</summary>
     internal bool HasPrepared { get; private set; }
 
-    /// <summary>Whether this member is locked on a batch in this ballot and said so.</summary>
+    /// <summary>Whether this member locked on a batch in this ballot and sent its commit.</summary>
     internal bool HasCommitted { get; private set; }
 
     /// <summary>Whether this member proposed in this ballot.</summary>
     internal bool HasProposed { get; private set; }
 
-    /// <summary>The proof of the decision, once there is one.</summary>
+    /// <summary>The certificate of the decision, once there is one.</summary>
     internal Certificate? Decided { get; private set; }
 
-    /// <summary>Since when the decision is known here.</summary>
+    /// <summary>When this member learned the decision.</summary>
     internal Instant DecidedAt { get; private set; }
 
-    /// <summary>Whether the decision was told to those who watch.</summary>
+    /// <summary>Whether the decision event was emitted.</summary>
     internal bool IsNoted { get; set; }
 
-    /// <summary>Since when the decision may be written by this member: all before it is, or under way.</summary>
+    /// <summary>
+    /// Since when this member may append the decision: all earlier slots are in the log or in flight.
+    /// </summary>
     internal Instant? DueSince { get; set; }
 
-    /// <summary>Whether this member wrote the decision, whatever became of it.</summary>
+    /// <summary>Whether this member appended the decision, successfully or not.</summary>
     internal bool IsWritten { get; set; }
 
-    /// <summary>Whether this member prepared something here once, or knows the decision.</summary>
+    /// <summary>Whether this member has prepared a batch in any ballot, or knows the decision.</summary>
     internal bool IsUnderWay => _batches.Count > 0 || Decided is not null;
 
-    /// <summary>All that this member prepared, to which the slot may come.</summary>
+    /// <summary>The batches that this member prepared, any of which may be decided.</summary>
     internal IEnumerable<Batch> Possible => _batches.Values;
 
     /// <summary>
-    /// Whether this member knows a decision and need say no more. One that has left the ballot of the decision goes on
-    /// like the others: they may not know it, and it may be the only one that does and unable to write.
+    /// Whether this member knows a decision and can stop sending. A member that has moved past the deciding ballot
+    /// keeps participating: it may be the only one that knows the decision, and be unable to append it.
     /// </summary>
     internal bool IsDone => Decided is { } decided && decided.Ballot >= Ballot;
 
     /// <summary>The decided batch; null when this member knows only its digest.</summary>
     internal Batch? DecidedBatch => Decided is { } decided ? BatchOf(decided.Batch) : null;
 
-    /// <summary>Whether it is this member's turn to propose and it has not.</summary>
+    /// <summary>Whether this member is the ballot's proposer and has not proposed yet.</summary>
     internal bool IsMyTurn => seat.ProposesIn(Ballot) && !HasProposed && !IsDone;
 
-    /// <summary>What this member may propose in its turn.</summary>
+    /// <summary>The constraint on this member's proposal in the current ballot.</summary>
     internal BallotChoice Choice =>
         Ballot == 0 ? BallotChoice.Free : BallotChoice.Of(_changes.In(Ballot), Committee.Quorum, seat.Mode);
 
-    /// <summary>Begins to expect progress, if it does not already.</summary>
+    /// <summary>Starts the ballot timer unless it is running.</summary>
     internal void Expect(Instant now)
     {
         WaitingSince ??= now;
         Began ??= now;
     }
 
-    /// <summary>Expects progress from now on, if what this member committed to waited for slots before it.</summary>
+    /// <summary>Restarts the timer if this member has committed and was waiting for earlier slots.</summary>
     internal void ExpectAnew(Instant now) => WaitingSince = HasCommitted ? now : WaitingSince;
 
-    /// <summary>Expects nothing any more, as far as nothing was proposed: what was to be decided is over.</summary>
+    /// <summary>Stops the timer if nothing was proposed, because there is no longer anything to decide.</summary>
     internal void Relax()
     {
         if (!HasPrepared && !HasProposed && Held is null && _lock is null)
@@ -119,12 +120,12 @@ internal sealed class Round(RoundSeat seat)
         }
     }
 
-    /// <summary>The batch of a digest, if this member heard it.</summary>
+    /// <summary>Finds a batch by its digest; null if this member has not received it.</summary>
     internal Batch? BatchOf(Digest digest) =>
         _batches.GetValueOrDefault(digest)
             ?? (Held?.Vote.Batch == digest ? Held.Batch : _changes.BatchOf(digest));
 
-    /// <summary>The proofs of lies that were found since this was asked last.</summary>
+    /// <summary>Returns and clears the equivocation proofs found since the last call.</summary>
     internal IReadOnlyList<Contradiction> TakeContradictions()
     {
         if (_contradictions.Count == 0)
@@ -137,7 +138,7 @@ internal sealed class Round(RoundSeat seat)
         return found;
     }
 
-    /// <summary>Proposes a batch in this member's turn.</summary>
+    /// <summary>Proposes a batch in this member's ballot.</summary>
     internal void Propose(Batch batch, Digest digest, ulong basis, Instant now, Outbox outbox)
     {
         Invariant.That(IsMyTurn, "a member proposes once in its own turn");
@@ -148,7 +149,9 @@ internal sealed class Round(RoundSeat seat)
         seat.Sign(new PeerMessage.Proposal(Slot, Ballot, basis, batch, vote, justification), vote, outbox);
     }
 
-    /// <summary>Hears a well-formed proposal, which is held until it can be judged; a second one shows a lie.</summary>
+    /// <summary>
+    /// Defers a well-formed proposal until it can be validated. A second, different proposal proves equivocation.
+    /// </summary>
     internal void OnProposal(PeerMessage.Proposal proposal, Instant now)
     {
         Expect(now);
@@ -159,7 +162,7 @@ internal sealed class Round(RoundSeat seat)
         }
     }
 
-    /// <summary>Lets go of the proposal that was held.</summary>
+    /// <summary>Returns and clears the deferred proposal.</summary>
     internal PeerMessage.Proposal? Release()
     {
         PeerMessage.Proposal? held = Held;
@@ -167,7 +170,7 @@ internal sealed class Round(RoundSeat seat)
         return held;
     }
 
-    /// <summary>Votes for a proposal that was judged good.</summary>
+    /// <summary>Votes for a validated proposal.</summary>
     internal void Accept(PeerMessage.Proposal proposal, Instant now, Outbox outbox)
     {
         if (proposal.Ballot < Ballot || IsDone || (proposal.Ballot == Ballot && HasPrepared))
@@ -192,7 +195,6 @@ internal sealed class Round(RoundSeat seat)
         Advance(Ballot, vote.Batch, now, outbox);
     }
 
-    /// <summary>Hears a vote.</summary>
     internal void OnVote(PeerMessage.VoteCast cast, Instant now, Outbox outbox)
     {
         SignedVote vote = cast.Vote;
@@ -211,7 +213,7 @@ internal sealed class Round(RoundSeat seat)
         Advance(vote.Ballot, vote.Batch, now, outbox);
     }
 
-    /// <summary>Hears from a collector that a quorum prepared a batch.</summary>
+    /// <summary>Handles a quorum of prepares forwarded by the collector.</summary>
     internal void OnCollected(PeerMessage.PreparesCollected collected, Instant now, Outbox outbox)
     {
         foreach (SignedVote vote in collected.Prepares.Where(vote => vote.IsSigned && collected.Contains(vote)))
@@ -226,8 +228,8 @@ internal sealed class Round(RoundSeat seat)
     }
 
     /// <summary>
-    /// Compares the votes of a decision with what this member was told. Where votes go to the proposer alone, only the
-    /// log shows that it told others something else: whoever committed to the one cannot have proposed the other.
+    /// Compares a certificate's votes with those that this member received. When votes go only to the proposer, the log
+    /// is the only place where its equivocation shows: it cannot have committed one batch and proposed another.
     /// </summary>
     internal void Compare(Certificate decision)
     {
@@ -237,7 +239,7 @@ internal sealed class Round(RoundSeat seat)
         }
     }
 
-    /// <summary>Hears that a member gave up on a proposer.</summary>
+    /// <summary>Handles a ballot change, and follows once f + 1 members are in a later ballot.</summary>
     internal void OnChange(PeerMessage.BallotChanged changed, Instant now, Outbox outbox)
     {
         if (Committee.RankOf(changed.Change.Voter) < 0 || changed.Change.Ballot is < 1 or > MaxFollowedBallot)
@@ -253,7 +255,7 @@ internal sealed class Round(RoundSeat seat)
         }
     }
 
-    /// <summary>Leaves a silent proposer for a later ballot.</summary>
+    /// <summary>Abandons the current proposer and enters a later ballot.</summary>
     internal void GiveUp(int ballot, Instant now, Outbox outbox)
     {
         Enter(ballot, now);
@@ -262,7 +264,7 @@ internal sealed class Round(RoundSeat seat)
         seat.Sign(new PeerMessage.BallotChanged(change, _lock is { } mark ? BatchOf(mark.Batch) : null), outbox);
     }
 
-    /// <summary>Hears its own word back, signed: now it counts and is said.</summary>
+    /// <summary>Counts and sends this member's own message once it is signed.</summary>
     internal void OnSigned(PeerMessage message, Instant now, Outbox outbox)
     {
         switch (message)
@@ -282,12 +284,12 @@ internal sealed class Round(RoundSeat seat)
                 Say(changed, now, outbox);
                 break;
             default:
-                // It was overtaken by a later ballot, which knows of it.
+                // A later ballot superseded the message, and its ballot change accounts for it.
                 break;
         }
     }
 
-    /// <summary>Says again what may have been lost: the protocol repeats itself, links need not.</summary>
+    /// <summary>Resends this ballot's messages. The protocol retransmits, so the transport need not.</summary>
     internal void Repeat(Instant now, Outbox outbox)
     {
         SaidAt = now;
@@ -355,7 +357,7 @@ internal sealed class Round(RoundSeat seat)
 
     private void Advance(int ballot, Digest batch, Instant now, Outbox outbox)
     {
-        // Another batch than it prepared in this ballot it leaves to the others: both together would look like a lie.
+        // Commit only the batch that this member prepared in this ballot. Committing another would be equivocation.
         if (ballot == Ballot && !HasCommitted && _seen.GetValueOrDefault(batch, -1) == ballot
             && _prepares.HasQuorum(ballot, batch, Committee.Quorum))
         {
@@ -370,10 +372,11 @@ internal sealed class Round(RoundSeat seat)
         }
     }
 
-    // From here on this member proposes and prepares nothing else, unless a quorum shows that nobody decided this.
+    // Once locked, this member proposes and prepares no other batch unless a quorum shows that this one was not
+    // decided.
     private void Lock(Digest batch, Instant now, Outbox outbox)
     {
-        Invariant.That(seat.Mode != AgreementMode.SingleVote, "nobody is locked where one vote is enough");
+        Invariant.That(seat.Mode != AgreementMode.SingleVote, "single-vote mode has no locks");
         HasCommitted = true;
         _lock = new BallotMark(batch, Ballot);
         if (seat.Mode == AgreementMode.Collector && seat.ProposesIn(Ballot))

@@ -4,35 +4,30 @@ using Swarm.Core.Signing;
 
 namespace Swarm.Core.Consensus;
 
-/// <summary>A member's place in one round: what is decided, with whom, and how it speaks to them.</summary>
-/// <param name="Swarm">The swarm.</param>
-/// <param name="Slot">What is being decided.</param>
-/// <param name="Committee">Who decides.</param>
-/// <param name="Self">The member.</param>
-/// <param name="Mode">How they agree.</param>
+/// <summary>The fixed parameters of one round, and the routing of its messages.</summary>
 internal sealed record RoundSeat(Digest Swarm, Slot Slot, Committee Committee, MemberKey Self, AgreementMode Mode)
 {
     private const int LeastForWriter = 4;
 
-    /// <summary>In which show of hands a proposal is its proposer's vote.</summary>
+    /// <summary>The phase in which a proposal counts as its proposer's vote.</summary>
     internal VotePhase FirstPhase => Mode == AgreementMode.SingleVote ? VotePhase.Commit : VotePhase.Prepare;
 
     /// <summary>Whether this member proposes in a ballot.</summary>
     internal bool ProposesIn(int ballot) => Committee.Proposer(ballot) == Self;
 
-    /// <summary>A vote of this member, not signed yet.</summary>
+    /// <summary>Creates an unsigned vote of this member.</summary>
     internal SignedVote Draft(int ballot, VotePhase phase, Digest batch) =>
         new(Slot, ballot, phase, batch, Self, default);
 
-    /// <summary>Has a message signed, which then comes back to be sent.</summary>
+    /// <summary>Requests a signature. The signed message returns as an input and is then sent.</summary>
     internal void Sign(PeerMessage draft, SignedVote vote, Outbox outbox) =>
         outbox.Add(new Effect.Sign(draft, Statement.Of(vote, Swarm)));
 
-    /// <summary>Has a change of ballot signed, which then comes back to be sent.</summary>
+    /// <summary>Requests a signature for a ballot change.</summary>
     internal void Sign(PeerMessage.BallotChanged draft, Outbox outbox) =>
         outbox.Add(new Effect.Sign(draft, Statement.Of(draft.Change, Swarm)));
 
-    /// <summary>Says what is wrong with the form of a proposal; null when nothing is.</summary>
+    /// <summary>Why a proposal is malformed or unjustified; null if it is valid.</summary>
     internal string? ProblemOf(PeerMessage.Proposal proposal, MemberKey from, Digest digest)
     {
         bool formed = Committee.Proposer(proposal.Ballot) == from
@@ -41,7 +36,7 @@ internal sealed record RoundSeat(Digest Swarm, Slot Slot, Committee Committee, M
             && proposal.Batch.Items.Count <= Batch.MaxItems;
         if (!formed)
         {
-            return "a proposal that is not the proposer's to make";
+            return "a proposal that is malformed or not from the ballot's proposer";
         }
 
         if (proposal.Ballot == 0)
@@ -56,16 +51,17 @@ internal sealed record RoundSeat(Digest Swarm, Slot Slot, Committee Committee, M
     }
 
     /// <summary>
-    /// Whether a well-formed proposal had to be made: f + 1 prepared its batch, so an honest member found it sound, and
-    /// nobody asks that again. The proposer and whoever hears it may have read less of the log than that member.
+    /// Whether a well-formed proposal was forced. Then f + 1 members prepared its batch, so a correct member validated
+    /// it, and it is not validated again: the proposer and the receiver may have applied less of the log than that
+    /// member.
     /// </summary>
     internal bool IsForced(PeerMessage.Proposal proposal) =>
         proposal.Ballot > 0
         && BallotChoice.In(proposal, Committee, Mode).Kind == BallotChoiceKind.Forced;
 
     /// <summary>
-    /// Tells whom it concerns. A vote of the last show of hands goes to the proposer alone, who puts the decision into
-    /// the log, where everybody reads it; the others hear of it when it is said again, for then no entry comes.
+    /// Sends a message to the members that need it. A final-phase vote goes only to the proposer, which appends the
+    /// decision to the log for all to read. If the entry does not appear, the vote is broadcast on resend.
     /// </summary>
     internal void Tell(PeerMessage message, Outbox outbox)
     {
@@ -84,8 +80,8 @@ internal sealed record RoundSeat(Digest Swarm, Slot Slot, Committee Committee, M
     }
 
     /// <summary>
-    /// Tells everybody. So what is said again goes: it may have been lost, or told to one member that is gone, or that
-    /// told others something else.
+    /// Sends a message to the whole committee. Resends use this, because the first recipient may have lost the message,
+    /// failed or equivocated.
     /// </summary>
     internal void TellAll(PeerMessage message, Outbox outbox)
     {
@@ -98,7 +94,7 @@ internal sealed record RoundSeat(Digest Swarm, Slot Slot, Committee Committee, M
         }
     }
 
-    // In smaller committees there may be nobody left to say it again when the proposer is gone.
+    // In a smaller committee, no member may be left to resend the commit if the proposer fails.
     private bool IsForWriter(PeerMessage.VoteCast cast) =>
         Committee.Members.Count >= LeastForWriter && cast.Vote.Phase == VotePhase.Commit && cast.Proposed.IsEmpty;
 }

@@ -1,9 +1,9 @@
 namespace Swarm.Core.Consensus;
 
-/// <summary>The place of one decision: the numbers of a bucket's decisions begin anew in each epoch.</summary>
+/// <summary>The position of one decision. A bucket's slot numbers restart in each epoch.</summary>
 /// <param name="Epoch">The epoch of the view whose committee decides.</param>
-/// <param name="Bucket">The bucket of activities it is about.</param>
-/// <param name="Number">Its number in this bucket and epoch, from 0.</param>
+/// <param name="Bucket">The bucket of activities.</param>
+/// <param name="Number">The number within the bucket and epoch, from 0.</param>
 public readonly record struct Slot(long Epoch, int Bucket, long Number)
 {
     /// <summary>The slot after this one.</summary>

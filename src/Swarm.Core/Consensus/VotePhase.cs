@@ -1,11 +1,11 @@
 namespace Swarm.Core.Consensus;
 
-/// <summary>The two shows of hands of a round.</summary>
+/// <summary>The two voting phases of a ballot.</summary>
 public enum VotePhase
 {
-    /// <summary>"I heard this proposal."</summary>
+    /// <summary>The voter accepted this proposal.</summary>
     Prepare = 0,
 
-    /// <summary>"I know that a quorum heard it."</summary>
+    /// <summary>The voter saw a quorum prepare it.</summary>
     Commit = 1,
 }

@@ -2,13 +2,13 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Core.Consensus;
 
-/// <summary>The votes of one show of hands: one of each voter, the first that came.</summary>
+/// <summary>The votes of one phase of one ballot. Only each voter's first vote counts.</summary>
 internal sealed class VoteSet
 {
     private readonly List<SignedVote> _votes = [];
 
-    /// <summary>Adds a vote, unless its voter voted before.</summary>
-    /// <returns>The proof that the voter lies, if this vote and the one before are one.</returns>
+    /// <summary>Adds a vote unless its voter has already voted.</summary>
+    /// <returns>An equivocation proof if the two votes conflict.</returns>
     internal Contradiction? Add(SignedVote vote)
     {
         if (Of(vote.Voter) is not null)
@@ -20,18 +20,17 @@ internal sealed class VoteSet
         return null;
     }
 
-    /// <summary>The proof that a voter lies, if a vote of its own here and this one are one.</summary>
+    /// <summary>An equivocation proof if the vote conflicts with its voter's stored vote.</summary>
     internal Contradiction? Against(SignedVote vote) =>
         Of(vote.Voter) is { } before && new Contradiction(before, vote) is { Problem: null } both ? both : null;
 
     /// <summary>The vote of a member, or null.</summary>
     internal SignedVote? Of(MemberKey voter) => _votes.Find(vote => vote.Voter == voter);
 
-    /// <summary>As many votes for a batch as are enough, first come first.</summary>
+    /// <summary>The first quorum of votes for a batch, in arrival order.</summary>
     internal IReadOnlyList<SignedVote> For(Digest batch, Quorum quorum) =>
         [.. _votes.Where(vote => vote.Batch == batch).Take(quorum.Size)];
 
-    /// <summary>Whether enough voted for a batch.</summary>
     internal bool HasQuorum(Digest batch, Quorum quorum)
     {
         int count = 0;

@@ -1,6 +1,6 @@
 namespace Swarm.Core.Consensus;
 
-/// <summary>The votes of one kind in one round, ballot by ballot: some past ones and those soon to come.</summary>
+/// <summary>The votes of one phase in one round, for a window of ballots around the current one.</summary>
 internal sealed class VoteTable
 {
     private const int PastBallots = 4;
@@ -9,16 +9,16 @@ internal sealed class VoteTable
     private readonly SortedDictionary<int, VoteSet> _ballots = [];
     private int _ballot;
 
-    /// <summary>Adds a vote, if its ballot is near enough.</summary>
-    /// <returns>The proof that the voter lies, if this vote completes one.</returns>
+    /// <summary>Adds a vote if its ballot is within the window.</summary>
+    /// <returns>An equivocation proof if the vote conflicts with an earlier one.</returns>
     internal Contradiction? Add(SignedVote vote) =>
         vote.Ballot >= _ballot - PastBallots && vote.Ballot <= _ballot + FutureBallots
             ? In(vote.Ballot).Add(vote) : null;
 
-    /// <summary>The proof that a voter lies, if a vote of its own here and this one are one.</summary>
+    /// <summary>An equivocation proof if the vote conflicts with its voter's stored vote.</summary>
     internal Contradiction? Against(SignedVote vote) => _ballots.GetValueOrDefault(vote.Ballot)?.Against(vote);
 
-    /// <summary>Moves on to a later ballot; what is long past is forgotten.</summary>
+    /// <summary>Advances to a later ballot and drops the ballots that leave the window.</summary>
     internal void Enter(int ballot)
     {
         _ballot = ballot;
@@ -28,11 +28,10 @@ internal sealed class VoteTable
         }
     }
 
-    /// <summary>Whether enough voted for a batch in a ballot.</summary>
     internal bool HasQuorum(int ballot, Digest batch, Quorum quorum) =>
         _ballots.GetValueOrDefault(ballot)?.HasQuorum(batch, quorum) ?? false;
 
-    /// <summary>As many votes for a batch as are enough.</summary>
+    /// <summary>A quorum of votes for a batch.</summary>
     internal IReadOnlyList<SignedVote> For(int ballot, Digest batch, Quorum quorum) =>
         _ballots.GetValueOrDefault(ballot)?.For(batch, quorum) ?? [];
 

@@ -1,14 +1,15 @@
 namespace Swarm.Core.Fabric;
 
-/// <summary>Content that a run needs: named by its digest, or by a path at an agent.</summary>
-/// <param name="Number">Counts the needs of one incarnation.</param>
-/// <param name="Digest">The digest, when it is known.</param>
-/// <param name="At">The path at an agent, when the digest is not known.</param>
-/// <param name="SizeBytes">Its length, or 0 when it is not known.</param>
+/// <summary>A request for content, identified by digest or by a path at an agent.</summary>
+/// <param name="Number">The request number, unique within an incarnation.</param>
+/// <param name="Digest">The digest, if known.</param>
+/// <param name="At">The path at an agent, if the digest is not known.</param>
+/// <param name="SizeBytes">The size, or 0 if unknown.</param>
 public sealed record DataNeed(long Number, Digest? Digest, DataRef.At? At, long SizeBytes)
 {
     /// <summary>
-    /// The activity that left it; null where that is not known. The log tells who may have it, so nobody else is told.
+    /// The producing activity, or null if unknown. It is used locally to find likely holders in the log, and is not
+    /// sent to peers.
     /// </summary>
     public ActivityId? MadeBy { get; init; }
 

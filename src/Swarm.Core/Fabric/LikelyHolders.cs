@@ -4,15 +4,15 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Fabric;
 
 /// <summary>
-/// Who has what is needed, as far as the log tells: whose place it is, or who made it, and who has read it since. So
-/// copies need no advertisements: everybody knows of them who reads the log.
+/// Derives the likely holders of content from the log: the agents that the reference names, or the producer and the
+/// agents that have since read it. Replicas therefore need no advertisements.
 /// </summary>
 internal sealed class LikelyHolders(LogFold fold, FailureDetector detector)
 {
     private const int Most = 3;
     private const int MaxReaders = 64;
 
-    /// <summary>Some that may have it, those that answer soonest; none where the log knows nobody.</summary>
+    /// <summary>A few likely holders, nearest first; empty if the log shows none.</summary>
     internal IReadOnlyList<AgentId> Of(DataNeed need, AgentId self, Instant now)
     {
         IEnumerable<AgentId> all = need.At is { } at

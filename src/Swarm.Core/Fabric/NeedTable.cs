@@ -5,28 +5,30 @@ using Swarm.Core.Scheduling;
 namespace Swarm.Core.Fabric;
 
 /// <summary>
-/// What this agent's runs need: the need goes out to everybody, holders answer, and the best offers go to the hand
-/// that fetches. Asked again a few times, because a holder may be slow or the message lost. In a large swarm those are
-/// asked first of whom the log says that they have it. If that is in vain the need goes over the rings; only holders
-/// answer, and what they offer is waited for as long as the rings say it takes. Whoever is named and present and says
-/// neither yes nor no is still reading: it is waited for longer.
+/// Locates the content that local runs need. A request is broadcast, holders reply, and the best offers are passed to
+/// the fetcher. The request is repeated a few times, because a holder may be slow or a message lost.
 /// </summary>
+/// <remarks>
+/// In a large swarm, the likely holders are asked first. If that fails, the request is gossiped over the rings; only
+/// holders reply, and offers are collected for the rings' round-trip time. A named, reachable agent that has not
+/// replied is assumed to be still reading the file, and gets more time.
+/// </remarks>
 internal sealed class NeedTable(
     CoreSettings settings, LogFold fold, FailureDetector detector, LinkTable links, Gossip gossip)
 {
-    // What answering takes at the holder, beside the way there and back.
+    // The holder's lookup time, in addition to the round trip.
     private const long LookMicros = 20_000;
 
-    // Each of these waits is twice as long as the one before: 38 s in all, more than the hand has patience.
+    // Each of these waits doubles, for 38 s in total, which exceeds the fetcher's own timeout.
     private const int ReadingRounds = 6;
 
     private readonly LikelyHolders _likely = new(fold, detector);
     private readonly SortedDictionary<long, Open> _open = [];
 
-    /// <summary>Whether offers are waited for that come by a certain time.</summary>
+    /// <summary>Whether offers are being collected until a deadline.</summary>
     internal bool IsWaiting => _open.Count > 0 && gossip.IsUsed;
 
-    /// <summary>Asks everybody.</summary>
+    /// <summary>Starts a request.</summary>
     internal void Want(DataNeed need, AgentId self, Instant now, Outbox outbox)
     {
         Open open = new(need) { AskedAt = now, Likely = gossip.IsUsed ? _likely.Of(need, self, now) : [] };
@@ -35,7 +37,7 @@ internal sealed class NeedTable(
         Decide(open, self, now, outbox);
     }
 
-    /// <summary>Tells who asked what this agent has; in a large swarm nothing, if it has nothing.</summary>
+    /// <summary>Replies to a peer's request. In a large swarm, only a holder replies.</summary>
     internal void Answer(AgentInput.DataLooked looked, Outbox outbox)
     {
         if (looked.Offer is not null || !gossip.IsUsed)
@@ -44,7 +46,7 @@ internal sealed class NeedTable(
         }
     }
 
-    /// <summary>Hears an answer.</summary>
+    /// <summary>Handles a reply.</summary>
     internal void OnOffered(AgentId from, PeerMessage.Offered offered, AgentId self, Instant now, Outbox outbox)
     {
         if (_open.TryGetValue(offered.Number, out Open? open))
@@ -55,12 +57,13 @@ internal sealed class NeedTable(
         }
     }
 
-    // What lies at a path nobody knows but who is there: else anybody could say what is read.
+    // Only an agent that the reference names may say what a path contains. Otherwise any member could substitute an
+    // input.
     private bool MayKnow(DataNeed need, AgentId from) =>
         need.Digest is not null || need.At is not { } at
         || fold.View.At(at.Place).Any(member => member.Agent == from);
 
-    /// <summary>Asks again, or gives up.</summary>
+    /// <summary>Repeats or finishes the requests that timed out.</summary>
     internal void OnTick(AgentId self, Instant now, Outbox outbox)
     {
         foreach (Open open in _open.Values.ToArray())
@@ -87,8 +90,8 @@ internal sealed class NeedTable(
         }
     }
 
-    // Those of whom the log knows, then over the rings, then over all of their links, then one by one: what is needed
-    // never hangs on the overlay.
+    // Escalates from the likely holders to gossip over the rings, then over all ring links, then to direct messages.
+    // Finding data therefore never depends on the overlay.
     private void Ask(Open open, AgentId self, Outbox outbox)
     {
         PeerMessage.Needed word = new(open.Need with { MadeBy = null });
@@ -105,8 +108,8 @@ internal sealed class NeedTable(
         }
     }
 
-    // When everybody who is heard has answered there is nothing to wait for; in a large swarm that is known only of
-    // those who were asked themselves.
+    // Finishes once every reachable member has replied. In a large swarm, that is known only for agents that were asked
+    // directly.
     private void Decide(Open open, AgentId self, Instant now, Outbox outbox)
     {
         if (gossip.IsUsed)
@@ -140,7 +143,7 @@ internal sealed class NeedTable(
         outbox.Add(new Effect.Fetch(open.Need.Number, ranked) { IsDenied = IsDenied(open, self) });
     }
 
-    // In a large swarm silence says nothing: there only those answer who have it.
+    // In a large swarm only holders reply, so silence carries no information.
     private bool IsBeingRead(Open open, AgentId self, Instant now) =>
         !gossip.IsUsed && PlacesOf(open).Any(
             place => place != self && !open.Answers.ContainsKey(place) && !detector.IsLost(place, now));
@@ -148,7 +151,7 @@ internal sealed class NeedTable(
     private AgentId[] PlacesOf(Open open) => open.Need.At is not { } at ? []
         : [.. fold.View.At(at.Place).Select(one => one.Agent)];
 
-    // Who needs it has looked for itself.
+    // The requester has already checked its own store.
     private bool IsDenied(Open open, AgentId self)
     {
         AgentId[] places = PlacesOf(open);
@@ -156,7 +159,7 @@ internal sealed class NeedTable(
             place => place == self || (open.Answers.TryGetValue(place, out DataOffer? offer) && offer is null));
     }
 
-    /// <summary>A need that is not met yet.</summary>
+    /// <summary>A request that is waiting for offers.</summary>
     private sealed class Open(DataNeed need)
     {
         internal DataNeed Need { get; } = need;
@@ -165,7 +168,7 @@ internal sealed class NeedTable(
 
         internal Instant AskedAt { get; set; }
 
-        /// <summary>Who is asked first, and alone.</summary>
+        /// <summary>The agents that are asked first, before any others.</summary>
         internal IReadOnlyList<AgentId> Likely { get; set; } = [];
 
         internal int Rounds { get; set; }

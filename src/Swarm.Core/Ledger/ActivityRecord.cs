@@ -2,14 +2,15 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Core.Ledger;
 
-/// <summary>Where one activity stands. What its author said is in the graph; this is only what changes.</summary>
+/// <summary>The mutable state of one activity. Its definition is in the campaign's graph.</summary>
 /// <remarks>
-/// Every agent keeps one for each activity of the swarm, so it is packed: what is of use only while the activity is
-/// ready shares its place with what is of use only while an attempt is open.
+/// Every agent keeps one record for each activity in the swarm, so the struct is packed: fields used only while the
+/// activity is ready share storage with fields used only while an attempt is open.
 /// </remarks>
 internal struct ActivityRecord
 {
-    // Altogether nearly a minute until it has been handed back too often: what is out of reach may be back by then.
+    // The backoffs add up to nearly a minute before the release limit is reached, so that an unreachable resource has
+    // time to return.
     private const long FirstRestMicros = 500_000;
     private const long LongestRestMicros = 16_000_000;
     private const int MostDoublings = 5;
@@ -19,14 +20,13 @@ internal struct ActivityRecord
     private long _urgencyOrDeadline;
     private long _readyOrBegan;
 
-    /// <summary>Where it stands.</summary>
     internal ActivityState State
     {
         readonly get => (ActivityState)_state;
         set => _state = (byte)value;
     }
 
-    /// <summary>The attempt that is, was or will next be open.</summary>
+    /// <summary>The current, last or next attempt.</summary>
     internal Attempt Attempt
     {
         readonly get => _attempt;
@@ -38,22 +38,23 @@ internal struct ActivityRecord
         }
     }
 
-    /// <summary>Whether this attempt became ready: it may wait again if an input has to be made anew.</summary>
+    /// <summary>
+    /// Whether this attempt was ever ready. It may return to waiting if an input has to be recomputed.
+    /// </summary>
     internal bool WasReady;
 
     /// <summary>
-    /// Whether the holder of this attempt was heard of too late: a proposal to take it back was no lie.
+    /// Whether this attempt's holder missed a deadline, which makes a proposal to revoke it legitimate.
     /// </summary>
     internal bool WasLate;
 
-    /// <summary>Whether so many agents were lost with it that the next one would be the last: see the loss book.
-    /// </summary>
+    /// <summary>Whether losing one more agent would quarantine it; see <see cref="PoisonTaskTracker"/>.</summary>
     internal bool IsSuspect;
 
-    /// <summary>How many attempts failed by a fault of the activity's own.</summary>
+    /// <summary>The number of attempts that failed through the activity's own fault.</summary>
     internal ushort Tries;
 
-    /// <summary>How many attempts were handed back or lost.</summary>
+    /// <summary>The number of attempts that were released or lost.</summary>
     internal ushort Releases;
 
     /// <summary>How long its retry policy holds it back after it becomes ready, until it is assigned.</summary>
@@ -62,40 +63,42 @@ internal struct ActivityRecord
     /// <summary>While it is created: how many of its parents are not completed.</summary>
     internal int OpenParents;
 
-    /// <summary>Who holds it, or held it when it ended.</summary>
+    /// <summary>The member that it is assigned to, or was when it ended.</summary>
     internal MemberKey Holder;
 
-    /// <summary>What it left behind, once it is completed.</summary>
+    /// <summary>Its outputs, once it has completed.</summary>
     internal OutputManifest? Outputs;
 
-    /// <summary>When it last became ready, by the broker's clock.</summary>
+    /// <summary>When it last became ready, in broker time.</summary>
     internal long ReadyMicros;
 
-    /// <summary>When it began, by the broker's clock: reported running, else ended less what it ran.</summary>
+    /// <summary>
+    /// When it started, in broker time: the time of its first report, or else its end minus its run time.
+    /// </summary>
     internal long BeganMicros;
 
-    /// <summary>While it is ready: how much it should go before others, as this agent's policy said.</summary>
+    /// <summary>While it is ready: its urgency under this agent's policy.</summary>
     internal long Urgency
     {
         readonly get => _urgencyOrDeadline;
         set => _urgencyOrDeadline = value;
     }
 
-    /// <summary>While it is open: by when its holder has to be heard of it again, by the log's working time.</summary>
+    /// <summary>While it is open: the deadline for its holder's next report, in the log's working time.</summary>
     internal long DeadlineMicros
     {
         readonly get => _urgencyOrDeadline;
         set => _urgencyOrDeadline = value;
     }
 
-    /// <summary>While it is ready: the sequence of the entry by which it became so.</summary>
+    /// <summary>While it is ready: the sequence number of the entry that made it ready.</summary>
     internal ulong ReadySequence
     {
         readonly get => (ulong)_readyOrBegan;
         set => _readyOrBegan = (long)value;
     }
 
-    /// <summary>While it is open and was reported: when it began, by the log's working time.</summary>
+    /// <summary>While it is open and has been reported: its start, in the log's working time.</summary>
     internal long BeganWorkMicros
     {
         readonly get => _readyOrBegan;
@@ -103,13 +106,13 @@ internal struct ActivityRecord
     }
 
     /// <summary>
-    /// From when on agents bid for it, by the broker's clock. The first time it is tried again at once, then ever
-    /// later: what it was handed back for is seldom mended in a moment.
+    /// When agents may bid for it, in broker time. The first requeue is immediate and later ones back off
+    /// exponentially, because the cause seldom clears at once.
     /// </summary>
     internal readonly long RestedMicros => ReadyMicros + Math.Max(
         DelayMillis * 1000L,
         Releases < 2 ? 0 : Math.Min(LongestRestMicros, FirstRestMicros << Math.Min(Releases - 2, MostDoublings)));
 
-    /// <summary>For how much longer nobody bids for it, in microseconds.</summary>
+    /// <summary>The remaining backoff, in microseconds.</summary>
     internal readonly long RestMicros(long brokerMicros) => Math.Max(0, RestedMicros - brokerMicros);
 }

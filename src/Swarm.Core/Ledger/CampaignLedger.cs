@@ -5,9 +5,8 @@ using Swarm.Core.Scheduling.Policies;
 namespace Swarm.Core.Ledger;
 
 /// <summary>
-/// The part of the fold that knows campaigns: a pure function of the entries, so equal logs give equal ledgers. An
-/// attempt is opened by a standing assignment and closed once: by its holder's result, by taking it back, or by the
-/// view that leaves its holder out.
+/// The campaigns in the replicated state: a pure function of the log entries. An attempt is opened by a valid
+/// assignment and closed exactly once: by its holder's result, by a revocation, or by a view that removes its holder.
 /// </summary>
 internal sealed class CampaignLedger
 {
@@ -32,13 +31,13 @@ internal sealed class CampaignLedger
         _losses = new PoisonTaskTracker(limits, this);
     }
 
-    /// <summary>The activities that can run.</summary>
+    /// <summary>The activities that are ready to run.</summary>
     internal ReadySet Ready => _moves.Ready;
 
-    /// <summary>How many cores the open attempts of an agent take together, in thousandths.</summary>
+    /// <summary>The total millicores of an agent's open attempts.</summary>
     internal long HeldMilliCores(AgentId agent) => _moves.HeldMilliCores(agent);
 
-    /// <summary>By when the holders of open attempts have to be heard of again.</summary>
+    /// <summary>The report deadlines of the open attempts.</summary>
     internal DeadlineTable Deadlines => _moves.Deadlines;
 
     /// <summary>All campaigns, in order of their ids.</summary>
@@ -47,7 +46,7 @@ internal sealed class CampaignLedger
     /// <summary>The campaign of this id, or null.</summary>
     internal CampaignRecord? Find(CampaignId id) => _byId.GetValueOrDefault(id);
 
-    /// <summary>Where and when the entry stands that is folded next.</summary>
+    /// <summary>Sets the position, time and protocol version of the next entry.</summary>
     internal void At(ulong sequence, long brokerMicros, long workMicros, int protocol)
     {
         _protocol = protocol;
@@ -57,18 +56,16 @@ internal sealed class CampaignLedger
         _moves.At(sequence, brokerMicros, workMicros);
     }
 
-    /// <summary>Whether a run was taken back from an agent of which nothing was read since.</summary>
+    /// <summary>Whether an attempt was revoked from an agent that has appended nothing since.</summary>
     internal bool IsSilent(AgentId agent) => _moves.Silent.Contains(agent);
 
-    /// <summary>
-    /// Why a member is not given an activity with which agents were lost; null when nothing speaks against it.
-    /// </summary>
+    /// <summary>Why a suspected poison task may not be assigned to a member; null if it may.</summary>
     internal string? WhyNotGiven(ActivityId activity, AgentId agent) => _losses.WhyNot(activity, agent, _moves.View);
 
     /// <summary>
-    /// Whether an activity went wrong at a member before, and somebody else could run it. Who has cores free and leaves
-    /// it all the same is not waited for: he may have a reason that the log does not tell. Nor is anybody for longer
-    /// than a quarter of an hour.
+    /// Whether an activity should avoid a member because it failed there and another member could run it. Members that
+    /// have free cores and still do not take it are not waited for, since they may have a reason that the log does not
+    /// show. The wait ends after 15 minutes in any case.
     /// </summary>
     internal bool IsLeftToOthers(CampaignRecord campaign, int index, AgentId agent, long brokerMicros) =>
         campaign.IsShunned(index, agent)
@@ -86,13 +83,13 @@ internal sealed class CampaignLedger
     /// <summary>The agents that were lost while they held an activity, in order of their names.</summary>
     internal IReadOnlyList<AgentId> LostWith(ActivityId activity) => _losses.LostWith(activity);
 
-    /// <summary>Takes note that a process which a view left out lives on.</summary>
+    /// <summary>Records that a process which was removed from the view is still alive.</summary>
     internal void Absolve(MemberKey process) => _losses.Absolve(process);
 
-    /// <summary>Takes note that an agent wrote something.</summary>
+    /// <summary>Records that an agent appended an entry.</summary>
     internal void Hear(AgentId author) => _moves.Silent.Remove(author);
 
-    /// <summary>Folds a submission.</summary>
+    /// <summary>Applies a submission.</summary>
     internal void Submit(PoolEvent.CampaignSubmitted submitted, FoldNews news)
     {
         CampaignGraph graph = submitted.Graph;
@@ -128,7 +125,7 @@ internal sealed class CampaignLedger
         }
     }
 
-    /// <summary>Folds a cancellation.</summary>
+    /// <summary>Applies the cancellation of a campaign.</summary>
     internal void Cancel(PoolEvent.CampaignCanceled canceled, FoldNews news)
     {
         if (Find(canceled.Campaign) is not { IsFinal: false } campaign)
@@ -185,7 +182,7 @@ internal sealed class CampaignLedger
         _moves.EndIfFinal(campaign!, news);
     }
 
-    /// <summary>Folds a wish to try activities anew.</summary>
+    /// <summary>Applies a retry request.</summary>
     internal void Retry(PoolEvent.CampaignRetried retried, FoldNews news)
     {
         CampaignRecord? campaign = Find(retried.Campaign);
@@ -224,13 +221,13 @@ internal sealed class CampaignLedger
             _moves.Wait(campaign, index, news);
             if (campaign.Activities[index].State == ActivityState.Created)
             {
-                // Whoever watches still has it as it ended before.
+                // Watchers still show its previous final state.
                 _moves.Tell(campaign, index, ActivityState.Created, news, Reason.None);
             }
         }
     }
 
-    /// <summary>Folds one line of a decision.</summary>
+    /// <summary>Applies one assignment or revocation of a decision.</summary>
     internal void Assign(BatchItem item, FoldNews news)
     {
         if (!IsOfUse(item))
@@ -252,7 +249,7 @@ internal sealed class CampaignLedger
         }
     }
 
-    /// <summary>Whether a line of a decision changes something where the log stands: else it is void.</summary>
+    /// <summary>Whether an assignment or revocation changes the current state. Otherwise it is ignored.</summary>
     internal bool IsOfUse(BatchItem item)
     {
         if (Find(item.Activity.Campaign) is not { } campaign || !IsIndex(campaign, item.Activity.Index))
@@ -267,7 +264,7 @@ internal sealed class CampaignLedger
             return false;
         }
 
-        // Judged by the log as it stands here: a report that came in time voids the line.
+        // Checked against the current state, so a report that arrived in time cancels a revocation.
         return item.IsRevocation ? record.State.IsOpen() && record.DeadlineMicros < _workMicros
             : record.State == ActivityState.Queued && _moves.View.Has(item.Winner)
                 && Ready.Limits.Admits(campaign, index)
@@ -275,7 +272,7 @@ internal sealed class CampaignLedger
                 && !IsLeftToOthers(campaign, index, item.Winner.Agent, _micros);
     }
 
-    /// <summary>Folds a report of progress.</summary>
+    /// <summary>Applies a progress report.</summary>
     internal void Report(MemberKey author, RunReport report, FoldNews news)
     {
         if (!IsOpen(report.Activity, report.Attempt, author, out CampaignRecord campaign))
@@ -300,7 +297,7 @@ internal sealed class CampaignLedger
         _moves.Expect(campaign, index, _limits().ProgressWaitMicros);
     }
 
-    /// <summary>Folds a result.</summary>
+    /// <summary>Applies a result.</summary>
     internal void End(MemberKey author, RunResult result, FoldNews news)
     {
         if (!IsOpen(result.Activity, result.Attempt, author, out CampaignRecord campaign))
@@ -352,10 +349,10 @@ internal sealed class CampaignLedger
         }
     }
 
-    /// <summary>Folds a new view: what members ran that it leaves out is opened anew, or given up.</summary>
+    /// <summary>Applies a new view. The open attempts of removed members are requeued or quarantined.</summary>
     /// <param name="view">The view.</param>
-    /// <param name="hasGone">Whether an agent that it leaves out was told to go, or said goodbye.</param>
-    /// <param name="news">Takes what it changes.</param>
+    /// <param name="hasGone">Whether a removed agent was evicted or left voluntarily.</param>
+    /// <param name="news">Receives the changes.</param>
     internal void Use(MemberView view, Func<AgentId, bool> hasGone, FoldNews news)
     {
         _moves.Use(view);
@@ -367,7 +364,7 @@ internal sealed class CampaignLedger
                 {
                     AgentId holder = campaign.Activities[i].Holder.Agent;
                     string why = view.Find(holder) is null
-                        ? $"{holder} is no longer in the swarm" : $"{holder} was started anew";
+                        ? $"{holder} is no longer in the swarm" : $"{holder} was restarted";
                     _moves.Close(campaign, i, false, news);
                     Lose(campaign, i, why, hasGone(holder), news);
                 }
@@ -399,7 +396,7 @@ internal sealed class CampaignLedger
         && campaign.Activities[activity.Index] is { State: ActivityState.Queued, Attempt: var ready }
         && ready == attempt;
 
-    /// <summary>Whether an attempt was ready when the log stood where it stands, or before.</summary>
+    /// <summary>Whether an attempt is ready now or was ready earlier.</summary>
     internal bool WasReady(ActivityId activity, Attempt attempt)
     {
         if (Find(activity.Campaign) is not { } campaign || !IsIndex(campaign, activity.Index))
@@ -412,9 +409,7 @@ internal sealed class CampaignLedger
             || (attempt == record.Attempt && (record.State != ActivityState.Created || record.WasReady));
     }
 
-    /// <summary>
-    /// Whether an attempt is overdue where the log stands, or was before: the holder was not heard of in time.
-    /// </summary>
+    /// <summary>Whether an attempt's holder has missed a report deadline, now or earlier.</summary>
     internal bool IsOverdue(ActivityId activity, Attempt attempt)
     {
         if (Find(activity.Campaign) is not { } campaign || !IsIndex(campaign, activity.Index))
@@ -428,7 +423,7 @@ internal sealed class CampaignLedger
                 && (record.WasLate || (record.State.IsOpen() && record.DeadlineMicros < _workMicros)));
     }
 
-    /// <summary>What is to be taken back in a bucket, as lines of a decision.</summary>
+    /// <summary>The revocations of a bucket's overdue attempts.</summary>
     internal IEnumerable<BatchItem> OverdueIn(int bucket) => Deadlines.FirstMicros >= _workMicros ? []
         : Deadlines.Before(_workMicros)
             .Where(activity => Spread.Bucket(activity, _moves.View) == bucket)

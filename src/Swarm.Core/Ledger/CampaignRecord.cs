@@ -3,7 +3,7 @@ using Swarm.Core.Scheduling.Policies;
 
 namespace Swarm.Core.Ledger;
 
-/// <summary>One campaign as the log tells it.</summary>
+/// <summary>One campaign in the replicated state.</summary>
 internal sealed class CampaignRecord
 {
     private static readonly int s_states = Enum.GetValues<ActivityState>().Length;
@@ -29,10 +29,9 @@ internal sealed class CampaignRecord
         }
     }
 
-    /// <summary>What its author said.</summary>
     internal CampaignGraph Graph { get; }
 
-    /// <summary>The hash of its id, from which those of its activities follow.</summary>
+    /// <summary>The hash of its id, from which its activities' hashes are derived.</summary>
     internal ulong Hash { get; }
 
     /// <summary>The digest of the submitted bytes.</summary>
@@ -44,35 +43,34 @@ internal sealed class CampaignRecord
     /// <summary>The checkpoints of its activities.</summary>
     internal CheckpointTable Checkpoints { get; } = new();
 
-    /// <summary>What is known about reusing its results and those of earlier campaigns.</summary>
+    /// <summary>Its result reuse state.</summary>
     internal ReuseRecord Reuse { get; } = new();
 
-    /// <summary>Whose campaign it is.</summary>
     internal CampaignOwner Owner { get; init; } = CampaignOwner.Nobody;
 
-    /// <summary>When the last order about it that stands was given, by the clock of who gave it.</summary>
+    /// <summary>The time of the last accepted cancel or retry request, by the requester's clock.</summary>
     internal long OrderedMicros { get; private set; }
 
-    /// <summary>Takes an order about it.</summary>
-    /// <returns>Why it does not stand; null when it does.</returns>
+    /// <summary>Authorises a request and rejects replays.</summary>
+    /// <returns>Why it is rejected; null if it is accepted.</returns>
     internal string? Take(Asker asker, string deed)
     {
         string? problem = Rights.WhyNot(asker.Who, Owner, deed)
-            ?? (asker.IsAfter(OrderedMicros) ? null : "another order was given after this one");
+            ?? (asker.IsAfter(OrderedMicros) ? null : "a newer request was already applied");
         OrderedMicros = problem is null ? Math.Max(OrderedMicros, asker.AtMicros) : OrderedMicros;
         return problem;
     }
 
-    /// <summary>The sequence of its entry.</summary>
+    /// <summary>The sequence number of its submission.</summary>
     internal ulong Accepted { get; }
 
-    /// <summary>When it was accepted, by the broker's clock.</summary>
+    /// <summary>When it was accepted, in broker time.</summary>
     internal long AcceptedMicros { get; }
 
-    /// <summary>When it ended, by the broker's clock; 0 while it goes on.</summary>
+    /// <summary>When it ended, in broker time; 0 while it is running.</summary>
     internal long EndedMicros { get; set; }
 
-    /// <summary>How it stands: created, running, or how it ended.</summary>
+    /// <summary>Created, running or a final state.</summary>
     internal ActivityState State { get; set; } = ActivityState.Created;
 
     /// <summary>The number of its last change.</summary>
@@ -81,22 +79,19 @@ internal sealed class CampaignRecord
     /// <summary>The index of the activity that failed first, or -1.</summary>
     internal int RootCause { get; set; } = -1;
 
-    /// <summary>What it said when it failed.</summary>
+    /// <summary>The failure message of <see cref="RootCause"/>.</summary>
     internal string RootCauseMessage { get; set; } = "";
 
-    /// <summary>Where each activity stands.</summary>
     internal ActivityRecord[] Activities { get; }
 
-    /// <summary>Whether nothing of it will change unless somebody retries it.</summary>
+    /// <summary>Whether it has ended. Only a retry reopens it.</summary>
     internal bool IsFinal => State.IsFinal();
 
-    /// <summary>How many activities stand so.</summary>
     internal int Count(ActivityState state) => _counts[(int)state];
 
-    /// <summary>How many activities are final.</summary>
     internal int FinalCount { get; private set; }
 
-    /// <summary>Moves an activity on.</summary>
+    /// <summary>Sets an activity's state and updates the counts.</summary>
     internal void Set(int index, ActivityState state)
     {
         _counts[(int)Activities[index].State]--;
@@ -128,7 +123,7 @@ internal sealed class CampaignRecord
     /// <summary>Why an earlier result was not reused; empty if none was considered.</summary>
     internal string RerunReason(int index) => IsReused(index) ? "" : Reuse.RerunReason(index);
 
-    /// <summary>The order for the open attempt of an activity.</summary>
+    /// <summary>The run order for an activity's open attempt.</summary>
     internal RunOrder OrderOf(int index, Attempt attempt)
     {
         SortedDictionary<int, ProducedOutput> inputs = [];
@@ -148,7 +143,7 @@ internal sealed class CampaignRecord
         };
     }
 
-    /// <summary>The place of an activity in the order of giving work away.</summary>
+    /// <summary>An activity's sort key in the ready queue.</summary>
     internal ReadyActivity Ready(int index) =>
         new(Activities[index].Urgency, Accepted, Activities[index].IsSuspect, Graph.Id, index)
         {
@@ -173,10 +168,10 @@ internal sealed class CampaignRecord
         return holders;
     }
 
-    /// <summary>How far the open attempt of an activity is, as its holder said it; may be empty.</summary>
+    /// <summary>The progress note of an activity's open attempt; may be empty.</summary>
     internal string NoteOf(int index) => _notes.GetValueOrDefault(index, "");
 
-    /// <summary>Keeps how far an open attempt is; an empty line forgets it.</summary>
+    /// <summary>Stores a progress note. An empty note removes it.</summary>
     internal void Note(int index, string line)
     {
         if (line.Length > 0)
@@ -189,7 +184,7 @@ internal sealed class CampaignRecord
         }
     }
 
-    /// <summary>Takes note that an activity went wrong at an agent: others are asked first.</summary>
+    /// <summary>Records that an activity failed at an agent, so that other agents are preferred.</summary>
     internal void Shun(int index, AgentId agent)
     {
         if (!_shunned.TryGetValue(index, out SortedSet<AgentId>? agents))
@@ -200,10 +195,8 @@ internal sealed class CampaignRecord
         agents.Add(agent);
     }
 
-    /// <summary>Forgets where an activity went wrong.</summary>
     internal void Forgive(int index) => _shunned.Remove(index);
 
-    /// <summary>Whether an activity went wrong at an agent before.</summary>
     internal bool IsShunned(int index, AgentId agent) =>
         _shunned.Count > 0 && _shunned.TryGetValue(index, out SortedSet<AgentId>? agents) && agents.Contains(agent);
 }

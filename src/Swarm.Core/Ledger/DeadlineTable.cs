@@ -1,21 +1,21 @@
 namespace Swarm.Core.Ledger;
 
 /// <summary>
-/// By when, in the log's working time, the holder of each open attempt has to be heard of again; the next due comes
-/// first. What one entry opened is due at one moment, so moments are few and each has many attempts.
+/// The report deadlines of the open attempts in the log's working time, earliest first. Attempts opened by one entry
+/// share a deadline, so there are few deadlines with many attempts each.
 /// </summary>
 internal sealed class DeadlineTable
 {
     private readonly SortedDictionary<(long Micros, CampaignId Campaign), Due> _deadlines = [];
 
-    /// <summary>When the first is due.</summary>
+    /// <summary>The earliest deadline.</summary>
     internal long FirstMicros => _deadlines.Count > 0 ? _deadlines.First().Key.Micros : long.MaxValue;
 
-    /// <summary>What is due before a moment, the longest due first.</summary>
+    /// <summary>The activities whose deadline is before a time, earliest first.</summary>
     internal IEnumerable<ActivityId> Before(long micros) =>
         _deadlines.TakeWhile(due => due.Key.Micros < micros).SelectMany(due => due.Value.Missing.Order());
 
-    /// <summary>What becomes due first from a moment on, and when; null when nothing does.</summary>
+    /// <summary>The first deadline at or after a time; null if there is none.</summary>
     internal (long Micros, ActivityId Activity)? NextFrom(long micros)
     {
         foreach (((long at, _), Due due) in _deadlines)
@@ -29,7 +29,7 @@ internal sealed class DeadlineTable
         return null;
     }
 
-    /// <summary>The open attempt of an activity has the deadline that its record says.</summary>
+    /// <summary>Registers the deadline in an activity's record.</summary>
     internal void Add(CampaignRecord campaign, int index)
     {
         long micros = campaign.Activities[index].DeadlineMicros;
@@ -41,7 +41,7 @@ internal sealed class DeadlineTable
         due.Add(index);
     }
 
-    /// <summary>Its holder was heard of: the deadline that its record says is void.</summary>
+    /// <summary>Cancels the deadline in an activity's record.</summary>
     internal void Remove(CampaignRecord campaign, int index)
     {
         long micros = campaign.Activities[index].DeadlineMicros;
@@ -54,8 +54,8 @@ internal sealed class DeadlineTable
     }
 
     /// <summary>
-    /// What of a campaign is due at one moment. Nearly always all of it is heard of in time, so nothing is looked for
-    /// to be taken out: the list goes when nobody of it is missing, and until then the records tell who is.
+    /// The attempts of one campaign that share a deadline. Nearly all report in time, so removal only decrements a
+    /// count. The group is dropped at zero; until then the activity records show which attempts are pending.
     /// </summary>
     private sealed class Due(CampaignRecord campaign, long micros)
     {
@@ -73,8 +73,8 @@ internal sealed class DeadlineTable
             _missing++;
         }
 
-        /// <summary>Takes note that one of them was heard of.</summary>
-        /// <returns>Whether that was the last.</returns>
+        /// <summary>Counts one attempt as reported.</summary>
+        /// <returns>Whether it was the last.</returns>
         internal bool Remove() => --_missing == 0;
     }
 }

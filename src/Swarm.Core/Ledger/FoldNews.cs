@@ -4,7 +4,7 @@ using Swarm.Core.Overlay;
 
 namespace Swarm.Core.Ledger;
 
-/// <summary>What one entry of the log changed, for those who act on it.</summary>
+/// <summary>The changes that applying one log entry made to the replicated state.</summary>
 internal sealed class FoldNews
 {
     private const int KeptRoom = 1_024;
@@ -12,49 +12,52 @@ internal sealed class FoldNews
     /// <summary>Changes of campaigns, in order.</summary>
     internal List<CampaignChange> Changes { get; } = [];
 
-    /// <summary>Assignments that stand.</summary>
+    /// <summary>The attempts that were opened.</summary>
     internal List<(ActivityId Activity, Attempt Attempt, MemberKey Winner)> Opened { get; } = [];
 
-    /// <summary>Attempts that are no longer open, and whether their result stands.</summary>
+    /// <summary>The attempts that were closed, and whether their result was accepted.</summary>
     internal List<(ActivityId Activity, Attempt Attempt, MemberKey Holder, bool IsAccepted)> Closed { get; } = [];
 
-    /// <summary>The decision that stands, or null.</summary>
+    /// <summary>The decision that was applied, or null.</summary>
     internal PoolEvent.Assigned? Decided { get; set; }
 
-    /// <summary>Results that came too late.</summary>
+    /// <summary>The results that were rejected as stale.</summary>
     internal List<(ActivityId Activity, Attempt Attempt)> Refused { get; } = [];
 
-    /// <summary>Runs that the entry tells the end of.</summary>
+    /// <summary>The runs that ended.</summary>
     internal List<EndedRun> Ended { get; } = [];
 
     /// <summary>The campaign that was accepted, or null.</summary>
     internal CampaignRecord? Accepted { get; set; }
 
-    /// <summary>Whether a new view is in force.</summary>
+    /// <summary>Whether a new view was installed.</summary>
     internal bool IsViewNew { get; set; }
 
-    /// <summary>The process that asks to join, or null.</summary>
+    /// <summary>The process that requested to join, or null.</summary>
     internal Member? Joining { get; set; }
 
-    /// <summary>The proof by which a member was barred, or null.</summary>
+    /// <summary>The proof by which a member was banned, or null.</summary>
     internal Contradiction? Barred { get; set; }
 
-    /// <summary>The rings that the view uses from now on, or null when they stay.</summary>
+    /// <summary>The rings that were installed, or null.</summary>
     internal RingProposal? Rings { get; set; }
 
-    /// <summary>Why the entry does not stand, or null.</summary>
+    /// <summary>Why the entry was ignored, or null.</summary>
     internal string? Ignored { get; set; }
 
-    /// <summary>Whether bids of this process may change, apart from what became ready: not by what others ended.
+    /// <summary>
+    /// Whether the entry may change a process's bids, apart from newly ready work. Runs that end at other members do
+    /// not.
     /// </summary>
     /// <param name="process">The process.</param>
-    /// <param name="isAskedAll">Whether it bids for everything, so that what others get changes its bids.</param>
+    /// <param name="isAskedAll">Whether it bids for all work, so that assignments to others change its bids.</param>
     internal bool Concerns(MemberKey process, bool isAskedAll) =>
         IsViewNew
         || (isAskedAll ? Decided is not null : Opened.Exists(opened => opened.Winner == process))
         || Closed.Exists(closed => closed.Holder == process);
 
-    /// <summary>Tells those who watch, and forgets the changes: of a large campaign that is submitted they are many.
+    /// <summary>
+    /// Emits the events and clears the changes, which are numerous when a large campaign is submitted.
     /// </summary>
     internal void Tell(Outbox outbox)
     {
@@ -91,7 +94,7 @@ internal sealed class FoldNews
         Changes.Clear();
         if (Changes.Capacity > KeptRoom)
         {
-            // A campaign that is submitted changes more at once than anything after it.
+            // A submission causes more changes than any later entry, so release the memory.
             Changes.Capacity = 0;
         }
     }

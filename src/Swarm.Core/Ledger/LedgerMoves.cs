@@ -4,8 +4,8 @@ using Swarm.Core.Scheduling.Policies;
 namespace Swarm.Core.Ledger;
 
 /// <summary>
-/// The moves an activity can make: opened, closed, completed, failed, handed back, waiting again. Each is numbered and
-/// told, so that watchers at every agent see the same story.
+/// The state transitions of an activity: open, assign, close, complete, fail, requeue and wait. Each change is
+/// numbered, so watchers at all agents see the same sequence.
 /// </summary>
 internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy policy, ReuseFinder finder)
 {
@@ -16,22 +16,24 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
     private long _micros;
     private long _workMicros;
 
-    /// <summary>The activities that can run.</summary>
+    /// <summary>The activities that are ready to run.</summary>
     internal ReadySet Ready { get; } = new() { SharesFairly = policy.SharesFairly };
 
-    /// <summary>By when the holders of open attempts have to be heard of again.</summary>
+    /// <summary>The report deadlines of the open attempts.</summary>
     internal DeadlineTable Deadlines { get; } = new();
 
-    /// <summary>From whom a run was taken back, and who has written nothing since: they are given nothing.</summary>
+    /// <summary>
+    /// The agents that had an attempt revoked and have appended nothing since. They are assigned no work.
+    /// </summary>
     internal SortedSet<AgentId> Silent { get; } = [];
 
-    /// <summary>The moves of reuse checks.</summary>
+    /// <summary>The transitions for reuse checks.</summary>
     internal ReuseMoves Reuse => _reuse ??= new ReuseMoves(this, finder, limits);
 
-    /// <summary>The view in force.</summary>
+    /// <summary>The current view.</summary>
     internal MemberView View { get; private set; } = MemberView.None;
 
-    /// <summary>Where and when the entry stands that moves things next.</summary>
+    /// <summary>Sets the position and time of the next entry.</summary>
     internal void At(ulong sequence, long brokerMicros, long workMicros)
     {
         _sequence = sequence;
@@ -39,14 +41,13 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         _workMicros = workMicros;
     }
 
-    /// <summary>Goes on in another view.</summary>
     internal void Use(MemberView view)
     {
         View = view;
         Ready.Use(view);
     }
 
-    /// <summary>Its holder has to be heard of again within a time, and within the limit of the run itself.</summary>
+    /// <summary>Sets the deadline for the holder's next report, capped by the run's time limit.</summary>
     internal void Expect(CampaignRecord campaign, int index, long waitMicros)
     {
         ref ActivityRecord record = ref campaign.Activities[index];
@@ -61,7 +62,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         Deadlines.Add(campaign, index);
     }
 
-    /// <summary>Its holder was heard of, in time or not.</summary>
+    /// <summary>Clears the deadline and records whether it was missed.</summary>
     internal void Unexpect(CampaignRecord campaign, int index)
     {
         ref ActivityRecord record = ref campaign.Activities[index];
@@ -69,13 +70,13 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         record.WasLate |= record.DeadlineMicros < _workMicros;
     }
 
-    /// <summary>How many cores the open attempts of an agent take together, in thousandths.</summary>
+    /// <summary>The total millicores of an agent's open attempts.</summary>
     internal long HeldMilliCores(AgentId agent) => _held.GetValueOrDefault(agent).MilliCores;
 
-    /// <summary>When an agent was last given or ended something, by the broker's clock; 0 for never.</summary>
+    /// <summary>When an attempt was last opened or closed at an agent, in broker time; 0 if never.</summary>
     internal long MovedMicros(AgentId agent) => _held.GetValueOrDefault(agent).MovedMicros;
 
-    /// <summary>It ended well: what waits for it may begin.</summary>
+    /// <summary>Completes an activity and makes ready the children that waited only for it.</summary>
     internal void Complete(CampaignRecord campaign, int index, ActivityOutcome.Succeeded succeeded, FoldNews news)
     {
         ref ActivityRecord record = ref campaign.Activities[index];
@@ -111,7 +112,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         }
     }
 
-    /// <summary>It failed: it is tried again as far as its policy allows.</summary>
+    /// <summary>Handles a failed attempt, retrying it as far as its policy allows.</summary>
     internal void Fail(CampaignRecord campaign, int index, ActivityOutcome.Failed failed, FoldNews news)
     {
         ref ActivityRecord record = ref campaign.Activities[index];
@@ -138,7 +139,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         }
     }
 
-    /// <summary>Its holder hands it back.</summary>
+    /// <summary>Handles an attempt that its holder released.</summary>
     internal void Release(CampaignRecord campaign, int index, ActivityOutcome.Released released, FoldNews news)
     {
         ActivityId producer = new(campaign.Graph.Id, released.MissingProducer);
@@ -152,7 +153,8 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
             news.Ended.Add(new EndedRun(campaign.Graph, index, holder, -1));
         }
 
-        // Also for a missing input: only if others are asked next can several of them say that it is gone.
+        // This applies to a missing input too: other agents must try next, so that several can confirm that it is
+        // missing.
         campaign.Shun(index, holder);
         if (!Renew(campaign, index, new Reason(released.Code, released.Message), news))
         {
@@ -170,7 +172,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
             GiveBack(campaign, producer.Index, new Reason(ErrorCode.InputMissing, released.Message), news);
         }
 
-        // The producer may have failed for good just now, and this with it.
+        // The producer may just have failed permanently, which skips this activity.
         if (!campaign.Activities[index].State.IsFinal())
         {
             Wait(campaign, index, news);
@@ -218,7 +220,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         campaign.Reuse.Forget(producer);
     }
 
-    /// <summary>It is taken back from a holder that shows no progress.</summary>
+    /// <summary>Revokes an attempt from a holder that reports no progress.</summary>
     internal void Revoke(CampaignRecord campaign, int index, FoldNews news)
     {
         if (campaign.Activities[index].State.IsOpen())
@@ -233,9 +235,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         }
     }
 
-    /// <summary>
-    /// The next attempt is open to all; too many of these and the activity fails with the last reason.
-    /// </summary>
+    /// <summary>Requeues an activity. After too many requeues it fails with the last reason.</summary>
     internal void GiveBack(CampaignRecord campaign, int index, Reason reason, FoldNews news)
     {
         if (Renew(campaign, index, reason, news))
@@ -259,7 +259,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         record.Releases = (ushort)(hasAdvanced ? 1 : record.Releases + 1);
         if (record.Releases > limits().MaxReleases)
         {
-            string message = $"handed back {record.Releases} times; last: {reason.Message}";
+            string message = $"requeued {record.Releases} times; last: {reason.Message}";
             FailForGood(campaign, index, new Reason(ErrorCode.TooManyReleases, message), news);
             return false;
         }
@@ -277,7 +277,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         campaign.Set(index, ActivityState.Created);
     }
 
-    /// <summary>It failed for good, and what depends on it is skipped.</summary>
+    /// <summary>Fails an activity permanently and skips its dependents.</summary>
     internal void FailForGood(CampaignRecord campaign, int index, Reason reason, FoldNews news)
     {
         if (campaign.RootCause < 0)
@@ -317,8 +317,8 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
     };
 
     /// <summary>
-    /// A created activity becomes ready when no parent is open; parents are counted anew because some may have
-    /// reopened. If one was reopened and then ended badly there is nothing to wait for.
+    /// Makes a created activity ready if all its parents are completed. The parents are recounted because some may have
+    /// been reopened. If one of them did not succeed, the activity is skipped.
     /// </summary>
     internal void Wait(CampaignRecord campaign, int index, FoldNews news)
     {
@@ -343,7 +343,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         }
     }
 
-    /// <summary>It can run.</summary>
+    /// <summary>Adds an activity to the ready set, unless a reuse check intercepts it.</summary>
     internal void Open(CampaignRecord campaign, int index, FoldNews news)
     {
         if (Reuse.Intercept(campaign, index, news))
@@ -362,7 +362,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         Tell(campaign, index, ActivityState.Queued, news, Reason.None);
     }
 
-    /// <summary>Its attempt is open at an agent.</summary>
+    /// <summary>Opens an attempt at a member.</summary>
     internal void Assign(CampaignRecord campaign, int index, MemberKey winner)
     {
         Ready.Remove(campaign.Ready(index));
@@ -374,7 +374,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         Expect(campaign, index, limits().StartWaitMicros);
     }
 
-    /// <summary>Its attempt is no longer open.</summary>
+    /// <summary>Closes an activity's open attempt, or removes it from the ready set.</summary>
     internal void Close(CampaignRecord campaign, int index, bool accepted, FoldNews news)
     {
         ActivityRecord record = campaign.Activities[index];
@@ -402,7 +402,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
     private void Hold(AgentId agent, int milliCores) =>
         _held[agent] = (HeldMilliCores(agent) + milliCores, _micros);
 
-    /// <summary>It is final.</summary>
+    /// <summary>Moves an activity to a final state.</summary>
     internal void Finish(CampaignRecord campaign, int index, ActivityState state, Reason reason, FoldNews news)
     {
         campaign.Reuse.SetCheck(index, null);
@@ -410,7 +410,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         Tell(campaign, index, state, news, reason);
     }
 
-    /// <summary>The campaign begins with its first assignment.</summary>
+    /// <summary>Marks the campaign as running at its first assignment.</summary>
     internal void Begin(CampaignRecord campaign, FoldNews news)
     {
         if (campaign.State == ActivityState.Created)
@@ -420,7 +420,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         }
     }
 
-    /// <summary>The campaign ends with its last activity.</summary>
+    /// <summary>Ends the campaign if all its activities are final.</summary>
     internal void EndIfFinal(CampaignRecord campaign, FoldNews news)
     {
         if (campaign.IsFinal || campaign.FinalCount < campaign.Activities.Length)
@@ -435,7 +435,7 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         Tell(campaign, -1, campaign.State, news, Reason.None with { Message = campaign.RootCauseMessage });
     }
 
-    /// <summary>Numbers a change and tells it.</summary>
+    /// <summary>Numbers a change and adds it to the result.</summary>
     internal void Tell(CampaignRecord campaign, int index, ActivityState state, FoldNews news, Reason reason)
     {
         campaign.LastChange++;

@@ -3,16 +3,17 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Ledger;
 
 /// <summary>
-/// Which agents were lost while they held which activity: an activity that kills whoever runs it is given up before it
-/// has killed all. Who says goodbye is not lost, and a process that was only not heard of takes its loss back.
+/// Tracks which agents were lost while holding which activity, so that an activity that crashes its host is quarantined
+/// before it crashes all of them. A voluntary leave does not count, and a loss is withdrawn if the process turns out to
+/// be alive.
 /// </summary>
 /// <remarks>
-/// What lies beside such an activity is lost with it, and is not to pay for that. So one loss before the last that is
-/// allowed makes a suspect, and an agent holds one suspect at a time: from then on the two are apart, and only the
-/// guilty one is lost again.
+/// Other activities on the same agent are lost too and must not be blamed. An activity therefore becomes a suspect one
+/// loss before the limit, and an agent holds one suspect at a time. That separates the suspects, so only the real cause
+/// is lost again.
 /// </remarks>
 /// <param name="limits">The limits of the founding entry.</param>
-/// <param name="ledger">Where the campaigns are.</param>
+/// <param name="ledger">The campaigns.</param>
 internal sealed class PoisonTaskTracker(Func<ReplayLimits> limits, CampaignLedger ledger)
 {
     private readonly Dictionary<ActivityId, HashSet<MemberKey>> _lost = [];
@@ -23,8 +24,8 @@ internal sealed class PoisonTaskTracker(Func<ReplayLimits> limits, CampaignLedge
         _lost.TryGetValue(activity, out HashSet<MemberKey>? processes)
             ? [.. processes.Select(process => process.Agent).Distinct().Order()] : [];
 
-    /// <summary>Takes note that the holder of an activity, which was closed, was lost.</summary>
-    /// <returns>Why it is given up; null while it is not.</returns>
+    /// <summary>Records that the holder of a closed attempt was lost.</summary>
+    /// <returns>The reason to quarantine the activity; null while it is below the limit.</returns>
     internal string? Add(CampaignRecord campaign, int index, MemberKey holder)
     {
         ActivityId activity = new(campaign.Graph.Id, index);
@@ -33,8 +34,8 @@ internal sealed class PoisonTaskTracker(Func<ReplayLimits> limits, CampaignLedge
             _lost[activity] = processes = [];
         }
 
-        // From the second time on others are asked first, so that an agent which is started anew each time does not
-        // get it for ever.
+        // From the second loss on, other agents are preferred, so that an agent that keeps restarting does not keep
+        // receiving it.
         processes.Add(holder);
         if (processes.Count > 1)
         {
@@ -45,10 +46,10 @@ internal sealed class PoisonTaskTracker(Func<ReplayLimits> limits, CampaignLedge
         IReadOnlyList<AgentId> agents = LostWith(activity);
         return agents.Count < limits().MaxLostAgents ? null
             : $"{agents.Count} agents were lost while they held it: {string.Join(", ", agents)}; "
-            + "see what it does to its host before 'swarm campaign retry'";
+            + "check whether it crashes its host before 'swarm campaign retry'";
     }
 
-    /// <summary>A process that was left out tells that it lived on: whatever it held did not kill it.</summary>
+    /// <summary>Withdraws the losses of a removed process that turned out to be alive.</summary>
     internal void Absolve(MemberKey process)
     {
         foreach ((ActivityId activity, HashSet<MemberKey> processes) in _lost)
@@ -56,7 +57,7 @@ internal sealed class PoisonTaskTracker(Func<ReplayLimits> limits, CampaignLedge
             if (processes.Remove(process))
             {
                 CampaignRecord campaign = ledger.Find(activity.Campaign)!;
-                // What is ready is kept in an order that depends on it.
+                // The order of the ready set depends on the suspect flag.
                 bool isReady = campaign.Activities[activity.Index].State == ActivityState.Queued;
                 if (isReady)
                 {
@@ -72,8 +73,7 @@ internal sealed class PoisonTaskTracker(Func<ReplayLimits> limits, CampaignLedge
         }
     }
 
-    /// <summary>Forgets what was lost with an activity that is closed: it ended well, or somebody wants it retried.
-    /// </summary>
+    /// <summary>Clears the losses of an activity that succeeded or is being retried.</summary>
     internal void Forget(CampaignRecord campaign, int index)
     {
         ActivityId activity = new(campaign.Graph.Id, index);
@@ -84,8 +84,8 @@ internal sealed class PoisonTaskTracker(Func<ReplayLimits> limits, CampaignLedge
     }
 
     /// <summary>
-    /// Why a member is not given an activity; null when it may be: the last member is given no suspect, and whoever
-    /// holds one no other.
+    /// Why an activity may not be assigned to a member; null if it may. The last member gets no suspect, and no member
+    /// holds two.
     /// </summary>
     internal string? WhyNot(ActivityId activity, AgentId agent, MemberView view)
     {
@@ -95,9 +95,9 @@ internal sealed class PoisonTaskTracker(Func<ReplayLimits> limits, CampaignLedge
         }
 
         string lost = string.Join(", ", LostWith(activity));
-        return view.Members.Count == 1 ? $"{lost} were lost while they held it, and {agent} is the last one here"
+        return view.Members.Count == 1 ? $"{lost} were lost while they held it, and {agent} is the last member"
             : _suspects.Any(other => other != activity && IsHeld(other, agent))
-                ? $"{lost} were lost while they held it, and {agent} holds something else with which agents were lost"
+                ? $"{lost} were lost while they held it, and {agent} already holds another such activity"
             : null;
     }
 

@@ -1,18 +1,19 @@
 namespace Swarm.Core.Ledger;
 
-/// <summary>An activity that can run, in its order within its campaign.</summary>
-/// <param name="Urgency">How much the policy wants it to go before others.</param>
-/// <param name="Accepted">The place of its campaign in the log; earlier campaigns go first among equals.</param>
-/// <param name="IsSuspect">Whether agents were lost with it; such go last of their campaign.</param>
+/// <summary>A ready activity and its sort key.</summary>
+/// <param name="Urgency">Its urgency under the policy; higher goes first.</param>
+/// <param name="Accepted">The log position of its campaign; earlier campaigns win ties.</param>
+/// <param name="IsSuspect">
+/// Whether it is a suspected poison task, which sorts last among its campaign's equally urgent activities.
+/// </param>
 /// <param name="Campaign">The campaign.</param>
-/// <param name="Index">The place of the activity there.</param>
+/// <param name="Index">The activity's index.</param>
 internal readonly record struct ReadyActivity(
     long Urgency, ulong Accepted, bool IsSuspect, CampaignId Campaign, int Index) : IComparable<ReadyActivity>
 {
-    /// <summary>The priority that its author gave it; it counts before everything else.</summary>
+    /// <summary>The priority that its author gave it, which is compared first.</summary>
     internal short Priority { get; init; }
 
-    /// <summary>The activity.</summary>
     internal ActivityId Activity => new(Campaign, Index);
 
     /// <inheritdoc/>

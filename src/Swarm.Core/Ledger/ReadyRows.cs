@@ -1,8 +1,8 @@
 namespace Swarm.Core.Ledger;
 
 /// <summary>
-/// Ready activities in the common order, in rows of a bounded length: adding or removing one moves few others, and they
-/// take half the memory of a tree. Work mostly comes in order and goes from the front.
+/// A sorted list of ready activities, stored in chunks of bounded length. An insertion or removal moves few elements,
+/// and the list takes half the memory of a tree. Work mostly arrives in order and leaves from the front.
 /// </summary>
 internal sealed class ReadyRows
 {
@@ -10,21 +10,19 @@ internal sealed class ReadyRows
 
     private readonly List<List<ReadyActivity>> _rows = [];
 
-    /// <summary>How many there are.</summary>
     internal int Count { get; private set; }
 
-    /// <summary>All of them, first those that are given away first.</summary>
+    /// <summary>All activities, in scheduling order.</summary>
     internal IEnumerable<ReadyActivity> All => _rows.SelectMany(row => row);
 
-    /// <summary>The first one. There must be one.</summary>
+    /// <summary>The first activity. The list must not be empty.</summary>
     internal ReadyActivity First => _rows[0][0];
 
-    /// <summary>Whether one is there, and in this place of the order.</summary>
+    /// <summary>Whether the list contains an activity with this sort key.</summary>
     internal bool Contains(ReadyActivity ready) =>
         RowOf(ready) is var place && place < _rows.Count && _rows[place].BinarySearch(ready) >= 0;
 
-    /// <summary>Adds one.</summary>
-    /// <returns>Whether it was not there before.</returns>
+    /// <summary>Adds an activity; false if it was present.</summary>
     internal bool Add(ReadyActivity ready)
     {
         int place = RowOf(ready);
@@ -54,8 +52,7 @@ internal sealed class ReadyRows
         return true;
     }
 
-    /// <summary>Removes one.</summary>
-    /// <returns>Whether it was there.</returns>
+    /// <summary>Removes an activity; false if it was absent.</summary>
     internal bool Remove(ReadyActivity ready)
     {
         int place = RowOf(ready);
@@ -75,7 +72,7 @@ internal sealed class ReadyRows
         return true;
     }
 
-    // The first row that does not end before it.
+    // The first chunk whose last element does not sort before the activity.
     private int RowOf(ReadyActivity ready)
     {
         (int low, int high) = (0, _rows.Count);

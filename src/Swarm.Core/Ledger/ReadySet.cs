@@ -2,7 +2,9 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Core.Ledger;
 
-/// <summary>The activities that can run, by bucket, with what decides their order: shares and limits.</summary>
+/// <summary>
+/// The ready activities by bucket, with the fair shares and concurrency limits that determine their order.
+/// </summary>
 internal sealed class ReadySet
 {
     private const int MaxFresh = 4096;
@@ -13,7 +15,6 @@ internal sealed class ReadySet
     private bool _isFreshWhole = true;
     private long _added;
 
-    /// <summary>How many there are.</summary>
     internal int Count { get; private set; }
 
     /// <summary>Changes when an activity becomes ready or a place under a limit becomes free.</summary>
@@ -22,7 +23,7 @@ internal sealed class ReadySet
     /// <summary>The named concurrency limits.</summary>
     internal ConcurrencyTable Limits { get; } = new();
 
-    /// <summary>What owners and campaigns hold.</summary>
+    /// <summary>The usage of owners and campaigns.</summary>
     internal FairShareTable Shares { get; } = new();
 
     /// <summary>Whether an owner's campaigns get equal shares.</summary>
@@ -64,7 +65,7 @@ internal sealed class ReadySet
         }
     }
 
-    /// <summary>What became ready since this was asked before; null when that was too much to remember.</summary>
+    /// <summary>The activities that became ready since the last call; null if there were too many to track.</summary>
     internal IReadOnlyList<ReadyActivity>? TakeFresh()
     {
         List<ReadyActivity>? fresh = _isFreshWhole ? _fresh : null;
@@ -77,7 +78,7 @@ internal sealed class ReadySet
         return fresh;
     }
 
-    /// <summary>Whether an activity is ready, and in this place of the order.</summary>
+    /// <summary>Whether an activity is ready with this sort key.</summary>
     internal bool Has(ReadyActivity ready) =>
         Shares.Find(ready.Campaign) is { } found && QueueOf(ready).Contains(found.Record, ready);
 
@@ -85,7 +86,7 @@ internal sealed class ReadySet
     {
         CampaignRecord? campaign = Shares.Find(ready.Campaign)?.Record;
         Invariant.That(
-            campaign is not null && QueueOf(ready).Remove(campaign, ready), "only the ready stop being ready");
+            campaign is not null && QueueOf(ready).Remove(campaign, ready), "only a ready activity leaves the ready set");
         Shares.CountReady(campaign!, -1);
         Count--;
     }
@@ -117,10 +118,9 @@ internal sealed class ReadySet
         return false;
     }
 
-    /// <summary>How many there are in a bucket.</summary>
     internal int CountIn(int bucket) => _buckets[bucket].Count;
 
-    /// <summary>Spreads everything anew: a view may have other buckets.</summary>
+    /// <summary>Starts a new view, and redistributes the activities if the number of buckets changed.</summary>
     internal void Use(MemberView view)
     {
         bool same = view.BucketBits == _view.BucketBits;

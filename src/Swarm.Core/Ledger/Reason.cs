@@ -1,11 +1,11 @@
 namespace Swarm.Core.Ledger;
 
-/// <summary>Why an activity moved on, for those who watch.</summary>
-/// <param name="Code">Why it failed, if it did.</param>
-/// <param name="Message">One line for people; may be empty.</param>
-/// <param name="Figures">What the attempt cost, when it ended.</param>
+/// <summary>The cause of an activity's state change, for watchers.</summary>
+/// <param name="Code">The error code of a failure.</param>
+/// <param name="Message">A one-line description; may be empty.</param>
+/// <param name="Figures">The timings and resource usage of an attempt that ended.</param>
 internal readonly record struct Reason(ErrorCode Code, string Message, RunFigures? Figures = null)
 {
-    /// <summary>The usual course of things.</summary>
+    /// <summary>A normal transition.</summary>
     internal static Reason None { get; } = new(ErrorCode.None, "");
 }

@@ -1,9 +1,14 @@
 namespace Swarm.Core.Ledger;
 
-/// <summary>Chooses what is tried anew: what was named, what it needs, and what was skipped because of it.</summary>
+/// <summary>
+/// Selects the activities to retry: the named ones, and the unsuccessful ancestors and descendants connected to them.
+/// </summary>
 internal static class RetryChoice
 {
-    /// <summary>The indexes to reopen; empty when all of a campaign, or all that was named, ended well.</summary>
+    /// <summary>
+    /// The indexes to reopen; empty if none of the named activities (or of all, if none is named) failed, was canceled
+    /// or was skipped.
+    /// </summary>
     internal static SortedSet<int> Of(CampaignRecord campaign, IReadOnlyList<int> named)
     {
         IEnumerable<int> wanted = named.Count > 0

@@ -117,7 +117,7 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf)
         return null;
     }
 
-    // A dependency without data stands for a side effect, which no digest shows.
+    // A dependency without data implies a side effect, which no digest captures.
     private static string? WhyNotAfter(CampaignRecord campaign, ActivitySpec spec, CampaignRecord earlier)
     {
         foreach (string name in spec.After.Count == 0 ? []

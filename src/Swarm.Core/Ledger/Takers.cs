@@ -3,21 +3,16 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Core.Ledger;
 
-/// <summary>Who could take an activity next, by the view and by where it went wrong before.</summary>
+/// <summary>Finds the members that could run an activity next, from the view and its earlier failures.</summary>
 internal static class Takers
 {
-    // What three refuse is no matter of the site.
+    // If three agents refuse an activity, the cause is not specific to a site.
     private const int MostRefusals = 2;
 
     /// <summary>
-    /// Whether an activity that a plugin refused is offered to another: one site has a partition, an image or a
-    /// program that the next one lacks.
+    /// Whether an activity that a plugin refused is offered to another member, since sites differ in partitions, images
+    /// and programs. The campaign must already record the failure.
     /// </summary>
-    /// <param name="campaign">The campaign, which knows already where it went wrong.</param>
-    /// <param name="index">The activity.</param>
-    /// <param name="code">How it failed.</param>
-    /// <param name="view">The members.</param>
-    /// <param name="silent">Those who are silent.</param>
     internal static bool AnotherMay(
         CampaignRecord campaign, int index, ErrorCode code, MemberView view, SortedSet<AgentId> silent) =>
         code == ErrorCode.PluginRefused
@@ -25,13 +20,9 @@ internal static class Takers
         && Others(campaign, index, view, silent).Any();
 
     /// <summary>
-    /// How many have to miss what an activity reads before it is made again. One liar must not make others work: f + 1
-    /// agents, or all that could run the activity, or as many as may hand it back before it fails.
+    /// The number of agents that must report an input missing before it is recomputed. It is f + 1, so that a Byzantine
+    /// member cannot force recomputation, but at most the number of eligible members and at most the release limit.
     /// </summary>
-    /// <param name="campaign">The campaign.</param>
-    /// <param name="index">The activity that reads it.</param>
-    /// <param name="view">The members.</param>
-    /// <param name="mostReleases">How often it may be handed back.</param>
     internal static int Witnesses(CampaignRecord campaign, int index, MemberView view, int mostReleases)
     {
         ActivitySpec spec = campaign.Spec(index);
@@ -40,13 +31,9 @@ internal static class Takers
     }
 
     /// <summary>
-    /// Those who could run it and with whom it did not go wrong. Who is silent is given nothing: to wait for it
-    /// could be to wait for ever.
+    /// The members that can run an activity and at which it has not failed. Silent members are excluded: they are
+    /// assigned nothing, so waiting for them might never end.
     /// </summary>
-    /// <param name="campaign">The campaign.</param>
-    /// <param name="index">The activity.</param>
-    /// <param name="view">The members.</param>
-    /// <param name="silent">Those who are silent.</param>
     internal static IEnumerable<Member> Others(
         CampaignRecord campaign, int index, MemberView view, SortedSet<AgentId> silent) => view.Members.Where(member =>
             !campaign.IsShunned(index, member.Agent)

@@ -4,8 +4,8 @@ using Swarm.Core.Consensus;
 namespace Swarm.Core.Membership;
 
 /// <summary>
-/// Who was shown to lie, and whom an operator put out. From the next view on a barred agent has no seat in committees
-/// and an evicted one is no member, until an operator clears it.
+/// The agents that are banned for equivocation or evicted by an operator. From the next view on, a banned agent is on
+/// no committee and an evicted agent is not a member, until an operator clears it.
 /// </summary>
 internal sealed class BarList
 {
@@ -14,26 +14,26 @@ internal sealed class BarList
     private readonly SortedDictionary<AgentId, long> _clearedIn = [];
     private readonly SortedDictionary<AgentId, long> _orderedMicros = [];
 
-    /// <summary>Who is barred, in order of their names.</summary>
+    /// <summary>The banned agents, sorted by name.</summary>
     internal IEnumerable<AgentId> Agents => _proofs.Keys;
 
-    /// <summary>Whether an agent is barred.</summary>
+    /// <summary>Whether an agent is banned.</summary>
     internal bool Has(AgentId agent) => _proofs.ContainsKey(agent);
 
-    /// <summary>What an agent is barred for; null when it is not.</summary>
+    /// <summary>The proof for which an agent is banned; null if it is not.</summary>
     internal Contradiction? ProofAgainst(AgentId agent) => _proofs.GetValueOrDefault(agent);
 
-    /// <summary>Why a proof bars nobody, or not any more; null when it does.</summary>
+    /// <summary>Why a proof is invalid or obsolete; null if it bans the agent.</summary>
     internal string? WhyNot(Contradiction proof)
     {
         AgentId agent = proof.First.Voter.Agent;
         return proof.Problem
-            ?? (Has(agent) ? $"{agent} is barred already"
+            ?? (Has(agent) ? $"{agent} is already barred"
                 : proof.First.Slot.Epoch <= _clearedIn.GetValueOrDefault(agent) ? $"{agent} was cleared since" : null);
     }
 
-    /// <summary>Folds a proof whose signatures were checked.</summary>
-    /// <returns>Why it does not stand, or null.</returns>
+    /// <summary>Applies a proof whose signatures were verified.</summary>
+    /// <returns>Why it is ignored, or null.</returns>
     internal string? Bar(Contradiction proof)
     {
         string? problem = WhyNot(proof);
@@ -45,19 +45,19 @@ internal sealed class BarList
         return problem;
     }
 
-    /// <summary>Why an agent was put out; null when it was not.</summary>
+    /// <summary>The reason for an agent's eviction; null if it is not evicted.</summary>
     internal string? WhyEvicted(AgentId agent) => _evicted.GetValueOrDefault(agent);
 
-    /// <summary>Folds an operator's order to put an agent out.</summary>
-    /// <returns>Why it does not stand, or null.</returns>
+    /// <summary>Applies an operator's eviction.</summary>
+    /// <returns>Why it is ignored, or null.</returns>
     internal string? Evict(PoolEvent.MemberEvicted evicted) => Take(
         evicted.Asker,
         evicted.Agent,
-        _evicted.ContainsKey(evicted.Agent) ? $"{evicted.Agent} is evicted already" : null,
+        _evicted.ContainsKey(evicted.Agent) ? $"{evicted.Agent} is already evicted" : null,
         () => _evicted.Add(evicted.Agent, evicted.Reason));
 
-    /// <summary>Folds an operator's pardon, given in an epoch: what was signed up to then is forgiven.</summary>
-    /// <returns>Why it does not stand, or null.</returns>
+    /// <summary>Lifts a ban or an eviction. Votes signed up to this epoch no longer count as evidence.</summary>
+    /// <returns>Why it is ignored, or null.</returns>
     internal string? Clear(PoolEvent.MemberCleared cleared, long epoch)
     {
         AgentId agent = cleared.Agent;
@@ -72,10 +72,10 @@ internal sealed class BarList
 
     private string? Take(Asker asker, AgentId agent, string? problem, Action change)
     {
-        problem ??= asker.Who.Doubt is { } doubt ? $"who asks is not known ({doubt})"
-            : !asker.Who.IsOf(CampaignOwner.Operators) ? $"{asker.Who} is no operator"
+        problem ??= asker.Who.Doubt is { } doubt ? $"the requester's identity could not be verified ({doubt})"
+            : !asker.Who.IsOf(CampaignOwner.Operators) ? $"{asker.Who} is not an operator"
             : asker.IsAfter(_orderedMicros.GetValueOrDefault(agent)) ? null
-            : "another order was given after this one";
+            : "a newer request was already applied";
         if (problem is null)
         {
             _orderedMicros[agent] = Math.Max(_orderedMicros.GetValueOrDefault(agent), asker.AtMicros);

@@ -2,12 +2,14 @@ using Swarm.Core.Authorisation;
 
 namespace Swarm.Core.Membership;
 
-/// <summary>What an agent offers, told once in each incarnation so that everybody judges by the same facts.</summary>
+/// <summary>
+/// What an agent offers. It is published once per incarnation, so that all members use the same values.
+/// </summary>
 /// <param name="Plugins">The names of its plugins.</param>
-/// <param name="Tags">Words that placements may ask for.</param>
-/// <param name="Aliases">Other names by which references and placements may call it.</param>
-/// <param name="Resources">What runs may use together.</param>
-/// <param name="SpeedPermille">How fast it works: 1000 is the reference, 2000 twice as fast.</param>
+/// <param name="Tags">The tags that placements can select.</param>
+/// <param name="Aliases">Other names for it in references and placements.</param>
+/// <param name="Resources">The total resources available to runs.</param>
+/// <param name="SpeedPermille">Its relative speed: 1000 is the reference, and 2000 is twice as fast.</param>
 public sealed record Capabilities(
     IReadOnlyList<string> Plugins,
     IReadOnlyList<string> Tags,
@@ -15,44 +17,40 @@ public sealed record Capabilities(
     Resources Resources,
     int SpeedPermille)
 {
-    /// <summary>The alias of an agent that stands in for every name and tag: the private agent of <c>--local</c>.</summary>
+    /// <summary>The alias that matches every name and tag. The private agent of <c>--local</c> has it.</summary>
     public const string AnyPlace = "(any)";
 
-    /// <summary>What it does for whom.</summary>
+    /// <summary>Its authorisation policy.</summary>
     public Allowance Allow { get; init; } = Allowance.Everybody;
 
-    /// <summary>
-    /// When it leaves by itself, by the broker's clock in microseconds since 1970; 0 for an agent that stays.
-    /// </summary>
+    /// <summary>When it will leave, in broker time (microseconds since 1970); 0 if it has no end time.</summary>
     public long EndsMicros { get; init; }
 
-    /// <summary>What each pilot offers that the agent may send for; null when there are none.</summary>
+    /// <summary>The capabilities of the pilots that it can launch; null if it has none.</summary>
     public PilotOffer? Pilots { get; init; }
 
     /// <summary>Set by replay for an agent that joined before <see cref="AnyPlace"/> had a meaning.</summary>
     internal bool IgnoresAnyPlace { get; init; }
 
-    /// <summary>Whether every placement means this agent.</summary>
     internal bool IsEverywhere => !IgnoresAnyPlace && Aliases.Contains(AnyPlace, StringComparer.Ordinal);
 
-    /// <summary>Whether an agent of this name can run an activity, whoever owns it.</summary>
+    /// <summary>Whether the agent can run an activity, ignoring ownership.</summary>
     public bool CanRun(AgentId self, ActivitySpec activity) => WhyNot(self, activity) is null;
 
-    /// <summary>Whether an agent of this name can and may run an owner's activity.</summary>
+    /// <summary>Whether the agent can run an owner's activity and its policy allows it.</summary>
     public bool CanRun(AgentId self, CampaignOwner owner, ActivitySpec activity) =>
         CanRun(self, activity) && Allow.Allows(owner, activity);
 
-    /// <summary>Why an agent of this name cannot or may not run an owner's activity, for people; null when it can.
-    /// </summary>
+    /// <summary>Why the agent cannot or may not run an owner's activity; null if it can.</summary>
     public string? WhyNot(AgentId self, CampaignOwner owner, ActivitySpec activity) =>
         WhyNot(self, activity) ?? Allow.WhyNot(self, owner, activity);
 
-    /// <summary>Why an agent of this name cannot run an activity, for people; null when it can.</summary>
+    /// <summary>Why the agent cannot run an activity; null if it can.</summary>
     public string? WhyNot(AgentId self, ActivitySpec activity)
     {
         if (!IsAt(self, activity.Placement))
         {
-            return $"it is to run on '{activity.Placement}'";
+            return $"the activity is placed on '{activity.Placement}'";
         }
 
         if (!Plugins.Contains(activity.Plugin, StringComparer.Ordinal))
@@ -65,15 +63,15 @@ public sealed record Capabilities(
             : $"it offers {Describe(Resources)}, the activity needs {Describe(activity.Resources)}";
     }
 
-    /// <summary>Why an activity would not end before the agent does, for people; null when it would.</summary>
-    /// <param name="runMicros">How long it may take.</param>
-    /// <param name="brokerMicros">The broker's time.</param>
+    /// <summary>Describes why an activity would not finish before the agent leaves; null if it would.</summary>
+    /// <param name="runMicros">The activity's maximum run time.</param>
+    /// <param name="brokerMicros">The current broker time.</param>
     public string? WhyNotInTime(long runMicros, long brokerMicros) =>
         EndsMicros == 0 || brokerMicros + runMicros <= EndsMicros ? null
             : $"it leaves in {Math.Max(0, EndsMicros - brokerMicros) / 1_000_000} s, and the activity may take "
                 + $"{runMicros / 1_000_000} s";
 
-    /// <summary>Whether an agent of this name is one that a placement means.</summary>
+    /// <summary>Whether a placement selects the agent.</summary>
     public bool IsAt(AgentId self, Placement placement) =>
         (placement.Tag is { } tag
             ? Tags.Contains(tag, StringComparer.Ordinal)

@@ -1,7 +1,7 @@
 namespace Swarm.Core.Membership;
 
-/// <summary>An agent that is no longer in the swarm and has not asked to come back.</summary>
+/// <summary>An agent that is no longer in the swarm and has not requested to rejoin.</summary>
 /// <param name="Member">Its last process.</param>
-/// <param name="HasLeft">Whether it said goodbye; else the others went on without it.</param>
-/// <param name="BrokerMicros">When, by the broker's clock, in microseconds since 1970.</param>
+/// <param name="HasLeft">Whether it left voluntarily, rather than being removed.</param>
+/// <param name="BrokerMicros">When, in broker time (microseconds since 1970).</param>
 public sealed record Departure(Member Member, bool HasLeft, long BrokerMicros);

@@ -1,26 +1,26 @@
 namespace Swarm.Core.Membership;
 
 /// <summary>
-/// Watches others by what is heard of them: any message counts. In a small swarm everybody judges by its own ears, in a
-/// large one by what most observers of a member say. Only a quorum removes a member. Pauses of this very process blame
-/// nobody.
+/// Detects failed members from the absence of their messages; any message counts as a heartbeat. In a small swarm each
+/// member uses its own observations. In a large swarm it follows the majority of a member's observers. Only a quorum
+/// can remove a member, and a pause of this process causes no suspicion.
 /// </summary>
 internal sealed class FailureDetector(CoreSettings settings)
 {
     private readonly Dictionary<AgentId, Peer> _peers = [];
     private readonly Suspicions _suspicions = new(settings);
 
-    // Between two beats lies as much, and a little for ways of different lengths.
+    // One heartbeat interval, plus a margin for differing path latencies.
     private readonly long _togetherMicros = settings.HeartbeatMicros * 5 / 4;
     private int _others;
     private Instant _heardAt;
     private Instant _lastInput;
     private Instant _beatAt;
 
-    /// <summary>Takes note that time passed here; a long gap means that this process stood still.</summary>
+    /// <summary>Records an input. A long gap since the last one means that this process was paused.</summary>
     internal void OnInput(Instant now)
     {
-        // The deaf say nothing. Where all members are, no beat would ever tell them better.
+        // A member with inbound loss sends nothing. If all members were in that state, no heartbeat would ever end it.
         if (now.Since(_lastInput) > settings.PausedAfterMicros
             || (IsDeaf && now.Since(_beatAt) > HeardBeats.Window * settings.HeartbeatMicros))
         {
@@ -30,7 +30,7 @@ internal sealed class FailureDetector(CoreSettings settings)
         _lastInput = now;
     }
 
-    /// <summary>Begins to listen: who was silent before said nothing that this process could have heard.</summary>
+    /// <summary>Restarts all silence timers, because this process could not have received earlier messages.</summary>
     internal void Listen(Instant now)
     {
         IsDeaf = false;
@@ -41,11 +41,7 @@ internal sealed class FailureDetector(CoreSettings settings)
         }
     }
 
-    /// <summary>Watches these and nobody else.</summary>
-    /// <param name="members">Members, and those who ask to join.</param>
-    /// <param name="view">The view in force.</param>
-    /// <param name="self">This process.</param>
-    /// <param name="now">The moment.</param>
+    /// <summary>Sets the monitored peers to the given members and joiners.</summary>
     internal void Watch(IEnumerable<Member> members, MemberView view, MemberKey self, Instant now)
     {
         IReadOnlySet<AgentId> observed = _suspicions.Subjects;
@@ -80,26 +76,27 @@ internal sealed class FailureDetector(CoreSettings settings)
         _others = view.Has(self) ? view.Members.Count - 1 : 0;
     }
 
-    /// <summary>Watches one more, who asks to join.</summary>
+    /// <summary>Starts monitoring a joiner.</summary>
     internal void Watch(MemberKey joining, Instant now) => _peers[joining.Agent] = new Peer(joining) { Heard = now };
 
-    /// <summary>Hears whom a member observes and hears no more.</summary>
+    /// <summary>Handles an observer's suspicion report.</summary>
     internal void OnSuspected(MemberKey from, PeerMessage.Suspected suspected, Instant now) =>
         _suspicions.OnHeard(from.Agent, suspected.Silent, now);
 
-    /// <summary>Says whom this agent observes and hears no more.</summary>
+    /// <summary>Reports which of this agent's subjects are silent.</summary>
     internal void Tell(MemberView view, MemberKey self, Instant now, Outbox outbox) =>
         _suspicions.Tell(view, self, agent => IsMissed(agent, now), now, outbox);
 
-    /// <summary>Who has to hear of this agent regularly; null for everybody.</summary>
+    /// <summary>The observers that need this agent's heartbeats; null if all members do.</summary>
     internal IReadOnlySet<AgentId>? Listeners => _suspicions.Observers.Count == 0 ? null : _suspicions.Observers;
 
-    /// <summary>Whether nobody can be lost: then nobody has to be looked at.</summary>
+    /// <summary>Whether there is no suspicion, so that no member needs checking.</summary>
     internal bool IsQuiet(Instant now) => _suspicions.IsQuiet(now);
 
     /// <summary>
-    /// Whether more will be known in a moment, so that one view can leave out all who are lost: somebody is suspected
-    /// by several but not yet by most of its observers, or was named by one and has not spoken since.
+    /// Whether a view change should wait briefly so that one view removes all failed members. That is the case if a
+    /// member is suspected by several but not yet most of its observers, or was reported by one and has sent nothing
+    /// since.
     /// </summary>
     internal bool IsUnsettled(Instant now) =>
         !_suspicions.IsMesh
@@ -107,7 +104,7 @@ internal sealed class FailureDetector(CoreSettings settings)
             (doubt.IsSuspect && now.Since(doubt.Since) < settings.RepeatMicros)
             || (HeardOf(doubt.Subject) < doubt.Since && !IsUnanswered(doubt.Subject, now)));
 
-    /// <summary>Hears something of a member.</summary>
+    /// <summary>Records a message from a peer.</summary>
     internal void OnHeard(MemberKey from, Instant now)
     {
         if (_peers.TryGetValue(from.Agent, out Peer? peer) && peer.Key == from)
@@ -118,19 +115,19 @@ internal sealed class FailureDetector(CoreSettings settings)
     }
 
     /// <summary>
-    /// Whether of most whom this agent should hear it hears a little and no more: then the fault is its own. It blames
-    /// nobody, and is to say nothing, so that it is missed as whoever cannot take part. Whom a partition keeps away is
-    /// not heard at all, which is another thing.
+    /// Whether this agent receives only a few heartbeats from most of its regular senders, which points to a fault on
+    /// its own side. It then suspects no peer and stops sending, so that the others remove it. A partition is
+    /// different: it delivers no heartbeats at all.
     /// </summary>
     internal bool IsDeaf { get; private set; }
 
     /// <summary>
-    /// Whether this member has heard nobody for as long as the dead are silent. It cannot take part, though it may be
-    /// heard. Of two neither can put the other out: there it changes nothing.
+    /// Whether this member has received nothing for the failure timeout. It cannot participate, even if its own
+    /// messages arrive. This does not apply to a view of two, in which neither member can remove the other.
     /// </summary>
     internal bool IsAlone(Instant now) => _others > 1 && now.Since(_heardAt) > settings.DeadAfterMicros;
 
-    /// <summary>Hears a heartbeat of a member: which are missing tells how much of what it says is lost.</summary>
+    /// <summary>Records a heartbeat. Gaps in the numbers measure message loss from that peer.</summary>
     internal void OnBeat(MemberKey from, long number, Instant now)
     {
         _beatAt = now;
@@ -148,7 +145,7 @@ internal sealed class FailureDetector(CoreSettings settings)
         }
     }
 
-    /// <summary>Hears that a heartbeat of this agent came back.</summary>
+    /// <summary>Records the round-trip time of a heartbeat.</summary>
     internal void OnRoundTrip(AgentId agent, long micros)
     {
         if (_peers.TryGetValue(agent, out Peer? peer))
@@ -157,43 +154,45 @@ internal sealed class FailureDetector(CoreSettings settings)
         }
     }
 
-    /// <summary>Whether a member was silent too long.</summary>
+    /// <summary>Whether a member counts as failed.</summary>
     internal bool IsLost(AgentId agent, Instant now) =>
         _suspicions.IsMesh ? IsMissed(agent, now)
             : _suspicions.IsLost(agent, now) || IsUnanswered(agent, now);
 
-    /// <summary>Whether a member may be lost: it is, or several of its observers do not hear it.</summary>
+    /// <summary>Whether a member counts as failed, or several of its observers report it.</summary>
     internal bool IsSuspected(AgentId agent, Instant now) =>
         IsLost(agent, now) || (!_suspicions.IsMesh && _suspicions.IsSuspect(agent, now));
 
-    // Named by an observer, and not a word to this agent for as long as the dead are silent. If a whole site dies, some
-    // of its members have hardly an observer left: then there is no majority, and everybody judges by its own ears.
+    // An observer reported the member, and this agent has received nothing from it for the failure timeout. When a
+    // whole site fails, some of its members have too few observers left for a majority, so each agent falls back on its
+    // own observations.
     private bool IsUnanswered(AgentId agent, Instant now) =>
         _suspicions.ReportedSince(agent, now) is { } since
         && now.Since(since) > settings.DeadAfterMicros
         && SilentMicros(agent, now) > settings.DeadAfterMicros;
 
-    // In a large swarm a few of many: asked at each beat of each. Who hears so badly that it has not read the view that
-    // let it in does not know which: they are the members whose beats come.
+    // The peers that send this agent heartbeats, which are few in a large swarm; this runs on every heartbeat. An agent
+    // that has not yet read the view that admitted it does not know its subjects, and uses the members whose heartbeats
+    // arrive.
     private IEnumerable<Peer> HeardRegularly => _suspicions.IsMesh ? _peers.Values
         : _suspicions.Subjects.Count == 0 ? _peers.Values.Where(peer => peer.IsMember && peer.Beats.HasAny)
         : _suspicions.Subjects.Select(agent => _peers.GetValueOrDefault(agent)).OfType<Peer>();
 
     private Instant HeardOf(AgentId agent) => _peers.GetValueOrDefault(agent)?.Heard ?? default;
 
-    /// <summary>Whether this very process was heard at all, and lately.</summary>
+    /// <summary>Whether this incarnation has sent a message and is not currently missed.</summary>
     internal bool IsAlive(MemberKey key, Instant now) =>
         _peers.TryGetValue(key.Agent, out Peer? peer)
             && peer.Key == key
             && peer.IsKnownAlive
             && !IsMissed(key.Agent, now);
 
-    // Silent, or of little use: what it says arrives now and then.
+    // The peer is silent, or too many of its heartbeats are lost.
     private bool IsMissed(AgentId agent, Instant now) =>
         !IsDeaf && (IsSilent(agent, now) || _peers.GetValueOrDefault(agent)?.Beats.IsSparse == true);
 
-    // Those who died in one moment were heard last at different ones. Once somebody is missed, who has been silent for
-    // nearly as long is missed too, so that they go together.
+    // Members that fail together were last seen at different times. Once one is missed, those that have been silent for
+    // nearly as long are missed too, so that one view removes them all.
     private bool IsSilent(AgentId agent, Instant now) =>
         SilentMicros(agent, now) is var silent
         && (silent > settings.DeadAfterMicros
@@ -203,26 +202,28 @@ internal sealed class FailureDetector(CoreSettings settings)
         ? _peers.Values.Any(peer => peer.IsMember && now.Since(peer.Heard) > settings.DeadAfterMicros)
         : !_suspicions.IsQuiet(now);
 
-    /// <summary>For how long nothing was heard of a member; 0 for those who are not watched.</summary>
+    /// <summary>The time since a peer's last message; 0 if it is not monitored.</summary>
     internal long SilentMicros(AgentId agent, Instant now) =>
         _peers.TryGetValue(agent, out Peer? peer) ? now.Since(peer.Heard) : 0;
 
-    /// <summary>The usual round trip to a member; 0 when none was measured.</summary>
+    /// <summary>The smoothed round-trip time to a peer; 0 if none was measured.</summary>
     internal long RoundTripMicros(AgentId agent) => _peers.GetValueOrDefault(agent)?.RoundTripMicros ?? 0;
 
-    /// <summary>The round trip to a member that few answers exceed; 0 when none was measured.</summary>
+    /// <summary>
+    /// The smoothed round-trip time plus four deviations, which few replies exceed; 0 if none was measured.
+    /// </summary>
     internal long LateMicros(AgentId agent) =>
         _peers.GetValueOrDefault(agent) is { RoundTripMicros: > 0 } peer
             ? peer.RoundTripMicros + (4 * peer.DeviationMicros) : 0;
 
-    /// <summary>What is known of one peer.</summary>
+    /// <summary>The detector's state for one peer.</summary>
     private sealed class Peer(MemberKey key)
     {
         internal MemberKey Key { get; } = key;
 
         internal Instant Heard { get; set; }
 
-        /// <summary>Whether it is in the view; else it asks to join, and nobody misses it.</summary>
+        /// <summary>Whether it is in the view. Otherwise it is a joiner, whose silence is not a failure.</summary>
         internal bool IsMember { get; set; }
 
         internal bool IsKnownAlive { get; set; }

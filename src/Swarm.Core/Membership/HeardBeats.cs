@@ -3,17 +3,17 @@ using System.Numerics;
 namespace Swarm.Core.Membership;
 
 /// <summary>
-/// Which of a member's last heartbeats were heard, by their numbers: so a member that is slow to say them, or this
-/// process when it stands still, is not taken for one whose words are lost.
+/// Tracks which of a member's recent heartbeats arrived, by sequence number. A slow sender or a pause of this process
+/// is therefore not mistaken for message loss.
 /// </summary>
 internal sealed class HeardBeats
 {
-    /// <summary>How many heartbeats are looked at: ten seconds of them.</summary>
+    /// <summary>The number of heartbeats in the window, which is ten seconds' worth.</summary>
     internal const int Window = 20;
 
     /// <summary>
-    /// How many of them must have come. Of a member whose words are lost three times in ten, fewer come once in
-    /// 800 times; of one that loses eight in ten, as many once in 30.
+    /// The minimum number that must arrive. At 30% loss, a window falls short once in 800 times; at 80% loss, it passes
+    /// once in 30.
     /// </summary>
     internal const int Enough = 8;
 
@@ -22,17 +22,17 @@ internal sealed class HeardBeats
     private long _first;
     private long _newest;
 
-    // Bit i: the heartbeat i before the newest was heard.
+    // Bit i is set if the heartbeat i before the newest arrived.
     private ulong _heard;
 
-    /// <summary>Whether any came.</summary>
+    /// <summary>Whether any heartbeat arrived.</summary>
     internal bool HasAny => _first != 0;
 
-    /// <summary>Whether so few came that whoever says them cannot take part.</summary>
+    /// <summary>Whether too few arrived for the sender to participate.</summary>
     internal bool IsSparse =>
         _newest - _first >= Window && BitOperations.PopCount(_heard & ((1UL << Window) - 1)) < Enough;
 
-    /// <summary>Hears one, in any order.</summary>
+    /// <summary>Records a heartbeat. They may arrive in any order.</summary>
     internal void Hear(long number)
     {
         if (_first == 0)

@@ -3,15 +3,15 @@ using Swarm.Core.Overlay;
 namespace Swarm.Core.Membership;
 
 /// <summary>
-/// Says that this agent is here, to everybody in a small swarm, else to its observers and to those with whom it sits in
-/// a committee, and to some whose distance is to be measured; the answers tell the round trips. Of many who ask to join
-/// each says it to the members alone, for they let it in.
+/// Sends and answers heartbeats, and measures round-trip times from the replies. In a small swarm heartbeats go to all
+/// members. In a large one they go to this agent's observers, its fellow committee members and the next targets of the
+/// latency survey. When there are many joiners, each sends only to the members, which admit it.
 /// </summary>
 internal sealed class Heartbeats(CoreSettings settings, FailureDetector detector, LatencySurvey survey)
 {
     private const int MaxOpen = 64;
 
-    // Who reads the log late hears of members first when they ask to join.
+    // An agent that replays the log late first sees the members as joiners.
     private const int MostInTouch = 2 * ObserverRings.MostInMesh;
 
     private readonly SortedDictionary<long, Instant> _sent = [];
@@ -19,10 +19,10 @@ internal sealed class Heartbeats(CoreSettings settings, FailureDetector detector
     private Instant _saidAt;
     private long _number;
 
-    /// <summary>Somebody new is there: the next beat comes at the next tick.</summary>
+    /// <summary>Sends the next heartbeat at the next tick, because a joiner appeared.</summary>
     internal void Hurry() => _dueAt = default;
 
-    /// <summary>Says whom this agent does not hear any more, and beats if it is time.</summary>
+    /// <summary>Sends suspicion reports, and a heartbeat if one is due.</summary>
     internal void OnTick(LogFold fold, MemberKey self, Instant now, Outbox outbox)
     {
         if (detector.IsDeaf)
@@ -36,11 +36,12 @@ internal sealed class Heartbeats(CoreSettings settings, FailureDetector detector
             return;
         }
 
-        // Ticks come when they come: what one beat is late, the next is not.
+        // Ticks are irregular, so a late heartbeat does not delay the next one.
         _dueAt = (now.Since(_dueAt) < settings.HeartbeatMicros ? _dueAt : now).Plus(settings.HeartbeatMicros);
         if (detector.IsAlone(now))
         {
-            // Rarely enough to be missed. If everybody is alone, they find each other by this when the network heals.
+            // Send rarely enough to be removed. If all members are isolated, these heartbeats reconnect them when the
+            // network heals.
             if (now.Since(_saidAt) < 2 * settings.DeadAfterMicros)
             {
                 return;
@@ -72,14 +73,14 @@ internal sealed class Heartbeats(CoreSettings settings, FailureDetector detector
                 .Where(committee => committee.RankOf(self) >= 0)
                 .SelectMany(committee => committee.Members.Select(member => member.Agent)));
 
-    // Nobody observes more than there are rings.
+    // A member observes at most one subject per ring.
     private static bool IsOfObserver(MemberKey from, PeerMessage.Suspected suspected, LogFold fold) =>
         fold.View.Find(from.Agent) is not null
         && fold.Views.Roster.IsNewest(from)
         && suspected.Silent.Count <= ObserverRings.Count
         && suspected.Silent.All(agent => fold.View.Find(agent) is not null);
 
-    /// <summary>Hears a beat and answers it, hears the answer to one, or whom another does not hear any more.</summary>
+    /// <summary>Handles a heartbeat, a heartbeat reply or a suspicion report.</summary>
     internal void OnHeard(AgentInput.Peer peer, LogFold fold, Instant now, Outbox outbox)
     {
         if (peer.Message is PeerMessage.Suspected suspected)

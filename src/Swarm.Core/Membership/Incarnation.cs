@@ -1,10 +1,9 @@
 namespace Swarm.Core.Membership;
 
 /// <summary>
-/// One process of an agent: the place of its <see cref="PoolEvent.Joining"/> entry in the log. A restarted agent has
-/// a new one, so it can never contradict votes it forgot.
+/// Identifies one process of an agent by the sequence number of its <see cref="PoolEvent.Joining"/> entry. A restarted
+/// agent has a new incarnation, so it cannot contradict votes that it has forgotten.
 /// </summary>
-/// <param name="Sequence">The sequence of the entry.</param>
 public readonly record struct Incarnation(ulong Sequence)
 {
     /// <inheritdoc/>

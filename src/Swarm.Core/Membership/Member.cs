@@ -1,12 +1,11 @@
 namespace Swarm.Core.Membership;
 
-/// <summary>One agent as a view lists it.</summary>
+/// <summary>One agent in a view.</summary>
 /// <param name="Key">The agent and its incarnation.</param>
-/// <param name="PublicKey">What its signatures are checked by.</param>
-/// <param name="Endpoint">Where its peers reach it, as <c>host:port</c>.</param>
-/// <param name="Capabilities">What it offers.</param>
+/// <param name="PublicKey">The key that verifies its signatures.</param>
+/// <param name="Endpoint">Its peer endpoint, as <c>host:port</c>.</param>
+/// <param name="Capabilities">Its capabilities.</param>
 public sealed record Member(MemberKey Key, PublicKey PublicKey, string Endpoint, Capabilities Capabilities)
 {
-    /// <summary>The agent.</summary>
     public AgentId Agent => Key.Agent;
 }

@@ -1,8 +1,6 @@
 namespace Swarm.Core.Membership;
 
-/// <summary>One agent in one of its incarnations: whom a vote, a bid or a run belongs to.</summary>
-/// <param name="Agent">The agent.</param>
-/// <param name="Incarnation">Which of its processes.</param>
+/// <summary>One incarnation of an agent. Votes, bids and runs belong to a member key.</summary>
 public readonly record struct MemberKey(AgentId Agent, Incarnation Incarnation)
 {
     /// <inheritdoc/>

@@ -1,33 +1,33 @@
 namespace Swarm.Core.Membership;
 
 /// <summary>
-/// Who is in the swarm, agreed and numbered. Every vote counts in exactly one view, and views follow one another in
-/// the log, so two halves of a partition never count themselves a quorum.
+/// The agreed membership of one epoch. Every vote counts in exactly one view, and the log orders the views, so the two
+/// sides of a partition can never both have a quorum.
 /// </summary>
-/// <param name="Epoch">Its number: 1 for the founder's, then one more each time.</param>
-/// <param name="Members">The members, in order of their names.</param>
-/// <param name="Barred">Those members that have no seat in its committees, in order of their names.</param>
-/// <param name="BucketBits">How many leading bits of an activity's hash name its bucket.</param>
+/// <param name="Epoch">The view's number, starting at 1 for the founder's.</param>
+/// <param name="Members">The members, sorted by name.</param>
+/// <param name="Barred">The members that are banned from committees, sorted by name.</param>
+/// <param name="BucketBits">The number of leading bits of an activity's hash that select its bucket.</param>
 public sealed record MemberView(
     long Epoch, IReadOnlyList<Member> Members, IReadOnlyList<AgentId> Barred, int BucketBits)
 {
     private const int MaxBucketBits = 6;
 
-    /// <summary>No view yet: what an agent believes before it has read the log.</summary>
+    /// <summary>The empty view, before the log has been read.</summary>
     public static MemberView None { get; } = new(0, [], [], 0);
 
-    /// <summary>How many buckets there are.</summary>
+    /// <summary>The number of buckets.</summary>
     public int Buckets => 1 << BucketBits;
 
-    /// <summary>Makes a view with its members in order and as many buckets as fit their number.</summary>
-    /// <param name="epoch">Its epoch.</param>
-    /// <param name="members">Its members.</param>
-    /// <param name="barred">Who was shown to lie, members or not.</param>
+    /// <summary>
+    /// Creates a view with sorted members and a bucket count that suits its size. Banned agents that are not members
+    /// are ignored.
+    /// </summary>
     public static MemberView Of(long epoch, IEnumerable<Member> members, IEnumerable<AgentId> barred)
     {
         Member[] sorted = [.. members.OrderBy(member => member.Agent)];
-        // Members to a bucket: fewer would let more rounds run side by side, but no proposer would see enough of the
-        // work and of the swarm to place it well.
+        // Fewer members per bucket would allow more parallel rounds, but no proposer would see enough of the work and
+        // the swarm to place it well.
         const int MembersPerBucket = 16;
         int bits = 0;
         while (bits < MaxBucketBits && 1 << (bits + 1) <= sorted.Length / MembersPerBucket)
@@ -43,13 +43,14 @@ public sealed record MemberView(
     public Member? Find(AgentId agent) => PlaceOf(agent) is >= 0 and var place ? Members[place] : null;
 
     /// <summary>
-    /// The members that a place means. Whoever is called so is meant alone: else others could pass for it by an alias.
+    /// The members that a placement selects. An exact name match excludes all others, so that no member can impersonate
+    /// another with an alias.
     /// </summary>
     internal IReadOnlyList<Member> At(Placement place) =>
         AgentId.TryParse(place.Agent, out AgentId named) && Find(named) is { } own ? [own]
             : [.. Members.Where(member => member.Capabilities.IsAt(member.Agent, place))];
 
-    /// <summary>The place of the member of this name, or -1.</summary>
+    /// <summary>The index of the member with this name, or -1.</summary>
     public int PlaceOf(AgentId agent)
     {
         int low = 0;
@@ -69,12 +70,12 @@ public sealed record MemberView(
         return -1;
     }
 
-    /// <summary>Those who may sit in committees: all who are not barred; if everybody is, everybody.</summary>
+    /// <summary>The members eligible for committees: those that are not banned, or all if all are banned.</summary>
     public IEnumerable<Member> Seated =>
         Barred.Count == 0 || Barred.Count == Members.Count ? Members
             : Members.Where(member => !Barred.Contains(member.Agent));
 
-    /// <summary>Whether this very incarnation is a member.</summary>
+    /// <summary>Whether this exact incarnation is a member.</summary>
     public bool Has(MemberKey key) => Find(key.Agent)?.Key == key;
 
     /// <summary>The digest that is voted on when this view is proposed.</summary>

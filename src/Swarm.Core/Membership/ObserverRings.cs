@@ -1,25 +1,25 @@
 namespace Swarm.Core.Membership;
 
 /// <summary>
-/// Who observes whom. In a small swarm everybody observes everybody. In a large one the members lie on ten rings, each
-/// in the order of another hash, and whoever comes before a member on one of them observes it: about ten observers for
-/// each, however many members there are. The rings follow from the view alone, and never from latencies.
+/// The monitoring topology. In a small swarm every member observes every other. In a large one the members are arranged
+/// on ten rings, each ordered by a different hash, and each member is observed by its predecessors. That gives about
+/// ten observers per member at any swarm size. The rings depend only on the view, never on latencies.
 /// </summary>
 /// <remarks>After Rapid (Suresh et al., USENIX ATC 2018), section 4.1.</remarks>
 internal sealed class ObserverRings(MemberView view)
 {
-    /// <summary>The most members of a swarm in which everybody observes everybody.</summary>
+    /// <summary>The largest swarm in which every member observes every other.</summary>
     internal const int MostInMesh = 16;
 
-    /// <summary>On how many rings the members of a large swarm lie.</summary>
+    /// <summary>The number of rings in a large swarm.</summary>
     internal const int Count = 10;
 
     private readonly SortedDictionary<AgentId, SortedSet<AgentId>> _observers = [];
 
-    /// <summary>Whether everybody observes everybody.</summary>
+    /// <summary>Whether every member observes every other.</summary>
     internal bool IsMesh => view.Members.Count <= MostInMesh;
 
-    /// <summary>Those who observe a member.</summary>
+    /// <summary>The members that observe a subject.</summary>
     internal IReadOnlySet<AgentId> ObserversOf(AgentId subject)
     {
         if (!_observers.TryGetValue(subject, out SortedSet<AgentId>? observers))
@@ -30,7 +30,7 @@ internal sealed class ObserverRings(MemberView view)
         return observers;
     }
 
-    /// <summary>Those whom a member observes.</summary>
+    /// <summary>The members that an observer monitors.</summary>
     internal IReadOnlySet<AgentId> SubjectsOf(AgentId observer) => Neighbours(observer, (at, other) => other - at);
 
     // The nearest on each ring by a distance that wraps around.

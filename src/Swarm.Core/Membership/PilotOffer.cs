@@ -1,13 +1,15 @@
 namespace Swarm.Core.Membership;
 
-/// <summary>What a pilot offers: an agent that another one sends for when there is work for it.</summary>
+/// <summary>
+/// The capabilities of a pilot: a temporary agent that another agent launches when there is work for it.
+/// </summary>
 /// <param name="Plugins">The names of its plugins.</param>
-/// <param name="Resources">What its runs may use together.</param>
-/// <param name="LastsMicros">How long it is here.</param>
+/// <param name="Resources">The total resources available to its runs.</param>
+/// <param name="LastsMicros">Its lifetime.</param>
 public sealed record PilotOffer(IReadOnlyList<string> Plugins, Resources Resources, long LastsMicros)
 {
-    /// <summary>All that a pilot offers, as if it began at 0 by the broker's clock.</summary>
-    /// <param name="sender">What the agent offers that sends for it.</param>
+    /// <summary>The pilot's full capabilities, as if it started at broker time 0.</summary>
+    /// <param name="sender">The capabilities of the agent that launches it.</param>
     public Capabilities From(Capabilities sender) => sender with
     {
         Plugins = Plugins,

@@ -1,8 +1,8 @@
 namespace Swarm.Core.Membership;
 
 /// <summary>
-/// By what an agent's signatures are checked: a point of the curve P-256. The core carries and compares it, and leaves
-/// its use to the hands.
+/// A P-256 public key that verifies an agent's signatures. The core only stores and compares keys; the host verifies
+/// signatures.
 /// </summary>
 public sealed class PublicKey : IEquatable<PublicKey>
 {
@@ -13,8 +13,8 @@ public sealed class PublicKey : IEquatable<PublicKey>
 
     private readonly byte[] _bytes;
 
-    /// <summary>Takes over an uncompressed point: 4, X, Y. Whether it lies on the curve is not looked at.</summary>
-    /// <exception cref="ArgumentException">It has another length or begins otherwise.</exception>
+    /// <summary>Wraps an uncompressed point: 4, X, Y. It does not check that the point is on the curve.</summary>
+    /// <exception cref="ArgumentException">The length or the first byte is wrong.</exception>
     public PublicKey(ReadOnlySpan<byte> point)
     {
         if (point.Length != SizeBytes || point[0] != Uncompressed)
@@ -28,7 +28,7 @@ public sealed class PublicKey : IEquatable<PublicKey>
     /// <summary>The bytes: 4, X, Y.</summary>
     public ReadOnlySpan<byte> Bytes => _bytes;
 
-    /// <summary>A digest of it, for people to compare.</summary>
+    /// <summary>The key's digest, for comparison by users.</summary>
     public Digest Fingerprint => Digest.Of(_bytes);
 
     /// <inheritdoc/>

@@ -1,25 +1,25 @@
 namespace Swarm.Core.Membership;
 
-/// <summary>The newest process of each agent that ever asked to join, as the log tells it.</summary>
+/// <summary>The newest process of every agent that ever requested to join, according to the log.</summary>
 internal sealed class Roster
 {
     private readonly Dictionary<AgentId, Entry> _entries = [];
     private Member[]? _candidates;
 
-    /// <summary>All agents that are in the swarm or ask to be, in order of their names.</summary>
+    /// <summary>The members and joiners, sorted by name.</summary>
     internal IReadOnlyList<Member> Candidates =>
         _candidates ??= [.. InOrder.Where(entry => !entry.IsGone).Select(entry => entry.Member)];
 
-    /// <summary>All agents that are gone, in order of their names.</summary>
+    /// <summary>The agents that left or were removed, sorted by name.</summary>
     internal IEnumerable<Departure> Departures =>
         InOrder.Where(entry => entry.IsGone)
             .Select(entry => new Departure(entry.Member, entry.IsLeaving, entry.GoneMicros));
 
-    /// <summary>How many processes ever asked to join.</summary>
+    /// <summary>The number of processes that ever requested to join.</summary>
     internal long Joined { get; private set; }
 
-    /// <summary>Takes note of a process; the same nonce twice is the same process, appended twice.</summary>
-    /// <returns>Whether the process is a new one.</returns>
+    /// <summary>Registers a process. A repeated nonce is a duplicate entry of the same process.</summary>
+    /// <returns>Whether the process is new.</returns>
     internal bool Add(Member member, Digest nonce, int protocol)
     {
         if (_entries.TryGetValue(member.Agent, out Entry? known) && known.Nonce == nonce)
@@ -32,8 +32,8 @@ internal sealed class Roster
         return true;
     }
 
-    /// <summary>Takes note that a process leaves.</summary>
-    /// <returns>Whether it is the newest of its agent and was not leaving before.</returns>
+    /// <summary>Marks a process as leaving.</summary>
+    /// <returns>Whether it is its agent's newest and was not already leaving.</returns>
     internal bool Leave(MemberKey key, long brokerMicros)
     {
         bool stands = _entries.TryGetValue(key.Agent, out Entry? known) && known.Member.Key == key && !known.IsLeaving;
@@ -45,9 +45,7 @@ internal sealed class Roster
         return stands;
     }
 
-    /// <summary>
-    /// Takes note that a view left a process out: it is gone for good, and its agent comes back as another incarnation.
-    /// </summary>
+    /// <summary>Marks a process as removed from the view. Its agent can return only as a new incarnation.</summary>
     internal void Cut(MemberKey key, long brokerMicros)
     {
         if (_entries.TryGetValue(key.Agent, out Entry? known) && known.Member.Key == key && !known.IsGone)
@@ -69,10 +67,10 @@ internal sealed class Roster
     /// <summary>Whether this is the newest process of its agent.</summary>
     internal bool IsNewest(MemberKey key) => Find(key.Agent)?.Key == key;
 
-    /// <summary>Whether this is the newest process of its agent, and neither said goodbye nor was left out.</summary>
+    /// <summary>Whether this is the newest process of its agent, and has neither left nor been removed.</summary>
     internal bool IsCandidate(MemberKey key) => IsNewest(key) && !_entries[key.Agent].IsGone;
 
-    /// <summary>Whether the agent's newest process said goodbye.</summary>
+    /// <summary>Whether the agent's newest process announced that it leaves.</summary>
     internal bool IsLeaving(AgentId agent) => _entries.GetValueOrDefault(agent)?.IsLeaving ?? false;
 
     private IEnumerable<Entry> InOrder => _entries.Values.OrderBy(entry => entry.Member.Agent);
@@ -85,7 +83,7 @@ internal sealed class Roster
 
     /// <summary>The newest process of an agent.</summary>
     /// <param name="Member">The process.</param>
-    /// <param name="Nonce">What tells its entry from another's.</param>
+    /// <param name="Nonce">Distinguishes its join entry from those of other processes.</param>
     /// <param name="Protocol">The highest protocol version that it supports.</param>
     private sealed record Entry(Member Member, Digest Nonce, int Protocol)
     {

@@ -1,13 +1,13 @@
 namespace Swarm.Core.Membership;
 
 /// <summary>
-/// What the observers of a large swarm tell of those whom they observe and hear no more. A member counts as lost when
-/// most of its observers that are alive say so. Reports fade unless they are said again, so a lost message does no
-/// lasting harm.
+/// Aggregates the observers' suspicion reports in a large swarm. A member counts as failed when most of its live
+/// observers report it. Reports expire unless repeated, so a lost message does no lasting harm.
 /// </summary>
 /// <remarks>
-/// Multi-observer cut detection after Rapid (Suresh et al., USENIX ATC 2018), section 4.2, with a lower high mark:
-/// seven of ten, so that three observers that lie or lie dead neither keep a dead member in nor push one out.
+/// Multi-observer cut detection after Rapid (Suresh et al., USENIX ATC 2018), section 4.2, with a lower high watermark
+/// of seven in ten. Three Byzantine or failed observers can then neither keep a failed member in nor force a live one
+/// out.
 /// </remarks>
 internal sealed class Suspicions(CoreSettings settings)
 {
@@ -20,23 +20,23 @@ internal sealed class Suspicions(CoreSettings settings)
     private AgentId[] _said = [];
     private bool _isNamed;
 
-    // The answer to the last question: many are asked about at one moment, and a fixpoint is dear.
+    // Caches the last result, because many members are queried at the same instant and the fixpoint is expensive.
     private HashSet<AgentId>? _suspects;
     private Instant _suspectsAt;
 
-    /// <summary>Whether everybody judges by what it hears itself.</summary>
+    /// <summary>Whether every member relies on its own observations.</summary>
     internal bool IsMesh => _rings.IsMesh;
 
-    /// <summary>Whether nobody in a large swarm says that it does not hear somebody.</summary>
+    /// <summary>Whether the swarm is large and has no current suspicion report.</summary>
     internal bool IsQuiet(Instant now) => !IsMesh && !_reports.Keys.Any(subject => ReportsOf(subject, now) > 0);
 
-    /// <summary>Whom this agent observes.</summary>
+    /// <summary>The members that this agent observes.</summary>
     internal IReadOnlySet<AgentId> Subjects { get; private set; } = new SortedSet<AgentId>();
 
-    /// <summary>Who observes this agent.</summary>
+    /// <summary>The members that observe this agent.</summary>
     internal IReadOnlySet<AgentId> Observers { get; private set; } = new SortedSet<AgentId>();
 
-    /// <summary>Begins anew in a view.</summary>
+    /// <summary>Starts a new view.</summary>
     internal void Reset(MemberView view, MemberKey self)
     {
         _rings = new ObserverRings(view);
@@ -46,15 +46,15 @@ internal sealed class Suspicions(CoreSettings settings)
         _said = [];
         _isNamed = false;
 
-        // Whoever was started again observes for the process that the view still names: after a power cut there may be
-        // nobody else. Everybody has to hear of it until it is in a view itself.
+        // A restarted agent observes on behalf of its old process, which the view still lists: after a power failure
+        // there may be no other observer. It sends heartbeats to all members until it is in a view itself.
         Subjects = !_rings.IsMesh && view.Find(self.Agent) is not null
             ? _rings.SubjectsOf(self.Agent) : new SortedSet<AgentId>();
         Observers = !_rings.IsMesh && view.Has(self)
             ? _rings.ObserversOf(self.Agent) : new SortedSet<AgentId>();
     }
 
-    /// <summary>Hears whom an observer does not hear any more; whoever it leaves out, it hears again.</summary>
+    /// <summary>Handles an observer's list of silent subjects, which replaces its previous list.</summary>
     internal void OnHeard(AgentId observer, IReadOnlyList<AgentId> silent, Instant now)
     {
         _suspects = null;
@@ -79,8 +79,8 @@ internal sealed class Suspicions(CoreSettings settings)
     }
 
     /// <summary>
-    /// Tells everybody whom this agent does not hear any more, when that changes and now and then. Who was named by
-    /// another speaks as well, whatever it has to say: so everybody hears that it lives.
+    /// Broadcasts this agent's silent subjects when they change, and periodically. An agent that was itself reported
+    /// also broadcasts, to show that it is alive.
     /// </summary>
     internal void Tell(MemberView view, MemberKey self, Func<AgentId, bool> isSilent, Instant now, Outbox outbox)
     {
@@ -102,18 +102,18 @@ internal sealed class Suspicions(CoreSettings settings)
         }
     }
 
-    /// <summary>Whether most of those observers of a member that are alive themselves do not hear it.</summary>
+    /// <summary>Whether most of a member's live observers report it.</summary>
     internal bool IsLost(AgentId subject, Instant now) =>
         ReportsOf(subject, now) > 0 && IsLost(subject, SuspectsAt(now), now);
 
-    /// <summary>Whether several of its observers do not hear a member, be they most of them or not.</summary>
+    /// <summary>Whether several observers report a member, even if they are not a majority.</summary>
     internal bool IsSuspect(AgentId subject, Instant now) => SuspectsAt(now).Contains(subject);
 
-    /// <summary>Since when at least one of its observers does not hear a member; null while all do.</summary>
+    /// <summary>Since when at least one observer has reported a member; null if none does.</summary>
     internal Instant? ReportedSince(AgentId subject, Instant now) =>
         ReportsOf(subject, now) > 0 ? _reports[subject].Since : null;
 
-    /// <summary>Those whom some of their observers do not hear, but too few for them to be lost.</summary>
+    /// <summary>The members that are reported by too few observers to count as failed.</summary>
     internal IEnumerable<(AgentId Subject, Instant Since, bool IsSuspect)> Doubted(Instant now)
     {
         HashSet<AgentId> suspects = SuspectsAt(now);
@@ -122,8 +122,8 @@ internal sealed class Suspicions(CoreSettings settings)
             .Select(pair => (pair.Key, pair.Value.Since, suspects.Contains(pair.Key)));
     }
 
-    // Whoever several report; and where most observers are such themselves, whoever most of the others report. If a
-    // whole site dies, many of its members have hardly an observer left.
+    // A suspect is a member that several observers report or, if its observers are suspects themselves, that most of
+    // the remaining ones report. When a whole site fails, many of its members have few observers left.
     private HashSet<AgentId> SuspectsAt(Instant now)
     {
         if (_suspects is null || _suspectsAt != now)
@@ -160,7 +160,9 @@ internal sealed class Suspicions(CoreSettings settings)
 
     private static int High(int observers) => (observers * 7 + 9) / 10;
 
-    /// <summary>Who does not hear a member, when each said so last, and since when anybody does.</summary>
+    /// <summary>
+    /// The observers that report one member, the time of each one's last report, and the time of the first report.
+    /// </summary>
     private sealed record Reports(Instant Since)
     {
         internal SortedDictionary<AgentId, Instant> By { get; } = [];

@@ -2,26 +2,25 @@ using Swarm.Core.Consensus;
 
 namespace Swarm.Core.Membership;
 
-/// <summary>What all agents of a swarm do alike, settled by the entry that founds it.</summary>
-/// <param name="Mode">How committees agree.</param>
-/// <param name="Seats">The most members a committee has, 1 to 31.</param>
+/// <summary>The swarm-wide rules, fixed by the founding entry.</summary>
+/// <param name="Mode">The consensus variant.</param>
+/// <param name="Seats">The maximum committee size, 1 to 31.</param>
 public sealed record SwarmRules(AgreementMode Mode, int Seats)
 {
-    /// <summary>The most seats there can be.</summary>
+    /// <summary>The largest allowed committee size.</summary>
     public const int MaxSeats = 31;
 
-    /// <summary>The most slots of a bucket that can be under way at a time.</summary>
+    /// <summary>The largest allowed pipeline depth.</summary>
     public const int MaxDepth = 16;
 
     /// <summary>
-    /// How many slots of a bucket may be under way at a time, 1 to 16: later ones are agreed on before earlier ones are
-    /// in the log. Default 4.
+    /// The pipeline depth, 1 to 16: how many slots of a bucket may be in progress at once. Default 4.
     /// </summary>
     public int Depth { get; init; } = 4;
 
     /// <summary>The timeouts and counts that replay reads.</summary>
     public ReplayLimits Limits { get; init; } = ReplayLimits.Default;
 
-    /// <summary>All to all, with seven seats: two may lie; four slots of a bucket at a time.</summary>
+    /// <summary>All-to-all voting, committees of seven (f = 2) and a pipeline depth of four.</summary>
     public static SwarmRules Default { get; } = new(AgreementMode.AllToAll, 7);
 }

@@ -4,15 +4,15 @@ using Swarm.Core.Signing;
 namespace Swarm.Core.Membership;
 
 /// <summary>
-/// Works towards the next view: proposes who should be in it, gathers votes for it, and appends it once a quorum
-/// agrees. Many proposals may go round; the log takes the first valid one.
+/// Drives view changes: proposes the next view, collects votes, and appends the view once a quorum agrees. Several
+/// proposals may circulate; the first valid one in the log wins.
 /// </summary>
 internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDetector detector, AppendTable appends)
 {
     private const int KeptVotes = 4;
     private const int FirstReach = 4;
 
-    // It looks at every member: not after each of thousands of inputs a second.
+    // An evaluation visits every member, which is too expensive for each of thousands of inputs per second.
     private const long LookMicros = 10_000;
 
     private const long GatheringPauseMicros = 250_000;
@@ -37,7 +37,7 @@ internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDe
     private Instant? _unsettledSince;
     private Instant? _cutSince;
 
-    /// <summary>Begins anew after a view was installed, or as a new incarnation.</summary>
+    /// <summary>Resets the state for a new view or a new incarnation.</summary>
     internal void Reset(MemberKey self)
     {
         _self = self;
@@ -51,7 +51,7 @@ internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDe
         _cutSince = null;
     }
 
-    /// <summary>Takes note of when a claim of loss, or who asks to join, was read, by this agent's own clock.</summary>
+    /// <summary>Records the local time at which loss claims and join requests were read.</summary>
     internal void OnFolded(Instant now)
     {
         if (fold.Views.Roster.Joined != _joined)
@@ -75,7 +75,7 @@ internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDe
         }
     }
 
-    /// <summary>Hears another's vote; it is kept, whether or not this agent sees the same.</summary>
+    /// <summary>Stores another member's vote, whether or not this agent agrees.</summary>
     internal void OnProposed(MemberKey from, PeerMessage.CutProposed proposed, Instant now, Outbox outbox)
     {
         CutVote vote = proposed.Vote;
@@ -86,7 +86,7 @@ internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDe
         }
     }
 
-    /// <summary>Hears its own vote back, signed: now it counts and is said.</summary>
+    /// <summary>Counts and sends this member's own vote once it is signed.</summary>
     internal void OnSigned(PeerMessage.CutProposed proposed, Instant now, Outbox outbox)
     {
         if (proposed.Vote.Epoch == fold.View.Epoch + 1 && proposed.Vote.Voter == _self)
@@ -97,7 +97,7 @@ internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDe
         }
     }
 
-    /// <summary>Says what it wants, says it again, and appends what is agreed.</summary>
+    /// <summary>Proposes the next view, resends the vote, and appends the view once it is agreed.</summary>
     internal void Work(Instant now, Outbox outbox)
     {
         if (!fold.Views.IsVoter(_self.Agent) || !fold.Views.Roster.IsNewest(_self))
@@ -132,21 +132,22 @@ internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDe
         }
     }
 
-    // Whoever blames others and takes it back, again and again, holds nobody up for longer than the dead are silent.
+    // An observer that keeps raising and withdrawing suspicions delays the view by about one failure timeout at most.
     private bool IsUnsettled(Instant now)
     {
         _unsettledSince = detector.IsUnsettled(now) ? _unsettledSince ?? now : null;
         return _unsettledSince is { } since && now.Since(since) <= settings.DeadAfterMicros + settings.RepeatMicros;
     }
 
-    // Many who come at once come in together: each view costs every member as much as it is large.
+    // Batch joiners that arrive together, because each view costs every member time proportional to its size.
     private bool IsGathering(Instant now) =>
         fold.Views.Roster.Candidates.Count - fold.View.Members.Count > ObserverRings.MostInMesh
         && _gatheringSince is { } since
         && now.Since(since) < MostGatheringMicros
         && now.Since(_joinedAt) < GatheringPauseMicros;
 
-    // Whether the view is as it should be: asked after every burst of inputs, so no view is made to compare with.
+    // Whether the current view is the desired one. This runs after every batch of inputs, so it does not build a view
+    // to compare.
     private bool IsContent(Instant now)
     {
         MemberView view = fold.View;
@@ -171,7 +172,8 @@ internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDe
         return isContent;
     }
 
-    // A newcomer whom only some hear splits the votes. Whoever is to go does not stay for that: the newcomers wait.
+    // A partly reachable joiner splits the votes. It must not block the removal of failed members, so after a timeout
+    // the joiners wait for a later view.
     private MemberView Wanted(Instant now)
     {
         Member[] wanted = [.. fold.Views.Roster.Candidates.Where(member => IsWanted(member, now))];
@@ -187,7 +189,7 @@ internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDe
             fold.Views.Bars.Agents);
     }
 
-    // Members that are heard, in their newest process, and whoever asks to join and is heard.
+    // The reachable members and joiners, each in its newest incarnation, unless evicted.
     private bool IsWanted(Member member, Instant now) =>
         fold.Views.Bars.WhyEvicted(member.Agent) is null
         && (member.Key == _self
@@ -231,7 +233,8 @@ internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDe
         && one.Barred.SequenceEqual(other.Barred)
         && one.Members.Zip(other.Members).All(pair => pair.First == pair.Second);
 
-    // In a large swarm only to those who would put it into the log first, and to twice as many when it does not come.
+    // In a large swarm, the vote goes only to the first members that would append the view. The fanout doubles with
+    // each resend.
     private void Tell(PeerMessage.CutProposed proposed, Outbox outbox)
     {
         foreach (Member member in Installers().Take(_reach).Where(member => member.Agent != _self.Agent))
@@ -240,7 +243,7 @@ internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDe
         }
     }
 
-    // The members that stay, and after them those who go, for their voice counts still.
+    // The members that stay, followed by those that are removed, whose votes still count.
     private IEnumerable<Member> Installers() =>
         fold.View.Members.OrderBy(member => _wanted?.Has(member.Key) == true ? 0 : 1);
 
@@ -269,7 +272,7 @@ internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDe
             _agreedAt = now;
         }
 
-        // The first that stays appends at once, the others only if that does not come.
+        // The first remaining member appends at once, and the others only if its entry does not appear.
         int rank = Installers().TakeWhile(member => member.Agent != _self.Agent).Count();
         if (now.Since(_agreedAt) >= rank * settings.AppendRankMicros)
         {
@@ -278,15 +281,16 @@ internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDe
         }
     }
 
-    // Whoever still wants a view says so again and again. Over poor links each misses another for a moment now and
-    // then: if such votes were added up, somebody would be put out whom nobody misses now.
+    // A member that still wants a view repeats its vote, so old votes expire. On lossy links members briefly suspect
+    // each other at different times, and adding up those votes would remove a member that is no longer suspected.
     private bool IsMeant(CutVote vote, Instant heardAt, Instant now) =>
         vote.View == _digest
         && (vote.Voter == _self || now.Since(heardAt) <= settings.DeadAfterMicros)
         && fold.Views.IsVoter(vote.Voter.Agent)
         && fold.Views.Roster.IsNewest(vote.Voter);
 
-    // Too few are left to agree: the absent are asked to answer in the log, and only their silence there removes them.
+    // Too few members remain for a quorum. The absent ones are challenged in the log, and are removed only if they do
+    // not reply there.
     private ulong LossClaim(MemberView wanted, int votes, Instant now, Outbox outbox)
     {
         AgentId[] lost =
@@ -299,7 +303,7 @@ internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDe
             return 0;
         }
 
-        // The oldest of those that claim just this, whoever made it.
+        // Use the oldest claim for exactly these members, from any author.
         foreach ((ulong sequence, IReadOnlyCollection<AgentId> absent) in fold.Views.Claims)
         {
             if (absent.Count == lost.Length && absent.All(lost.Contains))
@@ -309,7 +313,7 @@ internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDe
             }
         }
 
-        // Whoever answered is there: asking the same again at once would only fill the log.
+        // A member that replied is alive, and repeating the claim at once would only fill the log.
         if (now.Since(_claimedAt) >= fold.Limits.LossWaitMicros)
         {
             _claimedAt = now;
@@ -320,7 +324,7 @@ internal sealed class ViewChanger(CoreSettings settings, LogFold fold, FailureDe
         return 0;
     }
 
-    // The newest few of each: whoever votes for ever new views drives out its own votes alone.
+    // Keeps the newest few votes per voter, so that a flood of votes displaces only the sender's own.
     private void Keep(CutVote vote, Instant now)
     {
         if (!_votes.TryGetValue(vote.Voter.Agent, out List<(CutVote Vote, Instant HeardAt)>? votes))

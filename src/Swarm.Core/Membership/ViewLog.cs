@@ -3,12 +3,12 @@ using Swarm.Core.Consensus;
 namespace Swarm.Core.Membership;
 
 /// <summary>
-/// The part of the fold that knows who is in the swarm. A view follows another if a quorum of the one before voted for
-/// it, or, after a claim of loss that went unanswered, a quorum of those who are left.
+/// The membership in the replicated state. A view is installed if a quorum of the previous view voted for it or, after
+/// an unanswered loss claim, a quorum of the remaining members.
 /// </summary>
 /// <remarks>
-/// A member that restarted is represented by its newest process when the votes are counted: uniqueness comes from the
-/// log, which takes the first valid view of an epoch, so a vote cast twice decides nothing twice (docs/decisions/0003).
+/// A restarted member votes through its newest process. This is safe because the log accepts only the first valid view
+/// of an epoch, so a double vote cannot install two views.
 /// </remarks>
 internal sealed class ViewLog
 {
@@ -16,13 +16,13 @@ internal sealed class ViewLog
 
     private readonly SortedDictionary<ulong, Claim> _claims = [];
 
-    /// <summary>The view in force.</summary>
+    /// <summary>The current view.</summary>
     internal MemberView View { get; private set; } = MemberView.None;
 
-    /// <summary>The name of the swarm: the digest of how it was founded.</summary>
+    /// <summary>The swarm's id: the digest of its founding entry.</summary>
     internal Digest Swarm { get; private set; }
 
-    /// <summary>What all its agents do alike.</summary>
+    /// <summary>The swarm-wide rules.</summary>
     internal SwarmRules Rules { get; private set; } = SwarmRules.Default;
 
     /// <summary>The active protocol version: its rules apply to the next entry.</summary>
@@ -31,32 +31,28 @@ internal sealed class ViewLog
     /// <summary>The highest protocol version that all members and joiners support.</summary>
     internal int CommonProtocol { get; private set; } = ProtocolVersion.Oldest;
 
-    /// <summary>Who asked to join.</summary>
     internal Roster Roster { get; } = new();
 
-    /// <summary>Who was shown to lie.</summary>
     internal BarList Bars { get; } = new();
 
-    /// <summary>How many entries about who is in the swarm stood.</summary>
+    /// <summary>The number of membership entries that were applied.</summary>
     internal long Changes { get; private set; }
 
-    /// <summary>Whether the swarm was founded.</summary>
     internal bool IsFounded => View.Epoch > 0;
 
-    /// <summary>The claims of loss of this epoch: their sequence, and who has not answered.</summary>
+    /// <summary>This epoch's loss claims: their sequence numbers and the members that have not replied.</summary>
     internal IEnumerable<(ulong Sequence, IReadOnlyCollection<AgentId> Absent)> Claims =>
         _claims.Select(claim => (claim.Key, (IReadOnlyCollection<AgentId>)claim.Value.Absent));
 
-    /// <summary>Whether an entry is about who is in the swarm.</summary>
     internal static bool Concerns(PoolEvent entry) => entry is PoolEvent.Founded or PoolEvent.Joining
         or PoolEvent.Leaving or PoolEvent.ViewInstalled or PoolEvent.LossClaimed or PoolEvent.Present
         or PoolEvent.MemberBarred or PoolEvent.MemberEvicted or PoolEvent.MemberCleared
         or PoolEvent.ProtocolActivated;
 
-    /// <summary>Folds an entry about who is in the swarm.</summary>
-    /// <param name="entry">The entry, without signatures that do not hold.</param>
-    /// <param name="brokerMicros">The latest time the broker gave an entry up to this one.</param>
-    /// <returns>Why it does not stand, or null.</returns>
+    /// <summary>Applies a membership entry.</summary>
+    /// <param name="entry">The entry, with invalid signatures removed.</param>
+    /// <param name="brokerMicros">The latest broker timestamp up to this entry.</param>
+    /// <returns>Why it is ignored, or null.</returns>
     internal string? Apply(AgentInput.PoolEntry entry, long brokerMicros)
     {
         string? problem = Take(entry, brokerMicros);
@@ -75,7 +71,7 @@ internal sealed class ViewLog
         PoolEvent.Founded founded => Found(entry, founded),
         PoolEvent.Joining joining => Join(entry, joining),
         PoolEvent.Leaving leaving =>
-            Roster.Leave(new MemberKey(entry.Author, leaving.Incarnation), brokerMicros) ? null : "it left before",
+            Roster.Leave(new MemberKey(entry.Author, leaving.Incarnation), brokerMicros) ? null : "it has already left",
         PoolEvent.ViewInstalled installed => Install(installed, brokerMicros),
         PoolEvent.LossClaimed claimed => ClaimLoss(entry with { BrokerMicros = brokerMicros }, claimed),
         PoolEvent.Present present => Answer(entry, present),
@@ -88,14 +84,14 @@ internal sealed class ViewLog
         _ => throw Invariant.Unreachable(entry.Event),
     };
 
-    /// <summary>Whether an agent's word counts when the next view is voted on.</summary>
+    /// <summary>Whether an agent may vote on the next view.</summary>
     internal bool IsVoter(AgentId agent) => View.Find(agent) is not null;
 
     private string? Found(AgentInput.PoolEntry entry, PoolEvent.Founded founded)
     {
         if (IsFounded)
         {
-            return "the swarm was founded before";
+            return "the swarm is already founded";
         }
 
         CanonicalBytes bytes = new("swarm founded");
@@ -129,7 +125,7 @@ internal sealed class ViewLog
         return !IsFounded ? "there is no swarm yet"
             : joining.Protocol < Protocol ? $"the agent supports protocol {joining.Protocol}, the swarm uses {Protocol}"
             : Roster.Add(joiner, joining.Nonce, joining.Protocol) ? null
-            : "the same process asked before";
+            : "the same process already requested to join";
     }
 
     private Capabilities UnderActiveRules(Capabilities offered) =>
@@ -150,7 +146,7 @@ internal sealed class ViewLog
     {
         if (claimed.Epoch != View.Epoch || !IsVoter(entry.Author))
         {
-            return "it is about another epoch, or by somebody who is no member";
+            return "it is for another epoch, or its author is not a member";
         }
 
         SortedSet<AgentId> absent =
@@ -158,10 +154,10 @@ internal sealed class ViewLog
         if (absent.Count == 0
             || _claims.Values.Any(claim => claim.Author == entry.Author && claim.Absent.SetEquals(absent)))
         {
-            return "it claims nobody new to be lost";
+            return "it names no member, or repeats an earlier claim";
         }
 
-        // Only its last ones: whoever claims without end ages none of them.
+        // Keep only each author's latest claims, so that a flood of claims ages none of them.
         ulong[] own = [.. _claims.Where(claim => claim.Value.Author == entry.Author).Select(claim => claim.Key)];
         if (own.Length >= MostClaims)
         {
@@ -176,10 +172,11 @@ internal sealed class ViewLog
     {
         if (!_claims.TryGetValue(present.Claim, out Claim? answered) || !answered.Absent.Contains(entry.Author))
         {
-            return "nobody claims that";
+            return "no such loss claim names its author";
         }
 
-        // Who is there is there: else a liar could claim more than anybody has the time to answer one by one.
+        // One reply refutes all claims. Otherwise a Byzantine member could raise claims faster than they can be
+        // answered.
         foreach ((ulong sequence, Claim claim) in _claims.ToArray())
         {
             if (claim.Absent.Remove(entry.Author) && claim.Absent.Count == 0)
@@ -199,7 +196,7 @@ internal sealed class ViewLog
             return problem;
         }
 
-        // What a member offers is what it said itself when it asked to join, whatever the entry says of it.
+        // Capabilities come from each member's own join entry, not from this entry.
         MemberView view = MemberView.Of(
             installed.View.Epoch,
             installed.View.Members.Select(member => Roster.Find(member.Agent)!),
@@ -219,10 +216,10 @@ internal sealed class ViewLog
         return problem;
     }
 
-    // A member passes on what an operator asks of it; none that is barred or evicted, and none about itself.
+    // A member may relay an operator's request unless it is banned or evicted, or the request is about itself.
     private string? WhyNoOperator(AgentId author, AgentId about) =>
         author == about || !IsVoter(author) || Bars.Has(author) || Bars.WhyEvicted(author) is not null
-            ? $"{author} does not speak for an operator here" : null;
+            ? $"{author} may not relay this operator request" : null;
 
     private string? ProblemOf(MemberView view)
     {
@@ -238,7 +235,7 @@ internal sealed class ViewLog
         bool known = view.Members.Count > 0
             && view.Members.All(
                 member => Roster.IsCandidate(member.Key) && Bars.WhyEvicted(member.Agent) is null);
-        return orderly && known ? null : "its members are not those who asked to join, in order";
+        return orderly && known ? null : "its members are not a sorted list of current members and joiners";
     }
 
     private string? ProblemOf(MemberView view, PoolEvent.ViewInstalled installed, long brokerMicros)
@@ -249,14 +246,14 @@ internal sealed class ViewLog
             if (!_claims.TryGetValue(installed.LossClaim, out Claim? claim)
                 || brokerMicros < claim.BrokerMicros + Rules.Limits.LossWaitMicros)
             {
-                return "the claim it rests on does not stand, or not long enough";
+                return "its loss claim is unknown, refuted or too recent";
             }
 
             IEnumerable<AgentId> removed = View.Members
                 .Select(member => member.Agent).Where(agent => view.Find(agent) is null);
             if (!claim.Absent.SetEquals(removed))
             {
-                return "it removes others than those who did not answer";
+                return "the members that it removes differ from those that did not answer the loss claim";
             }
 
             absent = claim.Absent;
@@ -272,9 +269,9 @@ internal sealed class ViewLog
         return votes >= needed ? null : $"it has {votes} votes of {needed}";
     }
 
-    /// <summary>A claim of loss.</summary>
-    /// <param name="Author">Who made it.</param>
-    /// <param name="BrokerMicros">When it was made, by the broker's clock.</param>
-    /// <param name="Absent">Who has not answered.</param>
+    /// <summary>A claim that members have failed.</summary>
+    /// <param name="Author">The claiming member.</param>
+    /// <param name="BrokerMicros">The broker time of the claim.</param>
+    /// <param name="Absent">The members that have not replied.</param>
     private sealed record Claim(AgentId Author, long BrokerMicros, SortedSet<AgentId> Absent);
 }

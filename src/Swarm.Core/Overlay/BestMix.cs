@@ -1,8 +1,8 @@
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// DGRO's ring selection as its evaluation does it (Wu and others, arXiv 2410.11142): every number of nearest-neighbour
-/// rings from none to all, a few draws of each, and of all the one with the smallest diameter.
+/// DGRO's ring selection, as in its evaluation (Wu and others, arXiv 2410.11142): tries every number of
+/// nearest-neighbour rings with a few random draws each, and keeps the overlay with the smallest diameter.
 /// </summary>
 internal sealed class BestMix : IOverlayBuilder
 {
@@ -13,7 +13,7 @@ internal sealed class BestMix : IOverlayBuilder
 
     /// <inheritdoc/>
     public string Description =>
-        "DGRO's ring selection: of all mixes of nearest and random rings the best, drawn 3 times";
+        "DGRO's ring selection: the best mix of nearest-neighbour and random rings, from 3 draws of each";
 
     /// <inheritdoc/>
     public BuiltOverlay Build(LatencyMatrix latencies, int rings, Rng rng) =>

@@ -1,8 +1,10 @@
 namespace Swarm.Core.Overlay;
 
-/// <summary>What a builder made.</summary>
-/// <param name="Graph">All links, used both ways.</param>
-/// <param name="Rings">The rings they are, if they are rings: nothing else can be installed.</param>
+/// <summary>The result of an overlay builder.</summary>
+/// <param name="Graph">The undirected links.</param>
+/// <param name="Rings">
+/// The rings, or null if the overlay does not consist of rings. Only rings can be installed.
+/// </param>
 public sealed record BuiltOverlay(OverlayGraph Graph, RingSet? Rings)
 {
     /// <summary>An overlay of rings.</summary>

@@ -1,7 +1,8 @@
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// Chord's fingers (Stoica and others, SIGCOMM 2001): on one ring each node is linked to those 1, 2, 4, ... places on.
+/// Chord's fingers (Stoica and others, SIGCOMM 2001): each node on one ring links to the nodes 1, 2, 4, ... positions
+/// ahead.
 /// </summary>
 internal sealed class ChordBuilder : IOverlayBuilder
 {
@@ -9,7 +10,7 @@ internal sealed class ChordBuilder : IOverlayBuilder
     public string Name => "chord";
 
     /// <inheritdoc/>
-    public string Description => "Chord: a random ring with links to the nodes 1, 2, 4, ... places on";
+    public string Description => "Chord: a random ring with links to the nodes 1, 2, 4, ... positions ahead";
 
     /// <inheritdoc/>
     public BuiltOverlay Build(LatencyMatrix latencies, int rings, Rng rng)
@@ -19,7 +20,7 @@ internal sealed class ChordBuilder : IOverlayBuilder
         return new BuiltOverlay(graph, null);
     }
 
-    /// <summary>Adds so many fingers of every node.</summary>
+    /// <summary>Adds the given number of fingers to every node.</summary>
     internal static void Link(OverlayGraph graph, int[] order, int fingers)
     {
         for (int finger = 0; finger < fingers; finger++)

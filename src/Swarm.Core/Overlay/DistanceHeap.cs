@@ -1,6 +1,6 @@
 namespace Swarm.Core.Overlay;
 
-/// <summary>A binary heap of nodes by their distance; of equal distances the smaller node comes first.</summary>
+/// <summary>A binary min-heap of nodes by distance. Ties go to the smaller node.</summary>
 internal sealed class DistanceHeap
 {
     private ulong[] _keys = new ulong[64];

@@ -3,8 +3,8 @@ using System.Numerics;
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// The distance of every pair over the rings of a search, how far each row exceeds a threshold, and what was there
-/// before the move that is being tried.
+/// The all-pairs distances of a ring search, each row's excess over a threshold, and an undo log for the move being
+/// tried.
 /// </summary>
 internal sealed class DistanceRows
 {
@@ -33,7 +33,7 @@ internal sealed class DistanceRows
 
     internal int Count { get; }
 
-    /// <summary>What a distance may have without counting as an excess.</summary>
+    /// <summary>The largest distance that has no excess.</summary>
     internal int Threshold { get; private set; }
 
     /// <summary>The sum of the squares by which distances exceed the threshold.</summary>
@@ -58,9 +58,9 @@ internal sealed class DistanceRows
         return longest;
     }
 
-    /// <summary>Takes another threshold and counts all excesses anew.</summary>
-    /// <param name="threshold">What a distance may have.</param>
-    /// <param name="diameter">The largest distance there is: larger excesses are counted in coarser units.</param>
+    /// <summary>Sets the threshold and recomputes all excesses.</summary>
+    /// <param name="threshold">The new threshold.</param>
+    /// <param name="diameter">The largest distance. Larger excesses are counted in coarser units.</param>
     internal void SetThreshold(int threshold, int diameter)
     {
         Threshold = threshold;
@@ -79,14 +79,14 @@ internal sealed class DistanceRows
         }
     }
 
-    /// <summary>The row to be written in; its changed cells are told with <see cref="Note"/> first.</summary>
+    /// <summary>Returns a row for writing. Call <see cref="Note"/> before changing a cell.</summary>
     internal Span<int> Open(int row)
     {
         _changedRows.Add((row, _excess[row]));
         return _distances.AsSpan(row * Count, Count);
     }
 
-    /// <summary>Remembers what a cell was.</summary>
+    /// <summary>Records a cell's old value.</summary>
     internal void Note(int row, int column, int was)
     {
         if (_changeCount == _changes.Length)
@@ -97,10 +97,10 @@ internal sealed class DistanceRows
         _changes[_changeCount++] = ((row * Count) + column, was);
     }
 
-    /// <summary>How many cells have been noted.</summary>
+    /// <summary>The number of recorded changes.</summary>
     internal int Noted => _changeCount;
 
-    /// <summary>Counts the excess of a row anew, from the cells noted since.</summary>
+    /// <summary>Updates a row's excess from the changes recorded since a position.</summary>
     internal void Close(int row, int since)
     {
         long difference = 0;
@@ -113,14 +113,14 @@ internal sealed class DistanceRows
         Excess += difference;
     }
 
-    /// <summary>Lets the changes stand.</summary>
+    /// <summary>Commits the changes.</summary>
     internal void Accept()
     {
         _changedRows.Clear();
         _changeCount = 0;
     }
 
-    /// <summary>Takes the changes back.</summary>
+    /// <summary>Rolls back the changes.</summary>
     internal void Undo()
     {
         for (int at = _changeCount - 1; at >= 0; at--)

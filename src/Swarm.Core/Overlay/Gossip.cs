@@ -3,9 +3,9 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// Tells all members something, each of them once, over the rings: along the shortest ways from whoever says it, which
-/// everybody knows from the log, or over all links when that was in vain. What was passed on already is remembered for
-/// a while and not passed on again.
+/// Broadcasts a message over the rings so that each member receives it once. It follows the origin's shortest-path
+/// tree, which all members derive from the log, or floods all links if that failed. Recent messages are remembered and
+/// not forwarded twice.
 /// </summary>
 internal sealed class Gossip(LogFold fold, Rng rng)
 {
@@ -15,33 +15,34 @@ internal sealed class Gossip(LogFold fold, Rng rng)
     private readonly Queue<(MemberKey Origin, long Number)> _order = new();
     private MemberKey _self;
 
-    /// <summary>Whether the swarm is so large that not everybody tells everybody.</summary>
+    /// <summary>Whether the swarm is too large for direct broadcasts.</summary>
     internal bool IsUsed => fold.View.Members.Count > ObserverRings.MostInMesh;
 
-    /// <summary>How long news takes to whoever is furthest away, and an answer back.</summary>
+    /// <summary>The round-trip time to the farthest member.</summary>
     internal long ThereAndBackMicros =>
         2L * (fold.Rings.In(fold.View).Installed?.Diameter ?? LatencyRows.MostMicros);
 
-    /// <summary>Begins in a view, as this process.</summary>
+    /// <summary>Starts a new view.</summary>
     internal void Begin(MemberKey self) => _self = self;
 
-    /// <summary>Says something.</summary>
-    /// <param name="word">What.</param>
-    /// <param name="isWide">Whether over all links: dearer, and it gets round members that are gone.</param>
-    /// <param name="outbox">Where it is put.</param>
+    /// <summary>Broadcasts a message.</summary>
+    /// <param name="word">The message.</param>
+    /// <param name="isWide">Whether to use all links, which costs more and routes around failed members.</param>
+    /// <param name="outbox">Receives the sends.</param>
     internal void Say(PeerMessage.Needed word, bool isWide, Outbox outbox)
     {
         RingMap rings = fold.Rings.In(fold.View);
 
-        // Nobody can tell it beforehand, and have it taken for known by saying something else under it.
+        // The number is unpredictable, so no member can suppress the message by sending another under that number
+        // first.
         long number = (long)(rng.Nonce().Prefix >> 1);
         PeerMessage.Passed passed = new(_self, number, fold.View.Epoch, isWide ? -1 : rings.Generation, word);
         Remember((_self, number));
         Pass(passed, _self, outbox);
     }
 
-    /// <summary>Hears what another says, and passes it on.</summary>
-    /// <returns>Whether it is news.</returns>
+    /// <summary>Forwards a received message.</summary>
+    /// <returns>Whether it is new.</returns>
     internal bool OnHeard(MemberKey from, PeerMessage.Passed passed, Outbox outbox)
     {
         if (!fold.View.Has(passed.Origin) || !Remember((passed.Origin, passed.Number)))

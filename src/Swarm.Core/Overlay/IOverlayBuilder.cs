@@ -1,17 +1,17 @@
 namespace Swarm.Core.Overlay;
 
-/// <summary>A way to choose the links of an overlay, knowing every latency.</summary>
+/// <summary>An algorithm that chooses an overlay's links from a full latency matrix.</summary>
 public interface IOverlayBuilder
 {
-    /// <summary>What it is called on the command line.</summary>
+    /// <summary>Its name on the command line.</summary>
     string Name { get; }
 
-    /// <summary>What it does, in one sentence, with its source.</summary>
+    /// <summary>A one-sentence description, with its source.</summary>
     string Description { get; }
 
-    /// <summary>Chooses; the same input gives the same links on every machine.</summary>
+    /// <summary>Builds an overlay. The same input gives the same links on every machine.</summary>
     /// <param name="latencies">The latency of every pair.</param>
-    /// <param name="rings">How many rings: a node gets up to twice as many links.</param>
-    /// <param name="rng">What decides where nothing else does.</param>
+    /// <param name="rings">The number of rings. A node gets up to twice as many links.</param>
+    /// <param name="rng">The source of randomness.</param>
     BuiltOverlay Build(LatencyMatrix latencies, int rings, Rng rng);
 }

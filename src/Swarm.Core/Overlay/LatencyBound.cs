@@ -3,20 +3,20 @@ using System.Numerics;
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// What no overlay of a degree can be better than: the larger of two bounds. The closure's: not even all links together
-/// bring a pair closer than its shortest path. The weighted Moore bound's: whoever has only so many links of his own,
-/// and his neighbours too, needs that long to have reached everybody, though every link were among the cheapest.
+/// A lower bound on the diameter of any overlay of a given degree: the larger of two bounds. The metric closure bound
+/// is the longest shortest path in the complete graph. The weighted Moore bound is the time that a node needs to reach
+/// all others with bounded degree, even if every link were among the cheapest.
 /// </summary>
 public static class LatencyBound
 {
-    /// <summary>The bound on the diameter of overlays with at most so many links a node.</summary>
+    /// <summary>The lower bound on the diameter of overlays with at most this many links per node.</summary>
     public static int Of(LatencyMatrix latencies, int degree)
     {
         ArgumentNullException.ThrowIfNull(latencies);
         return Math.Max(Closure(latencies), Moore(latencies, degree));
     }
 
-    // Floyd and Warshall's algorithm, a row at a time in the processor's vectors.
+    // The Floyd-Warshall algorithm, vectorized by row.
     private static int Closure(LatencyMatrix latencies)
     {
         int count = latencies.Count;
@@ -44,7 +44,7 @@ public static class LatencyBound
         return longest;
     }
 
-    /// <summary>Goes over a node wherever that is nearer.</summary>
+    /// <summary>Relaxes a row's distances through an intermediate node.</summary>
     internal static void Shorten(Span<int> row, ReadOnlySpan<int> through, int toMiddle)
     {
         Vector<int> step = new(toMiddle);
@@ -78,7 +78,7 @@ public static class LatencyBound
 
     private static int TimeToReachAll(int[] own, int[] profile, int count)
     {
-        // One of a node's links leads back to where it was reached from, and nothing says that it is a cheap one.
+        // One of a node's links leads back to its parent, and that link need not be a cheap one.
         int links = profile.Length - 1;
         DistanceHeap heap = new();
         foreach (int latency in own)
@@ -95,7 +95,7 @@ public static class LatencyBound
                 heap.Push(time + profile[0], 0);
             }
 
-            // The links of a node come one after the other, the cheapest first: the next is due when this one is used.
+            // A node's links are pushed lazily, cheapest first: using one pushes the next.
             if (rank + 1 < links)
             {
                 heap.Push(time - profile[rank] + profile[rank + 1], rank + 1);

@@ -1,19 +1,20 @@
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// The one-way latency of every pair of nodes, the same in both directions, in whole numbers of one unit: microseconds
-/// where it was measured. Whole numbers, so that every machine decides alike.
+/// The symmetric one-way latency of every pair of nodes, in microseconds if measured. Values are integers so that every
+/// machine computes the same result.
 /// </summary>
 public sealed class LatencyMatrix
 {
-    /// <summary>The most nodes a matrix may have.</summary>
+    /// <summary>The maximum number of nodes.</summary>
     public const int MaxCount = 8192;
 
     private readonly int[] _cells;
 
-    /// <summary>Makes a matrix from a function, asked once for each pair with the smaller node first.</summary>
-    /// <exception cref="InvariantViolationException">A latency is below 1 or above <see
-    /// cref="MaxLatency"/>.</exception>
+    /// <summary>Creates a matrix from a function, which is called once per pair with the smaller node first.</summary>
+    /// <exception cref="InvariantViolationException">
+    /// A latency is below 1 or above <see cref="MaxLatency"/>.
+    /// </exception>
     public LatencyMatrix(int count, Func<int, int, int> latency)
     {
         ArgumentNullException.ThrowIfNull(latency);
@@ -26,7 +27,7 @@ public sealed class LatencyMatrix
             for (int b = a + 1; b < count; b++)
             {
                 int cell = latency(a, b);
-                Invariant.That(cell > 0 && cell <= most, "a latency is above zero, and a whole ring's can be counted");
+                Invariant.That(cell > 0 && cell <= most, "a latency is positive, and the length of a ring fits in an int");
                 _cells[(a * count) + b] = cell;
                 _cells[(b * count) + a] = cell;
             }
@@ -34,15 +35,15 @@ public sealed class LatencyMatrix
     }
 
     /// <summary>
-    /// The largest latency a matrix of so many nodes may have: twice the way round a ring of them fits a whole number.
-    /// That is one second for 1,000 nodes, in microseconds.
+    /// The maximum latency for a matrix of this size, such that twice the length of a ring fits in an int. For 1,000
+    /// nodes it is one second, in microseconds.
     /// </summary>
     public static int MaxLatency(int count) => int.MaxValue / 2 / Math.Max(1, count);
 
-    /// <summary>How many nodes there are.</summary>
+    /// <summary>The number of nodes.</summary>
     public int Count { get; }
 
-    /// <summary>The latency between two nodes, 0 for one and the same.</summary>
+    /// <summary>The latency between two nodes; 0 from a node to itself.</summary>
     public int this[int from, int to] => _cells[(from * Count) + to];
 
     /// <summary>The latencies from a node to all.</summary>

@@ -1,8 +1,8 @@
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// How far others are from this agent: half of the least of the last round trips to each. Whatever holds an answer up
-/// only ever adds to it, so the least tells most.
+/// This agent's one-way latency to each peer: half the minimum of the recent round trips. Delays only add to a round
+/// trip, so the minimum is the best estimate.
 /// </summary>
 internal sealed class LatencyRow
 {
@@ -10,7 +10,6 @@ internal sealed class LatencyRow
 
     private readonly SortedDictionary<AgentId, Queue<int>> _peers = [];
 
-    /// <summary>Takes note of a round trip.</summary>
     internal void Add(AgentId peer, long roundTripMicros)
     {
         if (!_peers.TryGetValue(peer, out Queue<int>? trips))
@@ -26,10 +25,10 @@ internal sealed class LatencyRow
         trips.Enqueue((int)Math.Clamp(roundTripMicros / 2, 1, LatencyRows.MostMicros));
     }
 
-    /// <summary>The latency to another, one way, in microseconds; 0 when it was not measured.</summary>
+    /// <summary>The one-way latency to a peer, in microseconds; 0 if it was not measured.</summary>
     internal int MicrosTo(AgentId peer) => _peers.TryGetValue(peer, out Queue<int>? trips) ? trips.Min() : 0;
 
-    /// <summary>Forgets those who are gone.</summary>
+    /// <summary>Drops the peers that are no longer members.</summary>
     internal void Keep(Func<AgentId, bool> isThere)
     {
         foreach (AgentId gone in _peers.Keys.Where(peer => !isThere(peer)).ToArray())

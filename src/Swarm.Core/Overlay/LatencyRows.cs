@@ -1,32 +1,32 @@
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// What the members of a view say of how far others are from them, a row each. Both ends of a way measure it, so a
-/// member whose row most others contradict is not believed, and what the others say of it counts. In a large swarm only
-/// ways to landmarks are measured: there the ways between them contradict who claims to be near all of them.
+/// The latencies that the members of a view report, one row each. Both ends measure a path, so a row that most others
+/// contradict is discarded in favour of their measurements. In a large swarm only paths to landmarks are measured, and
+/// the paths between landmarks expose a member that claims to be near all of them.
 /// </summary>
 /// <param name="rows">
-/// The rows by the member's place in the view, in microseconds one way; 0 for what was not measured, null for a row
-/// that nobody told. They are not changed any more.
+/// The rows by member index, as one-way microseconds; 0 for an unmeasured path and null for a missing row. They must
+/// not change afterwards.
 /// </param>
 public sealed class LatencyRows(IReadOnlyList<int[]?> rows)
 {
-    /// <summary>The largest latency that is believed: half a second.</summary>
+    /// <summary>The largest plausible latency: half a second.</summary>
     public const int MostMicros = 500_000;
 
-    // Two that measure the same way within a factor of two, or two milliseconds, agree.
+    // Two measurements of a path agree if they are within a factor of two or within two milliseconds.
     private const int NearMicros = 2_000;
 
     private const int UsualMicros = 1_000;
     private const int FewestWitnesses = 3;
 
-    /// <summary>How many members there are.</summary>
+    /// <summary>The number of members.</summary>
     public int Count => rows.Count;
 
-    /// <summary>What a member said; null when it said nothing.</summary>
+    /// <summary>A member's row; null if it reported none.</summary>
     internal ReadOnlyMemory<int>? Row(int member) => rows[member];
 
-    /// <summary>The places of those who say something else than most who measured the same ways.</summary>
+    /// <summary>The indexes of the members whose rows contradict most other measurements of the same paths.</summary>
     public IReadOnlyList<int> Doubted() =>
         [.. Enumerable.Range(0, Count).Where(member => IsContradicted(member) || IsShortcut(member))];
 
@@ -56,11 +56,12 @@ public sealed class LatencyRows(IReadOnlyList<int[]?> rows)
             }
         }
 
-        // Of two that contradict each other nobody knows which one lies.
+        // With a single conflicting pair, it is impossible to tell which side is wrong.
         return known > 1 && apart * 2 > known;
     }
 
-    // Whether most pairs of those whom it alone measured would be much nearer over it than they are.
+    // Whether, among the nodes that only this member measured, most pairs would be much closer through it than
+    // directly.
     private bool IsShortcut(int member)
     {
         int[] alone =
@@ -80,7 +81,7 @@ public sealed class LatencyRows(IReadOnlyList<int[]?> rows)
         return apart * 2 > known;
     }
 
-    /// <summary>The latency of every pair. What nobody measured is estimated by ways over others.</summary>
+    /// <summary>Builds the full matrix, estimating unmeasured paths through other nodes.</summary>
     public LatencyMatrix ToMatrix()
     {
         bool[] isDoubted = new bool[Count];
@@ -101,10 +102,10 @@ public sealed class LatencyRows(IReadOnlyList<int[]?> rows)
             }
         }
 
-        // Who is as far as others on average is no shortcut for anybody.
+        // A node at the mean distance is not a shortcut for any pair.
         int usual = ways > 0 ? (int)(sum / ways) : UsualMicros;
 
-        // In a large swarm each member measured few ways: nobody looks at all others for every pair.
+        // In a large swarm each member measures few paths, so index them instead of scanning all nodes for every pair.
         int[][] measured =
         [
             .. Enumerable.Range(0, Count)
@@ -121,12 +122,14 @@ public sealed class LatencyRows(IReadOnlyList<int[]?> rows)
     private static bool IsNear(int one, int other) =>
         Math.Max(one, other) <= Math.Max(2L * Math.Min(one, other), Math.Min(one, other) + NearMicros);
 
-    // Noise only adds, so of two that agree the smaller is right. Of two that do not, the larger harms least.
+    // Noise only adds, so the smaller of two agreeing values is right. If they disagree, the larger does the least
+    // harm.
     private static int Agree(int one, int other) =>
         one == 0 || other == 0 ? Math.Max(one, other)
         : IsNear(one, other) ? Math.Min(one, other) : Math.Max(one, other);
 
-    // Over whoever measured both, a way is at most the sum and at least the difference (Hotz, 1994).
+    // By the triangle inequality through a common neighbour, a path is at most the sum and at least the difference
+    // (Hotz, 1994).
     private static int Estimate(int[,] known, int[] measured, int usual, (int A, int B) way)
     {
         (int least, int most) = (0, int.MaxValue);

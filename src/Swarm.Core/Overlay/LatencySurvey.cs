@@ -4,13 +4,12 @@ using Swarm.Core.Scheduling;
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// Measures how far others are, and tells the committee that chooses the rings: everything once it is known, then
-/// what changed. In a large swarm not every way is measured but those to some landmarks, the same for everybody, from
-/// which the others follow nearly.
+/// Measures latencies to other members and reports them to the ring committee: first the whole row, then the changes.
+/// In a large swarm all members measure only a common set of landmarks, from which the other paths are estimated.
 /// </summary>
 internal sealed class LatencySurvey(CoreSettings settings, LogFold fold)
 {
-    /// <summary>The most members of a swarm in which every way is measured.</summary>
+    /// <summary>The largest swarm in which every path is measured.</summary>
     internal const int MostInMesh = 200;
 
     private const int Landmarks = 32;
@@ -26,7 +25,9 @@ internal sealed class LatencySurvey(CoreSettings settings, LogFold fold)
     private Instant _toldAt;
     private long _pauseMicros;
 
-    /// <summary>The places of those whom all measure: everybody, or the landmarks of a large swarm.</summary>
+    /// <summary>
+    /// The indexes of the members that all others measure: every member, or the landmarks of a large swarm.
+    /// </summary>
     internal static IEnumerable<int> PlacesIn(MemberView view)
     {
         IEnumerable<int> places = Enumerable.Range(0, view.Members.Count);
@@ -34,7 +35,7 @@ internal sealed class LatencySurvey(CoreSettings settings, LogFold fold)
             : places.OrderBy(place => Rng.Mix(Spread.Hash(view.Members[place].Agent.Text))).Take(Landmarks);
     }
 
-    /// <summary>Begins in a view: what was measured before holds on.</summary>
+    /// <summary>Starts a new view, keeping earlier measurements.</summary>
     internal void Begin(MemberKey self, Instant now)
     {
         _targets = [.. PlacesIn(fold.View).Where(place => fold.View.Members[place].Agent != self.Agent)];
@@ -44,7 +45,9 @@ internal sealed class LatencySurvey(CoreSettings settings, LogFold fold)
         _beganAt = now;
     }
 
-    /// <summary>Whom to ask with the next heartbeat: some that were not measured yet, else one in turn.</summary>
+    /// <summary>
+    /// The peers to probe with the next heartbeat: a few unmeasured ones, or else one in round-robin order.
+    /// </summary>
     internal IEnumerable<AgentId> Turn()
     {
         int[] unknown = [.. _targets.Where(place => MicrosTo(place) == 0)];
@@ -56,11 +59,10 @@ internal sealed class LatencySurvey(CoreSettings settings, LogFold fold)
         }
     }
 
-    /// <summary>Takes note of a round trip.</summary>
     internal void Add(AgentId peer, long roundTripMicros) => _row.Add(peer, roundTripMicros);
 
-    /// <summary>Tells the committee, if there is something to tell.</summary>
-    /// <returns>What it told, for a committee in which this agent sits itself; null for nothing.</returns>
+    /// <summary>Sends a report to the committee if one is due.</summary>
+    /// <returns>The report, for this agent's own use if it is on the committee; null if none was sent.</returns>
     internal PeerMessage.LatenciesTold? Tell(Committee committee, MemberKey self, Instant now, Outbox outbox)
     {
         bool isFirst = _told.Length == 0;
@@ -73,7 +75,7 @@ internal sealed class LatencySurvey(CoreSettings settings, LogFold fold)
             return null;
         }
 
-        // Twice all of it, for a word may be lost, then what changed.
+        // Send the whole row twice, in case a message is lost, and then only changes.
         bool isWhole = isFirst || _pauseMicros < SeldomMicros;
         _pauseMicros = isFirst ? AgainMicros : SeldomMicros;
         _toldAt = now;

@@ -1,8 +1,8 @@
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// Tries a move: changes the links, repairs the distances, and takes all back as soon as it is certain that the excess
-/// ends above a limit. Most moves harm, so that most trials end after a few rows.
+/// Tries a move: changes the links, repairs the distances, and rolls back as soon as the excess is certain to end above
+/// a limit. Most moves are harmful, so most trials end after a few rows.
 /// </summary>
 internal sealed class MoveTrial(RingLinks links, DistanceRows rows)
 {
@@ -10,7 +10,7 @@ internal sealed class MoveTrial(RingLinks links, DistanceRows rows)
     private readonly RowQueue _worse = new(rows);
     private readonly RowQueue _better = new(rows);
 
-    /// <summary>Makes the move if the excess stays within a limit; otherwise all is as before.</summary>
+    /// <summary>Applies the move if the excess stays within the limit, and otherwise changes nothing.</summary>
     internal bool Try(in RingMove move, long limit)
     {
         SortRows(move);
@@ -27,7 +27,7 @@ internal sealed class MoveTrial(RingLinks links, DistanceRows rows)
         return false;
     }
 
-    // Which rows the move touches. Distances are the same both ways, so that four rows tell it for all.
+    // Finds the rows that the move affects. Distances are symmetric, so four rows are enough to decide this for all.
     private void SortRows(in RingMove move)
     {
         _worse.Clear();
@@ -53,7 +53,7 @@ internal sealed class MoveTrial(RingLinks links, DistanceRows rows)
         }
     }
 
-    // Rows that can only get worse come first; the rest may at best lose all of their excess.
+    // Rows that can only get worse come first. The rest can at best lose all their excess.
     private bool Fits(in RingMove move, long limit)
     {
         _worse.Sort();

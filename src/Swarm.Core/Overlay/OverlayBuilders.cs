@@ -2,16 +2,16 @@ using Swarm.Core.Overlay.Learned;
 
 namespace Swarm.Core.Overlay;
 
-/// <summary>All builders there are.</summary>
+/// <summary>The available overlay builders.</summary>
 public static class OverlayBuilders
 {
-    /// <summary>The builders, from the plainest to the best.</summary>
-    /// <param name="steps">How many moves the search tries.</param>
+    /// <summary>The builders, from the simplest to the best.</summary>
+    /// <param name="steps">The number of moves that the search tries.</param>
     public static IReadOnlyList<IOverlayBuilder> All(int steps) =>
     [
         new RingMix("random", "RAPID's overlay: random rings", _ => 0),
         new RingMix("nearest", "DGRO's simplest: one nearest-neighbour ring, the others random", _ => 1),
-        new RingMix("all-nearest", "DGRO's testbed: nearest-neighbour rings alone", rings => rings),
+        new RingMix("all-nearest", "DGRO's testbed: only nearest-neighbour rings", rings => rings),
         new BestMix(),
         new PartitionedBuilder(),
         new ChordBuilder(),
@@ -20,6 +20,6 @@ public static class OverlayBuilders
         new SearchBuilder(steps),
     ];
 
-    /// <summary>How many rings a swarm of so many agents has by default.</summary>
+    /// <summary>The default number of rings for a swarm of this size.</summary>
     public static int DefaultRings(int nodes) => Math.Clamp((int)Math.Log2(Math.Max(nodes, 1)), 2, 8);
 }

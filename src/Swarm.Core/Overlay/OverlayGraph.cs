@@ -1,18 +1,16 @@
 namespace Swarm.Core.Overlay;
 
-/// <summary>Who forwards to whom, with the latency of each link.</summary>
+/// <summary>The forwarding links of an overlay, weighted by latency.</summary>
 public sealed class OverlayGraph
 {
-    /// <summary>The distance of what cannot be reached.</summary>
+    /// <summary>The distance of an unreachable node.</summary>
     public const int Unreachable = int.MaxValue;
 
     private readonly LatencyMatrix _latencies;
     private readonly bool _isDirected;
     private readonly List<int>[] _links;
 
-    /// <summary>Makes a graph without links.</summary>
-    /// <param name="latencies">The latency of every pair.</param>
-    /// <param name="isDirected">Whether a link is used from its first end to its second alone.</param>
+    /// <summary>Creates a graph without links.</summary>
     public OverlayGraph(LatencyMatrix latencies, bool isDirected)
     {
         ArgumentNullException.ThrowIfNull(latencies);
@@ -25,13 +23,13 @@ public sealed class OverlayGraph
         }
     }
 
-    /// <summary>How many nodes there are.</summary>
+    /// <summary>The number of nodes.</summary>
     public int Count => _links.Length;
 
-    /// <summary>The most links that leave one node.</summary>
+    /// <summary>The maximum out-degree.</summary>
     public int MaxDegree => _links.Max(links => links.Count);
 
-    /// <summary>To whom a node forwards.</summary>
+    /// <summary>The nodes to which a node forwards.</summary>
     public IReadOnlyList<int> LinksOf(int node) => _links[node];
 
     /// <summary>Whether a node forwards to another.</summary>
@@ -52,7 +50,7 @@ public sealed class OverlayGraph
         }
     }
 
-    /// <summary>The least latency from one node to each, over any number of links.</summary>
+    /// <summary>The shortest-path latency from one node to every node.</summary>
     public int[] DistancesFrom(int source)
     {
         int[] distances = new int[Count];
@@ -60,10 +58,7 @@ public sealed class OverlayGraph
         return distances;
     }
 
-    /// <summary>
-    /// The largest of all least latencies, and the pair that has it with the nodes in between. Of equal ones the first
-    /// pair in the order of the nodes.
-    /// </summary>
+    /// <summary>The longest shortest path. A tie goes to the first pair in node order.</summary>
     public OverlayDiameter Diameter()
     {
         int[] distances = new int[Count];
@@ -84,7 +79,7 @@ public sealed class OverlayGraph
         return new OverlayDiameter(latency, latency == Unreachable ? [from, to] : PathBetween(from, to));
     }
 
-    /// <summary>Whether everybody who is left reaches everybody, when some have failed.</summary>
+    /// <summary>Whether the graph stays connected when some nodes fail.</summary>
     public bool IsConnectedWithout(IReadOnlySet<int> failed)
     {
         ArgumentNullException.ThrowIfNull(failed);

@@ -3,12 +3,11 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// All that an agent does about the overlay while it lives: measures how far others are, has its part in choosing the
-/// rings, and passes on what goes over them.
+/// An agent's overlay duties: measuring latencies, taking part in choosing the rings, and forwarding gossip.
 /// </summary>
 internal sealed class OverlayPart
 {
-    // It looks at every member: not after each of thousands of inputs a second.
+    // An evaluation visits every member, which is too expensive for each of thousands of inputs per second.
     private const long LookMicros = 50_000;
 
     private readonly RingCouncil _council;
@@ -23,13 +22,11 @@ internal sealed class OverlayPart
         Gossip = new Gossip(fold, rng);
     }
 
-    /// <summary>How far others are.</summary>
     internal LatencySurvey Survey { get; }
 
-    /// <summary>What goes over the rings.</summary>
     internal Gossip Gossip { get; }
 
-    /// <summary>Begins in a view.</summary>
+    /// <summary>Starts a new view.</summary>
     internal void Begin(MemberKey self, Instant now)
     {
         _self = self;
@@ -38,10 +35,10 @@ internal sealed class OverlayPart
         _council.Begin(self, now);
     }
 
-    /// <summary>The view uses other rings from now on.</summary>
+    /// <summary>Handles newly installed rings.</summary>
     internal void OnInstalled(Instant now) => _council.OnInstalled(now);
 
-    /// <summary>Hears a member, if it speaks about the overlay.</summary>
+    /// <summary>Handles a member's message; false if it is not an overlay message.</summary>
     internal bool OnHeard(AgentInput.Peer peer, Instant now, Outbox outbox)
     {
         _isTouched = true;
@@ -61,21 +58,21 @@ internal sealed class OverlayPart
         }
     }
 
-    /// <summary>Hears its own vote back, signed.</summary>
+    /// <summary>Handles this member's own vote once it is signed.</summary>
     internal void OnSigned(PeerMessage.RingsVoted voted, Outbox outbox)
     {
         _isTouched = true;
         _council.OnSigned(voted, outbox);
     }
 
-    /// <summary>Hears what came out of a search, or of weighing.</summary>
+    /// <summary>Handles the result of a ring search or evaluation.</summary>
     internal void OnArranged(RingFinding finding, Instant now, Outbox outbox)
     {
         _isTouched = true;
         _council.OnArranged(finding, now, outbox);
     }
 
-    /// <summary>Does what it is time for.</summary>
+    /// <summary>Does the work that is due.</summary>
     internal void Work(Instant now, Outbox outbox)
     {
         bool isTime = now.Since(_lookedAt) >= LookMicros;

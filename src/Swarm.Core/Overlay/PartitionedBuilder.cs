@@ -1,9 +1,9 @@
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// DGRO's partitioned construction (Wu and others, arXiv 2410.11142), for very many nodes: random rings are cut into
-/// parts, and each part is put in order by itself, going on to the nearest of the part. A part needs only its own
-/// latencies, so that parts can be left to different agents.
+/// DGRO's partitioned construction for very many nodes (Wu and others, arXiv 2410.11142): cuts random rings into
+/// partitions and orders each by nearest neighbour. A partition needs only its own latencies, so different agents could
+/// process them.
 /// </summary>
 internal sealed class PartitionedBuilder : IOverlayBuilder
 {
@@ -13,7 +13,7 @@ internal sealed class PartitionedBuilder : IOverlayBuilder
     public string Name => "partitioned";
 
     /// <inheritdoc/>
-    public string Description => "DGRO's construction in parts: random rings, each 64 nodes of them put in near order";
+    public string Description => "DGRO's partitioned construction: random rings, ordered by nearest neighbour in parts of 64";
 
     /// <inheritdoc/>
     public BuiltOverlay Build(LatencyMatrix latencies, int rings, Rng rng)

@@ -1,8 +1,8 @@
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// Perigee's preference for near neighbours (Mao and others, PODC 2020) in the form DGRO compares itself with: a random
-/// ring, and from each node in its order links to the nearest others that have not been chosen too often.
+/// Perigee's preference for near neighbours (Mao and others, PODC 2020), in the form that DGRO uses as a baseline: a
+/// random ring, plus links from each node to the nearest nodes that have not been chosen too often.
 /// </summary>
 internal sealed class PerigeeBuilder : IOverlayBuilder
 {
@@ -10,7 +10,7 @@ internal sealed class PerigeeBuilder : IOverlayBuilder
     public string Name => "perigee";
 
     /// <inheritdoc/>
-    public string Description => "Perigee with a random ring: each node chooses near ones that few have chosen";
+    public string Description => "Perigee with a random ring: each node links to near nodes of low degree";
 
     /// <inheritdoc/>
     public BuiltOverlay Build(LatencyMatrix latencies, int rings, Rng rng)
@@ -22,7 +22,7 @@ internal sealed class PerigeeBuilder : IOverlayBuilder
         return new BuiltOverlay(graph, null);
     }
 
-    /// <summary>Adds the choices of all nodes: so many links out of each, its link on the ring included.</summary>
+    /// <summary>Adds the given number of outgoing links to every node, counting its ring link.</summary>
     internal static void Link(OverlayGraph graph, LatencyMatrix latencies, int[] order, int links)
     {
         int[] chosen = new int[latencies.Count];

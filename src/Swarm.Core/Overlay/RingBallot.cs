@@ -4,24 +4,26 @@ using Swarm.Core.Scheduling;
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// What a member of the ring committee knows of one choice: the proposals that it weighed, and who voted for which.
+/// A ring committee member's state for one choice of rings: the evaluated proposals and the votes for them.
 /// </summary>
 internal sealed class RingBallot(Committee committee, Digest swarm)
 {
-    // Weighing is dear. An honest proposer has others only when a choice is begun anew, and says them again and again.
+    // Evaluation is expensive. A correct proposer changes its proposal only when a choice restarts, and keeps resending
+    // it.
     private const long PauseMicros = 10_000_000;
 
     private readonly SortedDictionary<AgentId, Weighed> _weighed = [];
     private readonly SortedDictionary<AgentId, (Digest Rings, Instant HeardAt)> _last = [];
     private readonly Dictionary<Digest, SortedDictionary<AgentId, RingVote>> _votes = [];
 
-    /// <summary>How many proposers were heard and weighed, whatever came out.</summary>
+    /// <summary>The number of proposers whose proposals were evaluated.</summary>
     internal int Heard => _weighed.Count;
 
-    /// <summary>Whether a member's proposal was heard and weighed.</summary>
+    /// <summary>Whether a member's proposal was evaluated.</summary>
     internal bool HasHeard(MemberKey proposer) => _weighed.ContainsKey(proposer.Agent);
 
-    /// <summary>Whether a proposal is to be weighed: it is another than the member's last one, and not soon after it.
+    /// <summary>
+    /// Whether a proposal should be evaluated: it differs from the proposer's last one and does not follow it too soon.
     /// </summary>
     internal bool IsNew(MemberKey proposer, RingProposal proposal, Instant now)
     {
@@ -35,14 +37,13 @@ internal sealed class RingBallot(Committee committee, Digest swarm)
         return true;
     }
 
-    /// <summary>Whether there is something to vote for.</summary>
+    /// <summary>Whether there is an acceptable proposal.</summary>
     internal bool HasChoice => _weighed.Values.Any(weighed => weighed.IsGood);
 
-    /// <summary>Takes in what came out of weighing a proposal; of each proposer the latest counts.</summary>
+    /// <summary>Records the evaluation of a proposal. Only each proposer's latest counts.</summary>
     internal void Add(RingFinding finding, bool isGood) => _weighed[finding.By.Agent] =
         new Weighed(finding.By, finding.Proposal, finding.Proposal.DigestIn(swarm), finding.Diameter, isGood);
 
-    /// <summary>Takes in a vote.</summary>
     internal void Add(RingVote vote)
     {
         if (committee.RankOf(vote.Voter) < 0 || vote.Signature.IsEmpty)
@@ -50,8 +51,8 @@ internal sealed class RingBallot(Committee committee, Digest swarm)
             return;
         }
 
-        // A liar may vote for much that does not exist; a proposal of each proposer, and what it said before, is all
-        // that there is.
+        // Bound the table, since a Byzantine member can vote for digests that do not exist. Real ones are only each
+        // proposer's current and earlier proposals.
         if (!_votes.TryGetValue(vote.Rings, out SortedDictionary<AgentId, RingVote>? votes))
         {
             if (_votes.Count >= 4 * committee.Members.Count)
@@ -65,23 +66,24 @@ internal sealed class RingBallot(Committee committee, Digest swarm)
         votes[vote.Voter.Agent] = vote;
     }
 
-    /// <summary>Whether a member has voted for some rings.</summary>
+    /// <summary>A member's vote for a set of rings, or null.</summary>
     internal RingVote? VoteOf(MemberKey voter, Digest rings) =>
         _votes.GetValueOrDefault(rings)?.GetValueOrDefault(voter.Agent);
 
-    /// <summary>What to vote for: the rings of the smallest diameter.</summary>
+    /// <summary>The first choice: the rings with the smallest diameter.</summary>
     internal Digest Best() => Good.OrderBy(weighed => weighed.Diameter).ThenBy(weighed => weighed.Rings).First().Rings;
 
     /// <summary>
-    /// What to vote for when that led to nothing: those that most others want, and of equal ones another proposer's
-    /// each time. Who says something else to each then keeps nobody from agreeing.
+    /// The fallback choice: the rings with the most votes from others, with ties rotating among proposers. An
+    /// equivocating member then cannot prevent agreement.
     /// </summary>
     internal Digest MostWanted(MemberKey self, int tries) => Good
         .OrderByDescending(weighed => VotesFor(weighed.Rings) - (VoteOf(self, weighed.Rings) is null ? 0 : 1))
         .ThenBy(weighed => (committee.RankOf(weighed.By) + tries) % RingCouncil.Proposers).First().Rings;
 
-    /// <summary>The rings that a quorum voted for, by whom they were proposed, and the votes; null while there are
-    /// none.</summary>
+    /// <summary>
+    /// The proposer and the log entry of the rings that a quorum voted for; null until there is a quorum.
+    /// </summary>
     internal (MemberKey By, PoolEvent.RingsInstalled Entry)? Chosen()
     {
         Weighed? chosen = _weighed.Values.FirstOrDefault(weighed => VotesFor(weighed.Rings) >= committee.Quorum.Size);
@@ -93,11 +95,11 @@ internal sealed class RingBallot(Committee committee, Digest swarm)
 
     private int VotesFor(Digest rings) => _votes.TryGetValue(rings, out var votes) ? votes.Count : 0;
 
-    /// <summary>A proposal that was weighed.</summary>
-    /// <param name="By">Whose it is.</param>
+    /// <summary>An evaluated proposal.</summary>
+    /// <param name="By">Its proposer.</param>
     /// <param name="Proposal">The proposal.</param>
     /// <param name="Rings">Its digest.</param>
-    /// <param name="Diameter">The diameter by the latencies known here.</param>
-    /// <param name="IsGood">Whether it may be voted for.</param>
+    /// <param name="Diameter">Its diameter under this member's latencies.</param>
+    /// <param name="IsGood">Whether this member may vote for it.</param>
     private sealed record Weighed(MemberKey By, RingProposal Proposal, Digest Rings, int Diameter, bool IsGood);
 }

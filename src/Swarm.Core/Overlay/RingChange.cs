@@ -1,22 +1,22 @@
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// What becomes of the rings when the members change, without a message: whoever left is passed over, and whoever came
-/// is put where he makes the ring longer by the least. A pure function, so that everybody who knows the same rings and
-/// the same latencies comes to the same rings.
+/// Adapts rings to a membership change without any message: members that left are skipped, and each joiner is inserted
+/// where it lengthens the ring least. It is a pure function, so members with the same rings and latencies get the same
+/// result.
 /// </summary>
 public static class RingChange
 {
-    /// <summary>The rings of the next view.</summary>
-    /// <param name="rings">The rings of the view before.</param>
-    /// <param name="places">The number each node has in the next view; below zero for those who left.</param>
-    /// <param name="latencies">The latencies of the next view; who has no old number in it has joined.</param>
+    /// <summary>Computes the rings of the next view.</summary>
+    /// <param name="rings">The rings of the previous view.</param>
+    /// <param name="places">Each node's index in the next view; negative if it left.</param>
+    /// <param name="latencies">The latencies of the next view. Nodes without a previous index are joiners.</param>
     public static RingSet Follow(RingSet rings, IReadOnlyList<int> places, LatencyMatrix latencies)
     {
         ArgumentNullException.ThrowIfNull(rings);
         ArgumentNullException.ThrowIfNull(places);
         ArgumentNullException.ThrowIfNull(latencies);
-        Invariant.That(places.Count == rings.Nodes, "each node of the rings stays somewhere or leaves");
+        Invariant.That(places.Count == rings.Nodes, "every node of the rings has a new index or has left");
         int[] joined = [.. Enumerable.Range(0, latencies.Count).Except(places)];
         List<List<int>> orders = [];
         for (int ring = 0; ring < rings.Count; ring++)
@@ -41,7 +41,7 @@ public static class RingChange
         return new RingSet(orders);
     }
 
-    // Not twice beside the same neighbour: a newcomer's links should lead to as many as they can.
+    // Avoid repeating a neighbour, so that a joiner's links reach as many nodes as possible.
     private static void Insert(List<List<int>> orders, int node, LatencyMatrix latencies)
     {
         HashSet<int> linked = [];
@@ -58,7 +58,7 @@ public static class RingChange
         }
     }
 
-    // The place after which the ring gets longer by the least; among those without a known neighbour, if there is one.
+    // The insertion point that lengthens the ring least, preferring points without an existing neighbour.
     private static int Cheapest(List<int> order, int node, HashSet<int> linked, LatencyMatrix latencies)
     {
         ReadOnlySpan<int> row = latencies.Row(node);

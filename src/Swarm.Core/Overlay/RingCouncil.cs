@@ -5,27 +5,28 @@ using Swarm.Core.Signing;
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// This agent's part in choosing the rings. Everybody tells a small committee how far others are; its first three
-/// members each search for good rings, all of it weigh what they propose, and a quorum of votes puts the best into the
-/// log. Nothing waits for it: until then the view uses the rings that follow from the ones before.
+/// This agent's part in agreeing on the overlay rings. All members report latencies to a small committee. Its first
+/// three members each search for good rings, the whole committee evaluates their proposals, and a quorum of votes puts
+/// the best into the log. Nothing blocks on this: until then the view uses rings derived from the previous ones.
 /// </summary>
 internal sealed class RingCouncil(CoreSettings settings, LogFold fold, AppendTable appends)
 {
     internal const int Proposers = 3;
 
-    // So many of a hundred members must have told what they measured before a search is worth its while. Where only
-    // ways to landmarks are measured, nobody else knows how far a member is that has told nothing.
+    // The percentage of members that must have reported before a search starts. With landmarks all must, because no
+    // other member measures the path to one that has not reported.
     private const int EnoughPercent = 90;
     private const int EnoughPercentOfLandmarks = 100;
 
-    // Rings are not replaced for less: 3 in a hundred, and 2 ms. Who votes asks half of it, for it measures otherwise.
+    // New rings must gain at least 3% and 2 ms. A voter requires only half of that, because its measurements differ.
     private const int LeastGainPercent = 3;
     private const int LeastGainMicros = 2_000;
 
-    // How long a choice may take before it is begun anew; each time twice as long.
+    // The timeout after which a choice restarts. It doubles each time.
     private const long FirstPatienceMicros = 10_000_000;
 
-    // A member that has just started answers slowly, so first measurements differ. By now each was reported twice more.
+    // A member that has just started replies slowly, so first measurements disagree. By this time each has been
+    // reported twice more.
     internal const long ConfirmMicros = 125_000_000;
 
     private readonly SortedDictionary<int, Instant> _suspectedAt = [];
@@ -45,10 +46,10 @@ internal sealed class RingCouncil(CoreSettings settings, LogFold fold, AppendTab
     private bool _isSearching;
     private int _tries;
 
-    /// <summary>Who chooses the rings of the view in force.</summary>
+    /// <summary>The ring committee of the current view.</summary>
     internal Committee Committee => _committee;
 
-    /// <summary>Begins in a view.</summary>
+    /// <summary>Starts a new view.</summary>
     internal void Begin(MemberKey self, Instant now)
     {
         _self = self;
@@ -61,14 +62,13 @@ internal sealed class RingCouncil(CoreSettings settings, LogFold fold, AppendTab
         BeginAnew(now, settings.RowsWaitMicros + settings.RepeatMicros);
     }
 
-    /// <summary>The view has rings of its own now; after a while better ones are looked for.</summary>
+    /// <summary>Schedules the next search after rings were installed.</summary>
     internal void OnInstalled(Instant now)
     {
         _patienceMicros = FirstPatienceMicros;
         BeginAnew(now, settings.RingsAgainMicros);
     }
 
-    /// <summary>Hears what a member measured.</summary>
     internal void OnTold(MemberKey from, PeerMessage.LatenciesTold told)
     {
         int place = fold.View.PlaceOf(from.Agent);
@@ -89,7 +89,7 @@ internal sealed class RingCouncil(CoreSettings settings, LogFold fold, AppendTab
         _rows[place] = row;
     }
 
-    /// <summary>Hears a proposal and has it weighed.</summary>
+    /// <summary>Requests the evaluation of a received proposal.</summary>
     internal void OnProposed(MemberKey from, RingProposal proposal, Instant now, Outbox outbox)
     {
         if (Rank >= 0 && _committee.RankOf(from) is >= 0 and < Proposers && proposal.Generation == Next
@@ -99,12 +99,12 @@ internal sealed class RingCouncil(CoreSettings settings, LogFold fold, AppendTab
         }
     }
 
-    /// <summary>Hears what came out of a search, or of weighing.</summary>
+    /// <summary>Handles the result of a search or an evaluation.</summary>
     internal void OnArranged(RingFinding finding, Instant now, Outbox outbox)
     {
         bool isOwn = finding.By == _self;
 
-        // A search outlives the view that it is for, and the incarnation that began it.
+        // A search can outlive its view and the incarnation that started it.
         _isSearching &= finding.By.Agent != _self.Agent;
         if (finding.Proposal.Epoch != fold.View.Epoch || finding.Proposal.Generation != Next || Rank < 0)
         {
@@ -135,7 +135,6 @@ internal sealed class RingCouncil(CoreSettings settings, LogFold fold, AppendTab
         }
     }
 
-    /// <summary>Hears a vote.</summary>
     internal void OnVoted(MemberKey from, RingVote vote)
     {
         if (vote.Voter == from)
@@ -144,7 +143,7 @@ internal sealed class RingCouncil(CoreSettings settings, LogFold fold, AppendTab
         }
     }
 
-    /// <summary>Hears its own vote back, signed.</summary>
+    /// <summary>Counts and sends this member's own vote once it is signed.</summary>
     internal void OnSigned(PeerMessage.RingsVoted voted, Outbox outbox)
     {
         if (voted.Vote.Epoch == fold.View.Epoch && voted.Vote.Voter == _self)
@@ -154,7 +153,7 @@ internal sealed class RingCouncil(CoreSettings settings, LogFold fold, AppendTab
         }
     }
 
-    /// <summary>Does what it is time for.</summary>
+    /// <summary>Does the work that is due.</summary>
     internal void Work(Instant now, Outbox outbox)
     {
         if (Rank < 0 || _rows.Length < 2)
@@ -215,7 +214,8 @@ internal sealed class RingCouncil(CoreSettings settings, LogFold fold, AppendTab
         Present = Next > 1 ? fold.Rings.In(fold.View).Rings : null,
     };
 
-    // The first goes on from the rings that are there, the others begin anew: neither is always better.
+    // The first proposer improves the current rings and the others start from scratch, since neither approach always
+    // wins.
     private RingTask Search() => Task(_self) with
     {
         Start = Rank == 0 && !fold.Rings.In(fold.View).IsOfNames ? fold.Rings.In(fold.View).Rings : null,
@@ -230,7 +230,7 @@ internal sealed class RingCouncil(CoreSettings settings, LogFold fold, AppendTab
             && gain * 100 * part >= (long)finding.PresentDiameter * LeastGainPercent);
     }
 
-    // For the best that came in time; when that led to nothing, for what most others want.
+    // Votes for the best proposal that arrived in time. If that yields no quorum, votes with the majority.
     private void Vote(Instant now, Outbox outbox)
     {
         int expected = Math.Min(Proposers, _committee.Members.Count);
@@ -254,7 +254,7 @@ internal sealed class RingCouncil(CoreSettings settings, LogFold fold, AppendTab
         outbox.Add(new Effect.Sign(new PeerMessage.RingsVoted(vote), Statement.Of(vote, fold.Views.Swarm)));
     }
 
-    // Whoever proposed the rings appends them at once, the others by rank if they do not come.
+    // The proposer of the rings appends them at once. The others follow by rank if the entry does not appear.
     private void Install(Instant now, Outbox outbox)
     {
         if (_ballot.Chosen() is not { } chosen)
@@ -279,7 +279,7 @@ internal sealed class RingCouncil(CoreSettings settings, LogFold fold, AppendTab
         _tries = 0;
     }
 
-    // Each once in a view: it is for people, who look after that agent.
+    // Reports each member at most once per view, for the operator.
     private void Name(MemberKey member, string why, Outbox outbox)
     {
         if (_named.Add(member.Agent))

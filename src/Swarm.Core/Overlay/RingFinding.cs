@@ -2,13 +2,13 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Core.Overlay;
 
-/// <summary>What came out of a <see cref="RingTask"/>.</summary>
-/// <param name="By">Whose proposal it is.</param>
-/// <param name="Proposal">The rings that were found or weighed.</param>
-/// <param name="Diameter">Their diameter by the latencies known here.</param>
-/// <param name="PresentDiameter">That of the rings in use; 0 when the view has none of its own yet.</param>
-/// <param name="Problem">Why they must be refused; empty if they may be voted for.</param>
-/// <param name="Doubted">The places of those whose latencies are not believed.</param>
+/// <summary>The result of a <see cref="RingTask"/>.</summary>
+/// <param name="By">The proposer.</param>
+/// <param name="Proposal">The rings that were found or evaluated.</param>
+/// <param name="Diameter">Their diameter under this agent's latencies.</param>
+/// <param name="PresentDiameter">The diameter of the installed rings; 0 if the view has none yet.</param>
+/// <param name="Problem">Why the rings are rejected; empty if they are valid.</param>
+/// <param name="Doubted">The indexes of the members whose latency reports are outliers.</param>
 public sealed record RingFinding(
     MemberKey By,
     RingProposal Proposal,

@@ -1,8 +1,8 @@
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// The rings of a search: in which order each visits the nodes, where each node stands, and the links of every node
-/// with their latencies, two for each ring, even if two rings have the same link.
+/// The mutable rings of a search: each ring's node order, each node's position, and each node's links with their
+/// latencies. A node has two links per ring, even if rings share a link.
 /// </summary>
 internal sealed class RingLinks
 {
@@ -26,7 +26,7 @@ internal sealed class RingLinks
         }
     }
 
-    /// <summary>Links a node has: two for each ring.</summary>
+    /// <summary>The number of links per node: two per ring.</summary>
     internal int Degree { get; }
 
     internal int Rings => _orders.Length;
@@ -60,12 +60,12 @@ internal sealed class RingLinks
         return move.A == move.D || move.B == move.C ? null : move;
     }
 
-    /// <summary>By how much a move makes the links longer, all together.</summary>
+    /// <summary>The change in total link latency that a move causes.</summary>
     internal int CostOf(in RingMove move) =>
         _latencies[move.A, move.C] + _latencies[move.B, move.D]
         - _latencies[move.A, move.B] - _latencies[move.C, move.D];
 
-    /// <summary>Changes the links as a move says; the orders stay as they are until <see cref="Reverse"/>.</summary>
+    /// <summary>Applies a move to the links. The orders are unchanged until <see cref="Reverse"/>.</summary>
     internal void Swap(in RingMove move)
     {
         Replace(move.Ring, move.A, move.B, move.C);
@@ -74,7 +74,7 @@ internal sealed class RingLinks
         Replace(move.Ring, move.D, move.C, move.B);
     }
 
-    /// <summary>Takes back <see cref="Swap"/>.</summary>
+    /// <summary>Undoes <see cref="Swap"/>.</summary>
     internal void SwapBack(in RingMove move)
     {
         Replace(move.Ring, move.A, move.C, move.B);
@@ -83,7 +83,7 @@ internal sealed class RingLinks
         Replace(move.Ring, move.D, move.B, move.C);
     }
 
-    /// <summary>Turns the shorter of the two parts of the ring between the new links.</summary>
+    /// <summary>Reverses the shorter of the two ring segments between the new links.</summary>
     internal void Reverse(in RingMove move)
     {
         int[] order = _orders[move.Ring];

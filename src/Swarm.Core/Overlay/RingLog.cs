@@ -4,27 +4,27 @@ using Swarm.Core.Scheduling;
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// The part of the fold that knows the rings. Those of a view follow from its members and from what was agreed on
-/// before, until its own ring committee agrees on better ones.
+/// The overlay rings in the replicated state. A view's rings are derived from its members and the last agreed rings,
+/// until its ring committee agrees on better ones.
 /// </summary>
 internal sealed class RingLog
 {
-    /// <summary>The most members of a ring committee.</summary>
+    /// <summary>The maximum size of a ring committee.</summary>
     internal const int Seats = 7;
 
     private RingMap? _agreed;
     private RingMap? _current;
 
-    /// <summary>The rings in use before the present ones, for news that is still on its way over them.</summary>
+    /// <summary>The previous rings, for gossip that is still in transit over them.</summary>
     internal RingMap? Before { get; private set; }
 
     /// <summary>
-    /// Who chooses the rings of a view: the highest by rendezvous hash of its epoch. The first three of them propose.
+    /// The ring committee of a view, chosen by rendezvous hash of its epoch. Its first three members propose.
     /// </summary>
     internal static Committee CommitteeOf(Digest swarm, MemberView view) =>
         Committee.Of(swarm, view, -1 - (int)(view.Epoch & int.MaxValue), Seats);
 
-    /// <summary>The rings that a view uses now. Worked out when somebody asks, for few do.</summary>
+    /// <summary>The current rings of a view. They are computed on demand, because they are seldom needed.</summary>
     internal RingMap In(MemberView view)
     {
         if (_current?.View.Epoch != view.Epoch)
@@ -35,14 +35,14 @@ internal sealed class RingLog
         return _current;
     }
 
-    /// <summary>The number that the next rings of a view have.</summary>
+    /// <summary>The generation of the view's next rings.</summary>
     internal long NextGeneration(MemberView view) =>
         _agreed?.View.Epoch == view.Epoch ? _agreed.Generation + 1 : 1;
 
-    /// <summary>Folds rings that a committee agreed on.</summary>
-    /// <param name="installed">The entry, without signatures that do not hold.</param>
-    /// <param name="views">Who is in the swarm.</param>
-    /// <returns>Why it does not stand, or null.</returns>
+    /// <summary>Applies rings that a committee agreed on.</summary>
+    /// <param name="installed">The entry, with invalid signatures removed.</param>
+    /// <param name="views">The membership.</param>
+    /// <returns>Why it is ignored, or null.</returns>
     internal string? Apply(PoolEvent.RingsInstalled installed, ViewLog views)
     {
         RingProposal rings = installed.Rings;
@@ -50,7 +50,7 @@ internal sealed class RingLog
         int nodes = view.Members.Count;
         string? problem = rings.ShapeProblemFor(view.Epoch, nodes, OverlayBuilders.DefaultRings(nodes))
             ?? (rings.Generation == NextGeneration(view) ? null
-                : $"They are the view's {rings.Generation}th rings; {NextGeneration(view)} is next.")
+                : $"The rings are generation {rings.Generation}; {NextGeneration(view)} is next.")
             ?? ProblemOfVotes(installed, views);
         if (problem is null)
         {

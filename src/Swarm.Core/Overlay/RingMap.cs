@@ -3,14 +3,14 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// The rings that a view uses, with the latencies of their links as they were agreed on. It follows from the log
-/// alone, so everybody has the same and can say, without a word, over whom another's news reaches it.
+/// The rings of a view, with their agreed link latencies. They are derived from the log, so all members compute the
+/// same gossip routes without communicating.
 /// </summary>
 public sealed class RingMap
 {
     private const ulong Golden = 0x9E3779B97F4A7C15;
 
-    /// <summary>What an agent needs to pass something on: many short links are slower than they look.</summary>
+    /// <summary>The forwarding delay per hop, which penalizes paths of many short links.</summary>
     internal const int PassingMicros = 2_000;
 
     private readonly IReadOnlyList<IReadOnlyList<int>> _latencies;
@@ -23,25 +23,24 @@ public sealed class RingMap
         _latencies = latencies;
     }
 
-    /// <summary>The view whose members the rings visit; a node's number is its member's place in it.</summary>
+    /// <summary>The view. A node's number is its member's index in the view.</summary>
     public MemberView View { get; }
 
-    /// <summary>The rings.</summary>
     public RingSet Rings { get; }
 
-    /// <summary>What was agreed on; null for rings that follow from those of an earlier view, or from names.</summary>
+    /// <summary>The agreed proposal; null for rings derived from an earlier view or from name hashes.</summary>
     public RingProposal? Installed { get; private init; }
 
-    /// <summary>Which rings of the view they are; 0 for those it begins with.</summary>
+    /// <summary>The generation of the rings within the view; 0 for its initial rings.</summary>
     public long Generation => Installed?.Generation ?? 0;
 
-    /// <summary>Whether they follow from names alone.</summary>
+    /// <summary>Whether the rings are ordered only by name hashes.</summary>
     public bool IsOfNames { get; private init; }
 
-    /// <summary>The latencies of the links, for each ring from each place to the next.</summary>
+    /// <summary>The link latencies: for each ring, from each position to the next.</summary>
     public IReadOnlyList<IReadOnlyList<int>> Latencies => _latencies;
 
-    /// <summary>The rings of a fresh view: each in the order of another hash of the names.</summary>
+    /// <summary>The default rings of a view, each ordered by a different hash of the names.</summary>
     internal static RingMap OfNames(MemberView view)
     {
         int rings = OverlayBuilders.DefaultRings(view.Members.Count);
@@ -57,8 +56,8 @@ public sealed class RingMap
         new(view, new RingSet(agreed.Rings), agreed.Latencies) { Installed = agreed };
 
     /// <summary>
-    /// The rings of a later view: who left is passed over, who came is put where links are longest, for there a way
-    /// round costs least if nothing is known of him.
+    /// Derives the rings of a later view. Members that left are skipped. Joiners are inserted into the longest links,
+    /// where a detour of unknown length costs least.
     /// </summary>
     internal RingMap Follow(MemberView view)
     {
@@ -80,7 +79,7 @@ public sealed class RingMap
         return new RingMap(view, new RingSet(orders), RingProposal.LinksOf(orders, latencies));
     }
 
-    /// <summary>Those beside a member on any ring.</summary>
+    /// <summary>A node's neighbours on all rings.</summary>
     internal IReadOnlySet<int> NeighboursOf(int node)
     {
         SortedSet<int> neighbours = [];
@@ -96,7 +95,9 @@ public sealed class RingMap
         return neighbours;
     }
 
-    /// <summary>Those to whom a member passes on what another says: each hears it over its shortest way.</summary>
+    /// <summary>
+    /// The nodes to which a node forwards an origin's gossip: its children in the origin's shortest-path tree.
+    /// </summary>
     internal IEnumerable<int> Next(int origin, int node)
     {
         if (!_parents.TryGetValue(origin, out int[]? parents))
@@ -107,8 +108,8 @@ public sealed class RingMap
         return NeighboursOf(node).Where(next => parents[next] == node && next != origin);
     }
 
-    // For each node the one before it on the quickest way. All links are gone through until no way becomes quicker: as
-    // often as the longest way has links, and no matrix of all pairs is needed.
+    // Each node's parent in the shortest-path tree, by Bellman-Ford. It takes as many passes as the longest path has
+    // links, and needs no all-pairs matrix.
     private int[] WaysFrom(int origin)
     {
         int[] before = new int[Rings.Nodes];
@@ -157,7 +158,7 @@ public sealed class RingMap
         return Rings.ToGraph(new LatencyMatrix(Rings.Nodes, (a, b) => links.GetValueOrDefault((a, b), 1)));
     }
 
-    // What the old links say of the new view's pairs; of all others nothing is known, so they are alike.
+    // The latencies of the new view that the old links provide. All other pairs get the mean.
     private LatencyMatrix Known(int[] places, int nodes)
     {
         Dictionary<(int, int), int> known = [];

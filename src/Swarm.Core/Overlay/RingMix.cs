@@ -1,12 +1,12 @@
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// Some nearest-neighbour rings, then random ones: with none it is the overlay of RAPID (Suresh and others, USENIX ATC
-/// 2018), with all the one of DGRO's testbed (Wu and others, arXiv 2410.11142).
+/// Builds some nearest-neighbour rings, then random ones. With none it is the overlay of RAPID (Suresh and others,
+/// USENIX ATC 2018); with all it is that of DGRO's testbed (Wu and others, arXiv 2410.11142).
 /// </summary>
-/// <param name="name">What it is called.</param>
-/// <param name="description">What it does.</param>
-/// <param name="nearest">How many of so many rings are nearest-neighbour rings.</param>
+/// <param name="name">The builder's name.</param>
+/// <param name="description">Its description.</param>
+/// <param name="nearest">Maps the number of rings to the number of nearest-neighbour rings.</param>
 internal sealed class RingMix(string name, string description, Func<int, int> nearest) : IOverlayBuilder
 {
     /// <inheritdoc/>

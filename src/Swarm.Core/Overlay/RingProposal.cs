@@ -1,30 +1,31 @@
 namespace Swarm.Core.Overlay;
 
-/// <summary>Rings that somebody would have a view use, and what he says of them. Nothing of it is believed.</summary>
-/// <param name="Epoch">The view whose members are meant; a node's number is its member's place in the view.</param>
-/// <param name="Rings">The order in which each ring visits the members.</param>
-/// <param name="Diameter">The diameter by the proposer's latencies.</param>
+/// <summary>Rings proposed for a view, with the proposer's claims about them. All of it is untrusted.</summary>
+/// <param name="Epoch">The view. A node's number is its member's index in the view.</param>
+/// <param name="Rings">The node order of each ring.</param>
+/// <param name="Diameter">The diameter under the proposer's latencies.</param>
 public sealed record RingProposal(long Epoch, IReadOnlyList<IReadOnlyList<int>> Rings, int Diameter)
 {
-    // Two honest agents' latencies differ by some percent; one that reports false ones is off by more than this.
+    // The tolerance is a quarter. Correct agents' latencies differ by a few percent; false ones differ by more than
+    // this.
     private const int MostApart = 4;
 
-    // On links this short it does not matter.
+    // Differences below this are ignored.
     private const int NearMicros = 2_000;
 
-    /// <summary>Counts the rings that a view had, from 1.</summary>
+    /// <summary>The generation of the rings within the view, from 1.</summary>
     public long Generation { get; init; } = 1;
 
-    /// <summary>What no diameter can be below, by the proposer's latencies (<see cref="LatencyBound"/>).</summary>
+    /// <summary>The lower bound on the diameter under the proposer's latencies (<see cref="LatencyBound"/>).</summary>
     public int Bound { get; init; }
 
     /// <summary>
-    /// For each ring the latencies of its links, each from the node at the same place to the next: so everybody knows
-    /// the same ways, without having measured them.
+    /// The link latencies of each ring, from each position to the next. They let all members compute the same routes
+    /// without measuring them.
     /// </summary>
     public IReadOnlyList<IReadOnlyList<int>> Latencies { get; init; } = [];
 
-    /// <summary>A proposal of rings by the latencies that one knows.</summary>
+    /// <summary>Creates a proposal from rings and the local latencies.</summary>
     public static RingProposal Of(long epoch, RingSet rings, LatencyMatrix latencies, int bound)
     {
         ArgumentNullException.ThrowIfNull(rings);
@@ -36,7 +37,7 @@ public sealed record RingProposal(long Epoch, IReadOnlyList<IReadOnlyList<int>> 
         };
     }
 
-    /// <summary>The latencies of the links of some rings, for each ring from each place to the next.</summary>
+    /// <summary>The link latencies of some rings, from each position to the next.</summary>
     internal static IReadOnlyList<IReadOnlyList<int>> LinksOf(
         IReadOnlyList<IReadOnlyList<int>> orders, LatencyMatrix latencies) =>
         [
@@ -44,7 +45,7 @@ public sealed record RingProposal(long Epoch, IReadOnlyList<IReadOnlyList<int>> 
                 order => order.Select((node, at) => latencies[node, order[(at + 1) % order.Count]]).ToArray()),
         ];
 
-    /// <summary>What is voted on.</summary>
+    /// <summary>The digest that is voted on.</summary>
     public Digest DigestIn(Digest swarm)
     {
         CanonicalBytes bytes = new("swarm ring proposal");
@@ -61,16 +62,17 @@ public sealed record RingProposal(long Epoch, IReadOnlyList<IReadOnlyList<int>> 
         return bytes.Digest();
     }
 
-    /// <summary>Says in one sentence why these are no rings of a view, whatever the latencies; null if they are.
+    /// <summary>
+    /// Why the rings are malformed for a view, regardless of latencies; null if they are well formed.
     /// </summary>
-    /// <param name="epoch">The view in force.</param>
-    /// <param name="nodes">How many members it has.</param>
-    /// <param name="rings">How many rings it has.</param>
+    /// <param name="epoch">The current epoch.</param>
+    /// <param name="nodes">The number of members.</param>
+    /// <param name="rings">The required number of rings.</param>
     public string? ShapeProblemFor(long epoch, int nodes, int rings)
     {
         if (Epoch != epoch)
         {
-            return $"The rings are for view {Epoch}; view {epoch} is in force.";
+            return $"The rings are for view {Epoch}; the current view is {epoch}.";
         }
 
         if (Rings.Count != rings)
@@ -85,11 +87,11 @@ public sealed record RingProposal(long Epoch, IReadOnlyList<IReadOnlyList<int>> 
             ?? (isMeasured ? null : "The latencies of the links are missing or impossible.");
     }
 
-    /// <summary>Says in one sentence why the rings must be refused; null if they may be voted for.</summary>
-    /// <param name="epoch">The view in force.</param>
-    /// <param name="rings">How many rings the view has.</param>
-    /// <param name="latencies">The latencies as the verifier knows them.</param>
-    /// <param name="bound">What no diameter can be below by these (<see cref="LatencyBound"/>).</param>
+    /// <summary>Why the proposal is rejected; null if it is valid.</summary>
+    /// <param name="epoch">The current epoch.</param>
+    /// <param name="rings">The required number of rings.</param>
+    /// <param name="latencies">The verifier's latencies.</param>
+    /// <param name="bound">The lower bound on the diameter under those latencies (<see cref="LatencyBound"/>).</param>
     public string? ProblemFor(long epoch, int rings, LatencyMatrix latencies, int bound)
     {
         ArgumentNullException.ThrowIfNull(latencies);
@@ -122,7 +124,9 @@ public sealed record RingProposal(long Epoch, IReadOnlyList<IReadOnlyList<int>> 
         return new RingSet(Rings).ToGraph(own).Diameter().Latency != Diameter;
     }
 
-    /// <summary>The same of rings whose shape is right and whose diameter was measured by these latencies.</summary>
+    /// <summary>
+    /// Checks the claims of a well-formed proposal against local latencies and the diameter measured with them.
+    /// </summary>
     internal string? ProblemBy(LatencyMatrix latencies, int bound, int measured) =>
         ProblemOfDiameter(bound, measured) ?? ProblemOfLinks(latencies);
 
@@ -130,15 +134,15 @@ public sealed record RingProposal(long Epoch, IReadOnlyList<IReadOnlyList<int>> 
     {
         if (Diameter < bound - (bound / MostApart))
         {
-            return $"A diameter of {Diameter} is said, and none below {bound} is possible.";
+            return $"The claimed diameter {Diameter} is below the lower bound {bound}.";
         }
 
         return Math.Abs((long)measured - Diameter) > Math.Max(Diameter / MostApart, NearMicros)
-            ? $"A diameter of {Diameter} is said, and {measured} is measured."
+            ? $"The claimed diameter is {Diameter}, but {measured} is measured."
             : null;
     }
 
-    // Some may have changed since they were told; not many.
+    // A few latencies may have changed since they were reported.
     private string? ProblemOfLinks(LatencyMatrix latencies)
     {
         int apart = 0;
@@ -154,6 +158,6 @@ public sealed record RingProposal(long Epoch, IReadOnlyList<IReadOnlyList<int>> 
         }
 
         return apart * MostApart > Rings.Count * latencies.Count
-            ? $"The latencies of {apart} links are said to be other than measured." : null;
+            ? $"The claimed latencies of {apart} links differ from the measured ones." : null;
     }
 }

@@ -1,10 +1,10 @@
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// Betters rings by local search: a pair that is too far apart is drawn, a link that would shorten its way is chosen,
-/// and the ring that gives it at the least cost is turned (2-opt). Every ring stays whole, so that connection and
-/// degree never depend on luck; distances are repaired where they change and not computed anew; and all is decided in
-/// whole numbers, so that one seed and one number of steps give the same rings on every machine.
+/// Improves rings by local search. Each step samples a pair that is too far apart, chooses a link that would shorten
+/// its path, and applies the cheapest 2-opt move that creates the link. Every ring stays intact, which guarantees
+/// connectivity and degree. Distances are repaired incrementally. All arithmetic is integer, so a seed and a step count
+/// give the same rings on every machine.
 /// </summary>
 public sealed class RingSearch
 {
@@ -17,11 +17,11 @@ public sealed class RingSearch
     private readonly MoveTrial _trial;
     private readonly int _bound;
 
-    /// <summary>Begins a search.</summary>
+    /// <summary>Starts a search.</summary>
     /// <param name="latencies">The latency of every pair.</param>
-    /// <param name="start">The rings to begin with.</param>
-    /// <param name="bound">What cannot be bettered (<see cref="LatencyBound"/>): there the search ends.</param>
-    /// <param name="rng">What draws.</param>
+    /// <param name="start">The initial rings.</param>
+    /// <param name="bound">The lower bound (<see cref="LatencyBound"/>), at which the search stops.</param>
+    /// <param name="rng">The source of randomness.</param>
     public RingSearch(LatencyMatrix latencies, RingSet start, int bound, Rng rng)
     {
         ArgumentNullException.ThrowIfNull(start);
@@ -41,10 +41,10 @@ public sealed class RingSearch
     /// <summary>Their diameter.</summary>
     public int Diameter { get; private set; }
 
-    /// <summary>Whether nothing is left to be found.</summary>
+    /// <summary>Whether no improvement is possible.</summary>
     public bool IsDone => Diameter <= _bound || _links.Nodes < 5;
 
-    /// <summary>Tries so many moves, or fewer if the bound is reached.</summary>
+    /// <summary>Tries this many moves, or fewer if the bound is reached.</summary>
     public void Run(int steps)
     {
         for (int step = 0; step < steps && !IsDone; step++)
@@ -61,7 +61,7 @@ public sealed class RingSearch
             return;
         }
 
-        // Moves that cost nothing are made too: they lead out of where nothing better is near.
+        // Neutral moves are accepted too, because they lead off plateaus.
         long before = _rows.Excess;
         if (_trial.Try(move, before) && _rows.Excess < before)
         {
@@ -71,7 +71,8 @@ public sealed class RingSearch
 
     private int Node() => (int)_rng.Below(_links.Nodes);
 
-    // The ends of a link that would bring a bad pair nearer: at the pair itself, beside it, or anywhere.
+    // Samples a link that would bring a distant pair closer. Its ends are the pair itself, their neighbours or any
+    // nodes.
     private (int X, int Y) Shortcut()
     {
         int s = Node();
@@ -114,7 +115,8 @@ public sealed class RingSearch
         return t;
     }
 
-    // The node itself, one of its neighbours, or any: a third each. Eight bits say which of these, 24 bits whom.
+    // Picks the node itself, a neighbour or any node, a third of the time each. Eight bits choose the case and 24 bits
+    // the node.
     private int Near(int node, uint bits) => (bits & 0xff) switch
     {
         < 80 => node,
@@ -153,7 +155,7 @@ public sealed class RingSearch
         }
     }
 
-    // A tenth of what is left to the bound counts as too far, so that the search works on the worst pairs.
+    // Distances in the top tenth of the gap to the bound count as excess, so that the search works on the worst pairs.
     private void Aim()
     {
         int left = Diameter - _bound;

@@ -1,16 +1,15 @@
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// Some rings, each of which visits every node once. Their links are used both ways, so that a node has at most twice
-/// as many neighbours as there are rings, and one whole ring is enough to reach everybody.
+/// A set of rings, each of which visits every node once. Links are undirected, so a node has at most two neighbours per
+/// ring, and any one intact ring connects all nodes.
 /// </summary>
 public sealed class RingSet
 {
     private readonly int[][] _orders;
 
-    /// <summary>Makes a set from the order in which each ring visits the nodes.</summary>
-    /// <exception cref="InvariantViolationException">These are no such rings: see <see
-    /// cref="ProblemOf(IReadOnlyList{IReadOnlyList{int}}, int)"/>.</exception>
+    /// <summary>Creates a set from the node order of each ring.</summary>
+    /// <exception cref="InvariantViolationException">The orders are not valid rings.</exception>
     public RingSet(IReadOnlyList<IReadOnlyList<int>> orders)
     {
         ArgumentNullException.ThrowIfNull(orders);
@@ -20,19 +19,19 @@ public sealed class RingSet
         _orders = [.. orders.Select(order => order.ToArray())];
     }
 
-    /// <summary>How many nodes each ring visits.</summary>
+    /// <summary>The number of nodes.</summary>
     public int Nodes { get; }
 
-    /// <summary>How many rings there are.</summary>
+    /// <summary>The number of rings.</summary>
     public int Count => _orders.Length;
 
-    /// <summary>The order in which a ring visits the nodes; after the last comes the first.</summary>
+    /// <summary>The cyclic node order of a ring.</summary>
     public ReadOnlySpan<int> Order(int ring) => _orders[ring];
 
     /// <summary>The orders of all rings.</summary>
     public IReadOnlyList<IReadOnlyList<int>> ToOrders() => [.. _orders.Select(order => order.ToArray())];
 
-    /// <summary>Says in one sentence why some orders are no rings over so many nodes; null if they are.</summary>
+    /// <summary>Why some orders are not rings over this many nodes; null if they are.</summary>
     public static string? ProblemOf(IReadOnlyList<IReadOnlyList<int>> orders, int nodes)
     {
         ArgumentNullException.ThrowIfNull(orders);
@@ -53,8 +52,8 @@ public sealed class RingSet
     }
 
     /// <summary>
-    /// The SHA-256 of the rings, each begun at node 0 in the direction of the smaller neighbour: how a ring is written
-    /// down does not matter, which rings there are does.
+    /// The SHA-256 of the rings in canonical form, each starting at node 0 towards its smaller neighbour. It does not
+    /// depend on rotation or direction.
     /// </summary>
     public Digest Fingerprint()
     {

@@ -3,37 +3,37 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// Work on rings that takes too long for the loop that decides: to find better ones, or to weigh a proposal. A pure
-/// function of what it holds, so that it may be done anywhere, and its result is an input like others.
+/// A ring search or evaluation, which is too slow for the core's thread. It is a pure function of its fields, so it can
+/// run anywhere, and its result returns as an input.
 /// </summary>
-/// <param name="By">Who proposes.</param>
-/// <param name="Epoch">The view that is meant.</param>
-/// <param name="Generation">The number that the rings will have in it.</param>
-/// <param name="Rows">What the members measured.</param>
+/// <param name="By">The proposer.</param>
+/// <param name="Epoch">The view.</param>
+/// <param name="Generation">The generation that the rings will have.</param>
+/// <param name="Rows">The members' latency reports.</param>
 public sealed record RingTask(MemberKey By, long Epoch, long Generation, LatencyRows Rows)
 {
-    /// <summary>The rings in use; null when the view has none of its own yet.</summary>
+    /// <summary>The installed rings; null if the view has none yet.</summary>
     public RingSet? Present { get; init; }
 
-    /// <summary>Where a search begins; null to begin anew.</summary>
+    /// <summary>The initial rings of a search; null to start from scratch.</summary>
     public RingSet? Start { get; init; }
 
-    /// <summary>What is to be weighed; null to search.</summary>
+    /// <summary>The proposal to evaluate; null to search.</summary>
     public RingProposal? Proposal { get; init; }
 
-    /// <summary>How many moves a search tries.</summary>
+    /// <summary>The number of moves that a search tries.</summary>
     public int Steps { get; init; }
 
-    /// <summary>What a search draws from.</summary>
+    /// <summary>The random seed of a search.</summary>
     public ulong Seed { get; init; }
 
-    /// <summary>Does it.</summary>
+    /// <summary>Runs the search or evaluation.</summary>
     public RingFinding Finish()
     {
         int rings = OverlayBuilders.DefaultRings(Rows.Count);
         if (Proposal?.ShapeProblemFor(Epoch, Rows.Count, rings) is { } malformed)
         {
-            // What is no proposal at all costs no reckoning.
+            // Reject a malformed proposal before any expensive computation.
             return new RingFinding(By, Proposal, 0, 0, malformed, []);
         }
 
@@ -51,13 +51,13 @@ public sealed record RingTask(MemberKey By, long Epoch, long Generation, Latency
             Rows.Doubted());
     }
 
-    // To measure a diameter takes longer than all else here, so it is done once.
+    // Computing a diameter dominates the cost, so it is done only once.
     private string? ProblemOf(RingProposal proposal, LatencyMatrix latencies, int bound, out int diameter)
     {
         int nodes = latencies.Count;
         string? problem = proposal.Generation == Generation
             ? proposal.ShapeProblemFor(Epoch, nodes, OverlayBuilders.DefaultRings(nodes))
-            : $"The rings are said to be the view's {proposal.Generation}th, and {Generation} is next.";
+            : $"The rings claim generation {proposal.Generation}, but {Generation} is next.";
         diameter = problem is null ? DiameterOf(new RingSet(proposal.Rings), latencies) : 0;
         return problem ?? proposal.ProblemBy(latencies, bound, diameter);
     }

@@ -2,12 +2,9 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Core.Overlay;
 
-/// <summary>
-/// A member's word that a view should use these rings. A quorum of them from the ring committee is the evidence that
-/// installs them.
-/// </summary>
+/// <summary>A ring committee member's vote for a proposal. A quorum of these votes installs the rings.</summary>
 /// <param name="Epoch">The view's epoch.</param>
-/// <param name="Rings">The digest of the proposal, which names the generation.</param>
-/// <param name="Voter">Who says so.</param>
-/// <param name="Signature">The voter's signature; empty until it has signed.</param>
+/// <param name="Rings">The digest of the proposal, which covers its generation.</param>
+/// <param name="Voter">The voter.</param>
+/// <param name="Signature">The voter's signature; empty until signed.</param>
 public sealed record RingVote(long Epoch, Digest Rings, MemberKey Voter, ReadOnlyMemory<byte> Signature);

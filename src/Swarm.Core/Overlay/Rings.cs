@@ -1,6 +1,6 @@
 namespace Swarm.Core.Overlay;
 
-/// <summary>The two kinds of single rings that overlays are made of.</summary>
+/// <summary>Builds single random and nearest-neighbour rings.</summary>
 internal static class Rings
 {
     /// <summary>A uniformly random ring (Fisher and Yates).</summary>
@@ -17,8 +17,8 @@ internal static class Rings
     }
 
     /// <summary>
-    /// A ring that goes on to the nearest node not visited yet, of those not linked already if there is one; then adds
-    /// its links to the graph. Of equally near ones the first is taken.
+    /// A nearest-neighbour ring. It prefers nodes that the graph does not already link to the current one, and ties go
+    /// to the first node.
     /// </summary>
     internal static int[] Nearest(LatencyMatrix latencies, OverlayGraph graph, Rng rng)
     {

@@ -1,6 +1,6 @@
 namespace Swarm.Core.Overlay;
 
-/// <summary>Rows in the order in which they tell soonest whether a move fits: the largest excess first.</summary>
+/// <summary>Rows ordered by descending excess, which decides soonest whether a move is acceptable.</summary>
 internal sealed class RowQueue(DistanceRows rows)
 {
     private readonly int[] _rows = new int[rows.Count];
@@ -24,6 +24,6 @@ internal sealed class RowQueue(DistanceRows rows)
         }
     }
 
-    /// <summary>Puts them in order; those without an excess stay behind in any.</summary>
+    /// <summary>Sorts the rows. Those without an excess come last, in any order.</summary>
     internal void Sort() => Array.Sort(_keys, _rows, 0, _exceeding);
 }

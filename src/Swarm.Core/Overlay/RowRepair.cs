@@ -1,8 +1,8 @@
 namespace Swarm.Core.Overlay;
 
 /// <summary>
-/// Makes one row of distances right again after a move, by looking only at the nodes whose distance changes: first
-/// those that lose their shortest way, then those that gain a shorter one (after Ramalingam and Reps, 1996).
+/// Repairs one row of distances after a move, visiting only the nodes whose distance changes: first those that lose
+/// their shortest path, then those that gain a shorter one (after Ramalingam and Reps, 1996).
 /// </summary>
 internal sealed class RowRepair(RingLinks links, DistanceRows rows)
 {
@@ -13,7 +13,7 @@ internal sealed class RowRepair(RingLinks links, DistanceRows rows)
     private readonly int[] _noted = new int[links.Nodes];
     private int _round;
 
-    /// <summary>Repairs a row, after the links were swapped as the move says.</summary>
+    /// <summary>Repairs a row after the move's links were swapped.</summary>
     internal void Repair(int row, in RingMove move)
     {
         _round++;
@@ -27,7 +27,7 @@ internal sealed class RowRepair(RingLinks links, DistanceRows rows)
         rows.Close(row, since);
     }
 
-    // In the order of their distance, the nodes that no neighbour brings as near as they were.
+    // Finds, in order of distance, the nodes that no neighbour keeps at their old distance.
     private void FindLost(Span<int> distances, in RingMove move)
     {
         _affected.Clear();
@@ -79,7 +79,7 @@ internal sealed class RowRepair(RingLinks links, DistanceRows rows)
             }
         }
 
-        // The node where the row begins needs nobody.
+        // The source node needs no path.
         return distance == 0;
     }
 

@@ -1,14 +1,16 @@
 namespace Swarm.Core.Overlay;
 
-/// <summary>Swarm's own overlay: half nearest, half random rings, bettered by <see cref="RingSearch"/>.</summary>
-/// <param name="steps">How many moves are tried.</param>
+/// <summary>
+/// Swarm's overlay builder: half nearest-neighbour and half random rings, improved by <see cref="RingSearch"/>.
+/// </summary>
+/// <param name="steps">The number of moves to try.</param>
 internal sealed class SearchBuilder(int steps) : IOverlayBuilder
 {
     /// <inheritdoc/>
     public string Name => "search";
 
     /// <inheritdoc/>
-    public string Description => "Swarm's: nearest and random rings, bettered by a ring-preserving local search";
+    public string Description => "Swarm's: nearest and random rings, improved by a ring-preserving local search";
 
     /// <inheritdoc/>
     public BuiltOverlay Build(LatencyMatrix latencies, int rings, Rng rng)
@@ -18,11 +20,9 @@ internal sealed class SearchBuilder(int steps) : IOverlayBuilder
         return BuiltOverlay.Of(search.Best, latencies);
     }
 
-    /// <summary>The search from its usual start.</summary>
-    /// <param name="latencies">The latency of every pair.</param>
-    /// <param name="rings">How many rings there are to be.</param>
-    /// <param name="rng">What draws.</param>
-    /// <param name="bound">What cannot be bettered, if that is known already.</param>
+    /// <summary>
+    /// Starts a search from the default initial rings. The lower bound is computed unless it is given.
+    /// </summary>
     internal static RingSearch Begin(LatencyMatrix latencies, int rings, Rng rng, int? bound = null)
     {
         RingSet start = RingMix.Draw(latencies, rings, (rings + 1) / 2, rng);

@@ -1,8 +1,8 @@
 namespace Swarm.Core.Pilots;
 
 /// <summary>
-/// Decides when an agent grows by pilots and when it sends them away before they begin. Those that work leave by
-/// themselves: see <see cref="Shift"/>.
+/// Decides when an agent launches pilots and when it cancels queued ones. Running pilots leave by themselves; see
+/// <see cref="Shift"/>.
 /// </summary>
 public sealed class FleetPlan(FleetRules rules)
 {
@@ -11,7 +11,7 @@ public sealed class FleetPlan(FleetRules rules)
     private Instant? _restUntil;
     private int _vain;
 
-    /// <summary>Hears that a pilot is gone. After those that never came to work the next ones wait.</summary>
+    /// <summary>Records that a pilot ended. A pilot that never joined delays the next launches.</summary>
     public void OnEnded(bool hasWorked, Instant now)
     {
         _vain = hasWorked ? 0 : Math.Min(_vain + 1, 16);
@@ -19,10 +19,10 @@ public sealed class FleetPlan(FleetRules rules)
         _restUntil = now.Plus(rest);
     }
 
-    /// <summary>Says what is to be done now.</summary>
-    /// <param name="wantedMilliCores">What the activities need together that a pilot could run and nobody has.</param>
-    /// <param name="pilots">Those that there are.</param>
-    /// <param name="now">The moment.</param>
+    /// <summary>Computes the next scaling action.</summary>
+    /// <param name="wantedMilliCores">The total demand of unassigned activities that a pilot could run.</param>
+    /// <param name="pilots">The current pilots.</param>
+    /// <param name="now">The current time.</param>
     public FleetStep Next(long wantedMilliCores, IReadOnlyList<PilotReading> pilots, Instant now)
     {
         _wantedSince = wantedMilliCores > 0 ? _wantedSince ?? now : null;

@@ -1,11 +1,11 @@
 namespace Swarm.Core.Pilots;
 
-/// <summary>What is to be done about the number of pilots.</summary>
-/// <param name="Staying">How many to send for that stay without work.</param>
-/// <param name="Coming">How many to send for that leave when there is none.</param>
-/// <param name="Spare">Those that have not begun and are not needed any more.</param>
+/// <summary>One autoscaling action.</summary>
+/// <param name="Staying">The number of permanent pilots to launch.</param>
+/// <param name="Coming">The number of pilots to launch that leave when idle.</param>
+/// <param name="Spare">The queued pilots to cancel.</param>
 public sealed record FleetStep(int Staying, int Coming, IReadOnlyList<AgentId> Spare)
 {
-    /// <summary>Nothing is to be done.</summary>
+    /// <summary>No action.</summary>
     public static FleetStep None { get; } = new(0, 0, []);
 }

@@ -1,7 +1,7 @@
 namespace Swarm.Core.Pilots;
 
-/// <summary>A pilot that has not ended: an agent in a job of a batch system.</summary>
+/// <summary>The state of a live pilot, which is an agent in a batch job.</summary>
 /// <param name="Agent">Its name.</param>
-/// <param name="Stays">Whether it stays without work, as one of the fewest that there are to be.</param>
-/// <param name="Stage">Where it stands.</param>
+/// <param name="Stays">Whether it stays when idle, as one of the minimum number.</param>
+/// <param name="Stage">Its stage.</param>
 public sealed record PilotReading(AgentId Agent, bool Stays, PilotStage Stage);

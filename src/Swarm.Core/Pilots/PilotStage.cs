@@ -1,14 +1,14 @@
 namespace Swarm.Core.Pilots;
 
-/// <summary>Where a pilot stands, as the agent sees it that sent for it.</summary>
+/// <summary>The stage of a pilot, as seen by the agent that launched it.</summary>
 public enum PilotStage
 {
-    /// <summary>Its job waits for room.</summary>
+    /// <summary>Its batch job is queued.</summary>
     Queued = 0,
 
-    /// <summary>Its job runs, and it is not in the swarm yet.</summary>
+    /// <summary>Its batch job is running, but it has not joined the swarm yet.</summary>
     Starting = 1,
 
-    /// <summary>It is in the swarm.</summary>
+    /// <summary>It is a member of the swarm.</summary>
     Working = 2,
 }

@@ -1,12 +1,11 @@
 namespace Swarm.Core.Runs;
 
 /// <summary>
-/// What earlier processes of this agent ran. One may have ended after its result stood in the log and before it
-/// published what it had made, so its successor does: publishing twice is publishing once.
+/// Finishes the runs of this agent's earlier processes. A process may have exited after its result was accepted but
+/// before it published the outputs, so its successor publishes them. Publishing is idempotent.
 /// </summary>
 /// <remarks>
-/// While the log is read up to its end, a result that stands may still be made anew further on. What is to be done
-/// follows from where everything stands at the end.
+/// During replay, a later entry may still reopen an accepted result, so nothing is done until the end of the log.
 /// </remarks>
 internal sealed class EarlierRuns
 {
@@ -14,7 +13,7 @@ internal sealed class EarlierRuns
     private readonly List<(ActivityId Activity, Attempt Attempt)> _void = [];
     private bool _isCaughtUp;
 
-    /// <summary>An attempt of an activity was given to somebody: an earlier result stands no longer.</summary>
+    /// <summary>A new attempt was opened, so an earlier result of the activity is obsolete.</summary>
     internal void OnOpened(ActivityId activity)
     {
         if (_standing.Remove(activity, out Attempt attempt))
@@ -41,7 +40,7 @@ internal sealed class EarlierRuns
         }
     }
 
-    /// <summary>The log was read to its end.</summary>
+    /// <summary>Replay reached the end of the log.</summary>
     internal void OnCaughtUp(Outbox outbox)
     {
         _isCaughtUp = true;

@@ -7,14 +7,14 @@ using Swarm.Core.Scheduling.Policies;
 namespace Swarm.Core.Runs;
 
 /// <summary>
-/// The runs of this agent: what was assigned and waits, what runs, and results on their way into the log. Resources
+/// This agent's runs: those that are queued, those that are running, and results that are not yet in the log. Resources
 /// are reserved before a run starts and freed when it ends.
 /// </summary>
 internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable appends, WorkPermit permit)
 {
     private const int MaxResults = 512;
 
-    // What needs much would else wait for ever while small things fill each gap.
+    // Without this limit, backfilled small runs would starve a large one.
     private const long MostPassedMicros = 30_000_000;
 
     private readonly SortedDictionary<ActivityId, Run> _runs = [];
@@ -30,22 +30,22 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
     private long _meanMicros = settings.UnknownRunMicros;
     private Resources _kept = new(0);
 
-    /// <summary>How long runs took of late, in microseconds.</summary>
+    /// <summary>The moving average of recent run times, in microseconds.</summary>
     internal long MeanMicros => _meanMicros;
 
-    // How much work hides the time of a decision if it is as short as the recent runs.
+    // The work to prefetch in order to hide decision latency, if runs stay as short as the recent ones.
     private long AheadMilliCores =>
         Math.Min(settings.MaxAhead, Lanes * settings.AheadMicros / Math.Max(1, _meanMicros)) * 1000;
 
     private int Lanes => Math.Max(1, settings.Capabilities.Resources.MilliCores / 1000);
 
-    /// <summary>How many run.</summary>
+    /// <summary>The number of started runs.</summary>
     internal int Running => _runs.Count - _queue.Count;
 
-    /// <summary>How many wait.</summary>
+    /// <summary>The number of queued runs.</summary>
     internal int Queued => _queue.Count;
 
-    /// <summary>What the running use together.</summary>
+    /// <summary>The resources of the started runs.</summary>
     internal Resources Used => _used;
 
     /// <summary>What neither running nor queued activities need; negative where the queue exceeds it.</summary>
@@ -56,19 +56,19 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
     /// <summary>Whether the budget differs for long work.</summary>
     internal bool DependsOnLength => AheadMilliCores > 0 || _withheld.MilliCores > 0;
 
-    /// <summary>What is held, and since when: for people.</summary>
+    /// <summary>All runs with their state and its start time, for status output.</summary>
     internal IEnumerable<(ActivityId Activity, Attempt Attempt, ActivityState State, Instant Since)> Held =>
         _runs.Values.Select(run => (run.Order.Activity, run.Order.Attempt, run.State, run.Since));
 
-    /// <summary>Whether everything ended and was told.</summary>
+    /// <summary>Whether all runs have ended and their results are in the log.</summary>
     internal bool IsIdle => _runs.Count == 0 && _results.Count == 0 && _sent.Count == 0;
 
     /// <summary>
-    /// How much more work to take: what is free, and enough ahead to keep busy while the next decision is made.
+    /// How much more work to accept: the free cores, plus enough prefetch to stay busy during the next decision.
     /// </summary>
     /// <param name="isForLongWork">
-    /// Whether long activities are next. They are not taken ahead, nor on the cores of a run whose successors are about
-    /// to become ready.
+    /// Whether long activities are next. They are not prefetched, and do not use the cores of a run whose successors
+    /// are about to become ready.
     /// </param>
     internal int BudgetMilliCores(bool isForLongWork)
     {
@@ -81,11 +81,11 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
         return (int)(settings.Capabilities.Resources.MilliCores + ahead - _used.MilliCores - QueuedMilliCores());
     }
 
-    // What waits for memory or an accelerator keeps no core busy meanwhile.
+    // A run that waits for memory or a GPU does not count against the cores.
     private long QueuedMilliCores() => _used.MemoryBytes == 0 && _used.Gpus == 0 ? _queued.MilliCores
         : _queue.Select(run => run.Order.Spec.Resources).Where(HasRoomFor).Sum(needs => (long)needs.MilliCores);
 
-    /// <summary>When the cores become free: what runs first, then what waits in its order.</summary>
+    /// <summary>When the cores become free, counting the started runs and then the queue in order.</summary>
     internal LaneBoard LanesAt(Instant now)
     {
         LaneBoard lanes = new(settings.Capabilities.Resources.MilliCores);
@@ -135,7 +135,7 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
 
     private bool IsKept(Resources needs) => _kept.MilliCores > 0 || !HasRoomFor(needs);
 
-    /// <summary>Takes an assignment.</summary>
+    /// <summary>Queues an assignment.</summary>
     internal void Add(ActivityId activity, Attempt attempt, Instant now)
     {
         CampaignRecord campaign = fold.Ledger.Find(activity.Campaign)!;
@@ -150,9 +150,8 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
     }
 
     /// <summary>
-    /// Starts what fits, in the order in which it came; what this agent may not run it hands back. What does not fit is
-    /// passed by what came later for as long as it runs itself, and half a minute at least: then what it lacks is kept
-    /// for it.
+    /// Starts the queued runs that fit, in FIFO order, and releases those that this agent may not run. Later runs may
+    /// backfill past a blocked run for max(its expected run time, 30 s); then the resources that it lacks are reserved.
     /// </summary>
     internal void StartWhatFits(MemberKey self, Instant now, Outbox outbox)
     {
@@ -195,7 +194,7 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
         }
     }
 
-    /// <summary>Hears that a run went on to its next stage.</summary>
+    /// <summary>Records a run's progress.</summary>
     internal void OnAdvanced(RunReport report)
     {
         if (Find(report.Activity, report.Attempt) is { } run)
@@ -206,7 +205,7 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
         }
     }
 
-    /// <summary>Hears how a run ended. It counts only while its attempt is still this agent's.</summary>
+    /// <summary>Records a run's result, unless its attempt is no longer assigned to this agent.</summary>
     internal void OnEnded(RunResult result, Outbox outbox)
     {
         if (Find(result.Activity, result.Attempt) is not { } run)
@@ -230,14 +229,14 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
         }
     }
 
-    /// <summary>Hears that the log closed an attempt of this agent.</summary>
+    /// <summary>Handles an attempt of this agent that the log closed.</summary>
     internal void OnClosed(ActivityId activity, Attempt attempt, bool accepted, Outbox outbox)
     {
         if (Find(activity, attempt) is { } run)
         {
             if (run.State != ActivityState.Assigned)
             {
-                outbox.Add(new Effect.Cancel(activity, attempt, "the attempt is no longer this agent's"));
+                outbox.Add(new Effect.Cancel(activity, attempt, "the attempt is no longer assigned to this agent"));
             }
 
             Remove(run);
@@ -252,7 +251,7 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
         outbox.Add(accepted ? new Effect.Publish(activity, attempt) : new Effect.Discard(activity, attempt));
     }
 
-    /// <summary>Tells the log what ended and what goes on.</summary>
+    /// <summary>Appends pending results and progress reports.</summary>
     internal void Tell(MemberKey self, Instant now, Outbox outbox)
     {
         if (_results.Count > 0)
@@ -270,7 +269,7 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
         ReportProgress(self, now, outbox);
     }
 
-    /// <summary>Hears the broker's answer: what was not stored is told again.</summary>
+    /// <summary>Handles the broker's response. Results that were not stored are sent again.</summary>
     internal void OnAnswer(long number, AppendOutcome outcome)
     {
         if (outcome is not AppendOutcome.Stored && _sent.Remove(number, out List<RunResult>? results))
@@ -279,7 +278,7 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
         }
     }
 
-    /// <summary>Hands back what has not begun.</summary>
+    /// <summary>Releases the runs that have not started.</summary>
     internal void ReleaseQueued(string reason)
     {
         foreach (Run run in _queue.ToArray())
@@ -288,7 +287,7 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
         }
     }
 
-    /// <summary>Ends everything: another incarnation begins, to which nothing of this belongs.</summary>
+    /// <summary>Cancels all runs, for a new incarnation.</summary>
     internal void Clear(string reason, Outbox outbox)
     {
         foreach (Run run in _runs.Values.Where(run => run.State != ActivityState.Assigned))
@@ -296,7 +295,7 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
             outbox.Add(new Effect.Cancel(run.Order.Activity, run.Order.Attempt, reason) { LeavesJobs = true });
         }
 
-        // What has ended keeps its outputs until the log accepts it, which it never will now.
+        // A finished run keeps its outputs until the log accepts its result, which can no longer happen.
         foreach (RunResult result in _results.Concat(_sent.Values.SelectMany(results => results)))
         {
             outbox.Add(new Effect.Discard(result.Activity, result.Attempt));
@@ -406,8 +405,8 @@ internal sealed class RunBook(CoreSettings settings, LogFold fold, AppendTable a
         internal SavedCheckpoint? ReportedCheckpoint { get; set; }
 
         /// <summary>
-        /// How much longer it runs: what is left of what was expected. What has run longer than expected is expected to
-        /// go on for a while, the longer the longer it has run, so that nobody waits for a run that hangs.
+        /// The expected remaining run time. It is at least a quarter of the elapsed time, so that the scheduler does
+        /// not wait for a hung run.
         /// </summary>
         internal long LeftMicros(Instant now)
         {

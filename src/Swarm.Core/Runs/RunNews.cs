@@ -4,7 +4,9 @@ using Swarm.Core.Scheduling;
 
 namespace Swarm.Core.Runs;
 
-/// <summary>Hands on what an entry of the log changed about runs: opened attempts run, closed ones end.</summary>
+/// <summary>
+/// Passes an applied entry's changes to the local runs: opened attempts are queued and closed ones are stopped.
+/// </summary>
 internal sealed class RunNews(RunBook runs, EarlierRuns earlier, HeldOutputs held, Marketplace market)
 {
     internal void Follow(FoldNews news, AgentId agent, MemberKey self, Instant now, Outbox outbox)

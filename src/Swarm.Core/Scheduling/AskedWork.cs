@@ -4,8 +4,8 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Scheduling;
 
 /// <summary>
-/// The ready work that this agent may bid for. In a small swarm that is all of it; in a large one the little it is
-/// asked for is picked out as it becomes ready, so that nobody looks through the work of all others again and again.
+/// The ready work that this agent may bid for. In a small swarm that is all of it. In a large one, this agent's share
+/// is picked out as it becomes ready, so that it need not rescan everything.
 /// </summary>
 internal sealed class AskedWork(CoreSettings settings, LogFold fold, CostModel costs)
 {
@@ -14,13 +14,13 @@ internal sealed class AskedWork(CoreSettings settings, LogFold fold, CostModel c
     private long _epoch;
     private Instant _searchedAt = new(long.MinValue / 2);
 
-    /// <summary>Whether everybody is asked for everything.</summary>
+    /// <summary>Whether every member bids for all work.</summary>
     internal bool IsAll => fold.View.Members.Count <= BidCircle.Asked;
 
-    /// <summary>How much was ever found that this agent is asked for.</summary>
+    /// <summary>The cumulative number of activities found for this agent.</summary>
     internal long Found { get; private set; }
 
-    /// <summary>Looks for what became ready, and now and then for what waited so long that more are asked.</summary>
+    /// <summary>Adds newly ready work, and periodically rescans for work whose bidder sample has grown.</summary>
     /// <returns>Whether there is anything to bid for.</returns>
     internal bool Look(MemberKey self, Instant now)
     {
@@ -61,7 +61,7 @@ internal sealed class AskedWork(CoreSettings settings, LogFold fold, CostModel c
     internal IEnumerable<ReadyActivity> In(ReadyScan scan) =>
         IsAll ? scan.Activities : scan.Activities.Where(fold.Ledger.Ready.Has);
 
-    // Most of it is for others, so whether it is still ready is looked up last.
+    // Most work is for other members, so the readiness check comes last.
     private bool IsAsked(ReadyActivity ready, MemberKey self, int place, long brokerMicros)
     {
         CampaignRecord? campaign = fold.Ledger.Find(ready.Campaign);

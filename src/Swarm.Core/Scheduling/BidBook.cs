@@ -6,8 +6,8 @@ using Swarm.Core.Scheduling.Policies;
 namespace Swarm.Core.Scheduling;
 
 /// <summary>
-/// A proposer's side of the bids of one bucket: keeps the newest of each member and makes a batch of them, each
-/// activity to whoever the policy chooses.
+/// A proposer's bids for one bucket. It keeps each member's newest bid and builds batches from them, with the policy
+/// choosing each winner.
 /// </summary>
 internal sealed class BidBook(CoreSettings settings, LogFold fold)
 {
@@ -21,8 +21,8 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
     private long _brokerMicros;
     private ulong _openedAt;
 
-    /// <summary>Takes a bid in, unless a newer one is here.</summary>
-    /// <returns>What is a lie in it, if anybody can see that; null when nothing is.</returns>
+    /// <summary>Adds a bid unless a newer one is present.</summary>
+    /// <returns>A description of a provably false claim in it, or null.</returns>
     internal string? Add(MemberKey bidder, Bid bid)
     {
         if (fold.View.Find(bidder.Agent) is not { } member || member.Key != bidder
@@ -43,7 +43,7 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
         return LieIn(member, bid);
     }
 
-    // What it was given while the bid was on its way is in the log, and the bidder had not read it.
+    // Deducts the assignments that entered the log while the bid was in transit, which the bidder had not seen.
     private void TakeGiven(Offer offer)
     {
         foreach (BidItem item in offer.Bid.Items)
@@ -56,7 +56,7 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
         }
     }
 
-    // How long something runs follows from the log: who has read as far as this agent knows it as well.
+    // Expected run times are derived from the log, so a bidder with the same basis must have the same estimate.
     private string? LieIn(Member bidder, Bid bid)
     {
         if (bid.Basis != fold.Folded || bid.Items.Count == 0 || _liars.Contains(bidder.Key))
@@ -74,14 +74,14 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
         }
 
         _liars.Add(bidder.Key);
-        return $"it bids {item.RunMicros / 1000} ms for a run that takes {expected / 1000} ms there by the log";
+        return $"it bids {item.RunMicros / 1000} ms for a run that the log estimates at {expected / 1000} ms there";
     }
 
     /// <summary>The newest bids.</summary>
     internal IEnumerable<(MemberKey Bidder, Bid Bid)> Bids =>
         _offers.Values.Select(offer => (offer.Member, offer.Bid));
 
-    /// <summary>Takes note of what was given away after the bids were made.</summary>
+    /// <summary>Deducts an assignment that was applied after the bids were made.</summary>
     internal void OnOpened(ActivityId activity, MemberKey winner, Resources needs)
     {
         _openedAt = fold.Folded;
@@ -96,11 +96,13 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
         _heardOut.Remove(activity);
     }
 
-    /// <summary>Makes the next batch; null when nothing can be given away yet.</summary>
+    /// <summary>Builds the next batch; null if nothing can be assigned yet.</summary>
     /// <param name="bucket">The bucket.</param>
-    /// <param name="open">What other slots may give away: it is left out, and what it takes is kept for it.</param>
-    /// <param name="isLost">Whom not to wait for.</param>
-    /// <param name="now">The moment.</param>
+    /// <param name="open">
+    /// The assignments of undecided slots. Their activities are skipped and their resources reserved.
+    /// </param>
+    /// <param name="isLost">Identifies the members not to wait for.</param>
+    /// <param name="now">The current time.</param>
     internal Batch? Make(
         int bucket, IReadOnlyDictionary<ActivityId, BatchItem> open, Func<AgentId, bool> isLost, Instant now)
     {
@@ -128,7 +130,7 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
                 break;
             }
 
-            // Many that nobody wants do not stand in the way of what somebody does.
+            // Many activities without bids must not block those that have one.
             if (passed > Batch.MaxItems
                 && !(offered ??= [.. _offers.Values.SelectMany(offer => offer.Activities)]).Contains(ready.Activity))
             {
@@ -152,8 +154,8 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
         return items.Count > 0 ? new Batch(items) : null;
     }
 
-    // Nobody would vote for a batch that gives work to who cannot run it, and nothing is kept for him. Whoever bids for
-    // that is heard again with his next bid.
+    // The committee would reject an assignment to a member that cannot run it, so such a bid is dropped without
+    // reserving anything. The member's next bid is considered again.
     private Seat? Deal(CampaignRecord campaign, ReadyWork work, ReadyScan scan)
     {
         while (_dealer.Choose(work, CandidatesFor(campaign, work)) is { } chosen)
@@ -176,7 +178,7 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
     private bool IsAnyOpen() =>
         _offers.Values.Any(offer => offer.Left > 0 && (offer.Seat.IsOpen || _dealer.BindsEarly));
 
-    // Until they are decided, or something else is: nothing of it is remembered.
+    // Reserves the resources of undecided assignments for this batch only.
     private void Reserve(IEnumerable<BatchItem> open, ReadyScan scan)
     {
         foreach (BatchItem item in open.Where(item => !item.IsRevocation))
@@ -197,7 +199,7 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
         }
     }
 
-    // All who could run it and are asked have answered since it became ready, or had the time to.
+    // Whether every sampled, eligible member has bid since the activity became ready, or the bid wait has elapsed.
     private bool IsHeardOut(CampaignRecord campaign, ActivityId activity, Func<AgentId, bool> isLost, Instant now)
     {
         ulong biddable = BiddableSince(campaign, activity.Index);
@@ -265,8 +267,8 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
             }
         }
 
-        // Who let runs fail of late is not asked while somebody else could: it is free again at once, so it would get
-        // what all others are too busy for.
+        // Exclude agents with recent failures while another could run it. A failing agent is free again at once, so it
+        // would receive all the work that the others are too busy for.
         if (_candidates.Exists(candidate => candidate.DistrustMicros > 0) && IsAnyTrusted(campaign, work))
         {
             _candidates.RemoveAll(candidate => candidate.DistrustMicros > 0);
@@ -285,7 +287,7 @@ internal sealed class BidBook(CoreSettings settings, LogFold fold)
         && member.Capabilities.CanRun(member.Agent, campaign.Owner, work.Spec)
         && fold.Conduct.DistrustMicros(member.Agent, campaign.Graph.Id, _brokerMicros) == 0);
 
-    // Who does not know how fast it sends is taken for as good as the others.
+    // A bidder that does not know its upload rate gets the mean of the others.
     private void AssumeShipping()
     {
         long sum = _candidates.Sum(candidate => candidate.ShipMicros);

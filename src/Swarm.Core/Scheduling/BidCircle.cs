@@ -4,17 +4,18 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Scheduling;
 
 /// <summary>
-/// Which agents bid for an activity: all of a small swarm; of a large one a few, drawn by the activity's own hash from
-/// those that can run it, so that a decision costs as much among a thousand as among thirty. Everybody draws the same.
+/// Selects the agents that bid for an activity. In a small swarm all do. In a large one, a sample of the eligible
+/// members is drawn from the activity's hash, so a decision costs the same with a thousand members as with thirty. All
+/// members draw the same sample.
 /// </summary>
 /// <remarks>
-/// Of as many random agents the best is nearly as good as the best of all: two choices already take most of the way
-/// (Mitzenmacher, IEEE TPDS 12(10), 2001). Who waits too long is offered to twice as many, again and again, until
-/// everybody bids.
+/// The best of a random sample is nearly as good as the best of all; two choices already give most of the gain
+/// (Mitzenmacher, IEEE TPDS 12(10), 2001). The sample doubles repeatedly while an activity waits, until all members
+/// bid.
 /// </remarks>
 internal sealed class BidCircle(CoreSettings settings, LogFold fold)
 {
-    /// <summary>About how many are asked at first.</summary>
+    /// <summary>The approximate size of the initial sample.</summary>
     internal const int Asked = 24;
 
     private const int MostDoublings = 16;
@@ -24,7 +25,7 @@ internal sealed class BidCircle(CoreSettings settings, LogFold fold)
     private long _epoch;
     private (Kind Kind, int Able) _last;
 
-    /// <summary>The members that are asked at once.</summary>
+    /// <summary>The members in an activity's initial sample.</summary>
     internal IEnumerable<Member> AskedFor(CampaignRecord campaign, int index)
     {
         IReadOnlyList<Member> members = fold.View.Members;
@@ -39,11 +40,7 @@ internal sealed class BidCircle(CoreSettings settings, LogFold fold)
         }
     }
 
-    /// <summary>Whether a member may bid, as long as the activity has waited.</summary>
-    /// <param name="campaign">The campaign.</param>
-    /// <param name="index">The activity.</param>
-    /// <param name="place">The place of the member in the view.</param>
-    /// <param name="brokerMicros">The broker's time.</param>
+    /// <summary>Whether the member at an index of the view may bid, given how long the activity has waited.</summary>
     internal bool IsAsked(CampaignRecord campaign, int index, int place, long brokerMicros)
     {
         long waited = Math.Max(0, brokerMicros - campaign.Activities[index].ReadyMicros);
@@ -54,7 +51,7 @@ internal sealed class BidCircle(CoreSettings settings, LogFold fold)
     private bool IsWithin(ulong limit, ulong hash, int place) =>
         limit == ulong.MaxValue || Rng.Mix(hash ^ _hashes[place]) < limit;
 
-    // Below it lie the draws of those who are asked; the largest number when everybody is.
+    // The hash threshold below which a member is sampled; the maximum if all are.
     private ulong LimitFor(CampaignRecord campaign, int index, int wanted)
     {
         if (fold.View.Members.Count <= wanted)
@@ -66,7 +63,7 @@ internal sealed class BidCircle(CoreSettings settings, LogFold fold)
         return able <= wanted ? ulong.MaxValue : ulong.MaxValue / (ulong)able * (ulong)wanted;
     }
 
-    // Nearly always the next activity is like the last one.
+    // The last result is cached, because consecutive activities are nearly always alike.
     private int AbleFor(CampaignRecord campaign, int index)
     {
         if (_epoch != fold.View.Epoch)
@@ -93,6 +90,6 @@ internal sealed class BidCircle(CoreSettings settings, LogFold fold)
         return _last.Able;
     }
 
-    /// <summary>What decides who can run an activity.</summary>
+    /// <summary>The properties that determine which members can run an activity.</summary>
     private readonly record struct Kind(CampaignId Campaign, int Number, Resources Resources, Placement Placement);
 }

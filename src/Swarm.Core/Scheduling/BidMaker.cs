@@ -6,33 +6,34 @@ using Swarm.Core.Scheduling.Policies;
 
 namespace Swarm.Core.Scheduling;
 
-/// <summary>Makes this agent's bids: how much more it takes, and what each ready activity would cost here.</summary>
+/// <summary>Builds this agent's bids: its budget, and the local cost of each ready activity.</summary>
 internal sealed class BidMaker(
     CoreSettings settings, WorkPermit permit, LogFold fold, CostModel costs, RunBook runs)
 {
     /// <summary>
-    /// How many ready activities of a bucket are looked at in earnest, so that a long list costs no more.
+    /// The maximum number of ready activities evaluated per bucket, which bounds the cost of a long queue.
     /// </summary>
     internal const int MaxLooks = 4096;
 
     /// <summary>
-    /// How many are passed by at most to find them: many that are for others only must not hide what is for this agent.
+    /// The maximum number scanned to find them, so that work for other agents does not hide work for this one.
     /// </summary>
     internal const int MaxScanned = 1 << 17;
 
     private const int MaxItems = 512;
     private const int Spare = 16;
 
-    // For so long a bucket is offered cores in vain: long enough to tell a whole committee that they were passed over.
+    // How many resend intervals a bucket is offered cores without result. It is long enough to notify its whole
+    // committee.
     private const int TurnRepeats = 3;
 
-    /// <summary>No proposer keeps work so long for an agent without room that nobody has to wonder.</summary>
+    /// <summary>No correct proposer holds work this long for a busy agent.</summary>
     private const long MaxPatienceMicros = 10_000_000;
 
-    // An activity that takes longer gains nothing from being taken ahead.
+    // A longer activity gains nothing from being prefetched.
     private const long LongMicros = 300_000;
 
-    // For this long a guess counts against an idle agent.
+    // How long a pessimistic guess counts against an idle agent.
     private const long GuessMicros = 300_000;
 
     // The move time while a holder's first answer is on its way: the input may be huge, so the holder is preferred.
@@ -46,19 +47,18 @@ internal sealed class BidMaker(
     private Instant? _idleSince;
     private (long Epoch, int Cores, int SlowestPermille) _view = (-1, 0, 0);
 
-    /// <summary>Whether runs take less than decisions are hidden by.</summary>
+    /// <summary>Whether the mean run time is within the prefetch time.</summary>
     internal bool AreRunsBrief => runs.MeanMicros <= settings.AheadMicros;
 
-    /// <summary>Whether it bids for whatever is ready, as in a small swarm.</summary>
+    /// <summary>Whether this agent bids for all ready work, as in a small swarm.</summary>
     internal bool IsAskedAll => _asked.IsAll;
 
-    /// <summary>What activities cost here.</summary>
     internal CostModel Costs => costs;
 
     /// <summary>The activity for which this agent keeps memory or accelerators, if any.</summary>
     internal Reservation? Reservation => _reservations.Current;
 
-    /// <summary>This agent was given something.</summary>
+    /// <summary>Records that this agent received an assignment.</summary>
     internal void OnGiven() => _idleSince = null;
 
     /// <summary>Whether there is anything to bid for.</summary>
@@ -70,13 +70,13 @@ internal sealed class BidMaker(
     }
 
     /// <summary>
-    /// The bids for all buckets in which something is ready. With nothing to take an agent declines by an empty list,
-    /// unless it may be worth waiting for. Most are never said: the items of each are gone when the next is made.
+    /// Builds the bids for all buckets with ready work. An agent without budget declines with an empty list, unless it
+    /// may be worth waiting for. Most bids are never sent, so they share one item list that the next bid overwrites.
     /// </summary>
     /// <param name="self">This agent.</param>
-    /// <param name="takesWork">Whether it takes any.</param>
-    /// <param name="promised">What it may still be given in a bucket by earlier bids, in thousandths of a core.</param>
-    /// <param name="now">The moment.</param>
+    /// <param name="takesWork">Whether it accepts work.</param>
+    /// <param name="promised">The millicores that a bucket may still assign under earlier bids.</param>
+    /// <param name="now">The current time.</param>
     internal IEnumerable<OwnBid> Make(MemberKey self, bool takesWork, Func<int, int> promised, Instant now)
     {
         LaneBoard lanes = runs.LanesAt(now);
@@ -237,7 +237,7 @@ internal sealed class BidMaker(
         }
     }
 
-    // What is the same for all activities that are alike.
+    // Computes the part of a bid that similar activities share.
     private Appraisal Appraise(CampaignRecord campaign, int index, int room, Standing standing, MemberKey self)
     {
         bool isPermitted = permit.WhyNot(campaign, index, self.Agent, standing.BrokerMicros) is null;
@@ -268,12 +268,13 @@ internal sealed class BidMaker(
         return costs.Terms(campaign, index, self, isOptimistic: waited >= GuessMicros);
     }
 
-    // It went wrong here before, and others are asked first; or the log would not let this agent have it now.
+    // The activity failed here before and other members go first, or the replicated rules would reject the assignment
+    // now.
     private bool IsLeftToOthers(CampaignRecord campaign, int index, AgentId self, Standing standing) =>
         fold.Ledger.IsLeftToOthers(campaign, index, self, standing.BrokerMicros)
         || fold.Ledger.WhyNotGiven(new ActivityId(campaign.Graph.Id, index), self) is not null;
 
-    // Where somebody might need longer who has room: the slowest, or one who has to fetch what is here.
+    // Whether waiting here could beat a free agent that is the slowest or has to fetch data stored here.
     private bool IsWorthWaitingFor(CampaignRecord campaign, BidItem item, LaneBoard lanes, MemberKey self)
     {
         int index = item.Activity.Index;
@@ -284,7 +285,7 @@ internal sealed class BidMaker(
         return fold.Policy.BindsEarly || here < elsewhere || costs.ReadsOwnPath(campaign, index, self);
     }
 
-    // Nobody else could run it sooner, or at all.
+    // Whether no other member could run it sooner, or at all.
     private bool IsBestPlaced(CampaignRecord campaign, BidItem item, AgentId self)
     {
         ActivitySpec spec = campaign.Spec(item.Activity.Index);
@@ -311,9 +312,9 @@ internal sealed class BidMaker(
     private long? KnownMicros(CampaignRecord campaign, int index) => fold.History.IsKnown(campaign.Graph, index)
         ? fold.History.Expect(campaign.Graph, index, settings.Capabilities.SpeedPermille) : null;
 
-    // Whoever is slower or has to fetch something may see others preferred although it has room. It waits for the
-    // proposer's word as long as the work would take here before it takes silence for a fault; and for longer work it
-    // is owed nothing before that, for somebody better may be waited for.
+    // An agent that is slower or has to fetch inputs may be passed over although it is free. It expects a proposal only
+    // after waiting as long as the work would take here, up to a cap. It expects the assignment only after that full
+    // time, because the proposer may be waiting for a better agent.
     private (bool IsHopeful, bool IsOwed) HopeFor(
         Appraisal appraisal, CampaignRecord campaign, int index, Standing standing, AgentId self)
     {
@@ -330,13 +331,13 @@ internal sealed class BidMaker(
         return (isOwed || waited > Math.Min(MaxPatienceMicros, here), isOwed);
     }
 
-    // Then no proposer has a reason to wait for anybody.
+    // If so, no proposer has a reason to wait for another agent.
     private bool IsNobodyElseBusy(CampaignRecord campaign, int index, AgentId self) =>
         fold.View.Members.All(member =>
             member.Agent == self || fold.Ledger.HeldMilliCores(member.Agent) == 0
             || !member.Capabilities.CanRun(member.Agent, campaign.Owner, campaign.Spec(index)));
 
-    // The cores to a bucket, and the slowest speed: asked for each bucket of each bid, and the same for a whole view.
+    // The cores per bucket and the slowest speed, cached per view because every bid needs them.
     private (long Epoch, int Cores, int SlowestPermille) InView()
     {
         if (_view.Epoch != fold.View.Epoch)
@@ -351,21 +352,21 @@ internal sealed class BidMaker(
         return _view;
     }
 
-    /// <summary>How an agent stands as it bids.</summary>
+    /// <summary>The agent's state while it builds a bid.</summary>
     /// <param name="Lanes">When its cores become free.</param>
-    /// <param name="IdleMicros">For how long some were free, in microseconds.</param>
-    /// <param name="BrokerMicros">The broker's time, as far as it can tell.</param>
+    /// <param name="IdleMicros">How long it has had free cores.</param>
+    /// <param name="BrokerMicros">The estimated broker time.</param>
     /// <param name="Now">The local time.</param>
     private readonly record struct Standing(LaneBoard Lanes, long IdleMicros, long BrokerMicros, Instant Now);
 
-    /// <summary>What listing the items of a bid found; see <see cref="OwnBid"/>.</summary>
+    /// <summary>The flags found while listing a bid's items; see <see cref="OwnBid"/>.</summary>
     private record struct Listing(bool IsAsked, bool IsHopeful, bool IsOwed, bool IsPartial);
 
-    /// <summary>What this agent thinks of an activity, and of those that are like it.</summary>
+    /// <summary>This agent's evaluation of an activity, reused for similar ones.</summary>
     /// <param name="Campaign">Its campaign.</param>
     /// <param name="Index">The activity.</param>
     /// <param name="IsPermitted">Whether this agent may run it.</param>
-    /// <param name="Item">What it would cost here; null when it is not offered.</param>
+    /// <param name="Item">Its local cost; null if this agent does not bid for it.</param>
     private sealed record Appraisal(CampaignRecord Campaign, int Index, bool IsPermitted, BidItem? Item)
     {
         /// <summary>Whether memory and accelerators for it are free and not reserved.</summary>
@@ -374,10 +375,10 @@ internal sealed class BidMaker(
         /// <summary>Whether it may only use what a reservation leaves.</summary>
         internal bool IsBehindReservation { get; init; }
 
-        /// <summary>Whether nobody else could run it sooner.</summary>
+        /// <summary>Whether no other member could run it sooner.</summary>
         internal bool IsBest { get; init; }
 
-        /// <summary>Whether it holds for another activity just as well.</summary>
+        /// <summary>Whether the evaluation also applies to another activity.</summary>
         internal bool Covers(CampaignRecord campaign, int index)
         {
             if (campaign != Campaign)

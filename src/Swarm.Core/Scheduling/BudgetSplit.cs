@@ -5,10 +5,10 @@ using Swarm.Core.Scheduling.Policies;
 namespace Swarm.Core.Scheduling;
 
 /// <summary>
-/// Divides what an agent takes among the buckets, each of which is decided by itself, so that nothing is offered twice
-/// and the most urgent work gets it, in whichever buckets it lies. Everybody lays the ready work of all buckets and the
-/// free cores of all agents side by side, as the log tells them; an agent offers its cores to the buckets of the work
-/// that lies beside them. Work that an agent cannot begin lies beside nothing of it.
+/// Divides an agent's budget among the independently decided buckets, so that no core is offered twice and the most
+/// urgent work gets the cores. Every agent lines up the ready work of all buckets against the free cores of all agents,
+/// both from the log, and offers its cores to the buckets of the work opposite them. Work that the agent cannot start
+/// is skipped.
 /// </summary>
 internal sealed class BudgetSplit
 {
@@ -26,7 +26,7 @@ internal sealed class BudgetSplit
         Array.Fill(_shares, budgetMilliCores);
     }
 
-    /// <summary>Divides what an agent takes.</summary>
+    /// <summary>Divides an agent's budget.</summary>
     internal static BudgetSplit Of(LogFold fold, AgentId self, Budget budget)
     {
         BudgetSplit split = new(fold, budget.MilliCores);
@@ -35,7 +35,7 @@ internal sealed class BudgetSplit
             Array.Clear(split._shares);
             (long before, long all) = FreeOf(fold, self);
 
-            // What is beside nothing of the most urgent comes to its turn too.
+            // The window grows with each turn, so that less urgent work is reached too.
             long wanted = Math.Max(all, budget.MilliCores) * (1 + Math.Min(budget.Turns, MostTurns));
             List<(ActivityId Activity, int MilliCores)> urgent = MostUrgent(fold, budget.CanBegin, wanted);
             long total = urgent.Sum(one => (long)one.MilliCores);
@@ -47,10 +47,10 @@ internal sealed class BudgetSplit
         return split;
     }
 
-    /// <summary>What a bucket is offered, in thousandths of a core; all of it when there is one bucket.</summary>
+    /// <summary>A bucket's share in millicores; the whole budget if there is one bucket.</summary>
     internal int ShareOf(int bucket) => _shares[bucket];
 
-    /// <summary>When the cores become free, as a bucket should see it: what is offered to others is taken.</summary>
+    /// <summary>The lanes as one bucket should see them, with the cores offered to other buckets marked busy.</summary>
     internal LaneBoard LanesFor(int bucket, LaneBoard lanes, int speedPermille)
     {
         if (_given.Count == 0)
@@ -71,7 +71,7 @@ internal sealed class BudgetSplit
         return seen;
     }
 
-    // Beginning at a place among the urgent, as much as there is to give; once around at most.
+    // Distributes the budget over the urgent work from an offset, wrapping around at most once.
     private void Give(List<(ActivityId Activity, int MilliCores)> urgent, long from, int budgetMilliCores)
     {
         int begin = 0;
@@ -91,7 +91,7 @@ internal sealed class BudgetSplit
         }
     }
 
-    // What a bucket was promised it may still give, whatever it is told now: others get more only of what is beside it.
+    // A bucket may still use what earlier bids promised it, so shares grow only out of the unpromised budget.
     private void Keep(Func<int, int> promised, int budgetMilliCores)
     {
         int[] before = [.. Enumerable.Range(0, _shares.Length).Select(promised)];
@@ -105,7 +105,7 @@ internal sealed class BudgetSplit
         }
     }
 
-    // What the log says is free at the members before this one, the fastest being first, and at all.
+    // The free millicores, according to the log, of the members ahead of this one (fastest first) and of all members.
     private static (long Before, long All) FreeOf(LogFold fold, AgentId self)
     {
         int speed = fold.View.Find(self)?.Capabilities.SpeedPermille ?? 0;
@@ -123,7 +123,7 @@ internal sealed class BudgetSplit
         return (before, all);
     }
 
-    // What could begin now, the most urgent first.
+    // The work that could start now, most urgent first.
     private static List<(ActivityId Activity, int MilliCores)> MostUrgent(
         LogFold fold, Func<CampaignRecord, int, bool> canBegin, long wantedMilliCores)
     {
@@ -148,13 +148,13 @@ internal sealed class BudgetSplit
         return urgent;
     }
 
-    /// <summary>What there is to divide.</summary>
-    /// <param name="MilliCores">How much, in thousandths of a core.</param>
-    /// <param name="CanBegin">Whether this agent could begin an activity now.</param>
-    /// <param name="PromisedTo">What a bucket may still give it by earlier bids, in thousandths of a core.</param>
+    /// <summary>The budget to divide.</summary>
+    /// <param name="MilliCores">Its size.</param>
+    /// <param name="CanBegin">Whether this agent could start an activity now.</param>
+    /// <param name="PromisedTo">The millicores that a bucket may still assign under earlier bids.</param>
     /// <param name="Turns">
-    /// How often it offered its cores in vain: each time the next in the order are offered them, for what lay beside
-    /// them may be kept for somebody better.
+    /// How often the cores were offered without result. Each turn offers them to the next work in order, since the
+    /// previous work may be held for a better agent.
     /// </param>
     internal sealed record Budget(
         int MilliCores, Func<CampaignRecord, int, bool> CanBegin, Func<int, int> PromisedTo, long Turns);

@@ -4,8 +4,8 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Scheduling;
 
 /// <summary>
-/// The members that decide about one bucket: the highest by rendezvous hash, so that a view that gains or loses one
-/// member changes few committees (Thaler, Ravishankar, IEEE/ACM Transactions on Networking 6(1), 1998).
+/// The members that decide one bucket, chosen by rendezvous hashing so that adding or removing a member changes few
+/// committees (Thaler, Ravishankar, IEEE/ACM Transactions on Networking 6(1), 1998).
 /// </summary>
 public sealed class Committee
 {
@@ -19,17 +19,17 @@ public sealed class Committee
     /// <summary>The members in order of rank.</summary>
     public IReadOnlyList<MemberKey> Members => _members;
 
-    /// <summary>How many of them must agree.</summary>
+    /// <summary>The quorum sizes of this committee.</summary>
     public Quorum Quorum => new(_members.Length);
 
-    /// <summary>The committee of a bucket in a view of a swarm; it has at most so many seats.</summary>
+    /// <summary>The committee of a bucket in a view, with at most the given number of members.</summary>
     public static Committee Of(Digest swarm, MemberView view, int bucket, int seats)
     {
         ulong place = Rng.Mix(swarm.Prefix + (ulong)bucket);
         List<(ulong Height, MemberKey Member)> highest = [];
         foreach (Member member in view.Seated)
         {
-            // Members come in order of their names, which decides among equals.
+            // Members are sorted by name, which breaks ties.
             ulong height = Rng.Mix(Spread.Hash(member.Agent.Text) ^ place);
             int rank = highest.Count;
             while (rank > 0 && highest[rank - 1].Height < height)
@@ -47,9 +47,9 @@ public sealed class Committee
         return new Committee([.. highest.Select(one => one.Member)]);
     }
 
-    /// <summary>Whose turn it is to propose in a ballot.</summary>
+    /// <summary>The proposer of a ballot.</summary>
     public MemberKey Proposer(int ballot) => _members[ballot % _members.Length];
 
-    /// <summary>The place of a member in the order of rank, or -1.</summary>
+    /// <summary>A member's rank, or -1.</summary>
     public int RankOf(MemberKey member) => Array.IndexOf(_members, member);
 }

@@ -1,13 +1,13 @@
 namespace Swarm.Core.Scheduling;
 
 /// <summary>
-/// What the log taught about how agents' runs end. An agent that fails is quickly free again, so by time alone it would
-/// draw all work to itself; each further failure in a row therefore keeps work away from it for twice as long.
+/// Steers work away from agents with recent failures. A failing agent is quickly free again, so by time alone it would
+/// attract all work. Each consecutive failure therefore doubles its backoff.
 /// </summary>
 /// <remarks>
-/// Failures are counted by campaign, so that a campaign that fails everywhere spoils nobody's name for others; beyond
-/// that, an agent answers for the number of campaigns that failed there since anything last ended well. All agents
-/// learn it from the same entries, by the broker's clock.
+/// Failures are counted per campaign, so that a campaign that fails everywhere does not penalize agents for other
+/// campaigns. In addition, an agent is penalized for the number of campaigns that failed there since its last success.
+/// The state is derived from the log, in broker time.
 /// </remarks>
 internal sealed class Conduct
 {
@@ -18,11 +18,7 @@ internal sealed class Conduct
 
     private readonly Dictionary<AgentId, Record> _records = [];
 
-    /// <summary>Takes note of how a run ended.</summary>
-    /// <param name="agent">Whose run.</param>
-    /// <param name="campaign">Of which campaign.</param>
-    /// <param name="isGood">Whether it ended well.</param>
-    /// <param name="brokerMicros">When, by the broker's clock.</param>
+    /// <summary>Records how a run ended.</summary>
     internal void Add(AgentId agent, CampaignId campaign, bool isGood, long brokerMicros)
     {
         if (!_records.TryGetValue(agent, out Record? record))
@@ -53,7 +49,7 @@ internal sealed class Conduct
         }
     }
 
-    /// <summary>For how much longer an agent's failures are held against it in a campaign, in microseconds.</summary>
+    /// <summary>An agent's remaining backoff for a campaign, in microseconds.</summary>
     internal long DistrustMicros(AgentId agent, CampaignId campaign, long brokerMicros)
     {
         if (!_records.TryGetValue(agent, out Record? record))
@@ -66,16 +62,16 @@ internal sealed class Conduct
             : Math.Max(0, record.LastMicros + (FirstMicros << Math.Min(failures - 1, MaxDoublings)) - brokerMicros);
     }
 
-    /// <summary>What an agent did of late.</summary>
+    /// <summary>One agent's recent failures.</summary>
     private sealed class Record
     {
-        /// <summary>How often each campaign failed there since it last ended well there.</summary>
+        /// <summary>The failures of each campaign since its last success at this agent.</summary>
         internal SortedDictionary<CampaignId, int> Campaigns { get; } = [];
 
-        /// <summary>The campaigns that failed there since anything ended well there.</summary>
+        /// <summary>The campaigns that failed at this agent since its last success in any campaign.</summary>
         internal SortedSet<CampaignId> Failing { get; } = [];
 
-        /// <summary>When the last run failed, by the broker's clock.</summary>
+        /// <summary>The broker time of the last failure.</summary>
         internal long LastMicros { get; set; }
     }
 }

@@ -4,10 +4,10 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Scheduling;
 
 /// <summary>
-/// What an activity would cost at this agent: the time until it is done, in microseconds, as the sum of
-/// <c>wait</c> (until a lane is free), <c>move</c> (latency, and bytes that are not here / rate of their link),
-/// <c>run</c> (expected work / relative speed) and <c>ship</c> (how long what it leaves here would hold up its
-/// readers). Not a ratio: terms add up and can be shown.
+/// Estimates the time until an activity would finish at this agent, in microseconds. It is the sum of <c>wait</c>
+/// (until a lane is free), <c>move</c> (latency plus missing bytes over the link rate), <c>run</c> (expected work over
+/// relative speed) and <c>ship</c> (the delay that transferring its outputs causes its readers). The terms are
+/// additive, so they can be displayed.
 /// </summary>
 internal sealed class CostModel(CoreSettings settings, LogFold fold, LinkTable links, HeldOutputs held)
 {
@@ -72,9 +72,9 @@ internal sealed class CostModel(CoreSettings settings, LogFold fold, LinkTable l
     }
 
     /// <summary>
-    /// How many bytes an activity's output is expected to weigh on the way to its readers. One that is read by its only
-    /// child alone is likely to stay; the inputs of one that joins many are fetched one after the other, so each of
-    /// them holds up what all others waited for: the root of their number lies between one and all of them.
+    /// The expected output bytes to transfer to readers, weighted. An output with one child that has no other parent
+    /// probably stays local. A join fetches its inputs in sequence, so each delays it by between one and all of them;
+    /// the square root of their number is the compromise.
     /// </summary>
     internal long ShipBytes(CampaignGraph graph, int index)
     {
@@ -91,18 +91,18 @@ internal sealed class CostModel(CoreSettings settings, LogFold fold, LinkTable l
     }
 
     /// <summary>
-    /// How much longer others might take than this agent, that is not known to be slow: to fetch what is here, and to
-    /// ship what they would leave.
+    /// The most time that running here could save: fetching the local inputs and shipping the outputs over the slowest
+    /// link.
     /// </summary>
     internal long SparedMicros(CampaignRecord campaign, int index, MemberKey self) =>
         links.MicrosAtWorst(long.CreateSaturating(
             (Int128)HeldBytes(campaign, index, self) + ShipBytes(campaign.Graph, index)));
 
-    /// <summary>The bytes an activity would have to fetch, and how long that takes.</summary>
+    /// <summary>The bytes that an activity would have to fetch.</summary>
     internal long MoveBytes(CampaignRecord campaign, int index, MemberKey self) =>
         long.CreateSaturating(Moves(campaign, index, self).Sum(move => (double)(move.Bytes ?? UnknownBytes)));
 
-    /// <summary>Whether something that an activity reads was made or is held here.</summary>
+    /// <summary>Whether an input of an activity is stored here.</summary>
     internal bool HoldsSome(CampaignRecord campaign, int index, MemberKey self) =>
         campaign.Graph.Activities[index].Inputs.Count > 0
         && (HeldBytes(campaign, index, self) > 0 || ReadsOwnPath(campaign, index, self));

@@ -1,13 +1,13 @@
 namespace Swarm.Core.Scheduling;
 
-/// <summary>Which activities' outputs lie here although another agent made them.</summary>
+/// <summary>The activities whose outputs are replicated here although another agent produced them.</summary>
 internal sealed class HeldOutputs
 {
     private const int MaxHeld = 100_000;
 
     private readonly HashSet<ActivityId> _held = [];
 
-    /// <summary>Takes note that all outputs of an activity are here now.</summary>
+    /// <summary>Records that all outputs of an activity are stored here.</summary>
     internal void Add(ActivityId activity)
     {
         if (_held.Count < MaxHeld)
@@ -16,7 +16,7 @@ internal sealed class HeldOutputs
         }
     }
 
-    /// <summary>Takes note that an activity is made anew: what is here may be of no use.</summary>
+    /// <summary>Records that an activity runs again, so the local replica may be stale.</summary>
     internal void Remove(ActivityId activity) => _held.Remove(activity);
 
     /// <summary>Whether all outputs of an activity are here.</summary>

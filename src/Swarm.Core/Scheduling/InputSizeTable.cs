@@ -9,7 +9,9 @@ namespace Swarm.Core.Scheduling;
 /// </summary>
 internal sealed class InputSizeTable(LogFold fold)
 {
-    /// <summary>Size queries are numbered from here, apart from the needs of runs.</summary>
+    /// <summary>
+    /// Size queries are numbered from here, so that they do not collide with the data requests of runs.
+    /// </summary>
     internal const long FirstNumber = 1L << 62;
 
     private const int MaxEntries = 16_384;

@@ -5,8 +5,8 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Scheduling;
 
 /// <summary>
-/// Where bids meet: makes this agent's bids, keeps those of others where it is the proposer, opens rounds, and puts
-/// decisions into the log. Nothing here waits for a tick unless something was lost or somebody is slow.
+/// Schedules work by auction. It sends this agent's bids, collects other members' bids for the buckets that it proposes
+/// in, opens rounds, and appends decisions. It waits for a tick only if a message was lost or a member is slow.
 /// </summary>
 internal sealed class Marketplace(
     CoreSettings settings, LogFold fold, BidMaker bids, ConsensusReplica consensus, AppendTable appends)
@@ -19,10 +19,10 @@ internal sealed class Marketplace(
     private long _readySeen;
     private long _readyAnswered;
 
-    /// <summary>Something changed that bids depend on.</summary>
+    /// <summary>Marks the bids for recomputation.</summary>
     internal void Touch() => _isTouched = true;
 
-    /// <summary>An entry was read: bids are made anew if it concerns this member, or made something ready.</summary>
+    /// <summary>Marks the bids for recomputation if an applied entry affects this member or made work ready.</summary>
     internal void OnFolded(FoldNews news, MemberKey self)
     {
         _isTouched |= news.Concerns(self, bids.IsAskedAll) || fold.Ledger.Ready.Revision != _readySeen;
@@ -36,7 +36,7 @@ internal sealed class Marketplace(
     internal IEnumerable<(MemberKey Bidder, Bid Bid)> BidsIn(int bucket) =>
         _books.GetValueOrDefault(bucket)?.Bids ?? [];
 
-    /// <summary>Begins anew in a new view.</summary>
+    /// <summary>Resets the state for a new view.</summary>
     internal void Reset()
     {
         _books.Clear();
@@ -45,7 +45,7 @@ internal sealed class Marketplace(
         _isTouched = true;
     }
 
-    /// <summary>Hears a bid; who is seen to lie in it is named.</summary>
+    /// <summary>Handles a bid, and reports the bidder if the bid is provably false.</summary>
     internal void OnBid(MemberKey bidder, PeerMessage.BidMade made, Instant now, Outbox outbox)
     {
         Bid bid = made.Bid;
@@ -60,12 +60,13 @@ internal sealed class Marketplace(
         }
         else if (made.IsPassedOver && bid.Items.Any(item => IsOwed(item, bidder, now)))
         {
-            // What few can run is waited for by few, and a proposer that is heard is left only when f + 1 wait for it.
+            // Start the ballot timer. Few members wait for work that few can run, and a reachable proposer is replaced
+            // only when f + 1 time out.
             consensus.Next(bid.Bucket)?.Expect(now);
         }
     }
 
-    /// <summary>Takes a holder's answer to a size query; answers to other needs are ignored.</summary>
+    /// <summary>Handles a holder's reply to a size query. Replies to other data requests are ignored.</summary>
     internal void OnOffered(AgentId from, PeerMessage.Offered offered, Instant now) =>
         _isTouched |= bids.Costs.Sizes.OnAnswer(from, offered, now);
 
@@ -73,7 +74,7 @@ internal sealed class Marketplace(
     internal void OnStaged(ActivityId activity) =>
         bids.Costs.OnStaged(fold.Ledger.Find(activity.Campaign)!, activity.Index);
 
-    /// <summary>Takes note of what was given away.</summary>
+    /// <summary>Records an applied assignment.</summary>
     internal void OnOpened(ActivityId activity, MemberKey winner, MemberKey self)
     {
         int bucket = Spread.Bucket(activity, fold.View);
@@ -102,7 +103,7 @@ internal sealed class Marketplace(
             Func<int, int> promised = bucket => PromisedTo(bucket, now);
             foreach (OwnBid own in bids.Make(self, takesWork, promised, now))
             {
-                // Nobody waits for it, unless a bucket counts on more than is left for it.
+                // Without biddable work, send a bid only to withdraw budget that the bucket still counts on.
                 if (own.IsAsked || PromisedTo(own.Bid.Bucket, now) > own.Bid.BudgetMilliCores)
                 {
                     Say(own, self, now, outbox);
@@ -122,8 +123,8 @@ internal sealed class Marketplace(
         _writer.Write(self, now, outbox);
     }
 
-    // Whether the bids that were said will do: of brief runs many end between two decisions, and what they free changes
-    // nothing as long as most of what was offered is still to be had.
+    // Whether the bids already sent suffice. Many short runs end between two decisions, and the cores that they free do
+    // not matter while most of the offered budget is unused.
     private bool IsSaid(bool takesWork, Instant now)
     {
         if (!bids.AreRunsBrief || !takesWork || _readyAnswered != fold.Ledger.Ready.Revision)
@@ -162,7 +163,7 @@ internal sealed class Marketplace(
         int bucket = own.Bid.Bucket;
         MemberKey proposer = ProposerOf(bucket);
 
-        // In a large swarm most decisions are about others, and the proposer knows what it gave away.
+        // In a large swarm most decisions concern other members, and the proposer knows its own assignments.
         (Slot, int, long, long) news = bids.IsAskedAll
             ? (fold.NextSlot(bucket), own.Bid.Items.Count, own.News, own.Prices) : (default, 0, own.News, own.Prices);
         SaidBid? before = _said.GetValueOrDefault(bucket);
@@ -220,8 +221,8 @@ internal sealed class Marketplace(
     private int PromisedTo(int bucket, Instant now) =>
         _said.GetValueOrDefault(bucket)?.PromisedAt(now, fold.Ledger) ?? 0;
 
-    // Whether the log bears out that somebody could have been given this by now: else one word of a liar would cost
-    // every proposer its turn.
+    // Whether the log confirms that the bidder could have been assigned this by now. Otherwise one Byzantine complaint
+    // could depose every proposer.
     private bool IsOwed(BidItem item, MemberKey bidder, Instant now)
     {
         if (!fold.Ledger.IsReady(item.Activity, item.Attempt)

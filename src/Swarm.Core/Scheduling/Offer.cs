@@ -5,12 +5,12 @@ using Swarm.Core.Scheduling.Policies;
 namespace Swarm.Core.Scheduling;
 
 /// <summary>
-/// A bid and what is left of it, as far as it is believed: how long something runs follows from the log and is not
-/// taken from the bid; who says that it has more room than it can have, has what it can have.
+/// A received bid and its unused remainder, checked against the log. Run times come from the log rather than the bid,
+/// and the claimed budget is capped at what the bidder can have free.
 /// </summary>
 internal sealed class Offer
 {
-    /// <summary>Twelve days: more is as good as never, and sums of such times stay numbers.</summary>
+    /// <summary>Twelve days: effectively never, and sums of such times cannot overflow.</summary>
     private const long MaxMicros = 1L << 40;
 
     private readonly Member _member;
@@ -42,14 +42,14 @@ internal sealed class Offer
 
     internal IEnumerable<ActivityId> Activities => _items.Keys;
 
-    /// <summary>The bidder in this batch; there is none before the first began.</summary>
+    /// <summary>The bidder's capacity in the current batch; null before the first batch.</summary>
     internal Seat Seat { get; private set; } = null!;
 
-    /// <summary>How much of it this batch has not given away.</summary>
+    /// <summary>The number of items that the current batch has not assigned.</summary>
     internal int Left { get; set; }
 
     /// <summary>
-    /// Begins a batch: what was given since the bid was made counts, the places kept for earlier batches do not.
+    /// Starts a batch. Assignments applied since the bid count; reservations for earlier batches do not.
     /// </summary>
     internal void Begin(long brokerMicros)
     {
@@ -82,23 +82,21 @@ internal sealed class Offer
         Seat.Limit(most);
     }
 
-    /// <summary>Whether it is for this attempt too: of a large swarm most are for others.</summary>
+    /// <summary>Whether the bid lists this attempt. In a large swarm most bids do not.</summary>
     internal bool Names(ActivityId activity, Attempt attempt) =>
         _items.TryGetValue(activity, out BidItem item) && item.Attempt == attempt;
 
-    /// <summary>
-    /// What it says of an activity, and how long that would run there; null when it does not offer it.
-    /// </summary>
+    /// <summary>The bid's item for an attempt, with the run time at the bidder; null if it is not on offer.</summary>
     /// <param name="activity">The activity.</param>
-    /// <param name="attempt">The attempt that is ready.</param>
-    /// <param name="milliCores">How many cores it needs, in thousandths.</param>
-    /// <param name="runMicros">How long it is expected to run at speed 1, in microseconds.</param>
+    /// <param name="attempt">The ready attempt.</param>
+    /// <param name="milliCores">The millicores that it needs.</param>
+    /// <param name="runMicros">Its expected run time at speed 1.</param>
     internal BidItem? Find(ActivityId activity, Attempt attempt, int milliCores, long runMicros) =>
         _items.TryGetValue(activity, out BidItem item) && item.Attempt == attempt && IsWorthWaitingFor(milliCores)
             ? item with { RunMicros = RunMicros(runMicros) } : null;
 
     /// <summary>
-    /// Keeps room for what another slot may give it, unless the bid was made by who knows more of that slot.
+    /// Reserves capacity for an assignment in an undecided slot, unless the bidder has read further in the log.
     /// </summary>
     internal void Reserve(BatchItem item, Resources needs, long runMicros, ulong folded)
     {
@@ -113,7 +111,7 @@ internal sealed class Offer
         }
     }
 
-    /// <summary>Takes note of what was decided.</summary>
+    /// <summary>Deducts an applied assignment.</summary>
     internal void Take(ActivityId activity, Resources needs, long runMicros)
     {
         if (_items.Remove(activity, out BidItem item))
@@ -122,7 +120,7 @@ internal sealed class Offer
         }
     }
 
-    // It has room by its own word, or the log shows why not, and for how long.
+    // The bidder claims enough budget, or the log shows why it is busy and for how long.
     private bool IsWorthWaitingFor(int milliCores)
     {
         if (Bid.BudgetMilliCores > 0

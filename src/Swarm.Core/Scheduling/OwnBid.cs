@@ -1,20 +1,20 @@
 namespace Swarm.Core.Scheduling;
 
-/// <summary>A bid of this agent, and what only this agent has to know of it.</summary>
-/// <param name="Bid">The bid; its items are to be copied if it is said.</param>
-/// <param name="IsHopeful">Whether the bidder may expect to be chosen, so that silence means a fault.</param>
-/// <param name="IsWhole">Whether nothing was left out because memory or accelerators are in use.</param>
-/// <param name="IsAsked">Whether anybody waits for it.</param>
+/// <summary>This agent's bid, with local state that is not sent.</summary>
+/// <param name="Bid">The bid. Its items must be copied before it is sent.</param>
+/// <param name="IsHopeful">Whether the bidder expects a proposal, so that silence indicates a faulty proposer.</param>
+/// <param name="IsWhole">Whether no item was omitted for lack of memory or GPUs.</param>
+/// <param name="IsAsked">Whether the proposer waits for this bid.</param>
 internal readonly record struct OwnBid(Bid Bid, bool IsHopeful, bool IsWhole, bool IsAsked)
 {
     /// <summary>
-    /// Whether the bidder would have been given something by now even if somebody better was waited for.
+    /// Whether the bidder should have received work by now, even if the proposer waited for a better agent.
     /// </summary>
     internal bool IsOwed { get; init; }
 
-    /// <summary>Changes when the proposer should hear anew what is offered, though the offer looks the same.</summary>
+    /// <summary>Changes when the bid must be resent although it looks the same.</summary>
     internal long News { get; init; }
 
-    /// <summary>Changes when the same activities may have other terms than before.</summary>
+    /// <summary>Changes when the costs of the same activities may have changed.</summary>
     internal long Prices { get; init; }
 }

@@ -3,26 +3,25 @@ using Swarm.Core.Consensus;
 namespace Swarm.Core.Scheduling;
 
 /// <summary>
-/// Which slots of a bucket are under way at a time: the next may be opened before those before it are in the log, as
-/// far as the swarm's depth allows. Nothing is proposed in two of them.
+/// Pipelines a bucket's slots: the next may be opened before earlier ones are in the log, up to the swarm's depth. No
+/// activity is proposed in two of them.
 /// </summary>
 /// <remarks>
-/// A decision waits for all before it, so none of those may be left open: once something is under way in a later slot,
-/// everybody who knows of it expects the earlier ones to be decided, whether or not there is work for them. An empty
-/// batch will do.
+/// Decisions are applied in order, so no earlier slot may stay open. Once a later slot is in progress, every member
+/// that knows of it expects the earlier ones to be decided, with an empty batch if there is no work.
 /// </remarks>
 internal sealed class Pipeline(CoreSettings settings, LogFold fold, ConsensusReplica consensus)
 {
     private readonly Dictionary<int, Instant> _proposedAt = [];
 
-    /// <summary>Makes a batch of what is ready and not in other open slots; null when nothing can be given away yet.
+    /// <summary>
+    /// Builds a batch from ready work that is not in other open slots; null if nothing can be assigned yet.
     /// </summary>
     internal delegate Batch? Maker(int bucket, IReadOnlyDictionary<ActivityId, BatchItem> open);
 
-    /// <summary>Begins anew in a new view.</summary>
     internal void Reset() => _proposedAt.Clear();
 
-    /// <summary>Proposes in those slots of a bucket in which it is this member's turn.</summary>
+    /// <summary>Proposes in the bucket's slots in which this member is the proposer.</summary>
     internal void Propose(int bucket, Maker make, Instant now, Outbox outbox)
     {
         Slot next = fold.NextSlot(bucket);
@@ -68,8 +67,8 @@ internal sealed class Pipeline(CoreSettings settings, LogFold fold, ConsensusRep
         }
     }
 
-    // What others wait for, or was opened for something that is over by now, ends with an empty batch if there is
-    // nothing else.
+    // A slot that later slots wait for, or whose work has gone, is closed with an empty batch if there is nothing to
+    // assign.
     private Batch? MakeBatch(Round round, bool isAwaited, Maker make)
     {
         int bucket = round.Slot.Bucket;

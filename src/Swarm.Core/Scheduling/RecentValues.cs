@@ -1,20 +1,19 @@
 namespace Swarm.Core.Scheduling;
 
-/// <summary>The last values of a row, and the one in their middle: a few that are far off do not move it.</summary>
-/// <param name="most">How many are kept.</param>
+/// <summary>The median of the most recent values, which is robust to a few outliers.</summary>
+/// <param name="most">The window size.</param>
 internal sealed class RecentValues(int most)
 {
-    // First as they came, the newest in the place of the oldest; after that the same in order of their size.
+    // The first half is a ring buffer in arrival order. The second half holds the same values, sorted.
     private readonly long[] _values = new long[2 * most];
     private int _next;
 
-    /// <summary>How many there are.</summary>
     internal int Count { get; private set; }
 
-    /// <summary>The one in the middle; 0 when there is none.</summary>
+    /// <summary>The median; 0 if there are no values.</summary>
     internal long Median => Count == 0 ? 0 : _values[most + ((Count - 1) / 2)];
 
-    /// <summary>Adds one; the oldest goes.</summary>
+    /// <summary>Adds a value, evicting the oldest if the window is full.</summary>
     internal void Add(long value)
     {
         Span<long> sorted = _values.AsSpan(most);

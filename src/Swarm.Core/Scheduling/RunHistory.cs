@@ -1,9 +1,8 @@
 namespace Swarm.Core.Scheduling;
 
 /// <summary>
-/// What the log taught about how long things run, for each kind of activity of a campaign, brought to speed 1: how much
-/// longer or shorter than their authors said, and how long where nobody said anything; and how much they left. All
-/// agents learn it from the same entries.
+/// Run time and output size estimates for each kind of activity in a campaign, normalized to speed 1: the ratio of
+/// actual to declared time, or the mean time if none is declared. All agents derive them from the same log entries.
 /// </summary>
 internal sealed class RunHistory(long unknownMicros, long unknownBytes)
 {
@@ -12,17 +11,13 @@ internal sealed class RunHistory(long unknownMicros, long unknownBytes)
     private const long MinRatioPermille = 10;
     private const long MaxRatioPermille = 100_000;
 
-    // A hundred days, so that whatever somebody expects can be multiplied by the ratio.
+    // A hundred days, so that any declared time can be multiplied by the ratio without overflow.
     private const long MostMicros = 1L << 43;
 
     private readonly Dictionary<(CampaignId Campaign, int Kind), Lesson> _lessons = [];
     private readonly Dictionary<CampaignId, long> _leftBytes = [];
 
-    /// <summary>Takes note of a run.</summary>
-    /// <param name="graph">The campaign.</param>
-    /// <param name="index">The activity.</param>
-    /// <param name="micros">How long it ran, brought to speed 1, in microseconds.</param>
-    /// <param name="leftBytes">How much it left.</param>
+    /// <summary>Records a successful run, with its run time normalized to speed 1.</summary>
     internal void Add(CampaignGraph graph, int index, long micros, long leftBytes)
     {
         if (_leftBytes.Count < MaxKinds || _leftBytes.ContainsKey(graph.Id))
@@ -47,8 +42,8 @@ internal sealed class RunHistory(long unknownMicros, long unknownBytes)
     }
 
     /// <summary>
-    /// How long an activity is expected to run at a speed, in microseconds: as its author said, corrected by what such
-    /// activities took against what was said of them; where nobody said, as long as such activities took.
+    /// An activity's expected run time at a speed, in microseconds: its declared time corrected by the observed ratio
+    /// for its kind, or else the mean for its kind.
     /// </summary>
     internal long Expect(CampaignGraph graph, int index, int speedPermille)
     {
@@ -69,8 +64,7 @@ internal sealed class RunHistory(long unknownMicros, long unknownBytes)
         graph.Activities[index].ExpectedTime is not null || _lessons.ContainsKey(KindOf(graph, index));
 
     /// <summary>
-    /// How much an activity is expected to leave, in bytes: as much as others of its kind, else of its campaign, else
-    /// as is assumed of any.
+    /// An activity's expected output size: the mean for its kind, else for its campaign, else the default.
     /// </summary>
     internal long LeftBytes(CampaignGraph graph, int index) =>
         _lessons.TryGetValue(KindOf(graph, index), out Lesson lesson)
@@ -85,9 +79,9 @@ internal sealed class RunHistory(long unknownMicros, long unknownBytes)
         graph.Activities[index].ExpectedTime is { } time && time > TimeSpan.Zero
             ? Math.Min(MostMicros, (long)time.TotalMicroseconds) : null;
 
-    /// <summary>What is known of a kind.</summary>
-    /// <param name="Micros">The moving mean of its runs at speed 1.</param>
-    /// <param name="RatioPermille">The same against what was said; 0 when nothing was ever said.</param>
-    /// <param name="LeftBytes">The moving mean of what its runs left.</param>
+    /// <summary>The statistics of one kind of activity.</summary>
+    /// <param name="Micros">The moving average of its run time at speed 1.</param>
+    /// <param name="RatioPermille">The moving average of actual over declared time; 0 if no time was declared.</param>
+    /// <param name="LeftBytes">The moving average of its output size.</param>
     private readonly record struct Lesson(long Micros, long RatioPermille, long LeftBytes);
 }

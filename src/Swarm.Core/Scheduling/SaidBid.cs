@@ -5,52 +5,51 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Scheduling;
 
 /// <summary>
-/// The last bid that was said in a bucket: to say it again only when it changed or may have been lost, and to know what
-/// may still be given by it.
+/// The last bid sent for a bucket. It is used to resend only when the bid changed or may have been lost, and to track
+/// what may still be assigned under it.
 /// </summary>
-/// <param name="proposer">Who heard it.</param>
-/// <param name="bid">The bid, with items of its own.</param>
+/// <param name="proposer">The recipient.</param>
+/// <param name="bid">The bid, with its own copy of the items.</param>
 internal sealed class SaidBid(MemberKey proposer, Bid bid)
 {
-    // A decision by an older word is in the log by then.
+    // By this time, any decision based on the previous bid is in the log.
     private const long OldWordMicros = 50_000;
 
     private int _itemsLeft = bid.Items.Count;
     private int _roomLeft = bid.BudgetMilliCores;
     private (int MilliCores, Instant Until) _before;
 
-    /// <summary>When it was said.</summary>
+    /// <summary>When it was sent.</summary>
     internal required Instant At { get; init; }
 
-    /// <summary>What the proposer should have heard of before it decides anew.</summary>
+    /// <summary>The state that it was built from. A change requires a resend.</summary>
     internal required (Slot, int, long, long) News { get; init; }
 
-    /// <summary>Whether it leaves nothing out because memory or accelerators are in use.</summary>
+    /// <summary>Whether no item was omitted for lack of memory or GPUs.</summary>
     internal required bool IsWhole { get; init; }
 
-    /// <summary>Whether the bidder may expect to be chosen.</summary>
+    /// <summary>Whether the bidder expects a proposal.</summary>
     internal required bool IsHopeful { get; init; }
 
     /// <summary>
-    /// Since when the bidder should have been given something while nobody is given anything, or told the whole
-    /// committee so.
+    /// Since when the bidder has expected an assignment while none was made, or when it last notified the committee.
     /// </summary>
     internal Instant? OwedSince { get; set; }
 
-    /// <summary>Who heard it.</summary>
+    /// <summary>The recipient.</summary>
     internal MemberKey Proposer => proposer;
 
-    /// <summary>Whether at least half of what was offered is still to be had.</summary>
+    /// <summary>Whether at least half of its items and budget are unused.</summary>
     internal bool IsAmple => IsWhole
         && _itemsLeft > 0 && _itemsLeft >= bid.Items.Count / 2
         && _roomLeft > 0 && _roomLeft >= bid.BudgetMilliCores / 2;
 
-    /// <summary>Whether another bid says the same to the same agent.</summary>
+    /// <summary>Whether another bid is equivalent and has the same recipient.</summary>
     internal bool Says(MemberKey hearer, Bid other, (Slot, int, long, long) news) =>
         hearer == proposer && other.BudgetMilliCores == bid.BudgetMilliCores && news == News
         && (other.FreeMemoryBytes, other.FreeGpus) == (bid.FreeMemoryBytes, bid.FreeGpus);
 
-    /// <summary>Takes note that this agent or another got something.</summary>
+    /// <summary>Records an assignment to this agent or another.</summary>
     internal void OnOpened(bool isOwn, int milliCores)
     {
         OwedSince = null;
@@ -62,7 +61,7 @@ internal sealed class SaidBid(MemberKey proposer, Bid bid)
         }
     }
 
-    /// <summary>It takes the place of an earlier one, by which something may still be decided.</summary>
+    /// <summary>Supersedes an earlier bid, under which work may still be assigned.</summary>
     internal void Replace(SaidBid earlier, CampaignLedger ledger, Instant now)
     {
         int promised = earlier.LeftIn(ledger);
@@ -70,13 +69,11 @@ internal sealed class SaidBid(MemberKey proposer, Bid bid)
             ? earlier._before : (promised, now.Plus(OldWordMicros));
     }
 
-    /// <summary>
-    /// The most that this agent may still be given by this word or the one before it, in thousandths of a core.
-    /// </summary>
+    /// <summary>The most millicores that may still be assigned under this bid or the previous one.</summary>
     internal int PromisedAt(Instant now, CampaignLedger ledger) =>
         Math.Max(LeftIn(ledger), now < _before.Until ? _before.MilliCores : 0);
 
-    // Nobody is given more than is still ready of what it offered.
+    // The remaining budget, capped by the items that are still ready.
     private int LeftIn(CampaignLedger ledger)
     {
         int left = 0;

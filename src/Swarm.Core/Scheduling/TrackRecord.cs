@@ -5,14 +5,13 @@ using Swarm.Core.Scheduling.Policies;
 namespace Swarm.Core.Scheduling;
 
 /// <summary>
-/// What the log shows of each agent, against which its bids are held: what it holds, and how long its runs took where
-/// they were expected to take so long. An agent may say that it is fast and free; it is believed as far as its record
-/// goes.
+/// Each agent's load and measured speed according to the log, against which its bids are checked. An agent's claim to
+/// be fast or free is accepted only as far as the log supports it.
 /// </summary>
 /// <remarks>
-/// A run is timed from its assignment to its end, both as the broker stored them, so nobody can make up a figure. What
-/// all agents' runs take longer than expected is no agent's fault: each is compared with the median of all, and only
-/// what is more than twice as much counts. Runs that were brief, had to wait or had to fetch something tell nothing.
+/// A run is timed from the broker timestamps of its assignment and its result, so the time cannot be forged. To exclude
+/// slowdowns common to all agents, each agent is compared with the overall median, and only a factor above two counts.
+/// Runs that were short, queued or had to fetch inputs are ignored.
 /// </remarks>
 internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
 {
@@ -22,7 +21,7 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
     private const int Tolerated = 2;
     private const long BriefMicros = 100_000;
 
-    // Nobody teaches others by a higher speed before its runs show it.
+    // A higher claimed speed affects the shared estimates only once the agent's runs confirm it.
     private const long PlausiblePermille = 4_000;
     private const long GraceMicros = 1_000_000;
 
@@ -33,7 +32,7 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
     private RecentRuns _reference;
     private RunStart _lastStart = new(null, 0, 0, Resources.OneCore);
 
-    /// <summary>An attempt is open at an agent.</summary>
+    /// <summary>Records an attempt that was opened at a member.</summary>
     internal void OnOpened(CampaignRecord campaign, int index, Member holder, long brokerMicros)
     {
         if (!_records.TryGetValue(holder.Agent, out Record? record))
@@ -41,7 +40,7 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
             _records[holder.Agent] = record = new Record(settings.UnknownRunMicros);
         }
 
-        // What has to wait there for memory or an accelerator keeps no core busy meanwhile.
+        // A run that waits for memory or a GPU uses no core.
         Resources needs = campaign.Spec(index).Resources;
         record.HeldMemoryBytes += needs.MemoryBytes;
         record.HeldGpus += needs.Gpus;
@@ -57,8 +56,8 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
         });
     }
 
-    /// <summary>A run ended well, by the word of the agent that held it.</summary>
-    /// <returns>How long it took at speed 1, in microseconds, as far as that can be believed.</returns>
+    /// <summary>Records a reported success.</summary>
+    /// <returns>The run time at speed 1 in microseconds, capped at what the log supports.</returns>
     internal long OnEndedWell(EndedRun run, Member? holder, long brokerMicros)
     {
         if (holder is null || !_records.TryGetValue(run.Agent, out Record? record)
@@ -84,7 +83,7 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
         return Scale(Math.Min(run.Micros, Scale(took, speed, 1000)), shown, speed);
     }
 
-    /// <summary>An attempt is no longer open.</summary>
+    /// <summary>Records an attempt that was closed.</summary>
     internal void OnClosed(ActivityId activity, AgentId holder, long brokerMicros)
     {
         if (_records.TryGetValue(holder, out Record? record) && record.PlaceOf(activity) is >= 0 and var place)
@@ -98,7 +97,9 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
         }
     }
 
-    /// <summary>How fast a member is, 1000 being the reference: as it says, or as its runs show.</summary>
+    /// <summary>
+    /// A member's speed, with 1000 as the reference: its claimed speed, unless its runs show it to be slower.
+    /// </summary>
     internal int SpeedOf(Member member)
     {
         int said = Math.Max(1, member.Capabilities.SpeedPermille);
@@ -130,13 +131,15 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
         return Math.Min(expectedMicros, Math.Max(atSpeedOne, Scale(atSpeedOne, own.MeanMicros, _reference.MeanMicros)));
     }
 
-    /// <summary>Whether a member is faster than that. No record makes it faster than it says.</summary>
+    /// <summary>
+    /// Whether a member is faster than a given speed. Its measured speed never exceeds its claimed speed.
+    /// </summary>
     internal bool IsFaster(Member member, int speedPermille) =>
         Math.Max(1, member.Capabilities.SpeedPermille) > speedPermille && SpeedOf(member) > speedPermille;
 
     /// <summary>
-    /// What a member can take at most, in thousandths of a core: what it offers and a little ahead, without what it
-    /// holds and cannot have ended yet.
+    /// The largest plausible budget of a member, in millicores: its cores plus prefetch, minus its open attempts that
+    /// cannot have finished yet.
     /// </summary>
     internal long MostRoom(Member member, long brokerMicros)
     {
@@ -159,8 +162,8 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
     }
 
     /// <summary>
-    /// Whether what a member holds, or held until a moment ago, explains that it has no room for so many cores: nobody
-    /// waits for who only says so.
+    /// Whether a member's current or just-closed attempts explain its lack of free cores. The scheduler does not wait
+    /// for a member that only claims to be busy.
     /// </summary>
     internal bool IsBusyFor(Member member, int milliCores, long brokerMicros)
     {
@@ -171,7 +174,7 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
                 || brokerMicros - record.ClosedMicros <= GraceMicros);
     }
 
-    /// <summary>When a member's cores become free by what it holds.</summary>
+    /// <summary>When a member's cores become free, according to its open attempts.</summary>
     internal LaneBoard LanesOf(Member member, long brokerMicros)
     {
         LaneBoard lanes = new(member.Capabilities.Resources.MilliCores);
@@ -207,7 +210,7 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
         return timeline;
     }
 
-    // What one entry opens mostly begins alike.
+    // Attempts opened by one entry are usually alike, so they share one object.
     private RunStart StartOf(CampaignGraph graph, int index, Resources needs, long brokerMicros)
     {
         RunStart start = new(graph, brokerMicros, history.Expect(graph, index, 1000), needs);
@@ -217,7 +220,7 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
     private static long Scale(long value, long by, long per) =>
         (long)Int128.Min(long.MaxValue / 4, (Int128)value * by / Math.Max(1, per));
 
-    // Whether nothing has to be fetched: all it reads was made there.
+    // Whether all inputs were produced at the holder, so that nothing has to be fetched.
     private static bool IsAtHand(CampaignRecord campaign, int index, Member holder) =>
         campaign.Graph.Activities[index].Inputs.All(input =>
             input.Ref is DataRef.Output output && campaign.Graph.TryFind(output.Activity, out int producer)
@@ -230,7 +233,7 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
             new(kind, kind == Kind ? (MeanMicros + micros) / 2 : micros);
     }
 
-    /// <summary>What is known of one agent.</summary>
+    /// <summary>The state of one agent.</summary>
     private sealed class Record(long meanMicros)
     {
         private const int Few = 16;
@@ -239,16 +242,16 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
         private int _open;
 
         /// <summary>
-        /// Its open attempts. Each takes the place that was left last; a free place takes no cores.
+        /// Its open attempts, with a free list that reuses the most recently freed slot. A free slot uses no cores.
         /// </summary>
         internal List<HeldRun> Held { get; } = [];
 
         internal long HeldMilliCores { get; set; }
 
-        /// <summary>The memory that all it holds needs together.</summary>
+        /// <summary>The total memory of its open attempts.</summary>
         internal long HeldMemoryBytes { get; set; }
 
-        /// <summary>The accelerators that all it holds needs together.</summary>
+        /// <summary>The total GPUs of its open attempts.</summary>
         internal long HeldGpus { get; set; }
 
         internal long ClosedMicros { get; set; }
@@ -256,10 +259,10 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
         /// <summary>Its last successful runs.</summary>
         internal RecentRuns Recent { get; set; }
 
-        /// <summary>What its runs were expected to take there, a moving mean.</summary>
+        /// <summary>The moving average of its runs' expected times.</summary>
         internal long MeanMicros { get; set; } = meanMicros;
 
-        /// <summary>Whether what it was given last has to wait there for what it needs besides cores.</summary>
+        /// <summary>Whether its newest attempt has to wait for memory or GPUs.</summary>
         internal bool IsStuck(Resources needs, Resources offered) =>
             (needs.MemoryBytes > 0 && HeldMemoryBytes > offered.MemoryBytes)
             || (needs.Gpus > 0 && HeldGpus > offered.Gpus);
@@ -284,14 +287,14 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
             _free = place;
             if (--_open == 0 && Held.Count > Few)
             {
-                // There is one such list for each agent at each agent.
+                // Release the memory: every agent keeps one such list for every agent.
                 Held.Clear();
                 Held.Capacity = 0;
                 _free = -1;
             }
         }
 
-        /// <summary>The place of an activity among those it holds; -1 when it does not hold it.</summary>
+        /// <summary>The slot of an activity's open attempt, or -1.</summary>
         internal int PlaceOf(ActivityId activity)
         {
             int place = Held.Count - 1;
@@ -303,41 +306,40 @@ internal sealed class TrackRecord(CoreSettings settings, RunHistory history)
             return place;
         }
 
-        /// <summary>How long its last runs took against what was expected, in thousandths.</summary>
+        /// <summary>The ratio of actual to expected time of its recent runs, in thousandths.</summary>
         internal RecentValues Took { get; } = new(OwnRuns);
     }
 
-    /// <summary>How an attempt was opened; the same object for all that began alike, for they are many.</summary>
-    /// <param name="Graph">Its campaign; null before there was any.</param>
-    /// <param name="SinceMicros">Since when it is open, by the broker's clock.</param>
-    /// <param name="ExpectedMicros">How long it was expected to run at speed 1.</param>
-    /// <param name="Needs">What it needs.</param>
+    /// <summary>The start of an attempt, shared by all attempts that started alike in order to save memory.</summary>
+    /// <param name="Graph">Its campaign; null only in the initial placeholder.</param>
+    /// <param name="SinceMicros">When it was opened, in broker time.</param>
+    /// <param name="ExpectedMicros">Its expected run time at speed 1.</param>
+    /// <param name="Needs">Its resources.</param>
     private sealed record RunStart(CampaignGraph? Graph, long SinceMicros, long ExpectedMicros, Resources Needs);
 
-    /// <summary>An open attempt.</summary>
-    /// <param name="Start">How it was opened; null in a place that is free.</param>
-    /// <param name="Index">Its activity; in a free place the one that is free after it, or -1.</param>
+    /// <summary>An open attempt, or a free slot.</summary>
+    /// <param name="Start">Its start; null in a free slot.</param>
+    /// <param name="Index">Its activity; in a free slot, the next free slot or -1.</param>
     private readonly record struct HeldRun(RunStart? Start, int Index)
     {
-        /// <summary>Its campaign; null in a place that is free.</summary>
+        /// <summary>Its campaign; null in a free slot.</summary>
         internal CampaignGraph? Graph => Start?.Graph;
 
-        /// <summary>Since when, by the broker's clock.</summary>
+        /// <summary>When it was opened, in broker time.</summary>
         internal long SinceMicros => Start?.SinceMicros ?? 0;
 
-        /// <summary>How long it was expected to run at speed 1.</summary>
+        /// <summary>Its expected run time at speed 1.</summary>
         internal long ExpectedMicros => Start?.ExpectedMicros ?? 0;
 
-        /// <summary>Whether it had to wait for something else than cores.</summary>
+        /// <summary>Whether it had to wait for memory or GPUs.</summary>
         internal bool IsStuck { get; init; }
 
-        /// <summary>Whether it could begin at once, so that its length tells how fast the agent is.</summary>
+        /// <summary>Whether it could start at once, so that its duration measures the agent's speed.</summary>
         internal bool IsTelling { get; init; }
 
-        /// <summary>What it needs.</summary>
         internal Resources Needs => Start!.Needs;
 
-        /// <summary>How much of its agent it takes.</summary>
+        /// <summary>The millicores that it occupies.</summary>
         internal int MilliCores => IsStuck || Graph is null ? 0 : Needs.MilliCores;
     }
 }

@@ -3,8 +3,8 @@ using Swarm.Core.Consensus;
 namespace Swarm.Core.Signing;
 
 /// <summary>
-/// Counts the commit votes that were checked, so that votes beyond a quorum cost no check. Whoever was counted may
-/// vote again, for the first may have been lost behind the gate.
+/// Counts verified commit votes, so that votes beyond a quorum need no verification. A counted voter's repeat is still
+/// let through, because its first vote may have been lost after verification.
 /// </summary>
 public sealed class CommitTally
 {
@@ -13,9 +13,9 @@ public sealed class CommitTally
     private readonly Dictionary<(Slot Slot, int Ballot, Digest Batch), List<AgentId>> _voters = [];
     private readonly Queue<(Slot Slot, int Ballot, Digest Batch)> _order = new();
 
-    /// <summary>Whether enough others voted so.</summary>
-    /// <param name="vote">A vote that is not checked yet.</param>
-    /// <param name="keys">Who decides.</param>
+    /// <summary>
+    /// Whether a quorum of other members has already cast this commit vote. The vote need not be verified.
+    /// </summary>
     public bool IsSurplus(SignedVote vote, KeyTable keys) =>
         vote.Phase == VotePhase.Commit
         && keys.CommitteeOf(vote.Slot) is { } committee
@@ -23,7 +23,7 @@ public sealed class CommitTally
         && voters.Count >= committee.Quorum.Size
         && !voters.Contains(vote.Voter.Agent);
 
-    /// <summary>Counts a vote that was checked, or made here.</summary>
+    /// <summary>Counts a vote that was verified or cast locally.</summary>
     public void Add(SignedVote vote)
     {
         if (vote.Phase != VotePhase.Commit)

@@ -5,9 +5,8 @@ using Swarm.Core.Overlay;
 namespace Swarm.Core.Signing;
 
 /// <summary>
-/// Stands between the log and the deciding core and checks signatures, each once: what does not hold is taken out of
-/// the entry, so a signature that reaches the core is true, and the core judges by what is left. It reads the log in
-/// order and keeps keys of its own, because the core may not have come as far.
+/// Verifies the signatures in log entries, once each, before the core sees them. Invalid signatures are removed, so the
+/// core can trust those that remain. It tracks the keys by reading the log itself, because the core may be behind.
 /// </summary>
 public sealed class EntryGate
 {
@@ -16,18 +15,17 @@ public sealed class EntryGate
     private readonly DecisionLog _decisions = new();
     private long _brokerMicros;
 
-    /// <summary>Makes a gate that has read nothing yet.</summary>
-    /// <param name="signatures">Checks signatures.</param>
+    /// <summary>Creates a verifier that has read no entry.</summary>
     public EntryGate(ISignatures signatures) => _signatures = signatures;
 
-    /// <summary>Whose signatures count, as far as was read.</summary>
+    /// <summary>The valid keys at the current log position.</summary>
     public KeyTable Keys { get; private set; } = KeyTable.Empty;
 
-    /// <summary>How many signatures in entries did not hold.</summary>
+    /// <summary>The number of invalid signatures found in entries.</summary>
     public long Forged { get; private set; }
 
-    /// <summary>Checks the next entry.</summary>
-    /// <returns>The entry without the signatures that do not hold.</returns>
+    /// <summary>Verifies the next entry.</summary>
+    /// <returns>The entry without its invalid signatures.</returns>
     public AgentInput.PoolEntry Check(AgentInput.PoolEntry entry)
     {
         AgentInput.PoolEntry good = entry.Event switch
@@ -52,7 +50,7 @@ public sealed class EntryGate
         return good;
     }
 
-    // A quorum is enough, so only so many are looked at; what cannot stand anyway costs nothing.
+    // Verifies only a quorum of votes, and none if the entry would be ignored anyway.
     private PoolEvent.Assigned Check(PoolEvent.Assigned assigned)
     {
         IReadOnlyList<SignedVote> votes = [];

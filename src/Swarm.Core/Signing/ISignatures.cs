@@ -1,10 +1,11 @@
 namespace Swarm.Core.Signing;
 
 /// <summary>
-/// Checks signatures: a pure function of its argument, so whoever checks finds the same. The core has none of its own.
+/// Verifies signatures for the core, which has no implementation of its own. Verification is a pure function, so all
+/// agents get the same result.
 /// </summary>
 public interface ISignatures
 {
-    /// <summary>Whether a claim is true.</summary>
+    /// <summary>Whether a signature is valid.</summary>
     bool Holds(in Claim claim);
 }

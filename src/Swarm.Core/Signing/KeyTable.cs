@@ -6,8 +6,7 @@ using Swarm.Core.Scheduling;
 namespace Swarm.Core.Signing;
 
 /// <summary>
-/// Whose signatures count, epoch by epoch, as far as the log was read: a key is valid for exactly the epochs whose view
-/// lists it. It never changes; reading on makes another one.
+/// An immutable snapshot of the valid keys per epoch. A key is valid in exactly the epochs whose view lists it.
 /// </summary>
 public sealed class KeyTable
 {
@@ -23,30 +22,28 @@ public sealed class KeyTable
         _newest = newest;
     }
 
-    /// <summary>What is known before the log was read.</summary>
+    /// <summary>The table before the log has been read.</summary>
     public static KeyTable Empty { get; } = new(default, [], ImmutableSortedDictionary<AgentId, Member>.Empty);
 
-    /// <summary>The name of the swarm.</summary>
+    /// <summary>The swarm's id.</summary>
     public Digest Swarm { get; }
 
-    /// <summary>The latest epoch that was read of.</summary>
+    /// <summary>The latest known epoch.</summary>
     public long Epoch => _epochs.Length > 0 ? _epochs[^1].View.Epoch : 0;
 
-    /// <summary>The key by which a member's votes in an epoch are checked; null when its view does not list it.
-    /// </summary>
+    /// <summary>The key that verifies a member's votes in an epoch; null if that view does not list it.</summary>
     internal PublicKey? KeyOf(MemberKey voter, long epoch) =>
         Find(epoch)?.View.Find(voter.Agent) is { } member && member.Key == voter ? member.PublicKey : null;
 
-    /// <summary>The key by which a vote for a view is checked: that of the newest process of an agent.</summary>
+    /// <summary>The key that verifies a view vote; null unless the voter is its agent's newest process.</summary>
     internal PublicKey? NewestKeyOf(MemberKey voter) =>
         _newest.TryGetValue(voter.Agent, out Member? member) && member.Key == voter ? member.PublicKey : null;
 
-    /// <summary>The key of the newest process that came under a name; null when none did.</summary>
+    /// <summary>The key of an agent's newest process; null if the agent is unknown.</summary>
     public PublicKey? NewestKeyOf(AgentId agent) =>
         _newest.TryGetValue(agent, out Member? member) ? member.PublicKey : null;
 
-    /// <summary>The committee that decides a slot; null for a slot of an epoch that is not known, or not any more.
-    /// </summary>
+    /// <summary>The committee that decides a slot; null if its epoch is unknown or no longer kept.</summary>
     internal Committee? CommitteeOf(Slot slot) => Find(slot.Epoch)?.Of(slot);
 
     /// <summary>The table after a view was installed.</summary>

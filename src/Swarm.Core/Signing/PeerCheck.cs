@@ -6,12 +6,12 @@ using Swarm.Core.Scheduling;
 namespace Swarm.Core.Signing;
 
 /// <summary>
-/// Checks the signatures of what peers say, by the keys of the epoch it is about, before the core hears it. Only votes
-/// carry signatures: bids, heartbeats and offers are vouched for by the link they come over.
+/// Verifies the signatures in a peer message, with the keys of its epoch, before the core sees it. Only votes are
+/// signed; bids, heartbeats and offers are authenticated by their connection.
 /// </summary>
 public sealed class PeerCheck(KeyTable keys, ISignatures signatures)
 {
-    /// <summary>Judges a word.</summary>
+    /// <summary>Verifies a message.</summary>
     public PeerVerdict Judge(AgentInput.Peer word) => word.Message switch
     {
         PeerMessage.Proposal proposal => Judge(
@@ -63,7 +63,8 @@ public sealed class PeerCheck(KeyTable keys, ISignatures signatures)
         && Holds(proposal.Vote)
         && proposal.Justification.All(change => change.Slot == proposal.Slot && Holds(change));
 
-    // Prepares ride on the link; what the proposer signed comes with them, to show when it signed two things.
+    // An unsigned prepare is authenticated by its connection. It includes the proposer's signature, which exposes
+    // equivocation.
     private bool Holds(MemberKey from, Committee committee, PeerMessage.VoteCast cast)
     {
         SignedVote vote = cast.Vote;

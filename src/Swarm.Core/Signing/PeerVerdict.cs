@@ -1,17 +1,17 @@
 namespace Swarm.Core.Signing;
 
-/// <summary>What becomes of a peer's word at the gate.</summary>
+/// <summary>The result of verifying a peer message.</summary>
 public enum PeerVerdict
 {
-    /// <summary>Its signatures hold, or it needs none.</summary>
+    /// <summary>Its signatures are valid, or it needs none.</summary>
     Pass = 0,
 
-    /// <summary>It is about an epoch that was not read of yet: it waits.</summary>
+    /// <summary>It belongs to an epoch that has not been read yet, and is buffered.</summary>
     Early = 1,
 
-    /// <summary>It is about an epoch that is past, or by a process that is: it is dropped.</summary>
+    /// <summary>It belongs to a past epoch or incarnation, and is dropped.</summary>
     Late = 2,
 
-    /// <summary>A signature does not hold, or is missing: it is dropped and counted against the peer.</summary>
+    /// <summary>A signature is invalid or missing. The message is dropped and counted against the peer.</summary>
     Forged = 3,
 }

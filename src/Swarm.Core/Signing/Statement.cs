@@ -5,8 +5,8 @@ using Swarm.Core.Overlay;
 namespace Swarm.Core.Signing;
 
 /// <summary>
-/// What is signed, as a digest over a purpose, the swarm, the place of the decision, what is said and who says it. So
-/// a signature is of no use for anything else: not in another swarm, epoch, slot or ballot, nor as another's word.
+/// The digests that members sign. Each covers a purpose, the swarm, the position of the decision, the content and the
+/// signer, so a signature cannot be replayed in another swarm, epoch, slot or ballot, or for another member.
 /// </summary>
 internal static class Statement
 {
@@ -15,12 +15,12 @@ internal static class Statement
     private const string CutPurpose = "swarm cut";
     private const string RingPurpose = "swarm rings";
 
-    /// <summary>What a vote says. A proposal is the proposer's own vote in the first show of hands.</summary>
+    /// <summary>The digest of a vote. A proposal is signed as its proposer's vote in the first phase.</summary>
     internal static Digest Of(SignedVote vote, Digest swarm) =>
         Begin(VotePurpose, swarm, vote.Slot).Add(vote.Ballot).Add((long)vote.Phase)
             .Add(vote.Batch).Add(vote.Voter).Digest();
 
-    /// <summary>What a change of ballot says.</summary>
+    /// <summary>The digest of a ballot change.</summary>
     internal static Digest Of(BallotChange change, Digest swarm)
     {
         CanonicalBytes bytes = Begin(ChangePurpose, swarm, change.Slot).Add(change.Ballot);
@@ -39,11 +39,11 @@ internal static class Statement
         return bytes.Add(change.Voter).Digest();
     }
 
-    /// <summary>What a vote for a view says.</summary>
+    /// <summary>The digest of a view vote.</summary>
     internal static Digest Of(CutVote vote, Digest swarm) =>
         new CanonicalBytes(CutPurpose).Add(swarm).Add(vote.Epoch).Add(vote.View).Add(vote.Voter).Digest();
 
-    /// <summary>What a vote for rings says.</summary>
+    /// <summary>The digest of a ring vote.</summary>
     internal static Digest Of(RingVote vote, Digest swarm) =>
         new CanonicalBytes(RingPurpose).Add(swarm).Add(vote.Epoch).Add(vote.Rings).Add(vote.Voter).Digest();
 

@@ -57,7 +57,7 @@ internal sealed class AgentChannel : IDisposable
         else
         {
             throw new ArgumentException(
-                $"{address} is no gRPC address; write https://host:port or unix:/path.", nameof(address));
+                $"{address} is not a gRPC address; write https://host:port or unix:/path.", nameof(address));
         }
 
         _channel = GrpcChannel.ForAddress(authority, new GrpcChannelOptions

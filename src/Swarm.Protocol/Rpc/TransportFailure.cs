@@ -31,12 +31,12 @@ internal static class TransportFailure
                     return new Status(
                         reset.ErrorCode == Http2ProtocolError
                             ? StatusCode.Unavailable : reported ?? StatusCode.Internal,
-                        $"The call to {address} broke off: {reset.Message}",
+                        $"The call to {address} was interrupted: {reset.Message}",
                         failure);
                 case AuthenticationException tls:
                     return CannotCall($"TLS failed: {tls.Message} Check the certificates of both sides.");
                 case TimeoutException:
-                    return CannotCall("the time to connect ran out.");
+                    return CannotCall("the connection timed out.");
             }
         }
 

@@ -1,12 +1,12 @@
 namespace Swarm.Core.Overlay.Learned;
 
-/// <summary>Latencies in parts of the mean one, so that it does not matter in which unit they are.</summary>
+/// <summary>Normalizes latencies by their mean, so that their unit does not matter.</summary>
 internal sealed class LatencyScale
 {
-    /// <summary>What the mean latency is.</summary>
+    /// <summary>The normalized mean latency.</summary>
     internal const int One = 256;
 
-    /// <summary>What is longer counts as this.</summary>
+    /// <summary>The cap on normalized latencies.</summary>
     internal const int Most = 4095;
 
     private readonly int[] _means;

@@ -1,20 +1,20 @@
 namespace Swarm.Core.Overlay.Learned;
 
 /// <summary>
-/// DGRO's learned construction (Wu and others, arXiv 2410.11142): rings made link by link, each where a Q-function says
-/// that it is worth most, from as many starts as there is time for. docs/overlay.md says how it was trained.
+/// DGRO's learned construction (Wu and others, arXiv 2410.11142): builds rings link by link, choosing the link with the
+/// highest Q-value, from as many start nodes as the work budget allows. docs/overlay.md describes the training.
 /// </summary>
-/// <param name="weights">What was learned.</param>
+/// <param name="weights">The trained weights.</param>
 internal sealed class LearnedBuilder(PolicyWeights weights) : IOverlayBuilder
 {
-    // In nodes looked at: all starts up to about 100 nodes, fewer the more there are.
+    // Counted in node evaluations. It covers all start nodes up to about 100 nodes, and fewer beyond.
     private const long MostWork = 4_000_000;
 
     /// <inheritdoc/>
     public string Name => "dgro-dqn";
 
     /// <inheritdoc/>
-    public string Description => "DGRO's learned construction: each link as a trained function says, from many starts";
+    public string Description => "DGRO's learned construction: a trained Q-function chooses each link, from many start nodes";
 
     /// <inheritdoc/>
     public BuiltOverlay Build(LatencyMatrix latencies, int rings, Rng rng)

@@ -4,25 +4,25 @@ using System.Text;
 namespace Swarm.Core.Overlay.Learned;
 
 /// <summary>
-/// What was learned, in whole numbers of 1/512: with them every machine computes the same, which floating-point numbers
-/// do not promise. Each has twelve bits and is written as two characters.
+/// The trained weights in fixed point (units of 1/512), so that every machine computes the same result, which floating
+/// point does not guarantee. Each weight has twelve bits and is written as two characters.
 /// </summary>
 internal sealed class PolicyWeights
 {
-    /// <summary>How many numbers describe a node.</summary>
+    /// <summary>The size of a node embedding.</summary>
     internal const int Width = 64;
 
-    // Three tables' sums of 64 products of such a weight and a number up to 4,095 fit into 31 bits.
+    // With this limit, three layers' sums of 64 products with inputs up to 4,095 fit in 31 bits.
     private const int Most = 2047;
     private const int UnitBits = 9;
-    private const string Damaged = "the learned weights are damaged: make them again as docs/overlay.md says";
+    private const string Damaged = "the learned weights are damaged: regenerate them as described in docs/overlay.md";
     private const string Digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
     private readonly int[] _weights;
 
     private PolicyWeights(int[] weights) => _weights = weights;
 
-    /// <summary>Rounds what was learned.</summary>
+    /// <summary>Quantizes trained weights.</summary>
     internal static PolicyWeights Of(ReadOnlySpan<float> learned)
     {
         int[] weights = new int[learned.Length];
@@ -34,10 +34,10 @@ internal sealed class PolicyWeights
         return new PolicyWeights(weights);
     }
 
-    /// <summary>Reads what <see cref="ToString"/> wrote.</summary>
+    /// <summary>Parses the output of <see cref="ToString"/>.</summary>
     /// <param name="text">The weights, in lines of any length.</param>
-    /// <param name="digest">Their <see cref="Digest"/>.</param>
-    /// <exception cref="InvariantViolationException">They are damaged.</exception>
+    /// <param name="digest">Their expected <see cref="Digest"/>.</param>
+    /// <exception cref="InvariantViolationException">They are corrupt.</exception>
     internal static PolicyWeights Parse(string text, string digest)
     {
         string digits = text.ReplaceLineEndings("");
@@ -64,10 +64,10 @@ internal sealed class PolicyWeights
         return text.ToString();
     }
 
-    /// <summary>The weights of a table, row after row.</summary>
+    /// <summary>The weights of a layer, in row-major order.</summary>
     internal ReadOnlySpan<int> Of(PolicyLayer layer) => _weights.AsSpan(layer.Start * Width, layer.Rows * Width);
 
-    /// <summary>Adds what a table makes of some numbers, one for each row.</summary>
+    /// <summary>Adds the product of a layer and an input vector to the sums.</summary>
     internal void Add(PolicyLayer layer, ReadOnlySpan<int> numbers, Span<int> sums)
     {
         ReadOnlySpan<int> weights = Of(layer);
@@ -94,11 +94,11 @@ internal sealed class PolicyWeights
         d.CopyTo(sums[48..]);
     }
 
-    /// <summary>Makes numbers of sums: without the bits of the weights, and with zero for what is below.</summary>
+    /// <summary>Removes the fixed-point scale and applies a capped ReLU.</summary>
     internal static Vector512<int> Rectified(Vector512<int> sums) => Vector512.Min(
         Vector512.Max(sums >> UnitBits, Vector512<int>.Zero), Vector512.Create(LatencyScale.Most));
 
-    /// <summary>The same for a whole row.</summary>
+    /// <summary>Applies <see cref="Rectified"/> to a whole row, in place.</summary>
     internal static void Rectify(Span<int> sums)
     {
         for (int at = 0; at < Width; at += Vector512<int>.Count)

@@ -1,8 +1,8 @@
 namespace Swarm.Core.Overlay.Learned;
 
 /// <summary>
-/// Rings as they are being made: a walk that links each node it comes to with the one before, visits everybody once,
-/// goes back to where it began, and sets out again until there are enough rings.
+/// The state of an incremental ring construction: a walk that links each node to the previous one, visits every node
+/// once, returns to its start, and repeats until there are enough rings.
 /// </summary>
 internal sealed class RingWalk
 {
@@ -28,7 +28,7 @@ internal sealed class RingWalk
 
     internal int Rings { get; }
 
-    /// <summary>Where the walk is.</summary>
+    /// <summary>The walk's current node.</summary>
     internal int Current { get; private set; }
 
     internal bool IsDone => _visits == _order.Length;
@@ -36,21 +36,25 @@ internal sealed class RingWalk
     /// <summary>How many links the rings have so far.</summary>
     internal int Links => IsDone ? _visits : _visits - 1;
 
-    /// <summary>Whether the ring that is being made has been to a node.</summary>
+    /// <summary>Whether the current ring has visited a node.</summary>
     internal bool IsVisited(int node) => _visited[node];
 
     /// <summary>The ends of a link, in the order in which they were made.</summary>
     internal (int From, int To) Link(int link) =>
         (_order[link], _order[(link + 1) % Nodes == 0 ? link + 1 - Nodes : link + 1]);
 
-    /// <summary>Where the walk may go: to nodes not visited, and of those to ones not linked yet.</summary>
+    /// <summary>
+    /// The candidates for the next node: the unvisited nodes, preferring those not yet linked to the current one.
+    /// </summary>
     internal ReadOnlySpan<int> Choices()
     {
         int count = Choose(isLinked: false);
         return _choices.AsSpan(0, count > 0 ? count : Choose(isLinked: true));
     }
 
-    /// <summary>Links the current node with another and goes there; from the last of a ring it goes home.</summary>
+    /// <summary>
+    /// Links the current node to the next and moves there. After a ring's last node, it closes the ring.
+    /// </summary>
     internal void Go(int next)
     {
         Graph.Link(Current, next);

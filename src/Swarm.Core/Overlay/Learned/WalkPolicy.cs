@@ -3,9 +3,9 @@ using System.Runtime.Intrinsics;
 namespace Swarm.Core.Overlay.Learned;
 
 /// <summary>
-/// Says where a walk best goes on: a Q-function over structure2vec embeddings of the links so far (Dai and others, NIPS
-/// 2017), as in DGRO. In a first round each node learns of its links, in a second of its neighbours; after a step only
-/// those near the new link learn anew.
+/// Chooses the next node of a walk with a Q-function over structure2vec embeddings of the links so far (Dai and others,
+/// NIPS 2017), as in DGRO. The first round embeds each node's links and the second its neighbours. After a step, only
+/// the nodes near the new link are recomputed.
 /// </summary>
 internal sealed class WalkPolicy
 {
@@ -32,7 +32,7 @@ internal sealed class WalkPolicy
         TellAll();
     }
 
-    /// <summary>The choice that is worth most; of equal ones the first.</summary>
+    /// <summary>The candidate with the highest Q-value; the first one on a tie.</summary>
     internal int Best()
     {
         CatchUp();
@@ -63,7 +63,7 @@ internal sealed class WalkPolicy
 
     private void CatchUp()
     {
-        // With a ring done, nobody is visited any more.
+        // Completing a ring resets every node's visited flag.
         if (_walk.Links / _walk.Nodes > _told / _walk.Nodes)
         {
             TellAll();
@@ -154,7 +154,7 @@ internal sealed class WalkPolicy
         }
     }
 
-    // What all choices have in common.
+    // The part of the hidden layer that all candidates share.
     private void Compare(Span<int> common)
     {
         common.Clear();

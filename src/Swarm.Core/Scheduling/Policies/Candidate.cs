@@ -1,15 +1,13 @@
 namespace Swarm.Core.Scheduling.Policies;
 
-/// <summary>An agent that could run some work, and what that would cost there. Times are expected.</summary>
-/// <param name="Seat">The agent, with what it already has.</param>
-/// <param name="MoveMicros">The time to move the inputs that are not there, in microseconds.</param>
-/// <param name="RunMicros">The time to run it there, in microseconds.</param>
-/// <param name="DistrustMicros">How long its runs ended badly is held against the agent, in microseconds.</param>
+/// <summary>An agent that could run an activity, with the estimated costs in microseconds.</summary>
+/// <param name="Seat">The agent's remaining capacity.</param>
+/// <param name="MoveMicros">The time to fetch the missing inputs.</param>
+/// <param name="RunMicros">The run time.</param>
+/// <param name="DistrustMicros">The agent's remaining failure backoff.</param>
 internal readonly record struct Candidate(Seat Seat, long MoveMicros, long RunMicros, long DistrustMicros = 0)
 {
-    /// <summary>
-    /// How long what it leaves there is expected to hold up those that read it elsewhere, in microseconds.
-    /// </summary>
+    /// <summary>How long transferring its outputs would delay readers at other agents, in microseconds.</summary>
     internal long ShipMicros { get; init; }
 
     /// <summary>Whether <see cref="RunMicros"/> is more than the default for unknown activities.</summary>
@@ -25,6 +23,6 @@ internal readonly record struct Candidate(Seat Seat, long MoveMicros, long RunMi
     internal long DoneMicros(ReadyWork work) =>
         (CanBackfill(work) ? 0 : Seat.WaitMicros(work.Spec.Resources.MilliCores)) + MoveMicros + RunMicros;
 
-    /// <summary>Whether it could begin there at once, or as good as.</summary>
+    /// <summary>Whether it could start there without waiting for cores.</summary>
     internal bool HasRoom(ReadyWork work) => Seat.HasRoom(work.Spec.Resources.MilliCores);
 }

@@ -1,17 +1,14 @@
 namespace Swarm.Core.Scheduling.Policies;
 
-/// <summary>What several policies do alike.</summary>
+/// <summary>Selection helpers shared by the policies.</summary>
 internal static class Choice
 {
     /// <summary>First come, first served.</summary>
     internal static long InOrder(ReadyWork work) => -(long)work.ReadySequence;
 
     /// <summary>
-    /// The place of the least, of several the one whose name comes first; -1 when none is let in.
+    /// The index of the candidate with the lowest cost, with ties broken by name; -1 if the filter rejects all.
     /// </summary>
-    /// <param name="candidates">The candidates.</param>
-    /// <param name="cost">What is compared.</param>
-    /// <param name="isIn">Which are let in; null for all.</param>
     internal static int Least<T>(
         IReadOnlyList<Candidate> candidates, Func<Candidate, T> cost, Func<Candidate, bool>? isIn = null)
         where T : IComparable<T>
@@ -37,11 +34,11 @@ internal static class Choice
         return least;
     }
 
-    /// <summary>Whoever is free first.</summary>
+    /// <summary>The candidate whose cores are free first.</summary>
     internal static int FirstFree(ReadyWork work, IReadOnlyList<Candidate> candidates) =>
         Least(candidates, candidate => candidate.Seat.WaitMicros(work.Spec.Resources.MilliCores));
 
-    /// <summary>A number for some work and an agent, the same everywhere and without a pattern.</summary>
+    /// <summary>A pseudo-random number for an activity and an agent, identical on every member.</summary>
     internal static ulong Lot(ReadyWork work, Candidate candidate) =>
         Rng.Mix(Spread.Hash(work.Id) ^ Spread.Hash(candidate.Seat.Agent.Text));
 }

@@ -1,26 +1,27 @@
 namespace Swarm.Core.Scheduling.Policies;
 
 /// <summary>
-/// Gives work away as a policy says: the one executor of all policies. Work whose agent has no room yet is kept, with a
-/// place reserved for it, so that what comes after it is judged as if it were there. It remembers nothing: the next
-/// batch is judged anew, by what is known then.
+/// Applies a policy's choices; all policies share it. If the chosen agent has no free capacity, the activity is held
+/// back and capacity is reserved, so that later activities account for it. The assigner is stateless: each batch starts
+/// afresh.
 /// </summary>
 internal sealed class Dealer(ISchedulingPolicy policy)
 {
-    /// <summary>Whether work may be given to agents without room.</summary>
+    /// <summary>Whether work may be assigned to agents without free capacity.</summary>
     internal bool BindsEarly => policy.BindsEarly;
 
-    /// <summary>Finds who gets some work; null when it is kept.</summary>
-    /// <param name="work">The work.</param>
-    /// <param name="candidates">Who could run it, in order of names; may be empty.</param>
+    /// <summary>
+    /// Chooses a candidate and assigns the work; null if the work is held back. The candidates are sorted by name and
+    /// may be empty.
+    /// </summary>
     internal Seat? Deal(ReadyWork work, IReadOnlyList<Candidate> candidates) =>
         Choose(work, candidates) is { } chosen ? Give(work, chosen) : null;
 
-    /// <summary>Finds who is best placed for some work, with room or without; null when nobody is there.</summary>
+    /// <summary>The best candidate, whether or not it has free capacity; null if there is none.</summary>
     internal Candidate? Choose(ReadyWork work, IReadOnlyList<Candidate> candidates) =>
         candidates.Count > 0 ? candidates[policy.Choose(work, candidates)] : null;
 
-    /// <summary>Gives work to who was chosen for it; null when it is kept for it.</summary>
+    /// <summary>Assigns work to the chosen candidate; null if capacity is only reserved for it.</summary>
     internal Seat? Give(ReadyWork work, Candidate chosen)
     {
         Resources needs = work.Spec.Resources;

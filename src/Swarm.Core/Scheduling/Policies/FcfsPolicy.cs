@@ -1,6 +1,6 @@
 namespace Swarm.Core.Scheduling.Policies;
 
-/// <summary>First come, first served, by whoever is free first; speed and data do not matter.</summary>
+/// <summary>First come, first served, on the agent that is free first. It ignores speed and data locality.</summary>
 internal sealed class FcfsPolicy : ISchedulingPolicy
 {
     /// <inheritdoc/>

@@ -1,8 +1,8 @@
 namespace Swarm.Core.Scheduling.Policies;
 
 /// <summary>
-/// What comes first goes to whoever would be done with it first: the rule of minimum completion time (Braun and others,
-/// Journal of Parallel and Distributed Computing 61, 2001).
+/// FIFO order, on the agent with the minimum completion time (Braun and others, Journal of Parallel and Distributed
+/// Computing 61, 2001).
 /// </summary>
 internal sealed class GreedyPolicy : ISchedulingPolicy
 {

@@ -3,9 +3,9 @@ using Swarm.Core.Membership;
 namespace Swarm.Core.Scheduling.Policies;
 
 /// <summary>
-/// A plan of a whole campaign: activities in order of their way to the end, moving included, each into the gap in which
-/// it would be done first (HEFT with insertion: Topcuoglu, Hariri, Wu, IEEE TPDS 13(3), 2002). A core that moves data
-/// runs nothing else meanwhile, as in our agents.
+/// A static schedule of a whole campaign. Activities are taken by upward rank, including transfers, and each goes into
+/// the gap in which it finishes first (HEFT with insertion: Topcuoglu, Hariri, Wu, IEEE TPDS 13(3), 2002). As in a real
+/// agent, a core runs nothing while it stages data.
 /// </summary>
 internal sealed class HeftPlan
 {
@@ -28,7 +28,6 @@ internal sealed class HeftPlan
         _places = new int[graph.Activities.Count];
     }
 
-    /// <summary>Makes a plan.</summary>
     internal static HeftPlan Of(CampaignGraph graph, PlanFacts facts)
     {
         HeftPlan plan = new(graph, facts);
@@ -40,19 +39,19 @@ internal sealed class HeftPlan
         return plan;
     }
 
-    /// <summary>When an activity is to begin, in microseconds from the campaign's begin.</summary>
+    /// <summary>An activity's planned start, in microseconds from the start of the campaign.</summary>
     internal long BeginMicros(int index) => _begins[index];
 
-    /// <summary>Who is to run an activity; null when nobody can.</summary>
+    /// <summary>An activity's planned agent; null if no agent can run it.</summary>
     internal AgentId? AgentOf(int index) => _places[index] < 0 ? null : _agents[_places[index]].Agent;
 
-    /// <summary>How long the whole takes, in microseconds.</summary>
+    /// <summary>The planned makespan, in microseconds.</summary>
     internal long MakespanMicros => _ends.DefaultIfEmpty(0).Max();
 
     private static List<(long, long)>[] LanesOf(Resources offered) =>
         [.. Enumerable.Range(0, Math.Max(1, offered.MilliCores / 1000)).Select(_ => new List<(long, long)>())];
 
-    // By the way to the end; of equal ways, as when nothing takes time, those that others wait for go first.
+    // By descending upward rank. Ties, such as between activities of zero length, keep topological order.
     private IEnumerable<int> InOrder()
     {
         int[] order = TopologicalOrder();
@@ -162,7 +161,8 @@ internal sealed class HeftPlan
         return micros;
     }
 
-    // One core takes the first gap of any lane; several take that many lanes side by side, after all that is on them.
+    // A single-core activity takes the first gap in any lane. A multi-core one takes that many lanes, after all their
+    // work.
     private (int Lane, long Begin) FirstGap(int agent, int cores, long ready, long micros)
     {
         List<(long Begin, long End)>[] lanes = _lanes[agent];

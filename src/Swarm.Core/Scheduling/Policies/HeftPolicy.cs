@@ -1,9 +1,9 @@
 namespace Swarm.Core.Scheduling.Policies;
 
 /// <summary>
-/// A plan of the whole campaign, made when its first activity is ready, and then kept to: each activity waits for the
-/// agent it was planned for, in the order of the plan. Without that agent, or in a campaign that is too large to plan,
-/// whoever would be done first.
+/// Plans a whole campaign when its first activity is ready, then follows the plan: each activity waits for its planned
+/// agent, in planned order. If that agent is unavailable or the campaign is too large to plan, it falls back on minimum
+/// completion time.
 /// </summary>
 internal sealed class HeftPolicy(PlanFacts facts) : ISchedulingPolicy
 {

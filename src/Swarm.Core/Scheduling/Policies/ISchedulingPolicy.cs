@@ -1,14 +1,14 @@
 namespace Swarm.Core.Scheduling.Policies;
 
 /// <summary>
-/// A rule by which work is given away. It says which of the ready comes first and which agent gets it; one
-/// <see cref="Dealer"/> carries out what any of them says, in the daemon as in the simulator.
+/// A scheduling policy: it orders the ready work and chooses an agent for each activity. One <see cref="Dealer"/>
+/// applies the choices, in the daemon and in the simulator.
 /// </summary>
 internal interface ISchedulingPolicy
 {
     /// <summary>
-    /// Whether work is given away as soon as it is ready, to wait at its agent; else it is kept until its agent has
-    /// room.
+    /// Whether work is assigned as soon as it is ready and queues at its agent. Otherwise it is held until the agent
+    /// has capacity.
     /// </summary>
     bool BindsEarly { get; }
 
@@ -17,11 +17,13 @@ internal interface ISchedulingPolicy
     /// </summary>
     bool SharesFairly => false;
 
-    /// <summary>How much some work should come before other work; asked once, when it becomes ready.</summary>
+    /// <summary>
+    /// An activity's urgency; higher goes first. It is computed once, when the activity becomes ready.
+    /// </summary>
     long Urgency(ReadyWork work);
 
-    /// <summary>Chooses who gets some work: the place in the list.</summary>
-    /// <param name="work">The work.</param>
-    /// <param name="candidates">Not empty. Its order does not matter, unless chance or turns decide.</param>
+    /// <summary>Chooses a candidate and returns its index.</summary>
+    /// <param name="work">The activity.</param>
+    /// <param name="candidates">Not empty. Only random and round-robin policies depend on the order.</param>
     int Choose(ReadyWork work, IReadOnlyList<Candidate> candidates);
 }

@@ -1,23 +1,23 @@
 namespace Swarm.Core.Scheduling.Policies;
 
 /// <summary>
-/// When the cores of an agent become free, as far as anybody can expect. Agents with many cores are shown by few lanes,
-/// each of which stands for several cores.
+/// The expected times at which an agent's cores become free. An agent with many cores is modelled with fewer lanes of
+/// several cores each.
 /// </summary>
 internal sealed class LaneBoard
 {
     private readonly long[] _free;
     private readonly long _milliCoresPerLane;
 
-    /// <summary>A board of an idle agent.</summary>
+    /// <summary>Creates the schedule of an idle agent.</summary>
     internal LaneBoard(int milliCores)
         : this(milliCores, [])
     {
     }
 
-    /// <summary>A board of an agent some of whose lanes are not free yet.</summary>
-    /// <param name="milliCores">What it offers, in thousandths of a core.</param>
-    /// <param name="busyMicros">After what times those lanes become free, in microseconds; all others are.</param>
+    /// <summary>Creates the schedule of a partly busy agent.</summary>
+    /// <param name="milliCores">Its millicores.</param>
+    /// <param name="busyMicros">The time until each busy lane is free. The other lanes are free.</param>
     internal LaneBoard(int milliCores, IReadOnlyList<long> busyMicros)
     {
         int cores = Math.Max(1, milliCores / 1000);
@@ -37,19 +37,19 @@ internal sealed class LaneBoard
         _milliCoresPerLane = other._milliCoresPerLane;
     }
 
-    /// <summary>After what times lanes become free, those left out that are.</summary>
+    /// <summary>The time until each busy lane is free.</summary>
     internal IReadOnlyList<long> BusyMicros => [.. _free.Where(micros => micros > 0)];
 
-    /// <summary>The same board, to be filled by itself.</summary>
+    /// <summary>An independent copy.</summary>
     internal LaneBoard Copy() => new(this);
 
-    /// <summary>After what time so many cores are free, in microseconds.</summary>
+    /// <summary>The time until this many cores are free, in microseconds.</summary>
     internal long WaitMicros(int milliCores) => _free[LanesFor(milliCores) - 1];
 
-    /// <summary>How many cores are free after a time, in thousandths.</summary>
+    /// <summary>The millicores that are free after a time.</summary>
     internal long FreeMilliCoresAfter(long micros) => _free.Count(free => free <= micros) * _milliCoresPerLane;
 
-    /// <summary>No lane is free sooner than on another board of the same agent.</summary>
+    /// <summary>Delays each lane to at least its time in another schedule of the same agent.</summary>
     internal void RaiseTo(LaneBoard other)
     {
         for (int i = 0; i < _free.Length; i++)
@@ -58,9 +58,7 @@ internal sealed class LaneBoard
         }
     }
 
-    /// <summary>Fills the lanes that are free first with a run.</summary>
-    /// <param name="milliCores">How much of the agent it takes.</param>
-    /// <param name="runMicros">For how long, in microseconds.</param>
+    /// <summary>Adds a run to the lanes that are free first.</summary>
     internal void Take(int milliCores, long runMicros)
     {
         int lanes = LanesFor(milliCores);

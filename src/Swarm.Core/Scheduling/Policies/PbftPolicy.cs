@@ -1,8 +1,8 @@
 namespace Swarm.Core.Scheduling.Policies;
 
 /// <summary>
-/// Every agent that can run some work proposes itself, and the lowest lot wins, whatever it has to do already: the
-/// first generation of SWARM, which voted by classic PBFT.
+/// Every eligible agent proposes itself and the lowest random draw wins, regardless of load. This is the first
+/// generation of SWARM, which voted with classic PBFT.
 /// </summary>
 internal sealed class PbftPolicy : ISchedulingPolicy
 {

@@ -1,44 +1,44 @@
 namespace Swarm.Core.Scheduling.Policies;
 
 /// <summary>
-/// By which rule work is given to agents. The rule only chooses: that the choice is agreed on, and that each attempt
-/// runs once, is the same under all of them.
+/// The scheduling policy. It affects only placement and order: consensus, and the guarantee that each attempt runs
+/// once, are the same for all policies.
 /// </summary>
 public enum PolicyKind
 {
     /// <summary>
-    /// Ours: the longest way to the campaign's end first, each activity to whoever would be done with it first, and
-    /// rather waited for a little than given to an agent that would take longer.
+    /// Swarm's policy: critical path first, each activity on the agent with the earliest finish time, even if that
+    /// means waiting for it.
     /// </summary>
     Swarm,
 
-    /// <summary>In order of becoming ready, each to whoever would be done with it first.</summary>
+    /// <summary>FIFO order, each activity on the agent with the earliest finish time.</summary>
     GreedyCentral,
 
-    /// <summary>Each to the next agent in turn.</summary>
+    /// <summary>Each activity on the next agent in turn.</summary>
     RoundRobin,
 
-    /// <summary>Each to any agent.</summary>
+    /// <summary>Each activity on a random agent.</summary>
     Random,
 
-    /// <summary>Two agents are asked, the one with the shorter queue gets it (Sparrow).</summary>
+    /// <summary>The shorter queue of two random agents (Sparrow).</summary>
     Sparrow,
 
-    /// <summary>First come, first served, by whoever is free first.</summary>
+    /// <summary>First come, first served, on the agent that is free first.</summary>
     Fcfs,
 
-    /// <summary>The shortest first, by whoever is free first.</summary>
+    /// <summary>Shortest job first, on the agent that is free first.</summary>
     Sjf,
 
-    /// <summary>A plan of the whole campaign, made when its first activity is given away (HEFT).</summary>
+    /// <summary>A static plan of the whole campaign, made when its first activity is ready (HEFT).</summary>
     Heft,
 
-    /// <summary>The cost formula of SWARM+, lowest cost first come.</summary>
+    /// <summary>FIFO order, on the agent with the lowest SWARM+ cost.</summary>
     SwarmPlus,
 
-    /// <summary>Every agent that can run it proposes itself, and a lot decides.</summary>
+    /// <summary>A random draw among all eligible agents.</summary>
     Pbft,
 
-    /// <summary>The cost formula of SWARM+, compared by asking a few agents at a time until they agree.</summary>
+    /// <summary>The SWARM+ cost, compared by repeatedly sampling a few agents until they agree.</summary>
     Snow,
 }

@@ -1,6 +1,6 @@
 namespace Swarm.Core.Scheduling.Policies;
 
-/// <summary>Each to any agent that can run it.</summary>
+/// <summary>Assigns each activity to a random eligible agent.</summary>
 internal sealed class RandomPolicy(Rng rng) : ISchedulingPolicy
 {
     /// <inheritdoc/>

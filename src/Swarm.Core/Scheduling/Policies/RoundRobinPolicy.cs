@@ -1,6 +1,6 @@
 namespace Swarm.Core.Scheduling.Policies;
 
-/// <summary>Each to the next agent in turn that can run it, whatever that agent has to do already.</summary>
+/// <summary>Assigns each activity to the next eligible agent in turn, regardless of load.</summary>
 internal sealed class RoundRobinPolicy : ISchedulingPolicy
 {
     private AgentId _last;

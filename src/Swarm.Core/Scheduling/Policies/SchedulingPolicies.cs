@@ -1,12 +1,8 @@
 namespace Swarm.Core.Scheduling.Policies;
 
-/// <summary>All policies by their kind.</summary>
+/// <summary>Creates scheduling policies by kind.</summary>
 internal static class SchedulingPolicies
 {
-    /// <summary>Makes a policy.</summary>
-    /// <param name="kind">Which one.</param>
-    /// <param name="rng">Where its chances come from.</param>
-    /// <param name="facts">What it knows if it plans ahead.</param>
     internal static ISchedulingPolicy Of(PolicyKind kind, Rng rng, PlanFacts facts) => kind switch
     {
         PolicyKind.Swarm => new SwarmPolicy(),

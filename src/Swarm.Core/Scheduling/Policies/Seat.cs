@@ -3,11 +3,11 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Core.Scheduling.Policies;
 
-/// <summary>An agent while work is given away: what it still takes, and how long new work would wait there.</summary>
+/// <summary>An agent's remaining capacity and queueing time while a batch is built.</summary>
 /// <param name="member">The agent.</param>
-/// <param name="offered">What it offers.</param>
-/// <param name="speedPermille">How fast it is; 1000 is the reference.</param>
-/// <param name="roomMilliCores">How much more it takes now, in thousandths of a core.</param>
+/// <param name="offered">Its total resources.</param>
+/// <param name="speedPermille">Its speed; 1000 is the reference.</param>
+/// <param name="roomMilliCores">The additional millicores that it accepts now.</param>
 /// <param name="lanes">When its cores become free.</param>
 internal sealed class Seat(
     MemberKey member, Resources offered, int speedPermille, long roomMilliCores, LaneBoard lanes)
@@ -23,26 +23,22 @@ internal sealed class Seat(
     /// </summary>
     internal Func<ResourceTimeline>? Timeline { get; init; }
 
-    /// <summary>The agent and its incarnation.</summary>
     internal MemberKey Member => member;
 
-    /// <summary>The agent.</summary>
     internal AgentId Agent => member.Agent;
 
-    /// <summary>What it offers.</summary>
     internal Resources Offered => offered;
 
-    /// <summary>How fast it is; 1000 is the reference.</summary>
     internal int SpeedPermille => speedPermille;
 
-    /// <summary>How many of its cores are spoken for, in thousandths; above 1000 when work waits there.</summary>
+    /// <summary>Its committed cores as thousandths of its total; above 1000 if work is queued there.</summary>
     internal long LoadPermille =>
         Math.Max(0, (offered.MilliCores - _room.MilliCores) * 1000 / Math.Max(1, offered.MilliCores));
 
-    /// <summary>Whether it takes anything at all.</summary>
+    /// <summary>Whether it accepts any work.</summary>
     internal bool IsOpen => (_gap?.Free ?? _room).MilliCores > 0;
 
-    /// <summary>Whether so many cores are free, or it is to be kept busy with as much.</summary>
+    /// <summary>Whether its budget covers this many cores.</summary>
     internal bool HasRoom(int milliCores) =>
         _room.MilliCores > 0 && _room.MilliCores >= Math.Min(milliCores, offered.MilliCores);
 
@@ -55,29 +51,29 @@ internal sealed class Seat(
     internal bool CanBackfill(Resources needs, long? micros) =>
         _gap is { } gap && gap.Free.Covers(needs) && gap.Window.Admits(needs, micros);
 
-    /// <summary>How long work would wait there for so many cores, in microseconds.</summary>
+    /// <summary>How long work would wait there for this many cores, in microseconds.</summary>
     internal long WaitMicros(int milliCores) => lanes.WaitMicros(milliCores);
 
-    /// <summary>Whether it says that it takes no more than so much.</summary>
+    /// <summary>Whether its budget is at most this much.</summary>
     internal bool IsWithin(long milliCores) => _room.MilliCores <= milliCores;
 
-    /// <summary>It takes no more than so much.</summary>
+    /// <summary>Caps its budget.</summary>
     internal void Limit(long milliCores) => _room = _room with { MilliCores = Math.Min(_room.MilliCores, milliCores) };
 
     /// <summary>Sets its free memory and accelerators, which are unlimited by default.</summary>
     internal void Limit(long memoryBytes, int gpus) => _room = _room with { MemoryBytes = memoryBytes, Gpus = gpus };
 
-    /// <summary>Its cores are free no sooner than its runs let expect.</summary>
+    /// <summary>Delays its lanes to at least the times that its open attempts imply.</summary>
     internal void RaiseTo(LaneBoard expected) => lanes.RaiseTo(expected);
 
-    /// <summary>Gives it work.</summary>
+    /// <summary>Deducts an assignment.</summary>
     internal void Take(Resources needs, long micros)
     {
         _room = _room.Minus(needs);
         lanes.Take(needs.MilliCores, micros);
     }
 
-    /// <summary>Keeps a place for work that has to wait for cores.</summary>
+    /// <summary>Reserves capacity for work that has to wait for cores.</summary>
     internal void Reserve(Resources needs, long micros)
     {
         if (_gap is null && _room.MilliCores > 0)
@@ -91,7 +87,7 @@ internal sealed class Seat(
         Take(needs, micros);
     }
 
-    /// <summary>Gives it work for which <see cref="CanBackfill"/> holds.</summary>
+    /// <summary>Deducts an assignment for which <see cref="CanBackfill"/> holds.</summary>
     internal void Backfill(Resources needs, long? micros)
     {
         (ResourceSum free, BackfillWindow window) = _gap!.Value;

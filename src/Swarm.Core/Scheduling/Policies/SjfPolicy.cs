@@ -1,6 +1,6 @@
 namespace Swarm.Core.Scheduling.Policies;
 
-/// <summary>The shortest first, by whoever is free first; speed and data do not matter.</summary>
+/// <summary>Shortest job first, on the agent that is free first. It ignores speed and data locality.</summary>
 internal sealed class SjfPolicy : ISchedulingPolicy
 {
     /// <inheritdoc/>

@@ -1,8 +1,9 @@
 namespace Swarm.Core.Scheduling.Policies;
 
 /// <summary>
-/// Some agent is taken for the best; ten are asked at a time, and each names itself if it is cheaper. When seven of ten
-/// have agreed six times, the work is given away: the sampling of SWARM+ (after Rocket and others, 2018).
+/// The sampling scheme of SWARM+ (after Rocket and others, 2018). It starts with a random agent and polls ten at a
+/// time, each of which names itself if it is cheaper. The choice is final after six consecutive polls in which seven of
+/// ten agree.
 /// </summary>
 internal sealed class SnowPolicy(Rng rng) : ISchedulingPolicy
 {

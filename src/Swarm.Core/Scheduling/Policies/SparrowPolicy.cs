@@ -1,8 +1,8 @@
 namespace Swarm.Core.Scheduling.Policies;
 
 /// <summary>
-/// Two agents are asked at random how long their queues are, and the shorter one gets the work (Ousterhout and others,
-/// SOSP 2013; d = 2, without its late binding).
+/// Probes two random agents and picks the shorter queue (Ousterhout and others, SOSP 2013; d = 2, without late
+/// binding).
 /// </summary>
 internal sealed class SparrowPolicy(Rng rng) : ISchedulingPolicy
 {

@@ -1,10 +1,9 @@
 namespace Swarm.Core.Scheduling.Policies;
 
 /// <summary>
-/// What SWARM+ reckons some work costs at an agent: how much of the agent it asks for, how long it runs, how many of
-/// its data nodes the agent reaches, and how loaded the agent is. Kept as published, with its oddities, to be compared
-/// with; an agent's reach of data is whether it holds them, and what we do not know of (disks, quality of back-ends)
-/// is left out of the sum.
+/// The SWARM+ cost of an activity at an agent, from its resource share, its run time, the data nodes that the agent
+/// reaches and the agent's load. It is kept as published, oddities included, as a baseline. An agent reaches data if it
+/// holds it; terms that Swarm does not measure (disks, back-end quality) are omitted.
 /// </summary>
 internal static class SwarmPlusCost
 {
@@ -23,7 +22,8 @@ internal static class SwarmPlusCost
         return cost * (1 + Math.Pow(candidate.Seat.LoadPermille / 1000.0, 1.5));
     }
 
-    // Weighted shares of the agent, the kind of which most is asked for weighing more; and the largest share squared.
+    // The weighted mean of the resource shares, with more weight on the dominant resource, plus the largest share
+    // squared.
     private static double Share(ReadyWork work, Candidate candidate)
     {
         Resources needs = work.Spec.Resources;

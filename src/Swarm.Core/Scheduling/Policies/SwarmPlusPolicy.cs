@@ -1,8 +1,8 @@
 namespace Swarm.Core.Scheduling.Policies;
 
 /// <summary>
-/// First come, first served, by the agent of the lowest <see cref="SwarmPlusCost"/>; among equals a lot decides. What
-/// is given away waits at its agent.
+/// FIFO order, on the agent with the lowest <see cref="SwarmPlusCost"/>, with random tie-breaking. Assigned work queues
+/// at its agent.
 /// </summary>
 internal sealed class SwarmPlusPolicy : ISchedulingPolicy
 {

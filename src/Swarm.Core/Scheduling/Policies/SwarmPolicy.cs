@@ -1,13 +1,13 @@
 namespace Swarm.Core.Scheduling.Policies;
 
 /// <summary>
-/// Ours. The longest way to the end of its campaign goes first, to whoever would be done with it first, all told:
-/// waiting, moving, running, shipping what it leaves, and how badly that agent's runs ended of late. An agent that is
-/// busy but better is waited for as long as it is expected to be done before any that is free.
+/// Swarm's default policy. The activity with the longest path to the end of its campaign goes first, to the agent with
+/// the lowest total of waiting, staging, running, shipping outputs and failure backoff. It waits for a busy agent as
+/// long as that agent is expected to finish before any free one.
 /// </summary>
 /// <remarks>
-/// Nobody waits in vain for long: a run that takes longer than expected is expected to go on the longer the longer it
-/// has run, so the agent that has it soon looks worse than a free one.
+/// The wait is bounded in practice: an overdue run's expected remaining time grows with its elapsed time, so its agent
+/// soon ranks below a free one.
 /// </remarks>
 internal sealed class SwarmPolicy : ISchedulingPolicy
 {
