@@ -6,7 +6,8 @@ using Swarm.Core.Membership;
 namespace Swarm.Core;
 
 /// <summary>
-/// Writes what is voted on as bytes, one way only, so that everybody computes the same digest whatever the wire.
+/// The canonical encoding of values that are voted on, so that all members compute the same digest regardless of the
+/// wire format.
 /// </summary>
 internal sealed class CanonicalBytes
 {

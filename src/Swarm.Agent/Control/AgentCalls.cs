@@ -13,7 +13,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>Answers what is asked about agents, and does what their operators want.</summary>
+/// <summary>Handles control API requests for agent status, membership, plugins, draining and stopping.</summary>
 internal sealed class AgentCalls(
     AgentFacts facts,
     ICoreReader reader,
@@ -28,12 +28,12 @@ internal sealed class AgentCalls(
 
     private ulong _refused;
 
-    /// <summary>The version of this build, for people.</summary>
+    /// <summary>The display version of this build.</summary>
     internal static string Version { get; } =
         typeof(AgentCalls).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion
             ?? "";
 
-    /// <summary>Takes note of how a call ended; one that its client gave up was not refused.</summary>
+    /// <summary>Counts refused calls. A call that the client abandoned does not count.</summary>
     internal void Count(StatusCode status)
     {
         if (status is not (StatusCode.OK or StatusCode.Cancelled or StatusCode.DeadlineExceeded))
@@ -149,7 +149,7 @@ internal sealed class AgentCalls(
 
     private static string CostOf(IDataMover mover) => string.Create(
         CultureInfo.InvariantCulture,
-        $"costs {mover.CostOf(1).TotalSeconds:0.#} s, for 1,000 files {mover.CostOf(1000).TotalSeconds:0.#} s");
+        $"overhead {mover.CostOf(1).TotalSeconds:0.#} s, for 1,000 files {mover.CostOf(1000).TotalSeconds:0.#} s");
 
     private static V1.PluginEntry EntryOf(string name, string description, PluginReport report)
     {

@@ -9,7 +9,7 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control;
 
 /// <summary>
-/// The control API (proto/swarm/v1/control.proto). Each method identifies the caller and delegates to one of the calls.
+/// The control API (proto/swarm/v1/control.proto). Each method identifies the caller and delegates to a handler.
 /// </summary>
 internal sealed class ControlService(
     CampaignCalls campaigns,
@@ -184,7 +184,7 @@ internal sealed class ControlService(
         catch (FormatException bad)
         {
             throw ControlErrors.ToGrpc(
-                new SwarmException(ErrorCode.BadReference, $"the request cannot be read: {bad.Message}", bad));
+                new SwarmException(ErrorCode.BadReference, $"the request is malformed: {bad.Message}", bad));
         }
     }
 }

@@ -10,7 +10,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>Takes data in and gives it out.</summary>
+/// <summary>Handles control API requests to upload, download and locate data.</summary>
 internal sealed class DataCalls(
     AgentFacts facts,
     ICoreReader reader,
@@ -40,7 +40,7 @@ internal sealed class DataCalls(
                     {
                         throw new SwarmException(
                             ErrorCode.NotAllowed,
-                            $"no agent's 'allow' keeps more than {mostBytes} bytes for {caller}: ask for more");
+                            $"no agent's 'allow' stores more than {mostBytes} bytes for {caller}: ask an operator for a higher quota");
                     }
 
                     await file.WriteAsync(chunk.Content.Memory, cancellationToken);
@@ -89,7 +89,7 @@ internal sealed class DataCalls(
         V1.LocateReply reply = new();
         if (Digest.TryParse(request.Reference, out _) || request.Reference.Contains("://", StringComparison.Ordinal))
         {
-            // Who else holds content is known only by asking for it, and asking brings it here.
+            // Holders are only discovered by fetching the content, which also copies it to this agent.
             OutputFile file = await ResolveAsync(request.Reference, caller, cancellationToken);
             IReadOnlyList<OutputFile>? folder = await FolderAtAsync(request.Reference, file, cancellationToken);
             reply.EmptyDirectories.AddRange(folder?.Where(one => one.IsDirectory).Select(one => one.Path) ?? []);
@@ -171,7 +171,7 @@ internal sealed class DataCalls(
         }
     }
 
-    // Also of a file that this agent offers in place, outside its store.
+    // Includes files that this agent serves in place, outside its content store.
     private long? SizeHere(Digest digest)
     {
         using Stream? content = store.TryOpen(digest) ?? fabric.Outside.TryOpen(digest);
@@ -188,7 +188,7 @@ internal sealed class DataCalls(
 
         await using Stream content = store.TryOpen(digest)
             ?? throw new SwarmException(
-                ErrorCode.InputMissing, $"content {digest.Short} was removed while it was kept");
+                ErrorCode.InputMissing, $"content {digest.Short} was removed during the upload");
         await eventLog.PutAsync(digest, content, cancellationToken);
         return "";
     }
@@ -245,7 +245,7 @@ internal sealed class DataCalls(
         try
         {
             return DataRef.Parse(reference) as DataRef.At
-                ?? throw new SwarmException(ErrorCode.BadReference, $"'{Printable.Of(reference)}' is not at an agent");
+                ?? throw new SwarmException(ErrorCode.BadReference, $"'{Printable.Of(reference)}' is not of the form AGENT://path");
         }
         catch (FormatException bad)
         {
@@ -275,7 +275,7 @@ internal sealed class DataCalls(
         {
             throw new SwarmException(
                 ErrorCode.BadReference,
-                $"'{Printable.Of(reference)}' is no reference: "
+                $"'{Printable.Of(reference)}' is not a data reference: "
                 + "write a digest, AGENT://path, or CAMPAIGN/ACTIVITY/path");
         }
 
@@ -296,7 +296,7 @@ internal sealed class DataCalls(
             : throw new SwarmException(ErrorCode.InputMissing, WhyNoFile(name, activity.State, all));
     }
 
-    /// <summary>Why an activity has no file that somebody asked for.</summary>
+    /// <summary>Explains why an activity does not have a requested file.</summary>
     internal static string WhyNoFile(string activity, ActivityState state, IReadOnlyList<OutputFile> left)
     {
         string name = $"'{Printable.Of(activity, 60)}'";
@@ -304,12 +304,12 @@ internal sealed class DataCalls(
         string more = left.Count > MaxNamed ? $" and {left.Count - MaxNamed} more" : "";
         return state switch
         {
-            ActivityState.Completed when left.Count > 0 => $"{name} left only {files}{more}",
-            ActivityState.Completed => $"{name} left nothing",
-            ActivityState.Failed => $"{name} failed, so it left nothing",
+            ActivityState.Completed when left.Count > 0 => $"{name} produced only {files}{more}",
+            ActivityState.Completed => $"{name} produced no files",
+            ActivityState.Failed => $"{name} failed, so it has no outputs",
             ActivityState.Skipped or ActivityState.Canceled =>
-                $"{name} was {state.ToString().ToLowerInvariant()}, so it left nothing",
-            _ => $"{name} has not ended yet; what it leaves is there when it is completed",
+                $"{name} was {state.ToString().ToLowerInvariant()}, so it has no outputs",
+            _ => $"{name} has not ended yet; its outputs are available once it completes",
         };
     }
 }

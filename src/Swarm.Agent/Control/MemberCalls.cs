@@ -5,7 +5,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>Does what the operator at this agent wants with other agents: entries that every agent folds.</summary>
+/// <summary>Handles evictions and pardons, which are log entries that every agent applies.</summary>
 internal sealed class MemberCalls(AgentFacts facts, ICoreReader reader, TimeProvider time, CampaignDoor door)
 {
     private const int MaxReason = 500;
@@ -19,7 +19,7 @@ internal sealed class MemberCalls(AgentFacts facts, ICoreReader reader, TimeProv
         if (agent == facts.Agent)
         {
             throw new SwarmException(
-                ErrorCode.PeerRefused, $"agent {agent} does not evict itself: use 'swarm agent stop'");
+                ErrorCode.PeerRefused, $"agent {agent} cannot evict itself: use 'swarm agent stop'");
         }
 
         string reason = request.Reason.Length > 0 ? Printable.Of(request.Reason, MaxReason) : "evicted by an operator";
@@ -39,7 +39,7 @@ internal sealed class MemberCalls(AgentFacts facts, ICoreReader reader, TimeProv
         }
 
         await door.AppendAsync(new PoolEvent.MemberCleared(agent), request.Order, cancellationToken);
-        await WhenAsync(reading => !IsShut(reading, agent), $"agent {agent} was not cleared", cancellationToken);
+        await WhenAsync(reading => !IsShut(reading, agent), $"agent {agent} was not pardoned", cancellationToken);
         return new V1.PardonReply { Agent = agent.Text };
     }
 
@@ -57,7 +57,7 @@ internal sealed class MemberCalls(AgentFacts facts, ICoreReader reader, TimeProv
                 $"there is no agent '{Printable.Of(name, 60)}' in this swarm; 'swarm agent list' shows them");
     }
 
-    // The entry was stored; what it says counts once it was read, if it stands.
+    // The entry is stored, but only takes effect once it is applied, and only if it is valid.
     private async Task WhenAsync(
         Func<CoreReading, bool> condition, string otherwise, CancellationToken cancellationToken)
     {
@@ -69,7 +69,7 @@ internal sealed class MemberCalls(AgentFacts facts, ICoreReader reader, TimeProv
                 throw new SwarmException(
                     ErrorCode.PeerRefused,
                     $"{otherwise}: the others do not take it from agent {facts.Agent}, which is barred or no "
-                    + "member; ask another agent");
+                    + "a member; use another agent");
             }
 
             await Task.Delay(s_pause, time, cancellationToken);

@@ -36,7 +36,7 @@ internal sealed class ReadBarrier(
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // The limit has passed.
+            // The wait timed out.
         }
     }
 }

@@ -4,7 +4,7 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Agent.Fabric;
 
-/// <summary>Has a second agent keep a copy of a checkpoint, so that it survives the loss of this one.</summary>
+/// <summary>Replicates a checkpoint to a second agent, so that it survives the loss of this one.</summary>
 internal sealed class CheckpointReplicator(
     DiskContentStore store, IBlobSource blobs, Func<RunOrder, CancellationToken, Task<Member[]>> peers)
 {

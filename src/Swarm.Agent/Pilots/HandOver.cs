@@ -16,7 +16,7 @@ internal sealed class HandOver(ICoreReader reader, DiskContentStore store, IBlob
 {
     private const int AtOnce = 8;
 
-    /// <summary>Hands over, first to the agent that it works for, else to another one that stays.</summary>
+    /// <summary>Replicates the outputs to the preferred agent, or else to another permanent member.</summary>
     internal async Task RunAsync(string first, CancellationToken cancellationToken)
     {
         (OutputManifest[] made, Member[] keepers) = await reader.QueryAsync(Read, cancellationToken);
@@ -58,7 +58,7 @@ internal sealed class HandOver(ICoreReader reader, DiskContentStore store, IBlob
     private async ValueTask<bool> GiveAsync(
         Digest digest, long sizeBytes, Member[] keepers, CancellationToken cancellationToken)
     {
-        string why = "no agent is here that stays";
+        string why = "no permanent agent is reachable";
         foreach (Member keeper in keepers)
         {
             try
