@@ -28,7 +28,7 @@ public sealed class AgentOptionsValidator : IValidateOptions<AgentOptions>
         string[] problems =
         [
             .. rules.Where(rule => rule.IsWrong)
-                .Select(rule => $"The setting '{rule.Key}' is out of range; allowed: {rule.Allowed}."),
+                .Select(rule => $"The setting '{rule.Key}' is out of range; {rule.Allowed} is allowed."),
             .. options.WhyNotAllow().Concat(options.WhyNotRelay()).Concat(options.Lab.WhyNot(options.Name))
                 .Concat(options.Pool.WhyNot()).Select(problem => $"The setting {problem}."),
         ];

@@ -2,7 +2,7 @@ namespace Swarm.Agent.Identity;
 
 /// <summary>
 /// Cancels sessions, such as peer links, when the peer's certificate expires or is revoked.
-/// <see cref="IdentityUpkeep"/> runs the check once a second.
+/// <c>IdentityMaintenance</c> runs the check once a second.
 /// </summary>
 internal sealed class CertificateWatch(TrustStore trust)
 {

@@ -7,11 +7,9 @@ using Swarm.Core.Membership;
 
 namespace Swarm.Agent.Pilots;
 
-/// <summary>Has others keep what this agent made, before it leaves for good and its disk with it.</summary>
-/// <param name="reader">Knows what it made, and who is here.</param>
-/// <param name="store">Has it.</param>
-/// <param name="peers">Ask others to keep something.</param>
-/// <param name="log">Where it is said what nobody took.</param>
+/// <summary>
+/// Replicates this agent's outputs to other agents before it leaves permanently and its disk is lost.
+/// </summary>
 internal sealed class HandOver(ICoreReader reader, DiskContentStore store, IBlobSource peers, ILogger log)
 {
     private const int AtOnce = 8;
