@@ -74,11 +74,11 @@ public sealed class GrpcMethod<TRequest, TResponse>
     /// <summary>The method's path.</summary>
     public override string ToString() => Path;
 
-    internal void Require(bool fits, string door)
+    internal void Require(bool fits, string operation)
     {
         if (!fits)
         {
-            throw new ArgumentException($"{Path} is a {Kind} method, which {door} does not support.");
+            throw new ArgumentException($"{Path} is a {Kind} method, which {operation} does not support.");
         }
     }
 }

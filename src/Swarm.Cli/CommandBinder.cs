@@ -63,7 +63,7 @@ internal sealed class CommandBinder(Terminal terminal, Func<string, string?> var
             }
             catch (Exception failure) when (variable("SWARM_DEBUG") != "1")
             {
-                return Failures.Report(failure, terminal);
+                return FailureReporter.Report(failure, terminal);
             }
         });
         return command;

@@ -60,7 +60,7 @@ internal sealed record CommandContext
     {
         if (Local is null)
         {
-            return Locator.Locate(name ?? Agent, Terminal.Say);
+            return Locator.Locate(name ?? Agent, Terminal.WriteMessage);
         }
 
         LocalOption.RefuseOther(name);

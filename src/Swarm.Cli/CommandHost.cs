@@ -11,7 +11,7 @@ namespace Swarm.Cli;
 internal sealed class CommandHost : IDisposable
 {
     /// <summary>Disables response files, because an argument that starts with '@' selects by index.</summary>
-    private static readonly ParserConfiguration s_plainWords = new() { ResponseFileTokenReplacer = null };
+    private static readonly ParserConfiguration s_noResponseFiles = new() { ResponseFileTokenReplacer = null };
 
     private readonly CancellationTokenSource _interrupted = new();
     private readonly Func<string, string?> _variable;
@@ -42,10 +42,10 @@ internal sealed class CommandHost : IDisposable
     {
         CommandBinder binder = new(Terminal, _variable, time);
         ParseResult parsed = SwarmCommands.Create(binder).Parse(
-            args.Length == 0 ? ["--help"] : Campaign.ResumeOption.Disambiguate(args), s_plainWords);
+            args.Length == 0 ? ["--help"] : Campaign.ResumeOption.Disambiguate(args), s_noResponseFiles);
         if (parsed.Errors.Count > 0)
         {
-            return Refuse(parsed);
+            return ReportUsageError(parsed);
         }
 
         InvocationConfiguration configuration = new()
@@ -69,7 +69,7 @@ internal sealed class CommandHost : IDisposable
         _interrupted.Dispose();
     }
 
-    private int Refuse(ParseResult parsed)
+    private int ReportUsageError(ParseResult parsed)
     {
         Command command = parsed.CommandResult.Command;
         IEnumerable<string> messages = command.Subcommands.Count > 0 && parsed.UnmatchedTokens is [{ } word, ..]
@@ -77,10 +77,10 @@ internal sealed class CommandHost : IDisposable
             : parsed.Errors.Select(error => error.Message).Distinct();
         foreach (string message in messages)
         {
-            Terminal.Say(message);
+            Terminal.WriteMessage(message);
         }
 
-        Terminal.Say($"See '{PathOf(parsed.CommandResult)} --help'.");
+        Terminal.WriteMessage($"See '{PathOf(parsed.CommandResult)} --help'.");
         return ExitCode.Usage;
     }
 

@@ -19,7 +19,7 @@ internal static class OwnerOnly
     }
 
     /// <summary>Restricts a file or socket to its owner.</summary>
-    internal static void Close(string path)
+    internal static void Restrict(string path)
     {
         if (!OperatingSystem.IsWindows())
         {

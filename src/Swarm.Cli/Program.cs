@@ -4,7 +4,7 @@ using Swarm.Cli.Output;
 
 // This must precede any console I/O, which makes .NET capture the terminal and the signal handlers.
 ChildSignal.Restore();
-Detachment.ApplyIfAsked();
+Daemonizer.DetachIfRequested();
 using CommandHost host = new(
     Terminal.OfProcess(Environment.GetEnvironmentVariable), Environment.GetEnvironmentVariable);
 try
@@ -13,5 +13,5 @@ try
 }
 catch (Exception failure) when (!host.WantsTraces)
 {
-    return Failures.Report(failure, host.Terminal);
+    return FailureReporter.Report(failure, host.Terminal);
 }

@@ -26,7 +26,7 @@ internal static class SocketFolder
     }
 
     /// <summary>Creates an owner-only temporary folder and returns the path of a socket in it.</summary>
-    /// <exception cref="HostUnfitException">Neither <c>TMPDIR</c> nor <c>/tmp</c> can hold a socket.</exception>
+    /// <exception cref="HostConfigurationException">Neither <c>TMPDIR</c> nor <c>/tmp</c> can hold a socket.</exception>
     internal static string CreateFor(string name)
     {
         foreach (string root in new[] { Path.GetTempPath(), "/tmp" }.Where(Directory.Exists))
@@ -50,7 +50,7 @@ internal static class SocketFolder
             Remove(socket);
         }
 
-        throw new HostUnfitException(
+        throw new HostConfigurationException(
             $"No socket can be created in '{Path.GetTempPath()}' or '/tmp'. Set TMPDIR to a writable folder with a "
             + "short path.");
     }

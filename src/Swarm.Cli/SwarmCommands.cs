@@ -16,7 +16,7 @@ internal static class SwarmCommands
         {
             binder.Output,
             binder.Agent,
-            Noun(
+            Group(
                 "agent", "Start, stop and inspect agents",
                 Agent.StartCommand.Create(binder),
                 binder.WithLocal(Agent.StopCommand.Create(binder), LocalUse.Manage),
@@ -29,7 +29,7 @@ internal static class SwarmCommands
                 Agent.DoctorCommand.Create(binder),
                 Agent.SchemaCommand.Create(binder),
                 ServeCommand.Create(binder)),
-            Noun(
+            Group(
                 "campaign", "Create, run and monitor campaigns",
                 Campaign.NewCommand.Create(binder),
                 binder.WithLocal(Campaign.RunCommand.Create(binder), LocalUse.Write),
@@ -41,31 +41,31 @@ internal static class SwarmCommands
                 binder.WithLocal(Campaign.CancelCommand.Create(binder)),
                 binder.WithLocal(Campaign.RetryCommand.Create(binder), LocalUse.Write),
                 binder.WithLocal(Campaign.ExportCommand.Create(binder))),
-            Noun(
+            Group(
                 "activity", "List, inspect and cancel the activities of a campaign",
                 binder.WithLocal(Activity.ListCommand.Create(binder)),
                 binder.WithLocal(Activity.ShowCommand.Create(binder)),
                 binder.WithLocal(Activity.ExplainCommand.Create(binder)),
                 binder.WithLocal(Activity.CancelCommand.Create(binder)),
                 binder.WithLocal(Activity.LogsCommand.Create(binder))),
-            Noun(
+            Group(
                 "data", "Move data in and out of the swarm",
                 binder.WithLocal(Data.GetCommand.Create(binder)),
                 binder.WithLocal(Data.ListCommand.Create(binder)),
                 binder.WithLocal(Data.PutCommand.Create(binder), LocalUse.Write),
                 binder.WithLocal(Data.LocateCommand.Create(binder)),
                 binder.WithLocal(Data.TransfersCommand.Create(binder))),
-            Noun(
+            Group(
                 "overlay", "Inspect and benchmark the ring overlay",
                 Overlay.ShowCommand.Create(binder), Overlay.BenchCommand.Create(binder)),
-            Noun(
+            Group(
                 "lab", "Run a test swarm on this machine with simulated network latency",
                 Lab.StartCommand.Create(binder), Lab.StopCommand.Create(binder)),
-            Noun(
+            Group(
                 "plugin", "List and check an agent's plugins",
                 binder.WithLocal(Plugin.ListCommand.Create(binder)),
                 binder.WithLocal(Plugin.CheckCommand.Create(binder))),
-            Noun(
+            Group(
                 "ca", "Manage the certificate authority and the certificates of agents and users",
                 Ca.InitCommand.Create(binder), Ca.UserCommand.Create(binder), Ca.TokenCommand.Create(binder),
                 Ca.JoinCommand.Create(binder), Ca.DelegateCommand.Create(binder),
@@ -75,14 +75,14 @@ internal static class SwarmCommands
         return HelpWithExamples.AddTo(root);
     }
 
-    private static Command Noun(string name, string description, params Command[] verbs)
+    private static Command Group(string name, string description, params Command[] subcommands)
     {
-        Command noun = new(name, description);
-        foreach (Command verb in verbs)
+        Command group = new(name, description);
+        foreach (Command subcommand in subcommands)
         {
-            noun.Add(verb);
+            group.Add(subcommand);
         }
 
-        return noun;
+        return group;
     }
 }

@@ -1,11 +1,16 @@
-using Swarm.Core.Authorisation;
-using Swarm.Core.Consensus;
-using Swarm.Core.Fabric;
-using Swarm.Core.Ledger;
-using Swarm.Core.Membership;
-using Swarm.Core.Overlay;
-using Swarm.Core.Runs;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Local.Appends;
+using Swarm.Core.Local.Consensus;
+using Swarm.Core.Local.DataLocation;
+using Swarm.Core.Local.Membership;
+using Swarm.Core.Local.Overlay;
+using Swarm.Core.Local.Runs;
+using Swarm.Core.Local.Scheduling;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Core.Settings;
+using Swarm.Core.State;
+using Swarm.Core.State.Ledger;
 
 namespace Swarm.Core;
 
@@ -20,24 +25,24 @@ namespace Swarm.Core;
 public sealed class AgentCore
 {
     private readonly AgentId _agent;
-    private readonly FoldNews _news = new();
-    private readonly LogFold _fold;
-    private readonly AppendTable _appends;
-    private readonly OwnProcess _own;
+    private readonly ApplyResult _applied = new();
+    private readonly ReplicatedState _state;
+    private readonly AppendTracker _appends;
+    private readonly LocalMembership _membership;
     private readonly FailureDetector _detector;
     private readonly ViewChanger _views;
     private readonly ConsensusReplica _consensus;
     private readonly LinkTable _links;
     private readonly HeldOutputs _held = new();
-    private readonly RunBook _runs;
-    private readonly EarlierRuns _earlier = new();
-    private readonly Marketplace _market;
-    private readonly NeedTable _needs;
-    private readonly Heartbeats _heartbeats;
-    private readonly OverlayPart _overlay;
-    private readonly RunNews _runNews;
-    private readonly EarlyWords _early = new();
-    private readonly LifeSigns _signs;
+    private readonly LocalRunQueue _runs;
+    private readonly OrphanedRuns _orphans = new();
+    private readonly AuctionScheduler _scheduler;
+    private readonly DataRequestTracker _dataRequests;
+    private readonly HeartbeatSender _heartbeats;
+    private readonly OverlayManager _overlay;
+    private readonly RunUpdater _runUpdater;
+    private readonly FutureEpochBuffer _futureMessages = new();
+    private readonly NoOpEntryWriter _noOps;
     private readonly ProtocolUpgrader _upgrader;
     private readonly Preemption _preemption = new();
 
@@ -53,48 +58,48 @@ public sealed class AgentCore
     public AgentCore(CoreSettings settings, AgentId self, ulong seed)
     {
         _agent = self;
-        _fold = new LogFold(settings);
-        _appends = new AppendTable(settings);
-        _own = new OwnProcess(settings, self, new Rng(seed), _fold, _appends);
+        _state = new ReplicatedState(settings);
+        _appends = new AppendTracker(settings);
+        _membership = new LocalMembership(settings, self, new Rng(seed), _state, _appends);
         _detector = new FailureDetector(settings);
-        _views = new ViewChanger(settings, _fold, _detector, _appends);
+        _views = new ViewChanger(settings, _state, _detector, _appends);
         _consensus = new ConsensusReplica(
-            _fold, new Patience(settings, _detector), new ProofBook(settings, _fold, _appends));
+            _state, new BallotTimeout(settings, _detector), new EvidencePool(settings, _state, _appends));
         _links = new LinkTable(settings.UnknownBytesPerSecond);
-        WorkPermit permit = new(settings, _fold);
-        _runs = new RunBook(settings, _fold, _appends, permit);
-        CostModel costs = new(settings, _fold, _links, _held);
-        BidMaker bids = new(settings, permit, _fold, costs, _runs);
-        _market = new Marketplace(settings, _fold, bids, _consensus, _appends);
-        _runNews = new RunNews(_runs, _earlier, _held, _market);
-        _overlay = new OverlayPart(settings, _fold, _appends, new Rng(~seed));
-        _needs = new NeedTable(settings, _fold, _detector, _links, _overlay.Gossip);
-        _heartbeats = new Heartbeats(settings, _detector, _overlay.Survey);
-        _signs = new LifeSigns(settings, _fold, _appends);
-        _upgrader = new ProtocolUpgrader(settings, _fold, _appends);
-        Reading = new CoreReading(_fold, _detector, _runs, _consensus, costs, _market, permit);
+        WorkAuthorizer permit = new(settings, _state);
+        _runs = new LocalRunQueue(settings, _state, _appends, permit);
+        CostModel costs = new(settings, _state, _links, _held);
+        BidBuilder bids = new(settings, permit, _state, costs, _runs);
+        _scheduler = new AuctionScheduler(settings, _state, bids, _consensus, _appends);
+        _runUpdater = new RunUpdater(_runs, _orphans, _held, _scheduler);
+        _overlay = new OverlayManager(settings, _state, _appends, new Rng(~seed));
+        _dataRequests = new DataRequestTracker(settings, _state, _detector, _links, _overlay.Gossip);
+        _heartbeats = new HeartbeatSender(settings, _detector, _overlay.Survey);
+        _noOps = new NoOpEntryWriter(settings, _state, _appends);
+        _upgrader = new ProtocolUpgrader(settings, _state, _appends);
+        Queries = new CoreQueries(_state, _detector, _runs, _consensus, costs, _scheduler, permit);
     }
 
     /// <summary>Read-only queries on the core's state. Use them only between two steps.</summary>
-    public CoreReading Reading { get; }
+    public CoreQueries Queries { get; }
 
     /// <summary>The number of messages about a future view that were dropped instead of buffered.</summary>
-    public long EarlyMessagesDropped => _early.Dropped;
+    public long EarlyMessagesDropped => _futureMessages.Dropped;
 
     /// <summary>This process's member key; default until it has read its own join entry.</summary>
-    public MemberKey Self => _own.Key;
+    public MemberKey Self => _membership.Key;
 
     /// <summary>Whether decisions are pending, so that the host should tick more often.</summary>
     public bool IsDeciding =>
-        _needs.IsWaiting || _fold.Ledger.Ready.Count > 0
+        _dataRequests.IsWaiting || _state.Ledger.Ready.Count > 0
         || _consensus.Open.Any(round => round.WaitingSince is not null);
 
     /// <summary>Whether the agent has finished leaving and the log records it.</summary>
     public bool HasLeft =>
-        _own.IsLeaving && _runs.IsIdle && (_own.Key == default || _fold.Views.Roster.IsLeaving(_agent));
+        _membership.IsLeaving && _runs.IsIdle && (_membership.Key == default || _state.Views.Roster.IsLeaving(_agent));
 
     /// <summary>Whether the agent accepts no new work.</summary>
-    public bool IsDraining => _isDraining || _own.IsLeaving;
+    public bool IsDraining => _isDraining || _membership.IsLeaving;
 
     /// <summary>Processes one input.</summary>
     public void Step(AgentInput input, Instant now, Outbox outbox)
@@ -107,14 +112,14 @@ public sealed class AgentCore
         }
 
         _detector.OnInput(now);
-        outbox.IsMute = input is not AgentInput.Peer && _detector.IsAlone(now);
+        outbox.IsMute = input is not AgentInput.Peer && _detector.IsIsolated(now);
         switch (input)
         {
             case AgentInput.Tick:
                 OnTick(outbox);
                 break;
-            case AgentInput.Pause:
-                Settle(outbox);
+            case AgentInput.Idle:
+                RunDeferredWork(outbox);
                 break;
             case AgentInput.Peer peer:
                 OnPeer(peer, outbox);
@@ -122,14 +127,14 @@ public sealed class AgentCore
             case AgentInput.Signed signed:
                 OnSigned(signed.Message, outbox);
                 break;
-            case AgentInput.PoolEntry entry:
-                OnPoolEntry(entry, outbox);
+            case AgentInput.LogEntryRead entry:
+                OnLogEntry(entry, outbox);
                 break;
             case AgentInput.CaughtUp:
                 _isCaughtUp = true;
-                _earlier.OnCaughtUp(outbox);
+                _orphans.OnCaughtUp(outbox);
                 break;
-            case AgentInput.AppendAnswered answer:
+            case AgentInput.AppendCompleted answer:
                 OnAppendAnswered(answer, outbox);
                 break;
             case AgentInput.RunAdvanced run:
@@ -137,7 +142,7 @@ public sealed class AgentCore
                 break;
             case AgentInput.RunEnded run:
                 _runs.OnEnded(run.Result, outbox);
-                _market.Touch();
+                _scheduler.Invalidate();
                 break;
             case AgentInput.Operator command:
                 OnOperator(command.Command);
@@ -148,22 +153,22 @@ public sealed class AgentCore
         }
     }
 
-    private bool IsMember => _own.IsMember;
+    private bool IsMember => _membership.IsMember;
 
-    private bool TakesWork => IsMember && !_isDraining && !_own.IsLeaving;
+    private bool AcceptsWork => IsMember && !_isDraining && !_membership.IsLeaving;
 
     private void OnData(AgentInput input, Outbox outbox)
     {
         switch (input)
         {
-            case AgentInput.DataWanted want:
-                _needs.Want(want.Need, _agent, _now, outbox);
+            case AgentInput.DataRequested want:
+                _dataRequests.Start(want.Need, _agent, _now, outbox);
                 break;
-            case AgentInput.DataLooked looked:
-                _needs.Answer(looked, outbox);
+            case AgentInput.DataLookupCompleted looked:
+                _dataRequests.Reply(looked, outbox);
                 break;
-            case AgentInput.RingsArranged arranged:
-                _overlay.OnArranged(arranged.Finding, _now, outbox);
+            case AgentInput.RingsComputed arranged:
+                _overlay.OnRingsComputed(arranged.Finding, _now, outbox);
                 break;
             case AgentInput.TransferMeasured transfer:
                 _links.Add(transfer, _agent);
@@ -181,116 +186,116 @@ public sealed class AgentCore
         if (IsMember)
         {
             _consensus.OnTick(agent => _detector.IsLost(agent, _now), _now, outbox);
-            _runs.Tell(_own.Key, _now, outbox);
-            _signs.Give(_own.Key, _now, outbox);
+            _runs.Report(_membership.Key, _now, outbox);
+            _noOps.WriteIfDue(_membership.Key, _now, outbox);
         }
 
-        if (_own.Key != default)
+        if (_membership.Key != default)
         {
-            _heartbeats.OnTick(_fold, _own.Key, _now, outbox);
-            _needs.OnTick(_agent, _now, outbox);
+            _heartbeats.OnTick(_state, _membership.Key, _now, outbox);
+            _dataRequests.OnTick(_agent, _now, outbox);
         }
 
-        _market.Touch();
-        Settle(outbox);
+        _scheduler.Invalidate();
+        RunDeferredWork(outbox);
     }
 
     // Work that is done once per batch of inputs: membership, starting runs, reporting and scheduling.
-    private void Settle(Outbox outbox)
+    private void RunDeferredWork(Outbox outbox)
     {
         if (!_isCaughtUp)
         {
             return;
         }
 
-        _own.HeedEviction(outbox);
-        if (_own.Key == default || (_own.IsLeaving && _runs.IsIdle))
+        _membership.StopIfEvicted(outbox);
+        if (_membership.Key == default || (_membership.IsLeaving && _runs.IsIdle))
         {
-            _own.JoinOrLeave(_now, outbox);
+            _membership.JoinOrLeave(_now, outbox);
             return;
         }
 
         _views.Work(_now, outbox);
-        _own.AnswerClaims(_now, outbox);
+        _membership.RefuteLossClaims(_now, outbox);
         if (!IsMember)
         {
             return;
         }
 
-        _upgrader.Work(_own.Key, _now, outbox);
+        _upgrader.Work(_membership.Key, _now, outbox);
         _overlay.Work(_now, outbox);
-        _runs.StartWhatFits(_own.Key, _now, outbox);
+        _runs.StartWhatFits(_membership.Key, _now, outbox);
         if (IsDraining)
         {
-            _preemption.Work(_runs, _fold.Ledger, outbox);
+            _preemption.Work(_runs, _state.Ledger, outbox);
         }
 
-        _runs.Tell(_own.Key, _now, outbox);
-        _market.Trade(_own.Key, TakesWork, agent => _detector.IsLost(agent, _now), _now, outbox);
+        _runs.Report(_membership.Key, _now, outbox);
+        _scheduler.Work(_membership.Key, AcceptsWork, agent => _detector.IsLost(agent, _now), _now, outbox);
     }
 
     private void OnPeer(AgentInput.Peer peer, Outbox outbox)
     {
-        if (_own.Key == default || !_fold.Views.Roster.IsNewest(peer.From))
+        if (_membership.Key == default || !_state.Views.Roster.IsNewest(peer.From))
         {
             return;
         }
 
-        _detector.OnHeard(peer.From, _now);
+        _detector.OnMessage(peer.From, _now);
         switch (peer.Message)
         {
             case PeerMessage.Heartbeat or PeerMessage.Suspected:
-                _heartbeats.OnHeard(peer, _fold, _now, outbox);
+                _heartbeats.OnMessage(peer, _state, _now, outbox);
                 break;
-            case PeerMessage.CutProposed proposed:
+            case PeerMessage.ViewProposed proposed:
                 _views.OnProposed(peer.From, proposed, _now, outbox);
                 break;
-            case PeerMessage.Needed needed:
-                outbox.Add(new Effect.Look(peer.From, needed.Need));
+            case PeerMessage.DataQuery needed:
+                outbox.Add(new Effect.LookUpData(peer.From, needed.Request));
                 break;
-            case PeerMessage.Passed passed when _overlay.Gossip.OnHeard(peer.From, passed, outbox):
-                outbox.Add(new Effect.Look(passed.Origin, passed.Word.Need));
+            case PeerMessage.Gossiped passed when _overlay.Gossip.OnMessage(peer.From, passed, outbox):
+                outbox.Add(new Effect.LookUpData(passed.Origin, passed.Payload.Request));
                 break;
-            case PeerMessage.Passed:
+            case PeerMessage.Gossiped:
                 break;
-            case PeerMessage.Offered offered:
-                _needs.OnOffered(peer.From.Agent, offered, _agent, _now, outbox);
-                _market.OnOffered(peer.From.Agent, offered, _now);
+            case PeerMessage.DataReply offered:
+                _dataRequests.OnOffered(peer.From.Agent, offered, _agent, _now, outbox);
+                _scheduler.OnDataReply(peer.From.Agent, offered, _now);
                 break;
             default:
-                OnMember(peer, outbox);
+                OnMemberMessage(peer, outbox);
                 break;
         }
     }
 
     // A message for a view that has not been applied yet is buffered until it is.
-    private void OnMember(AgentInput.Peer peer, Outbox outbox)
+    private void OnMemberMessage(AgentInput.Peer peer, Outbox outbox)
     {
-        long epoch = EarlyWords.EpochOf(peer.Message);
-        if (epoch > _fold.View.Epoch)
+        long epoch = FutureEpochBuffer.EpochOf(peer.Message);
+        if (epoch > _state.View.Epoch)
         {
-            _early.Keep(peer, _fold.View.Epoch);
+            _futureMessages.Add(peer, _state.View.Epoch);
             return;
         }
 
-        if (epoch < _fold.View.Epoch || !IsMember || !_fold.View.Has(peer.From))
+        if (epoch < _state.View.Epoch || !IsMember || !_state.View.Has(peer.From))
         {
             return;
         }
 
-        if (peer.Message is PeerMessage.BidMade made)
+        if (peer.Message is PeerMessage.BidSubmitted made)
         {
-            _market.OnBid(peer.From, made, _now, outbox);
+            _scheduler.OnBid(peer.From, made, _now, outbox);
         }
-        else if (!_overlay.OnHeard(peer, _now, outbox))
+        else if (!_overlay.OnMessage(peer, _now, outbox))
         {
-            _consensus.OnHeard(peer.From, peer.Message, _now, outbox);
+            _consensus.OnMessage(peer.From, peer.Message, _now, outbox);
         }
     }
 
     private void OnSigned(PeerMessage message, Outbox outbox)
     {
-        if (message is PeerMessage.CutProposed cut)
+        if (message is PeerMessage.ViewProposed cut)
         {
             _views.OnSigned(cut, _now, outbox);
         }
@@ -304,32 +309,32 @@ public sealed class AgentCore
         }
     }
 
-    private void OnPoolEntry(AgentInput.PoolEntry entry, Outbox outbox)
+    private void OnLogEntry(AgentInput.LogEntryRead entry, Outbox outbox)
     {
-        _fold.Apply(entry, _news);
-        _appends.OnFolded(entry.Sequence);
-        _fold.Clock.OnFolded(_fold.BrokerMicros, _now);
-        if (_news.Ignored is { } why)
+        _state.Apply(entry, _applied);
+        _appends.OnApplied(entry.Sequence);
+        _state.Clock.OnApplied(_state.BrokerMicros, _now);
+        if (_applied.IgnoreReason is { } why)
         {
             outbox.Observe(new AgentEvent.EntryIgnored(entry.Sequence, entry.Author, why));
         }
 
-        _upgrader.OnFolded(entry, _news, outbox);
-        if (entry.Author == _agent && _news.Ignored is null && _own.OnEntry(entry, outbox))
+        _upgrader.OnApplied(entry, _applied, outbox);
+        if (entry.Author == _agent && _applied.IgnoreReason is null && _membership.OnEntry(entry, outbox))
         {
-            _detector.Listen(_now);
+            _detector.ResetTimers(_now);
             BeginView();
         }
 
-        Follow(outbox);
-        _news.Tell(outbox);
-        _market.OnFolded(_news, _own.Key);
+        OnApplied(outbox);
+        _applied.EmitEvents(outbox);
+        _scheduler.OnApplied(_applied, _membership.Key);
     }
 
     // Reacts to an applied entry: a new view cancels rounds, opened attempts start and closed attempts stop.
-    private void Follow(Outbox outbox)
+    private void OnApplied(Outbox outbox)
     {
-        if (_news.Joining is { } joining)
+        if (_applied.Joining is { } joining)
         {
             if (joining.Agent != _agent)
             {
@@ -337,43 +342,43 @@ public sealed class AgentCore
             }
 
             outbox.Observe(new AgentEvent.MemberJoining(joining));
-            _heartbeats.Hurry();
+            _heartbeats.SendSoon();
         }
 
-        if (_news.IsViewNew)
+        if (_applied.IsViewNew)
         {
-            FollowView(outbox);
+            OnViewChanged(outbox);
         }
 
-        if (_news.Rings is not null)
+        if (_applied.Rings is not null)
         {
             _overlay.OnInstalled(_now);
         }
 
-        _runNews.Follow(_news, _agent, _own.Key, _now, outbox);
-        _consensus.Settle(_news.Decided, _now, outbox);
-        _consensus.JudgeHeld(_now, outbox);
-        _views.OnFolded(_now);
+        _runUpdater.OnApplied(_applied, _agent, _membership.Key, _now, outbox);
+        _consensus.OnApplied(_applied.Decided, _now, outbox);
+        _consensus.ValidateDeferred(_now, outbox);
+        _views.OnApplied(_now);
     }
 
-    private void FollowView(Outbox outbox)
+    private void OnViewChanged(Outbox outbox)
     {
-        outbox.Observe(new AgentEvent.ViewChanged(_fold.View));
-        bool wasDropped = _own.Key != default && !_fold.View.Has(_own.Key) && _fold.View.Epoch > 1
-            && _fold.Views.Roster.IsNewest(_own.Key) && !_own.IsLeaving && _wasMember;
+        outbox.Observe(new AgentEvent.ViewChanged(_state.View));
+        bool wasDropped = _membership.Key != default && !_state.View.Has(_membership.Key) && _state.View.Epoch > 1
+            && _state.Views.Roster.IsNewest(_membership.Key) && !_membership.IsLeaving && _wasMember;
         _wasMember = IsMember;
         if (wasDropped)
         {
             // This process was removed from the view. It rejoins as a new incarnation and discards its old state.
             _runs.Clear("this agent was removed from the view", outbox);
             _appends.Clear();
-            _own.BeginAnew(_now);
+            _membership.Rejoin(_now);
         }
 
         BeginView();
-        foreach (AgentInput.Peer early in _early.TakeFrom(_fold.View.Epoch))
+        foreach (AgentInput.Peer early in _futureMessages.TakeFrom(_state.View.Epoch))
         {
-            OnMember(early, outbox);
+            OnMemberMessage(early, outbox);
         }
     }
 
@@ -382,18 +387,18 @@ public sealed class AgentCore
     private void BeginView()
     {
         _detector.Watch(
-            _fold.View.Members.Concat(_fold.Views.Roster.Candidates).Where(member => member.Agent != _agent),
-            _fold.View, _own.Key, _now);
-        _consensus.Reset(_own.Key);
-        _views.Reset(_own.Key);
-        _market.Reset();
-        _overlay.Begin(_own.Key, _now);
+            _state.View.Members.Concat(_state.Views.Roster.Candidates).Where(member => member.Agent != _agent),
+            _state.View, _membership.Key, _now);
+        _consensus.Reset(_membership.Key);
+        _views.Reset(_membership.Key);
+        _scheduler.Reset();
+        _overlay.Begin(_membership.Key, _now);
     }
 
-    private void OnAppendAnswered(AgentInput.AppendAnswered answer, Outbox outbox)
+    private void OnAppendAnswered(AgentInput.AppendCompleted answer, Outbox outbox)
     {
-        _appends.OnAnswer(answer.Number, answer.Outcome, _now);
-        _runs.OnAnswer(answer.Number, answer.Outcome);
+        _appends.OnCompleted(answer.Number, answer.Outcome, _now);
+        _runs.OnAppendCompleted(answer.Number, answer.Outcome);
         if (answer.Outcome is AppendOutcome.Refused refused)
         {
             outbox.Observe(new AgentEvent.AppendRefused(refused.Code, refused.Message));
@@ -411,13 +416,13 @@ public sealed class AgentCore
                 _isDraining = false;
                 break;
             case OperatorCommand.Leave:
-                _own.Leave();
+                _membership.Leave();
                 _runs.ReleaseQueued("the agent is stopping");
                 break;
             default:
                 throw Invariant.Unreachable(command);
         }
 
-        _market.Touch();
+        _scheduler.Invalidate();
     }
 }

@@ -15,10 +15,10 @@ public sealed record ActivitySpec
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
     /// <summary>The plugin's named options.</summary>
-    public IReadOnlyDictionary<string, string> Options { get; init; } = NoWords;
+    public IReadOnlyDictionary<string, string> Options { get; init; } = EmptyMap;
 
     /// <summary>Variables added to the program's environment.</summary>
-    public IReadOnlyDictionary<string, string> Environment { get; init; } = NoWords;
+    public IReadOnlyDictionary<string, string> Environment { get; init; } = EmptyMap;
 
     /// <summary>The inputs that are staged before it runs.</summary>
     public IReadOnlyList<ActivityInput> Inputs { get; init; } = [];
@@ -98,5 +98,5 @@ public sealed record ActivitySpec
     /// </summary>
     public IReadOnlyList<string> FailurePatterns { get; init; } = [];
 
-    private static IReadOnlyDictionary<string, string> NoWords { get; } = new Dictionary<string, string>();
+    private static IReadOnlyDictionary<string, string> EmptyMap { get; } = new Dictionary<string, string>();
 }

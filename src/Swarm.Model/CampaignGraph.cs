@@ -15,18 +15,18 @@ public sealed class CampaignGraph
     private readonly int[] _kinds;
     private readonly Dictionary<string, int> _indexes;
 
-    private CampaignGraph(CampaignId id, string name, CampaignCheck check, AdjacencyList parents)
+    private CampaignGraph(CampaignId id, string name, CampaignValidator check, AdjacencyList parents)
     {
         Settings = check.Settings;
         Id = id;
         Name = name;
-        Activities = check.Settled;
+        Activities = check.Resolved;
         Files = check.Files;
         _indexes = check.Indexes;
         _parents = parents;
         _children = parents.Reversed();
-        _ranks = CriticalPath.Ranks(check.Settled, _parents, _children);
-        _kinds = KindsOf(check.Settled);
+        _ranks = CriticalPath.Ranks(check.Resolved, _parents, _children);
+        _kinds = KindsOf(check.Resolved);
     }
 
     /// <summary>The id of this dispatch.</summary>
@@ -63,7 +63,7 @@ public sealed class CampaignGraph
         IReadOnlyList<CarriedFile> files,
         CampaignSettings settings)
     {
-        CampaignCheck check = new(name, activities, files, settings);
+        CampaignValidator check = new(name, activities, files, settings);
         AdjacencyList? parents = check.Run();
         return parents is null
             ? throw new CampaignInvalidException(check.Problems.Kept, check.Problems.Unlisted)

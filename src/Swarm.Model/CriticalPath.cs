@@ -43,15 +43,15 @@ internal static class CriticalPath
     {
         HashSet<int> ordered = [.. Order(parents, children)];
         int node = Enumerable.Range(0, parents.Count).First(i => !ordered.Contains(i));
-        List<int> way = [];
+        List<int> path = [];
         Dictionary<int, int> seen = [];
-        while (seen.TryAdd(node, way.Count))
+        while (seen.TryAdd(node, path.Count))
         {
-            way.Add(node);
+            path.Add(node);
             node = FirstUnordered(parents.Of(node), ordered);
         }
 
-        List<int> cycle = way[seen[node]..];
+        List<int> cycle = path[seen[node]..];
         cycle.Reverse();
         return cycle;
     }

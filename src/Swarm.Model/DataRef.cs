@@ -34,9 +34,9 @@ public abstract record DataRef
 
     /// <summary>Its text for messages, logs and listings: a URL's query string, often a secret, is hidden.</summary>
     public string Redacted => this is Uri { IsWeb: true } web && web.Rest.IndexOf('?') is >= 0 and var query
-        ? $"{web.Scheme}://{web.Rest[..query]}{HiddenQuery}{Told}" : ToString();
+        ? $"{web.Scheme}://{web.Rest[..query]}{HiddenQuery}{DigestSuffix}" : ToString();
 
-    private string Told => Digest is { } told ? $"{DigestMark}{told}" : "";
+    private string DigestSuffix => Digest is { } expected ? $"{DigestMark}{expected}" : "";
 
     /// <summary>A path below one of the running agent's folders.</summary>
     /// <param name="Root">Which folder.</param>
@@ -48,7 +48,7 @@ public abstract record DataRef
 
         /// <inheritdoc/>
         public override string ToString() =>
-            RefPath.Join("@" + Root.ToString().ToLowerInvariant(), Path) + Told;
+            RefPath.Join("@" + Root.ToString().ToLowerInvariant(), Path) + DigestSuffix;
     }
 
     /// <summary>A path at an agent that is selected by name, alias or tag.</summary>
@@ -61,7 +61,7 @@ public abstract record DataRef
         public override string BaseName => RefPath.BaseName(Path);
 
         /// <inheritdoc/>
-        public override string ToString() => $"{Place}://{(IsAbsolute ? "/" : "")}{Path}{Told}";
+        public override string ToString() => $"{Place}://{(IsAbsolute ? "/" : "")}{Path}{DigestSuffix}";
     }
 
     /// <summary>A URI with a registered scheme; its case is kept.</summary>
@@ -84,7 +84,7 @@ public abstract record DataRef
         internal bool IsWeb => Scheme is "http" or "https";
 
         /// <inheritdoc/>
-        public override string ToString() => $"{Scheme}://{Rest}{Told}";
+        public override string ToString() => $"{Scheme}://{Rest}{DigestSuffix}";
     }
 
     /// <summary>A file or folder beside the campaign file; it is uploaded with the campaign.</summary>
@@ -95,7 +95,7 @@ public abstract record DataRef
         public override string BaseName => RefPath.BaseName(Path);
 
         /// <inheritdoc/>
-        public override string ToString() => Path + Told;
+        public override string ToString() => Path + DigestSuffix;
     }
 
     /// <summary>The outputs of another activity: all of them, or one file or folder.</summary>
@@ -108,7 +108,7 @@ public abstract record DataRef
 
         /// <summary>Formats the reference. The activity's name is percent-encoded and the path is not.</summary>
         public override string ToString() =>
-            RefPath.Join($"{ActivityScheme}://{System.Uri.EscapeDataString(Activity)}", Path) + Told;
+            RefPath.Join($"{ActivityScheme}://{System.Uri.EscapeDataString(Activity)}", Path) + DigestSuffix;
     }
 
     /// <summary>Whether a name is a reserved URI scheme, and so cannot be an agent's name or alias.</summary>
@@ -125,8 +125,8 @@ public abstract record DataRef
         : text;
 
     /// <summary>Describes a digest mismatch. Returns null if the digest matches or none was specified.</summary>
-    public string? WhyNot(Digest found) => Digest is not { } told || told == found ? null
-        : $"'{Printable.Of((this with { Digest = null }).Redacted)}' has the digest {found}, not {told}: it changed, "
+    public string? WhyNot(Digest found) => Digest is not { } expected || expected == found ? null
+        : $"'{Printable.Of((this with { Digest = null }).Redacted)}' has the digest {found}, not {expected}: it changed, "
             + "or the campaign names another file";
 
     /// <summary>Parses a reference.</summary>
@@ -134,15 +134,15 @@ public abstract record DataRef
     public static DataRef Parse(string text)
     {
         int mark = text?.LastIndexOf(DigestMark, StringComparison.Ordinal) ?? -1;
-        return mark < 0 ? ParsePlace(text)
-            : Model.Digest.TryParse(text![(mark + DigestMark.Length)..], out Digest told)
-                ? ParsePlace(text[..mark]) with { Digest = told }
+        return mark < 0 ? ParseLocation(text)
+            : Model.Digest.TryParse(text![(mark + DigestMark.Length)..], out Digest expected)
+                ? ParseLocation(text[..mark]) with { Digest = expected }
             : throw new FormatException(
                 $"'{Printable.Of(Redact(text), 200)}' does not end in a valid digest: write 64 hexadecimal digits after "
                 + $"'{DigestMark}'");
     }
 
-    private static DataRef ParsePlace(string? text)
+    private static DataRef ParseLocation(string? text)
     {
         if (string.IsNullOrWhiteSpace(text))
         {

@@ -65,7 +65,7 @@ public sealed class GuardedMover : IDataMover
     {
         try
         {
-            PluginReport report = await CallAsync(null, s_reportLimit, AskAsync, cancellationToken);
+            PluginReport report = await CallAsync(null, s_reportLimit, GetReportAsync, cancellationToken);
             return _fault is { } fault ? report with { Findings = [.. report.Findings, fault] } : report;
         }
         catch (SwarmException failure)
@@ -73,12 +73,12 @@ public sealed class GuardedMover : IDataMover
             return new PluginReport(false, "", [failure.Message]);
         }
 
-        async Task<PluginReport> AskAsync(CancellationToken token)
+        async Task<PluginReport> GetReportAsync(CancellationToken token)
         {
-            PluginReport told = await _mover.ReportAsync(token);
-            return new PluginReport(told.IsUsable, told.Version ?? "", [.. told.Findings.OfType<string>()])
+            PluginReport reported = await _mover.ReportAsync(token);
+            return new PluginReport(reported.IsUsable, reported.Version ?? "", [.. reported.Findings.OfType<string>()])
             {
-                Offers = [.. told.Offers.OfType<string>()],
+                Offers = [.. reported.Offers.OfType<string>()],
             };
         }
     }

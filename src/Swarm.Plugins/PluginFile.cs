@@ -58,7 +58,7 @@ public static class PluginFile
     private static List<T> Make<T>(string file)
         where T : class
     {
-        Assembly assembly = new OwnContext(file).LoadFromAssemblyPath(file);
+        Assembly assembly = new PluginLoadContext(file).LoadFromAssemblyPath(file);
         AssemblyName ours = typeof(IActivityPlugin).Assembly.GetName();
         int contract = ours.Version!.Major;
         int wanted = assembly.GetReferencedAssemblies()
@@ -84,7 +84,7 @@ public static class PluginFile
     /// <summary>
     /// Isolates a plugin's dependencies. Only the plugin API and the model are shared with the agent.
     /// </summary>
-    private sealed class OwnContext(string file) : AssemblyLoadContext(Path.GetFileName(file))
+    private sealed class PluginLoadContext(string file) : AssemblyLoadContext(Path.GetFileName(file))
     {
         private static readonly string[] s_shared =
             [.. new[] { typeof(IActivityPlugin), typeof(ActivitySpec) }.Select(type => type.Assembly.GetName().Name!)];

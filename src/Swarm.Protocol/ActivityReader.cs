@@ -12,21 +12,21 @@ internal sealed class ActivityReader(List<CampaignProblem> problems)
 {
     private const long MaxMicros = long.MaxValue / TimeSpan.TicksPerMicrosecond;
 
-    private readonly RecentTable<string> _words = new(word => word);
-    private readonly RecentTable<DataRef> _references = new(DataRef.Parse);
-    private readonly RecentTable<Placement> _placements = new(Placement.Parse);
+    private readonly InternCache<string> _strings = new(text => text);
+    private readonly InternCache<DataRef> _references = new(DataRef.Parse);
+    private readonly InternCache<Placement> _placements = new(Placement.Parse);
     private Resources _lastResources = Resources.OneCore;
 
     internal ActivitySpec Read(V1.Activity wire) => new()
     {
         Name = wire.Name,
-        Plugin = _words.Get(wire.Plugin),
-        Arguments = ReadWords(wire.Arguments),
+        Plugin = _strings.Get(wire.Plugin),
+        Arguments = ReadStrings(wire.Arguments),
         Options = ReadPairs(wire.Options),
         Environment = ReadPairs(wire.Environment),
         Inputs = ReadInputs(wire),
         Outputs = ReadOutputs(wire, wire.Outputs),
-        After = ReadWords(wire.After),
+        After = ReadStrings(wire.After),
         WorkingDirectory = ReadFolder(wire, wire.WorkingDirectory),
         OutputDirectory = ReadFolder(wire, wire.OutputDirectory),
         Placement = Parsed(wire, _placements, wire.Placement) ?? Placement.Anywhere,
@@ -39,40 +39,40 @@ internal sealed class ActivityReader(List<CampaignProblem> problems)
         Priority = wire.Priority,
         Limits = wire.Limits.Count == 0
             ? Array.Empty<ConcurrencyLimit>()
-            : [.. wire.Limits.Select(limit => new ConcurrencyLimit(_words.Get(limit.Name), limit.Max))],
+            : [.. wire.Limits.Select(limit => new ConcurrencyLimit(_strings.Get(limit.Name), limit.Max))],
         RetryPolicy = wire.RetryPolicy is { } retry
             ? new(retry.MemoryPercent, retry.TimePercent, ReadTime(wire, retry.DelayMicros) ?? TimeSpan.Zero)
             : null,
         Checkpoint = wire.Checkpoint is { } saved
-            ? new(ReadWords(saved.Paths), ReadTime(wire, saved.IntervalMicros), ReadTime(wire, saved.GraceMicros))
+            ? new(ReadStrings(saved.Paths), ReadTime(wire, saved.IntervalMicros), ReadTime(wire, saved.GraceMicros))
             : null,
         OptionalOutputs = ReadOutputs(wire, wire.OptionalOutputs),
         OutputPatterns = wire.OutputPatterns.Count == 0
             ? Array.Empty<OutputPattern>()
             : [.. wire.OutputPatterns.Select(
-                pattern => new OutputPattern(_words.Get(pattern.Glob), pattern.IsOptional))],
+                pattern => new OutputPattern(_strings.Get(pattern.Glob), pattern.IsOptional))],
         StandardInput = ReadOptional(wire.StandardInput),
         StandardOutput = ReadOptional(wire.StandardOutput),
         StandardError = ReadOptional(wire.StandardError),
-        FailurePatterns = ReadWords(wire.FailurePatterns),
+        FailurePatterns = ReadStrings(wire.FailurePatterns),
     };
 
-    private string? ReadOptional(string text) => text.Length == 0 ? null : _words.Get(text);
+    private string? ReadOptional(string text) => text.Length == 0 ? null : _strings.Get(text);
 
-    private string[] ReadWords(RepeatedField<string> wire)
+    private string[] ReadStrings(RepeatedField<string> wire)
     {
         if (wire.Count == 0)
         {
             return [];
         }
 
-        string[] words = new string[wire.Count];
-        for (int i = 0; i < words.Length; i++)
+        string[] strings = new string[wire.Count];
+        for (int i = 0; i < strings.Length; i++)
         {
-            words[i] = _words.Get(wire[i]);
+            strings[i] = _strings.Get(wire[i]);
         }
 
-        return words;
+        return strings;
     }
 
     private IReadOnlyDictionary<string, string> ReadPairs(MapField<string, string> wire)
@@ -85,7 +85,7 @@ internal sealed class ActivityReader(List<CampaignProblem> problems)
         Dictionary<string, string> pairs = new(wire.Count, StringComparer.Ordinal);
         foreach ((string key, string value) in wire)
         {
-            pairs.Add(_words.Get(key), _words.Get(value));
+            pairs.Add(_strings.Get(key), _strings.Get(value));
         }
 
         return pairs;
@@ -99,7 +99,7 @@ internal sealed class ActivityReader(List<CampaignProblem> problems)
         {
             if (Parsed(wire, _references, input.Reference) is { } reference)
             {
-                inputs[count++] = new ActivityInput(reference, _words.Get(input.Name), input.Executable)
+                inputs[count++] = new ActivityInput(reference, _strings.Get(input.Name), input.Executable)
                 {
                     IsReadOnly = input.ReadOnly,
                 };
@@ -152,7 +152,7 @@ internal sealed class ActivityReader(List<CampaignProblem> problems)
         return null;
     }
 
-    private T? Parsed<T>(V1.Activity wire, RecentTable<T> table, string text)
+    private T? Parsed<T>(V1.Activity wire, InternCache<T> table, string text)
         where T : class
     {
         try

@@ -52,7 +52,7 @@ internal sealed class CampaignReader
             }
             else
             {
-                ReadWord(input, tag);
+                ReadScalar(input, tag);
             }
         }
     }
@@ -89,7 +89,7 @@ internal sealed class CampaignReader
 
     private static uint Tag(int field) => WireFormat.MakeTag(field, WireFormat.WireType.LengthDelimited);
 
-    private void ReadWord(CodedInputStream input, uint tag)
+    private void ReadScalar(CodedInputStream input, uint tag)
     {
         if (tag == s_id)
         {

@@ -12,30 +12,30 @@ public static class OutcomeCodec
     /// <summary>Encodes an outcome.</summary>
     public static V1.ActivityOutcome Encode(ActivityOutcome outcome) => outcome switch
     {
-        ActivityOutcome.Succeeded well => new V1.ActivityOutcome
+        ActivityOutcome.Succeeded succeeded => new V1.ActivityOutcome
         {
             Succeeded = new Raw.Succeeded
             {
-                Outputs = Encode(well.Outputs),
-                Figures = ModelCodec.Encode(well.Figures),
+                Outputs = Encode(succeeded.Outputs),
+                Figures = ModelCodec.Encode(succeeded.Figures),
             },
         },
-        ActivityOutcome.Failed badly => new V1.ActivityOutcome
+        ActivityOutcome.Failed failed => new V1.ActivityOutcome
         {
             Failed = new Raw.Failed
             {
-                Code = (int)badly.Code,
-                Message = badly.Message,
-                Figures = ModelCodec.Encode(badly.Figures),
+                Code = (int)failed.Code,
+                Message = failed.Message,
+                Figures = ModelCodec.Encode(failed.Figures),
             },
         },
-        ActivityOutcome.Released back => new V1.ActivityOutcome
+        ActivityOutcome.Released released => new V1.ActivityOutcome
         {
             Released = new Raw.Released
             {
-                Code = (int)back.Code,
-                Message = back.Message,
-                MissingProducer = back.MissingProducer + 1,
+                Code = (int)released.Code,
+                Message = released.Message,
+                MissingProducer = released.MissingProducer + 1,
             },
         },
         _ => throw Invariant.Unreachable(outcome),
@@ -113,8 +113,8 @@ public static class OutcomeCodec
         }
 
         OutputManifest manifest = OutputManifest.Of(files);
-        bool honest = manifest.Digest == digest && manifest.Count == wire.Count && totalBytes == wire.TotalBytes;
-        return honest && files.DistinctBy(file => file.Path).Count() == files.Count
+        bool isConsistent = manifest.Digest == digest && manifest.Count == wire.Count && totalBytes == wire.TotalBytes;
+        return isConsistent && files.DistinctBy(file => file.Path).Count() == files.Count
             ? manifest
             : throw new FormatException("an output manifest contradicts its own files");
     }

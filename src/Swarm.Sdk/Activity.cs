@@ -265,7 +265,7 @@ public sealed class Activity
     public Activity ForEach<T>(string names, IEnumerable<T> values)
     {
         string[] texts = [.. values.Select(value => string.Create(CultureInfo.InvariantCulture, $"{value}"))];
-        _draft.TornValue ??= texts.FirstOrDefault(ElementGrid.IsTorn);
+        _draft.UnencodableValue ??= texts.FirstOrDefault(ElementGrid.ContainsSeparator);
         _draft.HasGrid = true;
         _draft.Options[ElementGrid.Option] = ElementGrid.Multiply(
             _draft.Options.GetValueOrDefault(ElementGrid.Option), names, texts);
@@ -286,10 +286,10 @@ public sealed class Activity
                 .Select(column => (Column: column, Name: string.Concat(
                     column.Select(c => char.IsWhiteSpace(c) || c is '{' or '}' ? '_' : c))))
                 .Where(one => command.Contains($"{{{one.Name}}}", StringComparison.Ordinal)
-                    || !sheet.Any(row => ElementGrid.IsTorn(row[one.Column]))),
+                    || !sheet.Any(row => ElementGrid.ContainsSeparator(row[one.Column]))),
         ];
-        _draft.TornValue ??= sheet.SelectMany(row => columns.Select(one => row[one.Column]))
-            .FirstOrDefault(ElementGrid.IsTorn);
+        _draft.UnencodableValue ??= sheet.SelectMany(row => columns.Select(one => row[one.Column]))
+            .FirstOrDefault(ElementGrid.ContainsSeparator);
         _draft.HasGrid = true;
         _draft.Options[ElementGrid.Option] = ElementGrid.Multiply(
             _draft.Options.GetValueOrDefault(ElementGrid.Option),

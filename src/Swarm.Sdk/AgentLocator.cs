@@ -19,17 +19,17 @@ public sealed class AgentLocator(Func<string, string?> variable)
 
     /// <summary>The folder below which agents keep their state: <c>$XDG_STATE_HOME/swarm</c>.</summary>
     public string StateRoot => Path.Combine(
-        Set("XDG_STATE_HOME") ?? Path.Combine(Set("HOME") ?? Path.GetTempPath(), ".local", "state"), "swarm");
+        GetNonEmptyVariable("XDG_STATE_HOME") ?? Path.Combine(GetNonEmptyVariable("HOME") ?? Path.GetTempPath(), ".local", "state"), "swarm");
 
     /// <summary>The folder of run-time sockets, <c>$XDG_RUNTIME_DIR/swarm</c>; null when the system has none.</summary>
-    public string? RuntimeRoot => Set("XDG_RUNTIME_DIR") is { } folder ? Path.Combine(folder, "swarm") : null;
+    public string? RuntimeRoot => GetNonEmptyVariable("XDG_RUNTIME_DIR") is { } folder ? Path.Combine(folder, "swarm") : null;
 
     /// <summary>The folder with the user's credentials for remote agents: <c>$XDG_DATA_HOME/swarm/user</c>.</summary>
     public string UserFolder => Path.Combine(DataRoot, "user");
 
     /// <summary>The folder for the user's persistent data: <c>$XDG_DATA_HOME/swarm</c>.</summary>
     public string DataRoot => Path.Combine(
-        Set("XDG_DATA_HOME") ?? Path.Combine(Set("HOME") ?? Path.GetTempPath(), ".local", "share"), "swarm");
+        GetNonEmptyVariable("XDG_DATA_HOME") ?? Path.Combine(GetNonEmptyVariable("HOME") ?? Path.GetTempPath(), ".local", "share"), "swarm");
 
     /// <summary>The default state folder of an agent.</summary>
     public string StateFolderOf(string name) => Path.Combine(StateRoot, name);
@@ -51,7 +51,7 @@ public sealed class AgentLocator(Func<string, string?> variable)
     /// </exception>
     public IReadOnlyList<AgentAddress> Locate(string? wanted, Action<string>? note = null)
     {
-        string? text = string.IsNullOrWhiteSpace(wanted) ? Set(AgentVariable) : wanted;
+        string? text = string.IsNullOrWhiteSpace(wanted) ? GetNonEmptyVariable(AgentVariable) : wanted;
         if (text is not null)
         {
             return [.. text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Select(
@@ -81,7 +81,7 @@ public sealed class AgentLocator(Func<string, string?> variable)
         .GroupBy(found => found.Name, StringComparer.Ordinal)
         .Select(same => same.First())
         .OrderBy(found => found.Name, StringComparer.Ordinal)
-        .Where(found => Answers(found.Path))
+        .Where(found => IsListening(found.Path))
         .Select(found => OfSocket(found.Name, found.Path))];
 
     private AgentAddress Parse(string text)
@@ -136,7 +136,7 @@ public sealed class AgentLocator(Func<string, string?> variable)
     }
 
     /// <summary>Whether the socket accepts connections. Its file can outlive the agent.</summary>
-    internal static bool Answers(string path)
+    internal static bool IsListening(string path)
     {
         try
         {
@@ -150,5 +150,5 @@ public sealed class AgentLocator(Func<string, string?> variable)
         }
     }
 
-    private string? Set(string name) => variable(name) is { Length: > 0 } value ? value : null;
+    private string? GetNonEmptyVariable(string name) => variable(name) is { Length: > 0 } value ? value : null;
 }

@@ -35,7 +35,7 @@ public sealed class Campaign
         Name = name;
         Id = id;
         File = file;
-        UncaughtRefusals.Watch();
+        UnhandledExceptionReporter.Install();
     }
 
     /// <summary>The campaign's name.</summary>

@@ -58,8 +58,8 @@ public sealed class CampaignRun : IDisposable
         long after = 0, [EnumeratorCancellation] CancellationToken cancellationToken = default)
     {
         Authoring.CampaignNotice.ExitIfDetached();
-        long told = Volatile.Read(ref _lastSeen);
-        await foreach (CampaignEvent change in _client.WatchAsync(Id, after, told, cancellationToken)
+        long highestSeen = Volatile.Read(ref _lastSeen);
+        await foreach (CampaignEvent change in _client.WatchAsync(Id, after, highestSeen, cancellationToken)
             .ConfigureAwait(false))
         {
             Volatile.Write(ref _lastSeen, Math.Max(_lastSeen, change.Number));

@@ -21,13 +21,13 @@ namespace Swarm.Sdk;
 /// </remarks>
 public sealed class SwarmClient : IDisposable
 {
-    private const int MaxPuts = 4;
+    private const int MaxConcurrentUploads = 4;
 
-    private readonly AgentLink _link;
+    private readonly FailoverConnection _link;
 
     internal SwarmClient(
         IReadOnlyList<AgentAddress> addresses, TimeProvider time, IReadOnlyList<Feature>? features = null) =>
-        _link = new AgentLink(addresses, time, new FeatureCheck(features ?? Feature.All));
+        _link = new FailoverConnection(addresses, time, new FeatureCheck(features ?? Feature.All));
 
     /// <summary>The address of the agent in use, as the user wrote it.</summary>
     public string Agent => _link.Name;
@@ -47,7 +47,7 @@ public sealed class SwarmClient : IDisposable
     /// <summary>Uploads content to the swarm's content store.</summary>
     public async Task<PutReceipt> PutAsync(Stream content, CancellationToken cancellationToken = default)
     {
-        await _link.FindLivingAsync(cancellationToken).ConfigureAwait(false);
+        await _link.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
         return await PutHereAsync(content, cancellationToken).ConfigureAwait(false);
     }
 
@@ -65,10 +65,10 @@ public sealed class SwarmClient : IDisposable
     public async Task<IReadOnlyList<CampaignSummary>> ListCampaignsAsync(
         int limit = 0, CancellationToken cancellationToken = default)
     {
-        ListCampaignsReply reply = await _link.AskAsync(
+        ListCampaignsReply reply = await _link.CallAsync(
             (c, r, o) => c.ListCampaignsAsync(r, o), new ListCampaignsRequest { Limit = limit }, cancellationToken)
                 .ConfigureAwait(false);
-        return [.. reply.Campaigns.Select(CampaignViews.Of)];
+        return [.. reply.Campaigns.Select(CampaignMapper.Of)];
     }
 
     /// <summary>Gets a campaign with a page of its activities and its first 1,000 published files.</summary>
@@ -77,13 +77,13 @@ public sealed class SwarmClient : IDisposable
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<CampaignReport> ShowCampaignAsync(
         string campaign, ActivityPage? page = null, CancellationToken cancellationToken = default) =>
-        CampaignViews.Of(await _link.AskAsync(
-            (c, r, o) => c.ShowCampaignAsync(r, o), Ask(campaign, page), cancellationToken).ConfigureAwait(false));
+        CampaignMapper.Of(await _link.CallAsync(
+            (c, r, o) => c.ShowCampaignAsync(r, o), ShowRequestOf(campaign, page), cancellationToken).ConfigureAwait(false));
 
     /// <summary>One campaign with all or some of its activities, and all files that it published.</summary>
     internal Task<CampaignReport> ShowPublishedAsync(
         string campaign, ActivityPage? page, CancellationToken cancellationToken) =>
-        new PublishedPages(_link).ShowAsync(Ask(campaign, page), cancellationToken);
+        new OutputPager(_link).ShowAsync(ShowRequestOf(campaign, page), cancellationToken);
 
     /// <summary>Resolves a campaign selector to an id.</summary>
     internal async Task<string> IdOfAsync(string campaign, CancellationToken cancellationToken) =>
@@ -93,7 +93,7 @@ public sealed class SwarmClient : IDisposable
     internal async Task<CampaignSummary> SummaryOfAsync(string campaign, CancellationToken cancellationToken)
     {
         ShowCampaignRequest request = new() { Campaign = campaign, Limit = 1, SkipPublished = -1 };
-        return CampaignViews.Of(await _link.AskAsync((c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken)
+        return CampaignMapper.Of(await _link.CallAsync((c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false)).Summary;
     }
 
@@ -101,10 +101,10 @@ public sealed class SwarmClient : IDisposable
     internal async Task<IReadOnlyList<CampaignSummary>> OwnCampaignsAsync(
         string name, CancellationToken cancellationToken)
     {
-        ListCampaignsReply reply = await _link.AskAsync(
+        ListCampaignsReply reply = await _link.CallAsync(
             (c, r, o) => c.ListCampaignsAsync(r, o), new ListCampaignsRequest { OwnName = name }, cancellationToken)
                 .ConfigureAwait(false);
-        return [.. reply.Campaigns.Select(CampaignViews.Of)];
+        return [.. reply.Campaigns.Select(CampaignMapper.Of)];
     }
 
     /// <summary>
@@ -133,11 +133,11 @@ public sealed class SwarmClient : IDisposable
         };
         while (true)
         {
-            ListActivitiesReply page = await _link.AskAsync(
+            ListActivitiesReply page = await _link.CallAsync(
                 (c, r, o) => c.ListActivitiesAsync(r, o), request, cancellationToken).ConfigureAwait(false);
             foreach (Protocol.V1.ActivitySummary activity in page.Activities)
             {
-                yield return CampaignViews.Of(activity);
+                yield return CampaignMapper.Of(activity);
             }
 
             if (page.NextIndex <= request.FromIndex)
@@ -174,8 +174,8 @@ public sealed class SwarmClient : IDisposable
 
     /// <summary>Also takes the highest event number seen before, to detect an agent that lags behind.</summary>
     internal IAsyncEnumerable<CampaignEvent> WatchAsync(
-        string campaign, long after, long told, CancellationToken cancellationToken) =>
-        new ResumingWatch(_link, campaign, after, told).ReadAsync(cancellationToken);
+        string campaign, long after, long highestSeen, CancellationToken cancellationToken) =>
+        new ResumingWatch(_link, campaign, after, highestSeen).ReadAsync(cancellationToken);
 
     /// <summary>Cancels all unfinished activities of a campaign. Returns false if it had already ended.</summary>
     public async Task<bool> CancelCampaignAsync(
@@ -188,7 +188,7 @@ public sealed class SwarmClient : IDisposable
             Reason = reason,
             Order = _link.ProveOrder($"cancel {id}"),
         };
-        return (await _link.AskAsync((c, r, o) => c.CancelCampaignAsync(r, o), request, cancellationToken)
+        return (await _link.CallAsync((c, r, o) => c.CancelCampaignAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false)).Canceled;
     }
 
@@ -210,7 +210,7 @@ public sealed class SwarmClient : IDisposable
             Reason = reason,
             Order = _link.ProveOrder($"cancel-activities {id}"),
         };
-        return (await _link.AskAsync((c, r, o) => c.CancelActivitiesAsync(r, o), request, cancellationToken)
+        return (await _link.CallAsync((c, r, o) => c.CancelActivitiesAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false)).Canceled;
     }
 
@@ -228,14 +228,14 @@ public sealed class SwarmClient : IDisposable
             Activities = { activities },
             Order = _link.ProveOrder($"retry {id}"),
         };
-        return (await _link.AskAsync((c, r, o) => c.RetryCampaignAsync(r, o), request, cancellationToken)
+        return (await _link.CallAsync((c, r, o) => c.RetryCampaignAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false)).Reopened;
     }
 
     /// <summary>Gets an activity's state, history and outputs.</summary>
     public Task<ActivityReport> ShowActivityAsync(
         string campaign, string activity, CancellationToken cancellationToken = default) =>
-        new PublishedPages(_link).ShowAsync(
+        new OutputPager(_link).ShowAsync(
             new ActivityRequest { Campaign = campaign, Activity = activity }, cancellationToken);
 
     /// <summary>Explains why an activity is not running, or why it was placed on its agent.</summary>
@@ -243,8 +243,8 @@ public sealed class SwarmClient : IDisposable
         string campaign, string activity, CancellationToken cancellationToken = default)
     {
         ActivityRequest request = new() { Campaign = campaign, Activity = activity };
-        return CampaignViews.Of(
-            await _link.AskAsync(
+        return CampaignMapper.Of(
+            await _link.CallAsync(
                 (c, r, o) => c.ExplainActivityAsync(r, o), request, cancellationToken).ConfigureAwait(false));
     }
 
@@ -260,14 +260,14 @@ public sealed class SwarmClient : IDisposable
             Follow = query.Follow,
             TailLines = query.TailLines,
         };
-        await _link.FindLivingAsync(cancellationToken).ConfigureAwait(false);
+        await _link.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
         IAsyncEnumerator<LogChunk> chunks =
             _link.ReadAsync((c, r, o) => c.ActivityLogs(r, o), request, cancellationToken).GetAsyncEnumerator(
                 cancellationToken);
         await using ConfiguredAsyncDisposable closing = chunks.ConfigureAwait(false);
         while (await NextAsync(chunks, cancellationToken).ConfigureAwait(false))
         {
-            yield return CampaignViews.Of(chunks.Current);
+            yield return CampaignMapper.Of(chunks.Current);
         }
     }
 
@@ -280,7 +280,7 @@ public sealed class SwarmClient : IDisposable
     {
         // No deadline: the agent may have to fetch the data first.
         LocateRequest request = new() { Reference = reference };
-        return CampaignViews.Of(await _link.AskAsync(
+        return CampaignMapper.Of(await _link.CallAsync(
             (c, r, o) => c.LocateAsync(r, o), request, limit: null, cancellationToken).ConfigureAwait(false));
     }
 
@@ -291,16 +291,16 @@ public sealed class SwarmClient : IDisposable
     public DataHandle Find(string reference) => new(this, reference);
 
     /// <summary>Gets the status of the connected agent.</summary>
-    public async Task<AgentStatus> StatusAsync(CancellationToken cancellationToken = default) => AgentViews.Of(
-        await _link.AskAsync((c, r, o) => c.AgentStatusAsync(r, o), new AgentStatusRequest(), cancellationToken)
+    public async Task<AgentStatus> StatusAsync(CancellationToken cancellationToken = default) => AgentMapper.Of(
+        await _link.CallAsync((c, r, o) => c.AgentStatusAsync(r, o), new AgentStatusRequest(), cancellationToken)
             .ConfigureAwait(false));
 
     /// <summary>
     /// Lists the agents known to the connected agent. Those gone for more than 10 minutes are included only on request.
     /// </summary>
     public async Task<AgentRoster> AgentsAsync(bool all = false, CancellationToken cancellationToken = default) =>
-        AgentViews.Of(
-            await _link.AskAsync(
+        AgentMapper.Of(
+            await _link.CallAsync(
                 (c, r, o) => c.ListAgentsAsync(r, o), new ListAgentsRequest { All = all }, cancellationToken)
                 .ConfigureAwait(false));
 
@@ -309,8 +309,8 @@ public sealed class SwarmClient : IDisposable
     /// <param name="cancellationToken">Cancels the call.</param>
     public async Task<OverlayReport> OverlayAsync(
         bool isDrawn = false, CancellationToken cancellationToken = default) =>
-        AgentViews.Of(
-            await _link.AskAsync(
+        AgentMapper.Of(
+            await _link.CallAsync(
                 (c, r, o) => c.ShowOverlayAsync(r, o), new ShowOverlayRequest { Picture = isDrawn }, cancellationToken)
                 .ConfigureAwait(false));
 
@@ -320,7 +320,7 @@ public sealed class SwarmClient : IDisposable
     public async Task<int> DrainAsync(bool resume = false, CancellationToken cancellationToken = default)
     {
         DrainRequest request = new() { Resume = resume };
-        return (await _link.AskAsync(
+        return (await _link.CallAsync(
             (c, r, o) => c.DrainAsync(r, o), request, cancellationToken).ConfigureAwait(false)).Running;
     }
 
@@ -331,7 +331,7 @@ public sealed class SwarmClient : IDisposable
     public async Task EvictAsync(string agent, string reason, CancellationToken cancellationToken = default)
     {
         EvictRequest request = new() { Agent = agent, Reason = reason, Order = _link.ProveOrder($"evict {agent}") };
-        await _link.AskAsync((c, r, o) => c.EvictAsync(r, o), request, cancellationToken).ConfigureAwait(false);
+        await _link.CallAsync((c, r, o) => c.EvictAsync(r, o), request, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Readmits an agent that was evicted or banned for equivocation.</summary>
@@ -340,7 +340,7 @@ public sealed class SwarmClient : IDisposable
     public async Task PardonAsync(string agent, CancellationToken cancellationToken = default)
     {
         PardonRequest request = new() { Agent = agent, Order = _link.ProveOrder($"pardon {agent}") };
-        await _link.AskAsync((c, r, o) => c.PardonAsync(r, o), request, cancellationToken).ConfigureAwait(false);
+        await _link.CallAsync((c, r, o) => c.PardonAsync(r, o), request, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Stops the agent and returns its process id. The process exits shortly afterwards.</summary>
@@ -350,7 +350,7 @@ public sealed class SwarmClient : IDisposable
     public async Task<int> StopAsync(TimeSpan grace, bool withBroker, CancellationToken cancellationToken = default)
     {
         StopRequest request = new() { GraceMicros = (long)grace.TotalMicroseconds, WithBroker = withBroker };
-        return (await _link.AskAsync(
+        return (await _link.CallAsync(
             (c, r, o) => c.StopAsync(r, o), request, cancellationToken).ConfigureAwait(false)).ProcessId;
     }
 
@@ -363,9 +363,9 @@ public sealed class SwarmClient : IDisposable
         string campaign = "", CancellationToken cancellationToken = default)
     {
         TransfersRequest request = new() { Campaign = campaign };
-        TransfersReply reply = await _link.AskAsync((c, r, o) => c.TransfersAsync(r, o), request, cancellationToken)
+        TransfersReply reply = await _link.CallAsync((c, r, o) => c.TransfersAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false);
-        return [.. reply.Links.Select(AgentViews.Of)];
+        return [.. reply.Links.Select(AgentMapper.Of)];
     }
 
     /// <summary>Lists the agent's plugins.</summary>
@@ -376,9 +376,9 @@ public sealed class SwarmClient : IDisposable
         string name = "", bool check = false, CancellationToken cancellationToken = default)
     {
         ListPluginsRequest request = new() { Name = name, Check = check };
-        ListPluginsReply reply = await _link.AskAsync((c, r, o) => c.ListPluginsAsync(r, o), request, cancellationToken)
+        ListPluginsReply reply = await _link.CallAsync((c, r, o) => c.ListPluginsAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false);
-        return [.. reply.Plugins.Select(AgentViews.Of)];
+        return [.. reply.Plugins.Select(AgentMapper.Of)];
     }
 
     /// <inheritdoc/>
@@ -387,14 +387,14 @@ public sealed class SwarmClient : IDisposable
     /// <summary>Uploads the campaign's files, then submits it; returns once it is durable.</summary>
     internal async Task<IReadOnlyList<string>> SubmitAsync(FrozenCampaign frozen, CancellationToken cancellationToken)
     {
-        await _link.FindLivingAsync(cancellationToken).ConfigureAwait(false);
+        await _link.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
         Feature[] needed = _link.Features.UsedBy(frozen.Graph);
         await _link.RequireAsync(needed, cancellationToken).ConfigureAwait(false);
         await PutFilesAsync(frozen, cancellationToken).ConfigureAwait(false);
         SubmitRequest request = await RequestOfAsync(frozen.Bytes, cancellationToken).ConfigureAwait(false);
         try
         {
-            SubmitReply reply = await _link.AskAsync(
+            SubmitReply reply = await _link.CallAsync(
                 (c, r, o) => c.SubmitAsync(r, o), request, needed, cancellationToken).ConfigureAwait(false);
             return reply.Warnings;
         }
@@ -416,7 +416,7 @@ public sealed class SwarmClient : IDisposable
         Feature[] needed = _link.Features.UsedBy(campaign);
         await _link.RequireAsync(needed, cancellationToken).ConfigureAwait(false);
         SubmitRequest request = await RequestOfAsync(campaign, cancellationToken).ConfigureAwait(false);
-        return CampaignViews.Of(await _link.AskAsync((c, r, o) => c.PlanAsync(r, o), request, needed, cancellationToken)
+        return CampaignMapper.Of(await _link.CallAsync((c, r, o) => c.PlanAsync(r, o), request, needed, cancellationToken)
             .ConfigureAwait(false));
     }
 
@@ -431,17 +431,17 @@ public sealed class SwarmClient : IDisposable
         {
             using AsyncClientStreamingCall<PutChunk, PutReply> call =
                 _link.Current.Put(cancellationToken: cancellationToken);
-            return CampaignViews.Of(await Upload.RunAsync(call, content, cancellationToken).ConfigureAwait(false));
+            return CampaignMapper.Of(await Upload.RunAsync(call, content, cancellationToken).ConfigureAwait(false));
         }
         catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
         {
-            throw Refusals.Of(failure, Agent);
+            throw RpcErrors.Of(failure, Agent);
         }
     }
 
     private async Task PutFilesAsync(FrozenCampaign frozen, CancellationToken cancellationToken)
     {
-        ParallelOptions bound = new() { MaxDegreeOfParallelism = MaxPuts, CancellationToken = cancellationToken };
+        ParallelOptions bound = new() { MaxDegreeOfParallelism = MaxConcurrentUploads, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(frozen.Files.DistinctBy(file => file.Carried.Digest), bound, PutFileAsync)
             .ConfigureAwait(false);
     }
@@ -449,7 +449,7 @@ public sealed class SwarmClient : IDisposable
     private async ValueTask PutFileAsync(LocalFile file, CancellationToken cancellationToken)
     {
         using FileStream content = new(
-            file.FullPath, FileMode.Open, FileAccess.Read, FileShare.Read, Upload.PieceBytes, useAsync: true);
+            file.FullPath, FileMode.Open, FileAccess.Read, FileShare.Read, Upload.ChunkBytes, useAsync: true);
         PutReceipt receipt = await PutHereAsync(content, cancellationToken).ConfigureAwait(false);
         if (receipt.Digest != file.Carried.Digest)
         {
@@ -479,7 +479,7 @@ public sealed class SwarmClient : IDisposable
         };
     }
 
-    private static ShowCampaignRequest Ask(string campaign, ActivityPage? page) => new()
+    private static ShowCampaignRequest ShowRequestOf(string campaign, ActivityPage? page) => new()
     {
         Campaign = campaign,
         Skip = page?.Skip ?? 0,
@@ -499,7 +499,7 @@ public sealed class SwarmClient : IDisposable
         }
         catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
         {
-            throw Refusals.Of(failure, Agent);
+            throw RpcErrors.Of(failure, Agent);
         }
     }
 }

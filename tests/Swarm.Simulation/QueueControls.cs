@@ -1,5 +1,6 @@
-using Swarm.Core;
 using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation;
 
@@ -10,7 +11,7 @@ internal static class QueueControls
 {
     private static readonly ActivityInput s_program = new(DataRef.Parse("agent-0://bin/program"), "program");
 
-    internal static PoolEvent.CampaignSubmitted AddTo(PoolEvent.CampaignSubmitted campaign, Rng rng)
+    internal static LogEntry.CampaignSubmitted AddTo(LogEntry.CampaignSubmitted campaign, Rng rng)
     {
         CampaignGraph graph = campaign.Graph;
         ActivitySpec[] specs = [.. graph.Activities.Select(spec => AddTo(spec, rng))];

@@ -1,7 +1,8 @@
-using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Wire;
 using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Views;
 using Swarm.Simulation.Checkers;
 
 namespace Swarm.Simulation;
@@ -80,12 +81,12 @@ public sealed class Replay(Stream recording, Action<string>? tell = null)
         }
 
         Tell(step);
-        if (step.Input is AgentInput.PoolEntry { Event: PoolEvent.Founded founded })
+        if (step.Input is AgentInput.LogEntryRead { Event: LogEntry.Founded founded })
         {
             _agreement = new AgreementChecker(founded.Rules.Mode);
         }
 
-        string? wrong = step.Input is AgentInput.PoolEntry entry ? _agreement.OnLogged(entry.Event) : null;
+        string? wrong = step.Input is AgentInput.LogEntryRead entry ? _agreement.OnLogged(entry.Event) : null;
         return wrong ?? _outbox.Effects.Select(effect => Check(effect, core)).OfType<string>().FirstOrDefault();
     }
 
@@ -103,7 +104,7 @@ public sealed class Replay(Stream recording, Action<string>? tell = null)
     {
         List<Effect> worthy =
             [.. _outbox.Effects.Where(effect => effect is not Effect.Send { Message: PeerMessage.Heartbeat })];
-        bool isDull = step.Input is AgentInput.Tick or AgentInput.Pause
+        bool isDull = step.Input is AgentInput.Tick or AgentInput.Idle
             or AgentInput.Peer { Message: PeerMessage.Heartbeat };
         if (tell is null || (isDull && worthy.Count == 0))
         {

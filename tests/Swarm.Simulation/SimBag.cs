@@ -1,3 +1,5 @@
+using Swarm.Core.Messages;
+
 namespace Swarm.Simulation;
 
 /// <summary>Activities that need nothing of each other, given to a swarm that is complete.</summary>
@@ -13,5 +15,5 @@ public sealed record SimBag(int Millis, long AtMicros, int Cores, long EveryMicr
     public Placement Placement { get; init; } = Placement.Anywhere;
 
     /// <summary>The most activities in a batch.</summary>
-    public int MaxBatch { get; init; } = Core.Consensus.Batch.MaxItems;
+    public int MaxBatch { get; init; } = Batch.MaxItems;
 }

@@ -1,6 +1,5 @@
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling.Policies;
+using Swarm.Core.Policies;
+using Swarm.Core.Views;
 using Swarm.Simulation.Faults;
 
 namespace Swarm.Simulation;

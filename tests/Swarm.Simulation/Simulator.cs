@@ -1,5 +1,5 @@
 using System.Text;
-using Swarm.Core.Scheduling.Policies;
+using Swarm.Core.Policies;
 using Swarm.Simulation.Checkers;
 using Swarm.Simulation.Faults;
 using Swarm.Simulation.Rooms;

@@ -1,5 +1,5 @@
-using Swarm.Core.Membership;
-using Swarm.Core.Signing;
+using Swarm.Core.Primitives;
+using Swarm.Core.Verification;
 
 namespace Swarm.Simulation;
 
@@ -7,7 +7,7 @@ namespace Swarm.Simulation;
 /// Keys and signatures that cost next to nothing, for where only the deciding is looked at: a signature is a digest
 /// over the public key and the statement. Anybody could make one; no simulated liar does.
 /// </summary>
-public sealed class StandInSignatures : ISignatures
+public sealed class StandInSignatures : ISignatureVerifier
 {
     /// <summary>The public key of an agent: the same in every run.</summary>
     public static PublicKey KeyOf(AgentId agent)
@@ -20,7 +20,7 @@ public sealed class StandInSignatures : ISignatures
     public static ReadOnlyMemory<byte> Sign(AgentId agent, Digest statement) => Sign(KeyOf(agent), statement);
 
     /// <inheritdoc/>
-    public bool Holds(in Claim claim) => claim.Signature.Span.SequenceEqual(Sign(claim.Key, claim.Statement).Span);
+    public bool Verify(in SignatureClaim claim) => claim.Signature.Span.SequenceEqual(Sign(claim.Key, claim.Statement).Span);
 
     private static ReadOnlyMemory<byte> Sign(PublicKey key, Digest statement)
     {

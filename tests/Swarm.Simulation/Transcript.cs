@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation;
@@ -12,7 +12,7 @@ internal sealed class Transcript(Action<string> write, bool withWords)
 
     internal void Tell(long now, string what) => Line(now, $"-- {what}");
 
-    internal void Stored(long now, AgentInput.PoolEntry entry) =>
+    internal void Stored(long now, AgentInput.LogEntryRead entry) =>
         Line(now, $"log {entry.Sequence} by {entry.Author}: {Words.Of(entry.Event)}");
 
     internal void Said(long now, SimProcess from, Effect.Send word)
@@ -39,7 +39,7 @@ internal sealed class Transcript(Action<string> write, bool withWords)
             AgentEvent.RoundDecided decided =>
                 $"sees slot {decided.Slot} decided in ballot {decided.Ballot} after {decided.Micros} us",
             AgentEvent.EntryIgnored ignored => $"ignores entry {ignored.Sequence}: {ignored.Why}",
-            AgentEvent.MemberBarred barred => $"sees {barred.Proof.First.Voter} barred",
+            AgentEvent.MemberBanned barred => $"sees {barred.Proof.First.Voter} barred",
             AgentEvent.PeerMisbehaved misbehaved => $"blames {misbehaved.Peer}: {misbehaved.Why}",
             AgentEvent.ResultRefused refused => $"sees attempt {refused.Attempt} of {refused.Activity} refused",
             AgentEvent.ViewChanged changed =>

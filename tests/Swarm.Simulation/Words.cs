@@ -1,7 +1,5 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
-using Swarm.Core.Overlay;
+using Swarm.Core.Messages;
+using Swarm.Core.Views;
 
 namespace Swarm.Simulation;
 
@@ -13,12 +11,12 @@ internal static class Words
     internal static string Of(AgentInput input) => input switch
     {
         AgentInput.Tick => "time passes",
-        AgentInput.Pause => "nothing else waits",
+        AgentInput.Idle => "nothing else waits",
         AgentInput.CaughtUp => "the log was read to its end",
         AgentInput.Peer peer => $"{peer.From} says: {Of(peer.Message)}",
-        AgentInput.PoolEntry entry => $"entry {entry.Sequence} of {entry.Author}: {Of(entry.Event)}",
-        AgentInput.AppendAnswered answered => $"append {answered.Number}: {answered.Outcome}",
-        AgentInput.RingsArranged { Finding: var finding } =>
+        AgentInput.LogEntryRead entry => $"entry {entry.Sequence} of {entry.Author}: {Of(entry.Event)}",
+        AgentInput.AppendCompleted answered => $"append {answered.Number}: {answered.Outcome}",
+        AgentInput.RingsComputed { Finding: var finding } =>
             $"{Of(finding.Proposal)} of {finding.By}: {finding.Diameter} us measured {finding.Problem}",
         AgentInput.RunAdvanced run => $"{Of(run.Report)}",
         AgentInput.RunEnded run => $"{Of(run.Result)}",
@@ -37,7 +35,7 @@ internal static class Words
         Effect.Observe { Event: AgentEvent.MemberJoining joining } => $"see {joining.Member.Key} join",
         Effect.Observe { Event: AgentEvent.CampaignAccepted accepted } => $"see campaign {accepted.Graph.Id} accepted",
         Effect.Observe { Event: AgentEvent.CampaignChanged changed } => $"see {Of(changed.Change)}",
-        Effect.Arrange arrange =>
+        Effect.ComputeRings arrange =>
             arrange.Task.Proposal is { } proposal ? $"weigh {Of(proposal)}" : "look for better rings",
         Effect.Observe { Event: AgentEvent.RingsInstalled installed } => $"see {Of(installed.Rings)} installed",
         Effect.Observe observe => $"see {observe.Event}",
@@ -47,10 +45,10 @@ internal static class Words
 
     internal static string Of(PeerMessage message) => message switch
     {
-        PeerMessage.Heartbeat { Echo: 0 } beat => $"beat {beat.Number}, read to {beat.Folded}",
-        PeerMessage.Heartbeat beat => $"heard beat {beat.Echo}, read to {beat.Folded}",
+        PeerMessage.Heartbeat { Echo: 0 } beat => $"beat {beat.Number}, read to {beat.AppliedSequence}",
+        PeerMessage.Heartbeat beat => $"heard beat {beat.Echo}, read to {beat.AppliedSequence}",
         PeerMessage.Suspected { Silent: var silent } => $"hear no more of {string.Join(", ", silent)}",
-        PeerMessage.BidMade { Bid: var bid, IsPassedOver: var isPassedOver } =>
+        PeerMessage.BidSubmitted { Bid: var bid, IsPassedOver: var isPassedOver } =>
             $"{(isPassedOver ? "wait in vain with " : "")}bid {bid.Number} for {bid.Items.Count} in bucket "
             + $"{bid.Epoch}.{bid.Bucket}, room for {bid.BudgetMilliCores} millicores, basis {bid.Basis}",
         PeerMessage.Proposal proposal =>
@@ -62,31 +60,31 @@ internal static class Words
             $"vote {vote.Phase} {vote.Batch.Short} for {vote.Slot} in ballot {vote.Ballot}",
         PeerMessage.BallotChanged { Change: var change } =>
             $"enter ballot {change.Ballot} of {change.Slot}, locked on {change.Lock?.Batch.Short ?? "nothing"}",
-        PeerMessage.LatenciesTold told => $"tell {told.Places.Count} latencies",
+        PeerMessage.LatencyReport told => $"tell {told.Indexes.Count} latencies",
         PeerMessage.RingsProposed { Rings: var rings } => $"propose {Of(rings)}",
         PeerMessage.RingsVoted { Vote: var vote } => $"vote for rings {vote.Rings.Short}",
-        PeerMessage.Passed passed => $"pass on word {passed.Number} of {passed.Origin}: {Of(passed.Word)}",
-        PeerMessage.CutProposed cut => $"vote for view {cut.Vote.Epoch}, {cut.Vote.View.Short}",
+        PeerMessage.Gossiped passed => $"pass on word {passed.Number} of {passed.Origin}: {Of(passed.Payload)}",
+        PeerMessage.ViewProposed cut => $"vote for view {cut.Vote.Epoch}, {cut.Vote.View.Short}",
         _ => message.ToString(),
     };
 
-    internal static string Of(PoolEvent entry) => entry switch
+    internal static string Of(LogEntry entry) => entry switch
     {
-        PoolEvent.Founded founded => $"found the swarm at {founded.Endpoint}",
-        PoolEvent.Joining joining => $"ask to join from {joining.Endpoint}",
-        PoolEvent.ViewInstalled installed =>
+        LogEntry.Founded founded => $"found the swarm at {founded.Endpoint}",
+        LogEntry.Joining joining => $"ask to join from {joining.Endpoint}",
+        LogEntry.ViewInstalled installed =>
             $"view {Of(installed.View)} by {installed.Evidence.Count} votes, claim {installed.LossClaim}",
-        PoolEvent.RingsInstalled installed => $"{Of(installed.Rings)} by {installed.Evidence.Count} votes",
-        PoolEvent.MemberBarred barred => $"{barred.Proof.First.Voter} is shown to lie in {barred.Proof.First.Slot}",
-        PoolEvent.LossClaimed claimed => $"in view {claimed.Epoch} are lost: {string.Join(' ', claimed.Absent)}",
-        PoolEvent.CampaignSubmitted submitted =>
+        LogEntry.RingsInstalled installed => $"{Of(installed.Rings)} by {installed.Evidence.Count} votes",
+        LogEntry.MemberBanned barred => $"{barred.Proof.First.Voter} is shown to lie in {barred.Proof.First.Slot}",
+        LogEntry.LossClaimed claimed => $"in view {claimed.Epoch} are lost: {string.Join(' ', claimed.Absent)}",
+        LogEntry.CampaignSubmitted submitted =>
             $"campaign {submitted.Graph.Id} of {submitted.Graph.Activities.Count} activities",
-        PoolEvent.Assigned assigned =>
+        LogEntry.Assigned assigned =>
             $"{assigned.Slot} decided in ballot {assigned.Certificate.Ballot} by "
             + $"{assigned.Certificate.Commits.Count} votes: {Of(assigned.Batch)}",
-        PoolEvent.Running { Runs.Count: 0 } => "a sign of life",
-        PoolEvent.Running running => Some(running.Runs, Of),
-        PoolEvent.Finished finished => Some(finished.Runs, Of),
+        LogEntry.Running { Runs.Count: 0 } => "a sign of life",
+        LogEntry.Running running => Some(running.Runs, Of),
+        LogEntry.Finished finished => Some(finished.Runs, Of),
         _ => entry.ToString(),
     };
 

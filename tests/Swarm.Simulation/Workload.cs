@@ -1,4 +1,5 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation;
 
@@ -9,7 +10,7 @@ internal static class Workload
     private const int LimitMillis = 5_000;
 
     /// <summary>A random graph of activities, some of which read what others leave.</summary>
-    internal static PoolEvent.CampaignSubmitted Draw(Rng rng, int number, int activities)
+    internal static LogEntry.CampaignSubmitted Draw(Rng rng, int number, int activities)
     {
         int mostParents = 1 + (int)rng.Below(3);
         List<ActivitySpec> specs = [];
@@ -19,11 +20,11 @@ internal static class Workload
         }
 
         CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse($"c{number}"), $"campaign {number}", specs, []);
-        return new PoolEvent.CampaignSubmitted(graph, Digest.Of([(byte)number]));
+        return new LogEntry.CampaignSubmitted(graph, Digest.Of([(byte)number]));
     }
 
     /// <summary>Activities that need nothing of each other and run equally long.</summary>
-    internal static PoolEvent.CampaignSubmitted Bag(int number, int activities, SimBag bag)
+    internal static LogEntry.CampaignSubmitted Bag(int number, int activities, SimBag bag)
     {
         ActivitySpec[] specs =
         [
@@ -39,7 +40,7 @@ internal static class Workload
             }),
         ];
         CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse($"bag{number}"), "a bag", specs, []);
-        return new PoolEvent.CampaignSubmitted(graph, Digest.Of(BitConverter.GetBytes(number)));
+        return new LogEntry.CampaignSubmitted(graph, Digest.Of(BitConverter.GetBytes(number)));
     }
 
     private static ActivitySpec DrawActivity(Rng rng, int index, int mostParents)

@@ -7,7 +7,7 @@ namespace Swarm.Nats.JetStream;
 public sealed class NatsJSConsumer
 {
     /// <summary>How long past a pull's expiry to wait for the server's status message.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ExpirySlack = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
 
     private readonly NatsJSContext _context;
@@ -36,7 +36,7 @@ public sealed class NatsJSConsumer
     {
         NatsConnection connection = _context.Connection;
         var inbox = new PullInbox<T>(connection, opts.MaxMsgs, acks: true);
-        using var limit = new CancellationTokenSource(opts.Expires + Patience, connection.Opts.TimeProvider);
+        using var limit = new CancellationTokenSource(opts.Expires + ExpirySlack, connection.Opts.TimeProvider);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, ct);
         try
         {

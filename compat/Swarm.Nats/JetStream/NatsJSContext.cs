@@ -12,8 +12,8 @@ namespace Swarm.Nats.JetStream;
 public sealed class NatsJSContext
 {
     private const int FirstShare = 8;
-    private static readonly TimeSpan DeafLimit = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan DeafPause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan ReloadTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ReloadPause = TimeSpan.FromMilliseconds(20);
     private static readonly string[] s_repeatable = ["STREAM.INFO.", "STREAM.MSG.GET.", "CONSUMER.CREATE."];
 
     private static readonly OfficialJS.NatsJSPubOpts s_once =
@@ -181,16 +181,16 @@ public sealed class NatsJSContext
                 ApiEnvelope? envelope = JsonSerializer.Deserialize(answer.Data, JetStreamJson.Default.ApiEnvelope);
                 return envelope?.Error is { } error ? throw new NatsJSApiException(error) : answer.Data;
             }
-            catch (NatsException e) when (IsDeaf(e) && clock.GetElapsedTime(began) < DeafLimit)
+            catch (NatsException e) when (IsReloading(e) && clock.GetElapsedTime(began) < ReloadTimeout)
             {
-                await Task.Delay(DeafPause, clock, ct).ConfigureAwait(false);
+                await Task.Delay(ReloadPause, clock, ct).ConfigureAwait(false);
             }
         }
     }
 
     // During a configuration reload, the server briefly has no responders or no JetStream for the account. The request
     // was not executed.
-    private static bool IsDeaf(NatsException e) =>
+    private static bool IsReloading(NatsException e) =>
         e is NatsNoRespondersException or NatsJSApiException { Error.ErrCode: ApiError.NotEnabledForAccount };
 
     // A reloading server silently drops requests between accounts, so idempotent requests are retried once within the

@@ -20,7 +20,7 @@ public readonly record struct NatsJSMsg<T>(string Subject, NatsHeaders? Headers,
     /// connection.
     /// </summary>
     /// <exception cref="NatsJSException">The consumer expects no acknowledgement.</exception>
-    public ValueTask AckAsync(CancellationToken ct) => SayAsync("+ACK", ct);
+    public ValueTask AckAsync(CancellationToken ct) => SendAckAsync("+ACK", ct);
 
     /// <summary>Acknowledges the message and waits for the broker's confirmation.</summary>
     /// <exception cref="NatsException">No confirmation arrived; the message may be redelivered.</exception>
@@ -30,19 +30,19 @@ public readonly record struct NatsJSMsg<T>(string Subject, NatsHeaders? Headers,
     /// <summary>Requests redelivery after a delay (zero for immediately), without waiting for confirmation.</summary>
     /// <exception cref="NatsJSException">The consumer expects no acknowledgement.</exception>
     public ValueTask NakAsync(TimeSpan delay, CancellationToken ct) => delay <= TimeSpan.Zero
-        ? SayAsync("-NAK", ct)
-        : SayAsync(string.Create(
+        ? SendAckAsync("-NAK", ct)
+        : SendAckAsync(string.Create(
             CultureInfo.InvariantCulture, $"-NAK {{\"delay\": {delay.Ticks * TimeSpan.NanosecondsPerTick}}}"), ct);
 
     /// <summary>Restarts the redelivery timer, without waiting for confirmation.</summary>
     /// <exception cref="NatsJSException">The consumer expects no acknowledgement.</exception>
-    public ValueTask AckProgressAsync(CancellationToken ct) => SayAsync("+WPI", ct);
+    public ValueTask AckProgressAsync(CancellationToken ct) => SendAckAsync("+WPI", ct);
 
     /// <summary>Rejects the message permanently, without waiting for confirmation.</summary>
     /// <exception cref="NatsJSException">The consumer expects no acknowledgement.</exception>
-    public ValueTask AckTerminateAsync(CancellationToken ct) => SayAsync("+TERM", ct);
+    public ValueTask AckTerminateAsync(CancellationToken ct) => SendAckAsync("+TERM", ct);
 
-    private ValueTask SayAsync(string word, CancellationToken ct) => Require().PublishAsync(ReplyTo!, word, ct);
+    private ValueTask SendAckAsync(string ack, CancellationToken ct) => Require().PublishAsync(ReplyTo!, ack, ct);
 
     private NatsConnection Require() => ReplyTo is not null
         ? Connection!

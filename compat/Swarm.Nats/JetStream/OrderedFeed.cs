@@ -70,7 +70,7 @@ internal sealed class OrderedFeed<T>(NatsJSContext context, string stream, NatsJ
                 await CreateAsync(asked, ct).ConfigureAwait(false);
                 return;
             }
-            catch (NatsException e) when (IsPassing(e))
+            catch (NatsException e) when (IsTransient(e))
             {
                 Log.ConsumerRecreated(_log, _consumer, _lastSequence, e.Message);
             }
@@ -81,7 +81,7 @@ internal sealed class OrderedFeed<T>(NatsJSContext context, string stream, NatsJ
     }
 
     /// <summary>A restarting broker replies late, never, or with 503. Other errors are permanent.</summary>
-    private static bool IsPassing(NatsException e) => e switch
+    private static bool IsTransient(NatsException e) => e switch
     {
         NatsJSApiException refused => refused.Error.Code == 503,
         NatsJSException => false,

@@ -39,7 +39,7 @@ internal sealed class PullFeed<T> : IAsyncDisposable
                     return item;
                 }
             }
-            else if (!await HearAsync(ct).ConfigureAwait(false))
+            else if (!await WaitForItemAsync(ct).ConfigureAwait(false))
             {
                 _inbox.Expect(0);
                 return PullItem<T>.OfStatus(PullItem<T>.Silent, "the server sent neither message nor heartbeat");
@@ -54,7 +54,7 @@ internal sealed class PullFeed<T> : IAsyncDisposable
     }
 
     /// <summary>Waits for an item; false when the server has been silent for too long.</summary>
-    private async ValueTask<bool> HearAsync(CancellationToken ct)
+    private async ValueTask<bool> WaitForItemAsync(CancellationToken ct)
     {
         ValueTask<bool> waiting = _inbox.WaitToReadAsync(ct);
         if (waiting.IsCompleted)
@@ -66,7 +66,7 @@ internal sealed class PullFeed<T> : IAsyncDisposable
         TimeProvider clock = _context.Connection.Opts.TimeProvider;
         while (true)
         {
-            TimeSpan left = (2 * Heartbeat) - clock.GetElapsedTime(_inbox.Heard);
+            TimeSpan left = (2 * Heartbeat) - clock.GetElapsedTime(_inbox.LastReceived);
             if (left <= TimeSpan.Zero)
             {
                 return false;

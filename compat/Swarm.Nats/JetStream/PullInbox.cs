@@ -21,7 +21,7 @@ internal sealed class PullInbox<T> : Subscription
     private int _open;
     private int _heldMsgs;
     private int _heldBytes;
-    private long _heard;
+    private long _lastReceived;
 
     /// <param name="connection">The connection.</param>
     /// <param name="maxMsgs">The most messages ever pulled for at once.</param>
@@ -47,12 +47,12 @@ internal sealed class PullInbox<T> : Subscription
     internal int HeldBytes => Volatile.Read(ref _heldBytes);
 
     /// <summary>The timestamp of the last received message or heartbeat.</summary>
-    internal long Heard => Volatile.Read(ref _heard);
+    internal long LastReceived => Volatile.Read(ref _lastReceived);
 
     /// <summary>Sets the outstanding count before a pull is sent; 0 abandons the current pull.</summary>
     internal void Expect(int msgs)
     {
-        Volatile.Write(ref _heard, _connection.Opts.TimeProvider.GetTimestamp());
+        Volatile.Write(ref _lastReceived, _connection.Opts.TimeProvider.GetTimestamp());
         Volatile.Write(ref _open, msgs);
     }
 
@@ -77,7 +77,7 @@ internal sealed class PullInbox<T> : Subscription
     internal override void OnMessage(
         string subject, string? replyTo, NatsHeaders? headers, ReadOnlySequence<byte> payload, int sizeBytes)
     {
-        Volatile.Write(ref _heard, _connection.Opts.TimeProvider.GetTimestamp());
+        Volatile.Write(ref _lastReceived, _connection.Opts.TimeProvider.GetTimestamp());
 
         // Check the reply subject first, because a publisher can write headers that look like a server status.
         if (NatsJSMsgMetadata.TryParse(replyTo, out NatsJSMsgMetadata metadata))

@@ -1,7 +1,7 @@
 using System.IO.Enumeration;
 using Swarm.Agent.Runtime;
-using Swarm.Core;
 using Swarm.Core.Authorisation;
+using Swarm.Core.Queries;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 
@@ -28,32 +28,32 @@ internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
 
         HashSet<ActivityState> states = [.. request.States.Select(ModelCodec.Decode)];
         return reader.QueryAsync(
-            (core, _) => Page(CampaignSelector.Campaign(core.Reading, request.Campaign), request, states, caller),
+            (core, _) => Page(CampaignSelector.Campaign(core.Queries, request.Campaign), request, states, caller),
             cancellationToken);
     }
 
     private V1.ListActivitiesReply Page(
-        CampaignReading campaign, V1.ListActivitiesRequest request, HashSet<ActivityState> states, CampaignOwner caller)
+        CampaignQueries campaign, V1.ListActivitiesRequest request, HashSet<ActivityState> states, CampaignOwner caller)
     {
         if (request.Outputs != V1.ListActivitiesRequest.Types.Outputs.Ignored)
         {
-            Right.Require(caller, campaign, "read its outputs");
+            CampaignAccess.Require(caller, campaign, "read its outputs");
         }
 
         V1.ListActivitiesReply reply = new() { CampaignId = campaign.Graph.Id.Text };
-        bool mayReadMessages = Right.Has(caller, campaign);
+        bool mayReadMessages = CampaignAccess.Has(caller, campaign);
         int count = campaign.Graph.Activities.Count;
         int index = Math.Clamp(request.FromIndex, 0, count);
         for (int end = Math.Min(count, index + MaxExamined); index < end && reply.Activities.Count < PageSize; index++)
         {
-            ActivityReading activity = campaign.Activity(index);
+            ActivitySnapshot activity = campaign.Activity(index);
             if ((states.Count == 0 || states.Contains(activity.State))
                 && (request.Agent.Length == 0 || activity.Agent?.Text == request.Agent)
                 && (request.NamePattern.Length == 0 || FileSystemName.MatchesSimpleExpression(
                     request.NamePattern, campaign.Graph.Activities[index].Name, ignoreCase: false))
                 && HasOutputs(campaign.Graph, index, activity, request.Outputs))
             {
-                V1.ActivitySummary summary = Summaries.Of(campaign, index, watch);
+                V1.ActivitySummary summary = SummaryMapper.Of(campaign, index, watch);
                 summary.Message = mayReadMessages ? summary.Message : "";
                 reply.Activities.Add(summary);
             }
@@ -64,7 +64,7 @@ internal sealed class ActivityListing(ICoreReader reader, CampaignWatch watch)
     }
 
     private static bool HasOutputs(
-        CampaignGraph graph, int index, ActivityReading activity, V1.ListActivitiesRequest.Types.Outputs wanted) =>
+        CampaignGraph graph, int index, ActivitySnapshot activity, V1.ListActivitiesRequest.Types.Outputs wanted) =>
         wanted == V1.ListActivitiesRequest.Types.Outputs.Ignored
         || (activity is { State: ActivityState.Completed, Outputs.Count: > 0 }
             && !graph.Activities[index].IsIntermediate

@@ -31,7 +31,7 @@ internal sealed class AgentHealthCheck(ControlService control) : IHealthCheck
     /// <inheritdoc/>
     public async Task<HealthCheckResult> CheckHealthAsync(
         HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        await control.WhyNotServingAsync(cancellationToken) is { } reason
+        await control.GetNotServingReasonAsync(cancellationToken) is { } reason
             ? HealthCheckResult.Unhealthy(reason)
             : HealthCheckResult.Healthy();
 }

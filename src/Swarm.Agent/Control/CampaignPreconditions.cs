@@ -1,6 +1,6 @@
-using Swarm.Core;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Membership;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
 using Swarm.Protocol;
 
 namespace Swarm.Agent.Control;
@@ -12,7 +12,7 @@ internal static class CampaignPreconditions
     private const int Needed = ProtocolVersion.CampaignControls;
 
     /// <exception cref="SwarmException">It cannot; the message names the remedy.</exception>
-    internal static void Require(CampaignGraph graph, CampaignOwner owner, CoreReading reading)
+    internal static void Require(CampaignGraph graph, CampaignOwner owner, CoreQueries reading)
     {
         // An older agent skips the fields that it does not know, so it would run the campaign without them.
         if (reading.Protocol < Needed
@@ -26,7 +26,7 @@ internal static class CampaignPreconditions
             return;
         }
 
-        CampaignReading earlier = reading.Find(id) ?? throw new SwarmException(
+        CampaignQueries earlier = reading.Find(id) ?? throw new SwarmException(
             ErrorCode.UnknownCampaign, $"there is no campaign {id} to resume; 'swarm campaign list' shows the ids");
         if (earlier.Owner.Name != owner.Name)
         {
@@ -39,7 +39,7 @@ internal static class CampaignPreconditions
 
     /// <summary>Refuses a feature while the swarm uses a protocol that lacks it.</summary>
     /// <exception cref="SwarmException">The message names the agents to upgrade.</exception>
-    internal static void RequireProtocol(CoreReading reading, string feature)
+    internal static void RequireProtocol(CoreQueries reading, string feature)
     {
         if (reading.Protocol >= Needed)
         {

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using Swarm.Core;
+using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Control;
 
@@ -12,13 +12,13 @@ internal sealed class CampaignWatch
 {
     private const int MaxSlice = 256;
 
-    private readonly ConcurrentDictionary<CampaignId, Story> _stories = new();
+    private readonly ConcurrentDictionary<CampaignId, ChangeHistory> _histories = new();
     private TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Registers an accepted campaign.</summary>
     internal void Begin(CampaignGraph graph)
     {
-        _stories[graph.Id] = new Story(graph);
+        _histories[graph.Id] = new ChangeHistory(graph);
         Interlocked.Exchange(ref _begun, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously))
             .SetResult();
     }
@@ -29,7 +29,7 @@ internal sealed class CampaignWatch
         while (true)
         {
             Task begun = Volatile.Read(ref _begun).Task;
-            if (_stories.ContainsKey(campaign))
+            if (_histories.ContainsKey(campaign))
             {
                 return;
             }
@@ -41,27 +41,27 @@ internal sealed class CampaignWatch
     /// <summary>Waits until a campaign has a change with a higher number.</summary>
     internal async Task WhenPastAsync(CampaignId campaign, long number, CancellationToken cancellationToken)
     {
-        while (_stories[campaign].From(number, 1) is { Slice.Count: 0 } read)
+        while (_histories[campaign].From(number, 1) is { Slice.Count: 0 } read)
         {
             await read.More.WaitAsync(cancellationToken);
         }
     }
 
-    internal void Add(CampaignChange change) => _stories[change.Campaign].Add(change);
+    internal void Add(CampaignChange change) => _histories[change.Campaign].Add(change);
 
     /// <summary>The graph of a campaign, or null.</summary>
-    internal CampaignGraph? GraphOf(CampaignId campaign) => _stories.GetValueOrDefault(campaign)?.Graph;
+    internal CampaignGraph? GraphOf(CampaignId campaign) => _histories.GetValueOrDefault(campaign)?.Graph;
 
     /// <summary>How many activities of a campaign completed with an earlier result.</summary>
-    internal int ReusedIn(CampaignId campaign) => _stories.GetValueOrDefault(campaign)?.Reused ?? 0;
+    internal int ReusedIn(CampaignId campaign) => _histories.GetValueOrDefault(campaign)?.Reused ?? 0;
 
     /// <summary>The changes of one activity so far.</summary>
     internal IReadOnlyList<CampaignChange> HistoryOf(ActivityId activity) =>
-        _stories.GetValueOrDefault(activity.Campaign)?.Of(activity.Index) ?? [];
+        _histories.GetValueOrDefault(activity.Campaign)?.Of(activity.Index) ?? [];
 
     /// <summary>The latest change of one activity, or null.</summary>
     internal CampaignChange? LastOf(ActivityId activity) =>
-        _stories.GetValueOrDefault(activity.Campaign)?.LastOf(activity.Index);
+        _histories.GetValueOrDefault(activity.Campaign)?.LastOf(activity.Index);
 
     /// <summary>The agent to which an attempt was assigned, or null.</summary>
     internal AgentId? HolderOf(ActivityId activity, Attempt attempt) =>
@@ -73,11 +73,11 @@ internal sealed class CampaignWatch
     internal async IAsyncEnumerable<CampaignChange> ReadAsync(
         CampaignId campaign, long after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        Story story = _stories[campaign];
+        ChangeHistory history = _histories[campaign];
         long next = Math.Max(0, after);
         while (true)
         {
-            (IReadOnlyList<CampaignChange> slice, bool isFinal, Task more) = story.From(next, MaxSlice);
+            (IReadOnlyList<CampaignChange> slice, bool isFinal, Task more) = history.From(next, MaxSlice);
             foreach (CampaignChange change in slice)
             {
                 yield return change;
@@ -97,7 +97,7 @@ internal sealed class CampaignWatch
     }
 
     /// <summary>The changes of one campaign.</summary>
-    private sealed class Story(CampaignGraph graph)
+    private sealed class ChangeHistory(CampaignGraph graph)
     {
         private readonly Lock _gate = new();
         private readonly List<CampaignChange> _changes = [];
@@ -111,7 +111,7 @@ internal sealed class CampaignWatch
 
         internal void Add(CampaignChange change)
         {
-            TaskCompletionSource? told = null;
+            TaskCompletionSource? signal = null;
             lock (_gate)
             {
                 _changes.Add(change);
@@ -125,12 +125,12 @@ internal sealed class CampaignWatch
                 if (_isWatched)
                 {
                     _isWatched = false;
-                    told = _more;
+                    signal = _more;
                     _more = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 }
             }
 
-            told?.SetResult();
+            signal?.SetResult();
         }
 
         internal CampaignChange? LastOf(int activity)

@@ -12,48 +12,48 @@ namespace Swarm.Agent.Control;
 /// The control API (proto/swarm/v1/control.proto). Each method identifies the caller and delegates to a handler.
 /// </summary>
 internal sealed class ControlService(
-    CampaignCalls campaigns,
-    ActivityCalls activities,
-    DataCalls data,
-    AgentCalls agents,
-    MemberCalls members,
-    OverlayCalls overlay,
+    CampaignRequestHandler campaigns,
+    ActivityRequestHandler activities,
+    DataRequestHandler data,
+    AgentRequestHandler agents,
+    MemberRequestHandler members,
+    OverlayRequestHandler overlay,
     ActivityListing listing,
     ReadBarrier barrier,
-    Callers callers) : V1.Control.ControlBase
+    ControlAuthenticator callers) : V1.Control.ControlBase
 {
     /// <summary>Maps the control API, and reflection and health for the same callers.</summary>
     internal void Map(IEndpointRouteBuilder endpoints)
     {
-        endpoints.MapGrpcService<ControlService>().RequireCaller(callers.Judge, agents.Count);
-        endpoints.MapGrpcHealthChecksService().RequireCaller(callers.Judge);
+        endpoints.MapGrpcService<ControlService>().RequireCaller(callers.Admit, agents.Count);
+        endpoints.MapGrpcHealthChecksService().RequireCaller(callers.Admit);
 
         // A group, because reflection is two services (v1 and v1alpha) and the result covers only one of them.
         RouteGroupBuilder reflection = endpoints.MapGroup("");
         reflection.MapGrpcReflectionService();
-        reflection.RequireCaller(callers.Judge);
+        reflection.RequireCaller(callers.Admit);
     }
 
     /// <summary>Why the agent cannot accept campaigns now; null when it can.</summary>
-    internal Task<string?> WhyNotServingAsync(CancellationToken cancellationToken) =>
-        agents.WhyNotServingAsync(cancellationToken);
+    internal Task<string?> GetNotServingReasonAsync(CancellationToken cancellationToken) =>
+        agents.GetNotServingReasonAsync(cancellationToken);
 
     public override Task<V1.PutReply> Put(IAsyncStreamReader<V1.PutChunk> requestStream, ServerCallContext context) =>
-        AnswerAsync(context, (caller, token) => data.PutAsync(requestStream.ReadAllAsync(token), caller, token));
+        HandleAsync(context, (caller, token) => data.PutAsync(requestStream.ReadAllAsync(token), caller, token));
 
     public override Task<V1.SubmitReply> Submit(V1.SubmitRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (caller, token) => campaigns.SubmitAsync(request, caller, token));
+        HandleAsync(context, (caller, token) => campaigns.SubmitAsync(request, caller, token));
 
     public override Task<V1.PlanReply> Plan(V1.SubmitRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (caller, token) => campaigns.PlanAsync(request, caller, token));
+        HandleAsync(context, (caller, token) => campaigns.PlanAsync(request, caller, token));
 
     public override Task<V1.ListCampaignsReply> ListCampaigns(
         V1.ListCampaignsRequest request, ServerCallContext context) =>
-        AnswerAsync(context, "", (caller, token) => campaigns.ListAsync(request, caller, token));
+        HandleAsync(context, "", (caller, token) => campaigns.ListAsync(request, caller, token));
 
     public override Task<V1.ShowCampaignReply> ShowCampaign(
         V1.ShowCampaignRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request.Campaign, (caller, token) => campaigns.ShowAsync(request, caller, token));
+        HandleAsync(context, request.Campaign, (caller, token) => campaigns.ShowAsync(request, caller, token));
 
     public override Task WatchCampaign(
         V1.WatchCampaignRequest request,
@@ -65,27 +65,27 @@ internal sealed class ControlService(
 
     public override Task<V1.CancelCampaignReply> CancelCampaign(
         V1.CancelCampaignRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request.Campaign, (caller, token) => campaigns.CancelAsync(request, caller, token));
+        HandleAsync(context, request.Campaign, (caller, token) => campaigns.CancelAsync(request, caller, token));
 
     public override Task<V1.CancelActivitiesReply> CancelActivities(
         V1.CancelActivitiesRequest request, ServerCallContext context) =>
-        AnswerAsync(
+        HandleAsync(
             context, request.Campaign, (caller, token) =>
                 campaigns.CancelActivitiesAsync(request, caller, token));
 
     public override Task<V1.RetryCampaignReply> RetryCampaign(
         V1.RetryCampaignRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request.Campaign, (caller, token) => campaigns.RetryAsync(request, caller, token));
+        HandleAsync(context, request.Campaign, (caller, token) => campaigns.RetryAsync(request, caller, token));
 
     public override Task<V1.ListActivitiesReply> ListActivities(
         V1.ListActivitiesRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request.Campaign, (caller, token) => listing.ListAsync(request, caller, token));
+        HandleAsync(context, request.Campaign, (caller, token) => listing.ListAsync(request, caller, token));
 
     public override Task<V1.ActivityReply> ShowActivity(V1.ActivityRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request.Campaign, (caller, token) => activities.ShowAsync(request, caller, token));
+        HandleAsync(context, request.Campaign, (caller, token) => activities.ShowAsync(request, caller, token));
 
     public override Task<V1.ExplainReply> ExplainActivity(V1.ActivityRequest request, ServerCallContext context) =>
-        AnswerAsync(
+        HandleAsync(
             context, request.Campaign, (caller, token) => activities.ExplainAsync(request, caller, token));
 
     public override Task ActivityLogs(
@@ -101,84 +101,84 @@ internal sealed class ControlService(
                 data.FetchAsync(request, caller, token));
 
     public override Task<V1.LocateReply> Locate(V1.LocateRequest request, ServerCallContext context) =>
-        AnswerAsync(
+        HandleAsync(
             context, CampaignOf(request.Reference), (caller, token) => data.LocateAsync(request, caller, token));
 
     public override Task<V1.TransfersReply> Transfers(V1.TransfersRequest request, ServerCallContext context) =>
-        AnswerAsync(context, request.Campaign, (_, token) => data.TransfersAsync(request, token));
+        HandleAsync(context, request.Campaign, (_, token) => data.TransfersAsync(request, token));
 
     public override Task<V1.AgentStatusReply> AgentStatus(V1.AgentStatusRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (_, token) => agents.StatusAsync(token));
+        HandleAsync(context, (_, token) => agents.StatusAsync(token));
 
     public override Task<V1.ListAgentsReply> ListAgents(V1.ListAgentsRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (_, token) => agents.ListAsync(request, token));
+        HandleAsync(context, (_, token) => agents.ListAsync(request, token));
 
     public override Task<V1.ShowOverlayReply> ShowOverlay(V1.ShowOverlayRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (_, token) => overlay.ShowAsync(request, token));
+        HandleAsync(context, (_, token) => overlay.ShowAsync(request, token));
 
     public override Task<V1.DrainReply> Drain(V1.DrainRequest request, ServerCallContext context) =>
-        OperateAsync(context, isOfSwarm: false, token => agents.DrainAsync(request, token));
+        OperateAsync(context, affectsSwarm: false, token => agents.DrainAsync(request, token));
 
     public override Task<V1.StopReply> Stop(V1.StopRequest request, ServerCallContext context) =>
-        OperateAsync(context, isOfSwarm: false, token => agents.StopAsync(request, token));
+        OperateAsync(context, affectsSwarm: false, token => agents.StopAsync(request, token));
 
     public override Task<V1.EvictReply> Evict(V1.EvictRequest request, ServerCallContext context) =>
-        OperateAsync(context, isOfSwarm: true, token => members.EvictAsync(request, token));
+        OperateAsync(context, affectsSwarm: true, token => members.EvictAsync(request, token));
 
     public override Task<V1.PardonReply> Pardon(V1.PardonRequest request, ServerCallContext context) =>
-        OperateAsync(context, isOfSwarm: true, token => members.PardonAsync(request, token));
+        OperateAsync(context, affectsSwarm: true, token => members.PardonAsync(request, token));
 
     public override Task<V1.ListPluginsReply> ListPlugins(V1.ListPluginsRequest request, ServerCallContext context) =>
-        AnswerAsync(context, (_, token) => agents.PluginsAsync(request, token));
+        HandleAsync(context, (_, token) => agents.PluginsAsync(request, token));
 
     // For operators only: changes the agent itself, or the swarm.
     private Task<T> OperateAsync<T>(
-        ServerCallContext context, bool isOfSwarm, Func<CancellationToken, Task<T>> answer) =>
-        AnswerAsync(context, (caller, token) =>
+        ServerCallContext context, bool affectsSwarm, Func<CancellationToken, Task<T>> handle) =>
+        HandleAsync(context, (caller, token) =>
         {
-            Callers.RequireOperator(context.GetHttpContext(), caller, isOfSwarm);
-            return answer(token);
+            ControlAuthenticator.RequireOperator(context.GetHttpContext(), caller, affectsSwarm);
+            return handle(token);
         });
 
     private Task<bool> StreamAsync<T>(
         ServerCallContext context,
         string? campaign,
         IServerStreamWriter<T> responses,
-        Func<CampaignOwner, CancellationToken, IAsyncEnumerable<T>> answer) =>
-        AnswerAsync(context, campaign, async (caller, token) =>
+        Func<CampaignOwner, CancellationToken, IAsyncEnumerable<T>> handle) =>
+        HandleAsync(context, campaign, async (caller, token) =>
         {
-            await responses.WriteAllAsync(answer(caller, token), token);
+            await responses.WriteAllAsync(handle(caller, token), token);
             return true;
         });
 
     // For requests that name a campaign, which another agent may have accepted a moment ago.
-    private Task<T> AnswerAsync<T>(
-        ServerCallContext context, string? campaign, Func<CampaignOwner, CancellationToken, Task<T>> answer) =>
-        AnswerAsync(context, async (caller, token) =>
+    private Task<T> HandleAsync<T>(
+        ServerCallContext context, string? campaign, Func<CampaignOwner, CancellationToken, Task<T>> handle) =>
+        HandleAsync(context, async (caller, token) =>
         {
             if (campaign is not null)
             {
                 await barrier.WaitAsync(campaign, token);
             }
 
-            return await answer(caller, token);
+            return await handle(caller, token);
         });
 
     // Null for a digest and for AGENT://path.
     private static string? CampaignOf(string reference) =>
         reference.Split('/', 2) is [var campaign, _] && !campaign.EndsWith(':') ? campaign : null;
 
-    private async Task<T> AnswerAsync<T>(
-        ServerCallContext context, Func<CampaignOwner, CancellationToken, Task<T>> answer)
+    private async Task<T> HandleAsync<T>(
+        ServerCallContext context, Func<CampaignOwner, CancellationToken, Task<T>> handle)
     {
         HttpContext call = context.GetHttpContext();
         try
         {
-            return await answer(callers.Of(call), context.CancellationToken);
+            return await handle(callers.Identify(call), context.CancellationToken);
         }
         catch (SwarmException refusal)
         {
-            callers.Tell(call, refusal);
+            callers.LogDenial(call, refusal);
             throw ControlErrors.ToGrpc(refusal);
         }
         catch (FormatException bad)

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>The control API's log messages, with event ids from 1400.</summary>
+/// <summary>The log messages of this folder.</summary>
 internal static partial class Log
 {
     [LoggerMessage(1400, LogLevel.Warning, "refused {Caller} at {Method}: {Reason}")]

@@ -29,7 +29,7 @@ internal sealed class ReadBarrier(
         try
         {
             ulong end = await endOfLog(either.Token);
-            while (await reader.QueryAsync((core, _) => core.Reading.Folded, either.Token) < end)
+            while (await reader.QueryAsync((core, _) => core.Queries.AppliedSequence, either.Token) < end)
             {
                 await Task.Delay(s_poll, time, either.Token);
             }

@@ -1,18 +1,32 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Control;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
-using Swarm.Agent.Identity;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.PluginCalls;
+using Swarm.Agent.Execution.Processes;
 using Swarm.Agent.Lab;
+using Swarm.Agent.Loop;
 using Swarm.Agent.Peers;
-using Swarm.Agent.Pool;
-using Swarm.Agent.Ports;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Identity;
+using Swarm.Agent.Security.Signing;
+using Swarm.Agent.Security.Tls;
+using Swarm.Agent.Security.Users;
+using Swarm.Agent.Staging;
+using Swarm.Agent.Staging.Outputs;
+using Swarm.Agent.Staging.Reuse;
+using Swarm.Agent.Storage.Content;
 using Swarm.Agent.Telemetry;
 using Swarm.Agent.Wire;
 using Swarm.Core;
+using Swarm.Core.Messages;
+using Swarm.Core.Settings;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Hosting;
@@ -43,11 +57,11 @@ internal static class AgentComponents
         .AddSingleton(provider => provider.Get<IdentityService>().Identity)
         .AddSingleton(provider =>
             AgentKey.LoadOrCreate(Path.Combine(options.State, "agent.key"), provider.Logger<AgentKey>()))
-        .AddSingleton<SignatureBook>()
-        .AddSingleton(provider => new OwnerBook(provider.Credentials(), provider.Logger<OwnerBook>(), provider.Time()))
-        .AddSingleton(provider => new LogTrust(provider.Logger<LogTrust>(), provider.Time()))
+        .AddSingleton<CachingVerifier>()
+        .AddSingleton(provider => new UserAuthenticator(provider.Credentials(), provider.Logger<UserAuthenticator>(), provider.Time()))
+        .AddSingleton(provider => new OrderAuthenticator(provider.Logger<OrderAuthenticator>(), provider.Time()))
         .AddSingleton(provider =>
-            new VoteSigner(provider.Get<AgentKey>(), provider.Get<SignatureBook>(), provider.Get<PeerGate>().Count));
+            new VoteSigner(provider.Get<AgentKey>(), provider.Get<CachingVerifier>(), provider.Get<PeerMessageFilter>().Count));
 
     private static void AddNetwork(IServiceCollection services, AgentOptions options)
     {
@@ -59,7 +73,7 @@ internal static class AgentComponents
 
         services
             .AddSingleton(provider => provider.Get<EventLogService>().EventLog)
-            .AddAlias<IJobPool, NatsJobPool>()
+            .AddAlias<IEventLog, JetStreamEventLog>()
             .AddSingleton(provider => new GrpcPeerTransport(
                 options.Peers,
                 provider.Get<PeerIdentity>(),
@@ -75,15 +89,15 @@ internal static class AgentComponents
     private static void AddExecution(IServiceCollection services, AgentOptions options) => services
         .AddSingleton(provider => provider.Get<PluginService>().Facts)
         .AddSingleton(provider => provider.Get<PluginService>().Movers)
-        .AddSingleton(provider => new RunRecords(provider.Get<AgentFolders>()))
-        .AddSingleton(provider => new ProcessRunner(options.Execution, provider.Get<RunRecords>(), provider.Time())
+        .AddSingleton(provider => new PidRegistry(provider.Get<AgentFolders>()))
+        .AddSingleton(provider => new ProcessRunner(options.Execution, provider.Get<PidRegistry>(), provider.Time())
         {
             Gpus = GpuPool.OfHost(options.Gpus),
         })
         .AddSingleton(_ => new PluginCatalog(OfferedPlugins.Of(options.Plugins)))
         .AddSingleton(provider => new DiskContentStore(
             options.Fabric,
-            new LedgerNeeds(options.Id, provider.Get<ICoreReader>(), provider.Time()),
+            new LedgerContentNeeds(options.Id, provider.Get<ICoreReader>(), provider.Time()),
             provider.Time(),
             provider.Logger<DiskContentStore>()))
         .AddSingleton(options.Fabric)
@@ -111,34 +125,34 @@ internal static class AgentComponents
     private static void AddControl(IServiceCollection services, AgentOptions options) => services
         .AddSingleton<CampaignWatch>()
         .AddSingleton(provider => CreateProcessState(provider, options))
-        .AddSingleton<ActivityLogs>()
-        .AddSingleton<RemoteLogs>()
-        .AddSingleton<OutputPages>()
-        .AddSingleton<SecondCopies>()
-        .AddSingleton<CampaignDoor>()
-        .AddSingleton<CampaignCalls>()
-        .AddSingleton<ActivityCalls>()
+        .AddSingleton<ActivityLogReader>()
+        .AddSingleton<RemoteLogReader>()
+        .AddSingleton<OutputPageReader>()
+        .AddSingleton<UploadReplicator>()
+        .AddSingleton<SubmissionHandler>()
+        .AddSingleton<CampaignRequestHandler>()
+        .AddSingleton<ActivityRequestHandler>()
         .AddSingleton<ActivityListing>()
-        .AddSingleton<DataCalls>()
-        .AddSingleton<AgentCalls>()
-        .AddSingleton<MemberCalls>()
-        .AddSingleton<OverlayCalls>()
+        .AddSingleton<DataRequestHandler>()
+        .AddSingleton<AgentRequestHandler>()
+        .AddSingleton<MemberRequestHandler>()
+        .AddSingleton<OverlayRequestHandler>()
         .AddSingleton(provider => new ReadBarrier(
             provider.Get<ICoreReader>(),
             provider.Get<CampaignWatch>(),
             provider.Time(),
-            provider.Get<NatsJobPool>().EndOfLogAsync))
-        .AddSingleton(provider => new Callers(
-            new CallerCheck(provider.Credentials(), provider.Logger<ControlService>()),
-            provider.Get<OwnerBook>(),
+            provider.Get<JetStreamEventLog>().EndOfLogAsync))
+        .AddSingleton(provider => new ControlAuthenticator(
+            new CallerAuthenticator(provider.Credentials(), provider.Logger<ControlService>()),
+            provider.Get<UserAuthenticator>(),
             provider.Logger<ControlService>()))
         .AddSingleton<ControlService>();
 
-    private static PeerGate CreatePeerVerifier(IServiceProvider provider)
+    private static PeerMessageFilter CreatePeerVerifier(IServiceProvider provider)
     {
         AgentEventObserver observer = provider.Get<AgentEventObserver>();
-        return new PeerGate(
-            provider.Get<SignatureBook>(),
+        return new PeerMessageFilter(
+            provider.Get<CachingVerifier>(),
             provider.Get<AgentMailbox>().PostOrDrop,
             (peer, reason, count) =>
                 observer.OnEvent(new AgentEvent.PeerMisbehaved(peer, $"{reason} ({count} so far)")));
@@ -149,15 +163,15 @@ internal static class AgentComponents
         EventLogService log = provider.Get<EventLogService>();
         SwarmDirectory directory = provider.Get<SwarmDirectory>();
         DataFabric fabric = provider.Get<DataFabric>();
-        PeerServing handlers = new()
+        PeerHandlers handlers = new()
         {
-            Hear = provider.Get<PeerGate>().Hear,
+            Receive = provider.Get<PeerMessageFilter>().Receive,
             Welcome = () => directory.Current is { } known ? log.Welcome(known) : null,
             AdmitAsync = (caller, token) => log.Broker?.AdmitAsync(caller, token) ?? Task.CompletedTask,
             OpenBlob = fabric.ServeBlob,
             OpenSmall = fabric.ServeSmall,
-            KeepBlob = (digest, sizeBytes, token) => fabric.KeepCopyAsync(digest, sizeBytes, token),
-            OpenLogs = provider.Get<ActivityCalls>().Pieces,
+            StoreReplica = (digest, sizeBytes, token) => fabric.StoreReplicaAsync(digest, sizeBytes, token),
+            OpenLogs = provider.Get<ActivityRequestHandler>().Pieces,
         };
         return new PeerService(provider.Get<PeerIdentity>(), handlers, provider.Logger<PeerService>(), provider.Time());
     }
@@ -175,7 +189,7 @@ internal static class AgentComponents
             provider.Time(),
             provider.Logger<ActivityRunner>())
         {
-            GetRevocationReason = provider.Get<OwnerBook>().WhyNot,
+            GetRevocationReason = provider.Get<UserAuthenticator>().GetRevocationReason,
             AllocationEnding = options.Shift.For is null ? default : provider.Get<AgentLifetime>().Interrupted,
             HiddenPaths =
                 [Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), options.State, options.Socket],
@@ -184,11 +198,11 @@ internal static class AgentComponents
         };
     }
 
-    private static DecidingCore CreateCore(IServiceProvider provider, AgentOptions options)
+    private static RecordedCore CreateCore(IServiceProvider provider, AgentOptions options)
     {
         CoreSettings settings = new()
         {
-            Capabilities = provider.Get<AgentFacts>().Capabilities,
+            Capabilities = provider.Get<LocalAgentInfo>().Capabilities,
             PublicKey = provider.Get<AgentKey>().PublicKey,
             Rules = options.Agreement.Rules,
             Protocol = options.Agreement.Protocol,
@@ -203,30 +217,30 @@ internal static class AgentComponents
         if (options.Record is { } path)
         {
             ILogger logger = provider.Logger<InputRecorder>();
-            RecordedProcess process = new(options.Id, AgentCalls.Version, seed, settings);
+            RecordedProcess process = new(options.Id, AgentRequestHandler.Version, seed, settings);
             recorder = InputRecorder.Begin(path, process, InputRecorder.MaxBytes, logger);
             Log.Recording(logger, path);
         }
 
-        return new DecidingCore(new AgentCore(settings, options.Id, seed), recorder);
+        return new RecordedCore(new AgentCore(settings, options.Id, seed), recorder);
     }
 
-    private static AgentState CreateProcessState(IServiceProvider provider, AgentOptions options)
+    private static AgentProcessState CreateProcessState(IServiceProvider provider, AgentOptions options)
     {
         EventLogService log = provider.Get<EventLogService>();
         AgentLifetime lifetime = provider.Get<AgentLifetime>();
         AgentEventObserver observer = provider.Get<AgentEventObserver>();
         PilotService pilots = provider.Get<PilotService>();
-        PeerGate verifier = provider.Get<PeerGate>();
+        PeerMessageFilter verifier = provider.Get<PeerMessageFilter>();
         PeerService incoming = provider.Get<PeerService>();
         GrpcPeerTransport outgoing = provider.Get<GrpcPeerTransport>();
-        return new AgentState
+        return new AgentProcessState
         {
             StartedAt = lifetime.StartedAt,
             Socket = options.Socket,
-            BrokerUrl = log.Place.Broker.Address,
+            BrokerUrl = log.Location.Broker.Address,
             OwnsBroker = log.Broker is not null,
-            Durability = log.Place.Broker.Durability.Text,
+            Durability = log.Location.Broker.Durability.Text,
             Lab = provider.GetService<LabNetwork>()?.Text ?? "",
             ClockAhead = log.EventLog.ClockAheadAsync,
             Mailbox = provider.Get<AgentMailbox>(),
@@ -236,9 +250,9 @@ internal static class AgentComponents
                 ("early", verifier.TooEarly + earlyInCore), ("unsent", outgoing.Dropped),
             ],
             EntriesIgnored = () => observer.EntriesIgnored,
-            WhyNotStop = token => log.Broker?.WhyNotStopAsync(token) ?? Task.FromResult<string?>(null),
+            GetStopRefusal = token => log.Broker?.GetStopRefusalAsync(token) ?? Task.FromResult<string?>(null),
             StopRequested = lifetime.RequestStop,
-            Pilots = () => pilots.Fleet?.Shown ?? [],
+            Pilots = () => pilots.Fleet?.Statuses ?? [],
         };
     }
 

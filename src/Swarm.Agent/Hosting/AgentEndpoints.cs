@@ -6,10 +6,12 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Control;
-using Swarm.Agent.Identity;
 using Swarm.Agent.Lab;
 using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Security.Tls;
 
 namespace Swarm.Agent.Hosting;
 
@@ -31,12 +33,12 @@ internal sealed class AgentEndpoints(
         kestrel.ConfigureEndpointDefaults(listen => listen.Protocols = HttpProtocols.Http2);
         kestrel.Listen(IPAddress.Parse(options.Listen), options.Port, listen =>
         {
-            TlsDoor.Secure(
+            TlsMiddleware.Secure(
                 listen,
                 () => provider.GetRequiredService<PeerIdentity>().Credentials,
                 logger,
-                (TlsDoor.Link, WithLabLatency(link => provider.GetRequiredService<PeerService>().LinkAsync(link))),
-                (TlsDoor.Relay, WithLabLatency(link => provider.GetRequiredService<RelayService>().ServeAsync(link))));
+                (TlsMiddleware.Link, WithLabLatency(link => provider.GetRequiredService<PeerService>().LinkAsync(link))),
+                (TlsMiddleware.Relay, WithLabLatency(link => provider.GetRequiredService<RelayService>().ServeAsync(link))));
             listen.Use(WithLabLatency);
         });
         kestrel.ListenUnixSocket(options.Socket);
@@ -53,5 +55,5 @@ internal sealed class AgentEndpoints(
     };
 
     private ConnectionDelegate WithLabLatency(ConnectionDelegate next) =>
-        options.Lab.Latencies is null ? next : LabDoor.Lengthen(next, provider.GetService<LabNetwork>, time);
+        options.Lab.Latencies is null ? next : LatencyInjector.Wrap(next, provider.GetService<LabNetwork>, time);
 }

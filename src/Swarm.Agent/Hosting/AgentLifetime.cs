@@ -9,7 +9,7 @@ internal sealed class AgentLifetime(TimeProvider time) : IDisposable
 
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _interrupted = new();
-    private StopWish? _request;
+    private ShutdownRequest? _request;
 
     /// <summary>The timestamp at which the agent began to start.</summary>
     internal long StartedAt { get; } = time.GetTimestamp();
@@ -21,7 +21,7 @@ internal sealed class AgentLifetime(TimeProvider time) : IDisposable
     internal CancellationToken Interrupted => _interrupted.Token;
 
     /// <summary>The first request from <c>swarm agent stop</c>, or null.</summary>
-    internal StopWish? Request => Volatile.Read(ref _request);
+    internal ShutdownRequest? Request => Volatile.Read(ref _request);
 
     /// <inheritdoc/>
     public void Dispose() => _interrupted.Dispose();
@@ -32,7 +32,7 @@ internal sealed class AgentLifetime(TimeProvider time) : IDisposable
         _ended.TrySetResult(InterruptedReason);
     }
 
-    internal void RequestStop(StopWish request)
+    internal void RequestStop(ShutdownRequest request)
     {
         Interlocked.CompareExchange(ref _request, request, null);
         _ended.TrySetResult("requested by 'swarm agent stop'");

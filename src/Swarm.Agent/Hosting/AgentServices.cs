@@ -7,6 +7,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Hosting.Systemd;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Control;
 using Swarm.Agent.Pilots;
 using Swarm.Agent.Rpc;

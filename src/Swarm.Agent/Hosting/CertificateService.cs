@@ -1,8 +1,9 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Swarm.Agent.Identity;
 using Swarm.Agent.Peers;
-using Swarm.Agent.Ports;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Users;
 
 namespace Swarm.Agent.Hosting;
 
@@ -11,20 +12,20 @@ internal sealed class CertificateService(
     PeerIdentity identity,
     GrpcPeerTransport peers,
     SwarmDirectory directory,
-    LogTrust logTrust,
-    IJobPool eventLog,
+    OrderAuthenticator logTrust,
+    IEventLog eventLog,
     AgentLifetime lifetime,
     TimeProvider time,
-    ILogger<IdentityUpkeep> logger) : IHostedService, IAsyncDisposable
+    ILogger<IdentityMaintenance> logger) : IHostedService, IAsyncDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
     private Task _running = Task.CompletedTask;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        _running = new IdentityUpkeep(identity.Credentials, peers, () => directory.Current?.Members ?? [], logger, time)
+        _running = new IdentityMaintenance(identity.Credentials, peers, () => directory.Current?.Members ?? [], logger, time)
         {
-            AfterLook = new TrustTeller(identity, logTrust, directory, eventLog.AppendAsync, time).LookAsync,
+            AfterCheck = new TrustListAppender(identity, logTrust, directory, eventLog.AppendAsync, time).CheckAsync,
         }.RunAsync(_stopping.Token);
         lifetime.Supervise(_running);
         return Task.CompletedTask;

@@ -1,7 +1,9 @@
 using Microsoft.Extensions.Hosting;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.PluginCalls;
+using Swarm.Agent.Loop;
 using Swarm.Agent.Peers;
+using Swarm.Agent.Staging;
 
 namespace Swarm.Agent.Hosting;
 

@@ -1,10 +1,12 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Pilots;
-using Swarm.Agent.Ports;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging;
+using Swarm.Agent.Storage.Content;
 using Swarm.Core;
+using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Hosting;
 
@@ -34,7 +36,7 @@ internal sealed class DepartureService(
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        Task<string> shift = new ShiftWatch(options.Shift, reader, fabric, time).OverAsync(_disposing.Token);
+        Task<string> shift = new LifetimeWatcher(options.Shift, reader, fabric, time).WaitForEndAsync(_disposing.Token);
         lifetime.StopWhen(shift);
         _shift = shift;
         return Task.CompletedTask;
@@ -71,8 +73,8 @@ internal sealed class DepartureService(
         try
         {
             await mailbox.PostAsync(new AgentInput.Operator(OperatorCommand.Drain), timeout.Token);
-            await WaitAsync(state => state.Reading.IsIdle, grace, timeout.Token);
-            await new HandOver(reader, store, peers, logger).RunAsync(parent, timeout.Token);
+            await WaitAsync(state => state.Queries.IsIdle, grace, timeout.Token);
+            await new OutputEvacuator(reader, store, peers, logger).RunAsync(parent, timeout.Token);
         }
         catch (OperationCanceledException)
         {
@@ -86,7 +88,7 @@ internal sealed class DepartureService(
         using CancellationTokenSource timeout = new(grace + s_leaveTimeout, time);
         try
         {
-            await WaitAsync(state => state.Reading.Running + state.Reading.Queued == 0, grace, timeout.Token);
+            await WaitAsync(state => state.Queries.Running + state.Queries.Queued == 0, grace, timeout.Token);
             await WaitAsync(state => state.HasLeft, s_leaveTimeout, timeout.Token);
         }
         catch (OperationCanceledException)

@@ -1,14 +1,16 @@
 using Swarm.Agent.Control;
-using Swarm.Agent.Execution;
+using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Loop;
 using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Contracts;
 using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Views;
 
 namespace Swarm.Agent.Hosting;
 
 /// <summary>Updates the peer links and the <see cref="SwarmDirectory"/> when an agent joins or leaves.</summary>
 internal sealed class MembershipObserver(
-    DecidingCore deciding,
+    RecordedCore recorded,
     PeerIdentity identity,
     GrpcPeerTransport peers,
     SwarmDirectory directory,
@@ -18,14 +20,14 @@ internal sealed class MembershipObserver(
     /// <summary>Runs on the event loop. A member that advertises a malformed address gets no link.</summary>
     internal void OnMembershipChanged()
     {
-        AgentCore core = deciding.Core;
-        identity.Protocols.Active = core.Reading.Protocol;
-        Member[] reachable = [.. core.Reading.Candidates.Where(member => PeerAddress.IsOne(member.Endpoint))];
+        AgentCore core = recorded.Core;
+        identity.Protocols.Active = core.Queries.Protocol;
+        Member[] reachable = [.. core.Queries.Candidates.Where(member => PeerAddress.IsValid(member.Endpoint))];
         if (core.Self != default)
         {
-            peers.Become(core.Self);
+            peers.SetIncarnation(core.Self);
             directory.Current = new KnownSwarm(
-                core.Reading.Swarm, [.. reachable.Select(member => new KnownPeer(member.Key, member.Endpoint))]);
+                core.Queries.Swarm, [.. reachable.Select(member => new KnownPeer(member.Key, member.Endpoint))]);
             runner.AbandonUnknown(campaign => watch.GraphOf(campaign) is not null);
         }
 

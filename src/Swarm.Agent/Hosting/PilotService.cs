@@ -1,11 +1,12 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Pilots;
+using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
-using Swarm.Core.Membership;
+using Swarm.Agent.Security.Signing;
+using Swarm.Core.Views;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Hosting;
@@ -16,7 +17,7 @@ namespace Swarm.Agent.Hosting;
 /// </summary>
 internal sealed class PilotService(
     AgentOptions options,
-    AgentFacts facts,
+    LocalAgentInfo facts,
     AgentFolders folders,
     AgentKey key,
     PluginCatalog plugins,
@@ -26,7 +27,7 @@ internal sealed class PilotService(
     ILogger<PilotFleet> logger,
     IPilotProgram? program = null) : IHostedService, IAsyncDisposable
 {
-    private const int MarkLength = 8;
+    private const int FleetIdLength = 8;
 
     /// <summary>The pilots, or null if this agent starts none.</summary>
     internal PilotFleet? Fleet { get; private set; }
@@ -44,15 +45,15 @@ internal sealed class PilotService(
                 + "pbs, flux or htcondor, and list it in 'plugins'");
         }
 
-        PilotDesk enrolment = new(options, folders.Pilots, facts.Endpoint, time);
-        if (host.CheckPilot(new PilotOrder("pilot", folders.Pilots, enrolment.Needs())) is { Count: > 0 } problems)
+        PilotLaunchFiles launchFiles = new(options, folders.Pilots, facts.Endpoint, time);
+        if (host.CheckPilot(new PilotOrder("pilot", folders.Pilots, launchFiles.JobSpec())) is { Count: > 0 } problems)
         {
             throw Refused(string.Join("; ", problems));
         }
 
-        string mark = Digest.Of(key.PublicKey.Bytes).ToString()[..MarkLength];
+        string fleetId = Digest.Of(key.PublicKey.Bytes).ToString()[..FleetIdLength];
         Capabilities expected = facts.Capabilities.Pilots!.From(facts.Capabilities);
-        Fleet = new PilotFleet(options.Pilots, mark, host, program, enrolment, expected, reader, time, logger);
+        Fleet = new PilotFleet(options.Pilots, fleetId, host, program, launchFiles, expected, reader, time, logger);
         Fleet.Start();
         lifetime.Supervise(Fleet.Running);
         return Task.CompletedTask;

@@ -1,7 +1,13 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.PluginCalls;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging.Transfers;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Hosting;
@@ -13,16 +19,16 @@ namespace Swarm.Agent.Hosting;
 internal sealed class PluginService(
     AgentOptions options,
     AgentFolders folders,
-    RunRecords records,
+    PidRegistry records,
     ProcessRunner processes,
     PluginCatalog plugins,
     TimeProvider time,
     ILogger<PluginService> logger) : IHostedService
 {
-    private AgentFacts? _facts;
+    private LocalAgentInfo? _facts;
     private MoverCatalog? _movers;
 
-    internal AgentFacts Facts => _facts ?? throw AgentServices.NotStarted(this);
+    internal LocalAgentInfo Facts => _facts ?? throw AgentServices.NotStarted(this);
 
     internal MoverCatalog Movers => _movers ?? throw AgentServices.NotStarted(this);
 
@@ -42,7 +48,7 @@ internal sealed class PluginService(
         [
             .. (await plugins.ReportAsync(cancellationToken)).Where(one => one.Value.IsUsable).Select(one => one.Key),
         ];
-        _facts = new AgentFacts(options.Id, options.Endpoint, options.Offer(usable, time.GetUtcNow()));
+        _facts = new LocalAgentInfo(options.Id, options.Endpoint, options.Offer(usable, time.GetUtcNow()));
         _movers = new MoverCatalog(await OfferedMovers.OfAsync(
             options.Movers, new MoverTools(processes, options.Fabric.StallTimeout, time), cancellationToken));
     }

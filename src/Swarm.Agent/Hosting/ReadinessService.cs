@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Hosting.Systemd;
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Control;
 
 namespace Swarm.Agent.Hosting;
@@ -12,7 +13,7 @@ namespace Swarm.Agent.Hosting;
 /// </summary>
 internal sealed class ReadinessService(
     AgentOptions options,
-    AgentState state,
+    AgentProcessState state,
     AgentLifetime lifetime,
     ISystemdNotifier systemd,
     ILogger<ReadinessService> logger) : IHostedService, IListeningObserver

@@ -2,8 +2,10 @@ using System.Net;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Swarm.Agent.Identity;
-using Swarm.Agent.Peers;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Peers.Relay;
+using Swarm.Agent.Security.Tls;
 
 namespace Swarm.Agent.Hosting;
 
@@ -13,12 +15,12 @@ internal sealed class RelayService(
     : IHostedService, IListeningObserver, IAsyncDisposable
 {
     private readonly IPAddress _address = IPAddress.Parse(options.Listen);
-    private RelayDesk? _server;
-    private RelayLines? _client;
+    private RelayServer? _server;
+    private RelayClient? _client;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        _server = new RelayDesk(_address, options.Relayed, new CallerCheck(identity.Credentials, logger), logger, time);
+        _server = new RelayServer(_address, options.Relayed, new CallerAuthenticator(identity.Credentials, logger), logger, time);
         return Task.CompletedTask;
     }
 
@@ -26,7 +28,7 @@ internal sealed class RelayService(
     {
         if (options.Through is { } relay)
         {
-            _client = new RelayLines(relay, new IPEndPoint(_address, options.Port), identity.Credentials, logger, time);
+            _client = new RelayClient(relay, new IPEndPoint(_address, options.Port), identity.Credentials, logger, time);
         }
 
         return Task.CompletedTask;

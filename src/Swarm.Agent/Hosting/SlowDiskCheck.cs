@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Hosting;
 

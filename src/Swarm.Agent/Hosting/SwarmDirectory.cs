@@ -1,3 +1,5 @@
+using Swarm.Agent.Peers;
+
 namespace Swarm.Agent.Hosting;
 
 /// <summary>Publishes the swarm's id and the members' endpoints from the event loop to other threads.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
 
 namespace Swarm.Agent.Lab;
 
@@ -8,7 +9,7 @@ namespace Swarm.Agent.Lab;
 /// </summary>
 internal sealed class LabNetwork
 {
-    private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_reloadInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly LabOptions _options;
     private readonly LabSites _sites;
@@ -18,7 +19,7 @@ internal sealed class LabNetwork
     private readonly Lock _gate = new();
     private LabLosses _losses;
     private DateTime _lossesWritten;
-    private long _looked;
+    private long _lastChecked;
 
     /// <summary>Loads the files that the validated options name.</summary>
     internal LabNetwork(LabOptions options, string self, ILogger log, TimeProvider time)
@@ -29,47 +30,47 @@ internal sealed class LabNetwork
         _time = time;
         _sites = LabSites.Read(options.Latencies!);
         _losses = LabLosses.None;
-        LookAtLosses();
+        ReloadLosses();
         Text = $"at {_sites.NameOf(_sites.SiteOf(self))}, one of {_sites.Count} sites of {options.Latencies}";
-        Log.IsPlaying(log, Text);
+        Log.EmulationEnabled(log, Text);
     }
 
     /// <summary>This agent's emulated site, for display.</summary>
     internal string Text { get; }
 
     /// <summary>The inbound and outbound paths to another agent; null if it has no site.</summary>
-    internal (LabWay Here, LabWay Back)? With(string other)
+    internal (EmulatedPath Here, EmulatedPath Back)? PathsTo(string other)
     {
         int there = _sites.SiteOf(other);
-        return there < 0 ? null : (WayOf(other, _self), WayOf(_self, other));
+        return there < 0 ? null : (PathOf(other, _self), PathOf(_self, other));
     }
 
-    private LabWay WayOf(string from, string to)
+    private EmulatedPath PathOf(string from, string to)
     {
         int start = _sites.SiteOf(from);
         int end = _sites.SiteOf(to);
         (string, string) sender = (from, _sites.NameOf(start));
         (string, string) receiver = (to, _sites.NameOf(end));
-        return new LabWay(
+        return new EmulatedPath(
             _sites.Between(start, end), _options.Jitter, () => LossesNow().Of(sender, receiver), _time);
     }
 
     private LabLosses LossesNow()
     {
-        if (_options.Losses is not null && _time.GetElapsedTime(Interlocked.Read(ref _looked)) > s_look)
+        if (_options.Losses is not null && _time.GetElapsedTime(Interlocked.Read(ref _lastChecked)) > s_reloadInterval)
         {
-            LookAtLosses();
+            ReloadLosses();
         }
 
         return Volatile.Read(ref _losses);
     }
 
     // A partly written file is read again after its next change; until then the old rules apply.
-    private void LookAtLosses()
+    private void ReloadLosses()
     {
         lock (_gate)
         {
-            Interlocked.Exchange(ref _looked, _time.GetTimestamp());
+            Interlocked.Exchange(ref _lastChecked, _time.GetTimestamp());
             if (_options.Losses is not { } file || File.GetLastWriteTimeUtc(file) == _lossesWritten)
             {
                 return;
@@ -80,9 +81,9 @@ internal sealed class LabNetwork
                 _lossesWritten = File.GetLastWriteTimeUtc(file);
                 Volatile.Write(ref _losses, LabLosses.Read(file));
             }
-            catch (FormatException wrong)
+            catch (FormatException error)
             {
-                Log.LossesUnread(_log, wrong.Message);
+                Log.LossesNotReloaded(_log, error.Message);
             }
         }
     }

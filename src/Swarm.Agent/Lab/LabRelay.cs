@@ -1,7 +1,7 @@
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
-using Swarm.Agent.Execution;
+using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Lab;
 
@@ -70,18 +70,18 @@ internal sealed class LabRelay : IAsyncDisposable
         {
             await called.ConnectAsync(_broker.Host, _broker.Port, _ending.Token);
         }
-        catch (Exception away) when (away is SocketException or OperationCanceledException)
+        catch (Exception error) when (error is SocketException or OperationCanceledException)
         {
             // The client sees a closed connection, as it would without the proxy.
             return;
         }
 
         await using NetworkStream far = new(called);
-        (LabWay here, LabWay back) = _network.With(_host)!.Value;
+        (EmulatedPath here, EmulatedPath back) = _network.PathsTo(_host)!.Value;
 
         // When one direction ends it closes its destination, which ends the other.
         await Task.WhenAll(
-            here.CarryAsync(PipeReader.Create(far), PipeWriter.Create(near), _ending.Token),
-            back.CarryAsync(PipeReader.Create(near), PipeWriter.Create(far), _ending.Token));
+            here.ForwardAsync(PipeReader.Create(far), PipeWriter.Create(near), _ending.Token),
+            back.ForwardAsync(PipeReader.Create(near), PipeWriter.Create(far), _ending.Token));
     }
 }

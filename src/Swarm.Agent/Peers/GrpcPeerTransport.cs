@@ -1,16 +1,18 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
-using Swarm.Agent.Identity;
-using Swarm.Agent.Ports;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Peers.Links;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Ca;
 using Swarm.Agent.Wire;
-using Swarm.Core;
-using Swarm.Core.Fabric;
+using Swarm.Core.Messages;
 using Swarm.Protocol;
 using Swarm.Protocol.Rpc;
 using Swarm.Protocol.V1;
 using Digest = Swarm.Model.Digest;
-using Member = Swarm.Core.Membership.Member;
-using MemberKey = Swarm.Core.Membership.MemberKey;
+using Member = Swarm.Core.Views.Member;
+using MemberKey = Swarm.Core.Primitives.MemberKey;
 
 namespace Swarm.Agent.Peers;
 
@@ -22,13 +24,13 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
 {
     // The minimum throughput of a replication, which determines its timeout.
     private const long SlowestBytesPerSecond = 256 * 1024;
-    private static readonly TimeSpan s_keepLimit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_replicationTimeout = TimeSpan.FromMinutes(1);
 
     private readonly PeerIdentity _identity;
     private readonly PeerOptions _options;
     private readonly AgentMailbox _mailbox;
     private readonly LinkSettings _settings;
-    private readonly BlobDoors _blobDoors;
+    private readonly PeerConnectionPool _connectionPool;
     private readonly TaskCompletionSource _incarnated = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<Task> _closing = [];
 
@@ -50,7 +52,7 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         _mailbox = mailbox;
         _settings = new LinkSettings(
             _incarnated.Task.WaitAsync, () => _self.Key, identity.Credentials.Callers, options, log, time);
-        _blobDoors = new BlobDoors((holder, endpoint) => OpenDoor(holder, endpoint));
+        _connectionPool = new PeerConnectionPool((holder, endpoint) => OpenConnection(holder, endpoint));
     }
 
     /// <inheritdoc/>
@@ -58,7 +60,7 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         _mailbox.Dropped + Interlocked.Read(ref _droppedByClosed) + _links.Values.Sum(link => link.Dropped);
 
     /// <summary>Sets this agent's current incarnation. Links wait for the first call.</summary>
-    internal void Become(MemberKey self)
+    internal void SetIncarnation(MemberKey self)
     {
         _self = new SelfBox(self);
         _incarnated.TrySetResult();
@@ -74,8 +76,8 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
     /// </exception>
     internal async Task<PeerWelcome> JoinAsync(string endpoint, CancellationToken cancellationToken)
     {
-        using PeerDoor door = OpenDoor(null, endpoint);
-        return (await door.EnterAsync(cancellationToken)).Welcome;
+        using PeerConnection connection = OpenConnection(null, endpoint);
+        return (await connection.EnterAsync(cancellationToken)).Welcome;
     }
 
     /// <inheritdoc/>
@@ -104,7 +106,7 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         {
             links[peer.Agent] = _links.TryGetValue(peer.Agent, out PeerLink? kept) && kept.Endpoint == peer.Endpoint
                 ? kept
-                : new PeerLink(peer.Agent, OpenDoor(peer.Agent, peer.Endpoint), _settings);
+                : new PeerLink(peer.Agent, OpenConnection(peer.Agent, peer.Endpoint), _settings);
         }
 
         PeerLink[] gone = [.. _links.Values.Where(old => !links.ContainsValue(old))];
@@ -118,8 +120,8 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         DataOffer offer, long offsetBytes, long lengthBytes, CancellationToken cancellationToken)
     {
         // The stream has its own connection, which outlives the lease.
-        using BlobDoors.Use use = _blobDoors.At(offer.Holder, offer.Endpoint);
-        return await use.Door.OpenBlobAsync(offer.Digest, offsetBytes, lengthBytes, cancellationToken);
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(offer.Holder, offer.Endpoint);
+        return await lease.Connection.OpenBlobAsync(offer.Digest, offsetBytes, lengthBytes, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -128,11 +130,11 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         IReadOnlyList<Digest> digests,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using BlobDoors.Use use = _blobDoors.At(offer.Holder, offer.Endpoint);
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(offer.Holder, offer.Endpoint);
         SmallRequest request = new();
         request.Digests.AddRange(digests.Select(ModelCodec.Encode));
-        await foreach (SmallReply reply in PeerStream.ReadAsync(
-            use.Door, peer => peer.Small(request, cancellationToken: cancellationToken), cancellationToken))
+        await foreach (SmallReply reply in PeerCalls.ReadAsync(
+            lease.Connection, peer => peer.Small(request, cancellationToken: cancellationToken), cancellationToken))
         {
             foreach (Google.Protobuf.ByteString content in reply.Contents)
             {
@@ -143,32 +145,32 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
 
     /// <inheritdoc/>
     public async ValueTask KeepAsync(
-        AgentId keeper, string endpoint, Digest digest, long sizeBytes, CancellationToken cancellationToken)
+        AgentId holder, string endpoint, Digest digest, long sizeBytes, CancellationToken cancellationToken)
     {
-        using BlobDoors.Use use = _blobDoors.At(keeper, endpoint);
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(holder, endpoint);
         KeepRequest request = new() { Digest = ModelCodec.Encode(digest), SizeBytes = sizeBytes };
-        TimeSpan limit = s_keepLimit + TimeSpan.FromSeconds(sizeBytes / SlowestBytesPerSecond);
-        await PeerStream.AskAsync(
-            use.Door,
+        TimeSpan timeout = s_replicationTimeout + TimeSpan.FromSeconds(sizeBytes / SlowestBytesPerSecond);
+        await PeerCalls.CallAsync(
+            lease.Connection,
             peer => peer.KeepAsync(
-                request, deadline: AgentChannel.DeadlineIn(limit), cancellationToken: cancellationToken),
+                request, deadline: AgentChannel.DeadlineIn(timeout), cancellationToken: cancellationToken),
             cancellationToken);
     }
 
     /// <summary>Streams a task's output from the agent that ran it.</summary>
     /// <exception cref="SwarmException">The agent is unreachable or never ran the task.</exception>
-    internal async IAsyncEnumerable<LogPiece> LogsAsync(
+    internal async IAsyncEnumerable<TaskOutputChunk> LogsAsync(
         AgentId peer,
         string endpoint,
         PeerLogQuery query,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using BlobDoors.Use use = _blobDoors.At(peer, endpoint);
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(peer, endpoint);
         PeerLogsRequest request = PeerLogs.Write(query);
-        await foreach (LogChunk chunk in PeerStream.ReadAsync(
-            use.Door, client => client.Logs(request, cancellationToken: cancellationToken), cancellationToken))
+        await foreach (LogChunk chunk in PeerCalls.ReadAsync(
+            lease.Connection, client => client.Logs(request, cancellationToken: cancellationToken), cancellationToken))
         {
-            yield return new LogPiece(chunk.Content.Memory, chunk.IsError);
+            yield return new TaskOutputChunk(chunk.Content.Memory, chunk.IsError);
         }
     }
 
@@ -176,16 +178,16 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
     /// <exception cref="SwarmException">The agent is unreachable or refuses.</exception>
     internal async Task ShareTrustAsync(KnownPeer peer, CancellationToken cancellationToken)
     {
-        using BlobDoors.Use use = _blobDoors.At(peer.Key.Agent, peer.Endpoint);
-        await use.Door.ShareTrustAsync(cancellationToken);
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(peer.Key.Agent, peer.Endpoint);
+        await lease.Connection.ShareTrustAsync(cancellationToken);
     }
 
     /// <summary>Asks a peer to renew this agent's certificate.</summary>
     /// <exception cref="SwarmException">The agent is unreachable or cannot issue certificates.</exception>
-    internal async Task<Enrolled> RenewAsync(KnownPeer peer, byte[] request, CancellationToken cancellationToken)
+    internal async Task<EnrolmentResult> RenewAsync(KnownPeer peer, byte[] request, CancellationToken cancellationToken)
     {
-        using BlobDoors.Use use = _blobDoors.At(peer.Key.Agent, peer.Endpoint);
-        return await use.Door.RenewAsync(request, cancellationToken);
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(peer.Key.Agent, peer.Endpoint);
+        return await lease.Connection.RenewAsync(request, cancellationToken);
     }
 
     /// <summary>Closes all links and connections.</summary>
@@ -193,10 +195,10 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
     {
         Link([]);
         await Task.WhenAll(_closing);
-        _blobDoors.Dispose();
+        _connectionPool.Dispose();
     }
 
-    private PeerDoor OpenDoor(AgentId? expected, string endpoint) =>
+    private PeerConnection OpenConnection(AgentId? expected, string endpoint) =>
         new(endpoint, expected, _identity, _options, _settings.Time);
 
     private async Task CloseAsync(PeerLink link)

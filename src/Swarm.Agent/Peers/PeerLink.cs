@@ -3,8 +3,9 @@ using System.Threading.Channels;
 using Grpc.Core;
 using Polly;
 using Polly.Retry;
-using Swarm.Agent.Identity;
-using Swarm.Agent.Lines;
+using Swarm.Agent.Peers.Links;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Security.Trust;
 using Swarm.Protocol.V1;
 using Kind = Swarm.Protocol.V1.PeerEnvelope.KindOneofCase;
 
@@ -28,23 +29,23 @@ internal sealed class PeerLink : IAsyncDisposable
     private const int UrgentCopies = 2;
 
     // The reconnect backoff is this fraction of the time that the peer has been unreachable.
-    private const int PauseShare = 8;
-    private static readonly TimeSpan LongestPing = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
+    private const int BackoffDivisor = 8;
+    private static readonly TimeSpan MaxPingTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(50);
 
     // Shorter than the life of a link that times out, so that a link on a poor path is reopened immediately.
-    private static readonly TimeSpan Brief = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ShortLife = TimeSpan.FromSeconds(2);
 
     // A queue marker that requests a ping.
-    private static readonly PeerEnvelope s_question = new();
+    private static readonly PeerEnvelope s_ping = new();
 
     private readonly AgentId _peer;
-    private readonly PeerDoor _door;
+    private readonly PeerConnection _connection;
     private readonly LinkSettings _settings;
     private readonly Channel<PeerEnvelope> _queue;
-    private readonly ResiliencePipeline _opening;
-    private readonly LinkPulse _pulse;
-    private readonly LineQuality _line = new();
+    private readonly ResiliencePipeline _connectRetry;
+    private readonly PingTracker _pings;
+    private readonly TcpLossMonitor _lossMonitor = new();
     private readonly CancellationTokenSource _closing = new();
     private readonly Task _running;
 
@@ -53,24 +54,24 @@ internal sealed class PeerLink : IAsyncDisposable
     // The message that did not fit into the last frame.
     private PeerEnvelope? _next;
     private long _dropped;
-    private long _awaySince;
-    private bool _complained;
+    private long _unreachableSince;
+    private bool _failureLogged;
 
-    internal PeerLink(AgentId peer, PeerDoor door, LinkSettings settings)
+    internal PeerLink(AgentId peer, PeerConnection peerConnection, LinkSettings settings)
     {
         _peer = peer;
-        _door = door;
+        _connection = peerConnection;
         _settings = settings;
         _queue = Channel.CreateBounded<PeerEnvelope>(
             new BoundedChannelOptions(Capacity) { FullMode = BoundedChannelFullMode.DropOldest, SingleReader = true },
             _ => Interlocked.Increment(ref _dropped));
-        _opening = MakeOpening();
-        _pulse = new LinkPulse(settings.Options.PingLimit, LongestPing, settings.Time);
+        _connectRetry = CreateConnectRetry();
+        _pings = new PingTracker(settings.Options.PingLimit, MaxPingTimeout, settings.Time);
         _running = RunAsync(_closing.Token);
     }
 
     /// <summary>The peer's address.</summary>
-    internal string Endpoint => _door.Endpoint;
+    internal string Endpoint => _connection.Endpoint;
 
     /// <summary>How many messages were dropped.</summary>
     internal long Dropped => Interlocked.Read(ref _dropped);
@@ -85,15 +86,15 @@ internal sealed class PeerLink : IAsyncDisposable
     /// </summary>
     internal void Send(PeerEnvelope envelope)
     {
-        _pulse.Speak();
-        bool isSign = envelope.KindCase == Kind.Heartbeat;
-        int copies = isSign ? 1 : _line.IsLossy && IsUrgent(envelope.KindCase) ? UrgentCopies : 0;
+        _pings.OnSend();
+        bool isHeartbeat = envelope.KindCase == Kind.Heartbeat;
+        int copies = isHeartbeat ? 1 : _lossMonitor.IsLossy && IsUrgent(envelope.KindCase) ? UrgentCopies : 0;
         for (int copy = 0; copy < copies; copy++)
         {
-            _open?.Signal(new PeerFrame { Incarnation = Incarnation, Messages = { envelope } });
+            _open?.SendDatagram(new PeerFrame { Incarnation = Incarnation, Messages = { envelope } });
         }
 
-        if (!isSign || !_pulse.AreSignsHeard)
+        if (!isHeartbeat || !_pings.DatagramsArrive)
         {
             _queue.Writer.TryWrite(envelope);
         }
@@ -104,7 +105,7 @@ internal sealed class PeerLink : IAsyncDisposable
     {
         await _closing.CancelAsync();
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _door.Dispose();
+        _connection.Dispose();
         _closing.Dispose();
     }
 
@@ -114,48 +115,48 @@ internal sealed class PeerLink : IAsyncDisposable
     private static bool IsUrgent(Kind kind) =>
         kind is Kind.Bid or Kind.Proposal or Kind.Vote or Kind.PreparesCollected or Kind.BallotChanged;
 
-    private ResiliencePipeline MakeOpening() =>
+    private ResiliencePipeline CreateConnectRetry() =>
         new ResiliencePipelineBuilder { TimeProvider = _settings.Time }
             .AddRetry(new RetryStrategyOptions
             {
                 ShouldHandle = new PredicateBuilder().Handle<SwarmException>(),
                 MaxRetryAttempts = int.MaxValue,
                 DelayGenerator = _ =>
-                    new(Pause(_settings.Time.GetElapsedTime(_awaySince), _settings.Options.MaxBackoff)),
+                    new(Backoff(_settings.Time.GetElapsedTime(_unreachableSince), _settings.Options.MaxBackoff)),
             })
             .Build();
 
     /// <summary>The backoff before the next connection attempt to an unreachable peer.</summary>
-    internal static TimeSpan Pause(TimeSpan away, TimeSpan longest)
+    internal static TimeSpan Backoff(TimeSpan unreachableFor, TimeSpan longest)
     {
-        TimeSpan pause = away / PauseShare;
-        return pause < FirstPause ? FirstPause : pause > longest ? longest : pause;
+        TimeSpan pause = unreachableFor / BackoffDivisor;
+        return pause < MinBackoff ? MinBackoff : pause > longest ? longest : pause;
     }
 
     /// <summary>
     /// The backoff after a link ended. It doubles after each short-lived link, because two processes of one agent keep
     /// replacing each other's links.
     /// </summary>
-    internal static TimeSpan PauseAfter(TimeSpan lived, TimeSpan lastPause) =>
-        lived >= Brief ? FirstPause : 2 * lastPause < Brief ? 2 * lastPause : Brief;
+    internal static TimeSpan BackoffAfter(TimeSpan lived, TimeSpan lastPause) =>
+        lived >= ShortLife ? MinBackoff : 2 * lastPause < ShortLife ? 2 * lastPause : ShortLife;
 
     private async Task RunAsync(CancellationToken cancellationToken)
     {
-        TimeSpan pause = FirstPause;
+        TimeSpan pause = MinBackoff;
         await _settings.IncarnatedAsync(cancellationToken);
         while (true)
         {
-            _awaySince = _settings.Time.GetTimestamp();
-            await using LinkConnection connection = await _opening.ExecuteAsync(
+            _unreachableSince = _settings.Time.GetTimestamp();
+            await using LinkConnection connection = await _connectRetry.ExecuteAsync(
                 async stop => await OpenAsync(stop), cancellationToken);
-            _complained = false;
+            _failureLogged = false;
             _open = connection;
             long openedAt = _settings.Time.GetTimestamp();
             Log.LinkOpened(_settings.Log, _peer, Endpoint);
-            string reason = await CarryAsync(connection, cancellationToken);
+            string reason = await RunConnectionAsync(connection, cancellationToken);
             _open = null;
             Log.LinkBroken(_settings.Log, _peer, Endpoint, reason);
-            pause = PauseAfter(_settings.Time.GetElapsedTime(openedAt), pause);
+            pause = BackoffAfter(_settings.Time.GetElapsedTime(openedAt), pause);
             await Task.Delay(pause, _settings.Time, cancellationToken);
         }
     }
@@ -164,35 +165,35 @@ internal sealed class PeerLink : IAsyncDisposable
     {
         try
         {
-            return await _door.LinkAsync(cancellationToken);
+            return await _connection.LinkAsync(cancellationToken);
         }
-        catch (SwarmException e) when (!_complained)
+        catch (SwarmException e) when (!_failureLogged)
         {
-            _complained = true;
+            _failureLogged = true;
             Log.LinkRefused(_settings.Log, _peer, Endpoint, e.Message);
             throw;
         }
     }
 
-    private async Task<string> CarryAsync(LinkConnection connection, CancellationToken cancellationToken)
+    private async Task<string> RunConnectionAsync(LinkConnection connection, CancellationToken cancellationToken)
     {
-        using CertificateWatch.Watched watched =
-            _settings.Certificates.Begin(connection.Peer!, cancellationToken);
-        using CancellationTokenSource broken = CancellationTokenSource.CreateLinkedTokenSource(watched.Token);
+        using CertificateMonitor.Registration session =
+            _settings.Certificates.Register(connection.Peer!, cancellationToken);
+        using CancellationTokenSource broken = CancellationTokenSource.CreateLinkedTokenSource(session.Token);
         Task<string>[] all =
         [
-            ExplainedAsync(() => ListenAsync(connection, broken.Token)),
-            ExplainedAsync(() => SpeakAsync(connection, broken.Token)),
-            ExplainedAsync(() => AskAsync(connection, broken.Token)),
+            CatchReasonAsync(() => ReadRepliesAsync(connection, broken.Token)),
+            CatchReasonAsync(() => WriteFramesAsync(connection, broken.Token)),
+            CatchReasonAsync(() => PingAsync(connection, broken.Token)),
         ];
         Task<string> first = await Task.WhenAny(all);
         await broken.CancelAsync();
         await Task.WhenAll(all);
         cancellationToken.ThrowIfCancellationRequested();
-        return watched.Reason ?? await first;
+        return session.Reason ?? await first;
     }
 
-    private async Task<string> ExplainedAsync(Func<Task<string>> part)
+    private async Task<string> CatchReasonAsync(Func<Task<string>> part)
     {
         try
         {
@@ -200,7 +201,7 @@ internal sealed class PeerLink : IAsyncDisposable
         }
         catch (RpcException e)
         {
-            return _door.Explain(e).Message;
+            return _connection.Explain(e).Message;
         }
         catch (OperationCanceledException)
         {
@@ -209,33 +210,33 @@ internal sealed class PeerLink : IAsyncDisposable
     }
 
     // The peer sends messages over its own link. This one carries only its ping replies and refusals.
-    private async Task<string> ListenAsync(LinkConnection connection, CancellationToken cancellationToken)
+    private async Task<string> ReadRepliesAsync(LinkConnection connection, CancellationToken cancellationToken)
     {
         while (true)
         {
-            _pulse.Hear(connection.IsSignHeard(await connection.ReadAsync(cancellationToken)));
+            _pings.OnReply(connection.IsNewDatagramAcknowledged(await connection.ReadAsync(cancellationToken)));
         }
     }
 
-    private async Task<string> AskAsync(LinkConnection connection, CancellationToken cancellationToken)
+    private async Task<string> PingAsync(LinkConnection connection, CancellationToken cancellationToken)
     {
-        _line.Begin();
-        _pulse.Begin();
+        _lossMonitor.Reset();
+        _pings.Reset();
         using PeriodicTimer pause = new(_settings.Options.PingDelay, _settings.Time);
-        while (await pause.WaitForNextTickAsync(cancellationToken) && !_pulse.IsLost(_line.IsLossy))
+        while (await pause.WaitForNextTickAsync(cancellationToken) && !_pings.HasTimedOut(_lossMonitor.IsLossy))
         {
-            _line.Look(connection.Counts);
-            if (_pulse.IsDue)
+            _lossMonitor.Sample(connection.Counts);
+            if (_pings.IsDue)
             {
-                _pulse.Ask();
-                _queue.Writer.TryWrite(s_question);
+                _pings.OnPing();
+                _queue.Writer.TryWrite(s_ping);
             }
         }
 
         return "it stopped answering pings";
     }
 
-    private async Task<string> SpeakAsync(LinkConnection connection, CancellationToken cancellationToken)
+    private async Task<string> WriteFramesAsync(LinkConnection connection, CancellationToken cancellationToken)
     {
         while (_next is not null || await _queue.Reader.WaitToReadAsync(cancellationToken))
         {
@@ -256,7 +257,7 @@ internal sealed class PeerLink : IAsyncDisposable
         while (TryTake(out PeerEnvelope? next))
         {
             int sizeBytes = next.CalculateSize() + EnvelopeOverheadBytes;
-            if (ReferenceEquals(next, s_question))
+            if (ReferenceEquals(next, s_ping))
             {
                 frame.Asks = true;
             }

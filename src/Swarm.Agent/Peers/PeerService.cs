@@ -5,9 +5,14 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.Logging;
-using Swarm.Agent.Fabric;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Peers.Blobs;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Peers.Enrolment;
+using Swarm.Agent.Peers.Links;
 using Swarm.Agent.Rpc;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Tls;
+using Swarm.Agent.Staging.Transfers;
 using Swarm.Protocol;
 using Swarm.Protocol.V1;
 using Digest = Swarm.Model.Digest;
@@ -24,25 +29,25 @@ internal sealed class PeerService : Peer.PeerBase
     private const int ChunkBytes = 256 * 1024;
 
     private readonly PeerIdentity _identity;
-    private readonly PeerServing _serving;
-    private readonly CallerCheck _callers;
+    private readonly PeerHandlers _handlers;
+    private readonly CallerAuthenticator _callers;
     private readonly EnrolmentService _enrolment;
-    private readonly PeerEntrance _entrance;
+    private readonly PeerHandshakeHandler _handshake;
     private readonly LinkService _links;
 
     internal PeerService(
         PeerIdentity identity,
-        PeerServing serving,
+        PeerHandlers handlers,
         ILogger<PeerService> log,
         TimeProvider time)
     {
         _identity = identity;
-        _serving = serving;
-        _callers = new CallerCheck(identity.Credentials, log);
+        _handlers = handlers;
+        _callers = new CallerAuthenticator(identity.Credentials, log);
         _enrolment = new EnrolmentService(identity, _callers, log, time);
-        _entrance = new PeerEntrance(identity, serving, log);
+        _handshake = new PeerHandshakeHandler(identity, handlers, log);
         _links = new LinkService(
-            identity.Credentials.Callers, _callers, _entrance, new PeerInbox(serving.Hear, log), log);
+            identity.Credentials.Callers, _callers, _handshake, new PeerInbox(handlers.Receive, log), log);
     }
 
     /// <summary>How many messages of peers could not be read.</summary>
@@ -54,8 +59,8 @@ internal sealed class PeerService : Peer.PeerBase
     /// <summary>Registers the routes. The service must be registered as a singleton.</summary>
     internal void Map(IEndpointRouteBuilder endpoints)
     {
-        new BlobService(_serving, _callers).Map(endpoints);
-        endpoints.MapGrpcService<PeerService>().RequireCaller(Judge);
+        new BlobService(_handlers, _callers).Map(endpoints);
+        endpoints.MapGrpcService<PeerService>().RequireCaller(Authorize);
     }
 
     public override Task<HelloReply> Hello(HelloRequest request, ServerCallContext context) =>
@@ -73,7 +78,7 @@ internal sealed class PeerService : Peer.PeerBase
     public override Task<EnterReply> Enter(EnterRequest request, ServerCallContext context)
     {
         HttpContext call = context.GetHttpContext();
-        return _entrance.EnterAsync(request, CallerOf(call), call.CallerAddress(), context.CancellationToken);
+        return _handshake.EnterAsync(request, CallerOf(call), call.CallerAddress(), context.CancellationToken);
     }
 
     public override Task Small(
@@ -86,33 +91,33 @@ internal sealed class PeerService : Peer.PeerBase
         PeerLogsRequest request, IServerStreamWriter<LogChunk> responseStream, ServerCallContext context) =>
         responseStream.WriteAllAsync(LogsAsync(request, context), context.CancellationToken);
 
-    private Status? Judge(HttpContext call)
+    private Status? Authorize(HttpContext call)
     {
-        ConnectionNote.In(call.ConnectionItems())?.WasAsked = true;
-        return EnrolmentService.IsOpen(call.MethodPath())
-            || _callers.IsGood(call, PrincipalKind.Agent, out _, out string? refusal)
+        ConnectionAuthState.In(call.ConnectionItems())?.HasRequests = true;
+        return EnrolmentService.AllowsAnonymous(call.MethodPath())
+            || _callers.TryAuthenticate(call, PrincipalKind.Agent, out _, out string? refusal)
             ? null
-            : CallerCheck.Refuse(refusal);
+            : CallerAuthenticator.Refuse(refusal);
     }
 
     private CertificateVerdict CallerOf(HttpContext call) =>
-        _callers.IsGood(call, PrincipalKind.Agent, out CertificateVerdict? caller, out string? refusal)
+        _callers.TryAuthenticate(call, PrincipalKind.Agent, out CertificateVerdict? caller, out string? refusal)
             ? caller
-            : throw new RpcException(CallerCheck.Refuse(refusal));
+            : throw new RpcException(CallerAuthenticator.Refuse(refusal));
 
     // Reads synchronously: for files this small, switching threads costs more than the read.
     private async IAsyncEnumerable<SmallReply> SmallAsync(SmallRequest request, ServerCallContext call)
     {
-        Digest[] digests = ReadOr(() => request.Digests.Count <= SmallContents.MaxAtOnce
+        Digest[] digests = ParseOrRefuse(() => request.Digests.Count <= SmallBlobFetcher.MaxBatchSize
             ? request.Digests.Select(ModelCodec.Decode).ToArray()
-            : throw new FormatException($"at most {SmallContents.MaxAtOnce} blobs may be requested at once"));
+            : throw new FormatException($"at most {SmallBlobFetcher.MaxBatchSize} blobs may be requested at once"));
         SmallReply reply = new();
         long sizeBytes = 0;
-        foreach (Stream content in _serving.OpenSmall(digests))
+        foreach (Stream content in _handlers.OpenSmall(digests))
         {
             using (content)
             {
-                if (content.Length > SmallContents.MaxBytes)
+                if (content.Length > SmallBlobFetcher.MaxBytes)
                 {
                     continue;
                 }
@@ -124,7 +129,7 @@ internal sealed class PeerService : Peer.PeerBase
             }
 
             call.CancellationToken.ThrowIfCancellationRequested();
-            if (sizeBytes > ChunkBytes - SmallContents.MaxBytes)
+            if (sizeBytes > ChunkBytes - SmallBlobFetcher.MaxBytes)
             {
                 yield return reply;
                 (reply, sizeBytes) = (new SmallReply(), 0);
@@ -136,12 +141,12 @@ internal sealed class PeerService : Peer.PeerBase
 
     private async Task<KeepReply> KeepAsync(KeepRequest request, ServerCallContext call)
     {
-        Digest digest = ReadOr(() => request.SizeBytes >= 0
+        Digest digest = ParseOrRefuse(() => request.SizeBytes >= 0
             ? ModelCodec.Decode(request.Digest)
             : throw new FormatException("the length must not be negative"));
         try
         {
-            await _serving.KeepBlob(digest, request.SizeBytes, call.CancellationToken);
+            await _handlers.StoreReplica(digest, request.SizeBytes, call.CancellationToken);
             return new KeepReply();
         }
         catch (SwarmException refusal)
@@ -154,13 +159,13 @@ internal sealed class PeerService : Peer.PeerBase
 
     private async IAsyncEnumerable<LogChunk> LogsAsync(PeerLogsRequest request, ServerCallContext call)
     {
-        PeerLogQuery query = ReadOr(() => PeerLogs.Read(request));
-        IAsyncEnumerable<LogPiece> pieces = _serving.OpenLogs(query, call.CancellationToken)
+        PeerLogQuery query = ParseOrRefuse(() => PeerLogs.Read(request));
+        IAsyncEnumerable<TaskOutputChunk> pieces = _handlers.OpenLogs(query, call.CancellationToken)
             ?? throw PeerErrors.Refusal(
                 StatusCode.NotFound,
                 ErrorCode.UnknownActivity,
                 $"activity {query.Activity} did not run on {_identity.Self}, or its output is no longer stored");
-        await foreach (LogPiece piece in pieces.WithCancellation(call.CancellationToken))
+        await foreach (TaskOutputChunk piece in pieces.WithCancellation(call.CancellationToken))
         {
             yield return new LogChunk
             {
@@ -170,7 +175,7 @@ internal sealed class PeerService : Peer.PeerBase
         }
     }
 
-    private static T ReadOr<T>(Func<T> read)
+    private static T ParseOrRefuse<T>(Func<T> read)
     {
         try
         {

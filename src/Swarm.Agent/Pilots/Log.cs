@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swarm.Agent.Pilots;
 
-/// <summary>The log messages for pilots, with event ids from 1800.</summary>
+/// <summary>The log messages of this folder.</summary>
 internal static partial class Log
 {
     [LoggerMessage(1800, LogLevel.Information, "pilot {Pilot} was submitted: job {Job} of {System}")]

@@ -1,50 +1,51 @@
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Runtime;
 using Swarm.Core;
-using Swarm.Core.Membership;
-using Swarm.Core.Pilots;
+using Swarm.Core.Local.Pilots;
+using Swarm.Core.Views;
 using Swarm.Plugins;
 
 namespace Swarm.Agent.Pilots;
 
 /// <summary>
-/// Manages this agent's pilots: submits them as <see cref="FleetPlan"/> decides, recovers them by job name after a
+/// Manages this agent's pilots: submits them as <see cref="PilotAutoscaler"/> decides, recovers them by job name after a
 /// restart, and cancels them when the agent stops.
 /// </summary>
 internal sealed class PilotFleet : IAsyncDisposable
 {
-    private const string Stays = "stay-";
-    private const string Comes = "come-";
+    private const string PermanentPrefix = "stay-";
+    private const string ElasticPrefix = "come-";
     private const int MaxWanted = 1_000_000;
 
-    private static readonly TimeSpan s_pace = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_endLimit = TimeSpan.FromSeconds(20);
 
     private readonly PilotOptions _options;
     private readonly IPilotHost _host;
     private readonly IPilotProgram _program;
-    private readonly PilotDesk _enrolment;
+    private readonly PilotLaunchFiles _launchFiles;
     private readonly Capabilities _expected;
     private readonly ICoreReader _reader;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly string _prefix;
-    private readonly FleetPlan _plan;
+    private readonly PilotAutoscaler _autoscaler;
     private readonly SortedDictionary<AgentId, Pilot> _pilots = [];
     private readonly CancellationTokenSource _ending = new();
-    private Task<IReadOnlyList<PilotJob>?>? _looking;
-    private long _lookedAt;
-    private Capabilities? _seen;
-    private Submission? _submission;
-    private IReadOnlyList<PilotStatus> _shown = [];
+    private Task<IReadOnlyList<PilotJob>?>? _poll;
+    private long _polledAt;
+    private Capabilities? _observed;
+    private PilotSubmission? _submission;
+    private IReadOnlyList<PilotStatus> _statuses = [];
 
     /// <summary>Creates an empty fleet.</summary>
     internal PilotFleet(
         PilotOptions options,
-        string mark,
+        string fleetId,
         IPilotHost host,
         IPilotProgram program,
-        PilotDesk enrolment,
+        PilotLaunchFiles launchFiles,
         Capabilities expected,
         ICoreReader reader,
         TimeProvider time,
@@ -53,18 +54,18 @@ internal sealed class PilotFleet : IAsyncDisposable
         _options = options;
         _host = host;
         _program = program;
-        _enrolment = enrolment;
+        _launchFiles = launchFiles;
         _expected = expected;
         _reader = reader;
         _time = time;
         _logger = logger;
-        _prefix = $"swarm-{mark}-";
-        _plan = new FleetPlan(new FleetRules(
+        _prefix = $"swarm-{fleetId}-";
+        _autoscaler = new PilotAutoscaler(new AutoscaleRules(
             options.Min, options.Max, options.Cores * 1000, (long)options.Idle.TotalMicroseconds));
     }
 
     /// <summary>The pilots, for status output.</summary>
-    internal IReadOnlyList<PilotStatus> Shown => Volatile.Read(ref _shown);
+    internal IReadOnlyList<PilotStatus> Statuses => Volatile.Read(ref _statuses);
 
     /// <summary>Completes when the fleet is stopped, or faults on the first unexpected error.</summary>
     internal Task Running { get; private set; } = Task.CompletedTask;
@@ -116,14 +117,14 @@ internal sealed class PilotFleet : IAsyncDisposable
                 earlier = await _host.PilotsAsync(_prefix, cancellationToken);
             }
 
-            Take(earlier, 0);
+            Reconcile(earlier, 0);
 
             while (true)
             {
-                await LookAsync(cancellationToken);
+                await PollAsync(cancellationToken);
                 await WorkAsync(cancellationToken);
-                Show();
-                await Task.Delay(s_pace, _time, cancellationToken);
+                PublishStatuses();
+                await Task.Delay(s_pollInterval, _time, cancellationToken);
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -132,52 +133,52 @@ internal sealed class PilotFleet : IAsyncDisposable
         }
         finally
         {
-            await (_submission?.GiveUpAsync() ?? Task.CompletedTask);
+            await (_submission?.CancelAsync() ?? Task.CompletedTask);
         }
     }
 
     // Polling may be slow, so it does not block new submissions.
-    private async Task LookAsync(CancellationToken cancellationToken)
+    private async Task PollAsync(CancellationToken cancellationToken)
     {
-        if (_looking is { IsCompleted: true } looked)
+        if (_poll is { IsCompleted: true } poll)
         {
-            _looking = null;
-            if (await looked is { } jobs)
+            _poll = null;
+            if (await poll is { } jobs)
             {
-                Take(jobs, _lookedAt);
+                Reconcile(jobs, _polledAt);
             }
         }
 
-        if (_looking is null && _pilots.Count > 0)
+        if (_poll is null && _pilots.Count > 0)
         {
-            _lookedAt = _time.GetTimestamp();
-            _looking = _host.PilotsAsync(_prefix, cancellationToken).AsTask();
+            _polledAt = _time.GetTimestamp();
+            _poll = _host.PilotsAsync(_prefix, cancellationToken).AsTask();
         }
     }
 
-    private void Take(IReadOnlyList<PilotJob> jobs, long lookedAt)
+    private void Reconcile(IReadOnlyList<PilotJob> jobs, long polledAt)
     {
         foreach (PilotJob job in jobs)
         {
             string name = job.Name[_prefix.Length..];
-            if (name.Length <= Stays.Length || !AgentId.TryParse(name[Stays.Length..], out AgentId agent))
+            if (name.Length <= PermanentPrefix.Length || !AgentId.TryParse(name[PermanentPrefix.Length..], out AgentId agent))
             {
                 continue;
             }
 
             if (!_pilots.TryGetValue(agent, out Pilot? pilot))
             {
-                _pilots[agent] = pilot = new Pilot(name.StartsWith(Stays, StringComparison.Ordinal), 0);
+                _pilots[agent] = pilot = new Pilot(name.StartsWith(PermanentPrefix, StringComparison.Ordinal), 0);
                 Log.PilotFound(_logger, agent, job.Id);
             }
 
             (pilot.Job, pilot.HasBegun, pilot.Note) = (job.Id, job.HasBegun, job.Note);
         }
 
-        HashSet<string> there = [.. jobs.Select(job => job.Id)];
-        foreach ((AgentId agent, Pilot pilot) in _pilots.Where(one => !there.Contains(one.Value.Job)).ToArray())
+        HashSet<string> live = [.. jobs.Select(job => job.Id)];
+        foreach ((AgentId agent, Pilot pilot) in _pilots.Where(one => !live.Contains(one.Value.Job)).ToArray())
         {
-            if (pilot.SentAt < lookedAt)
+            if (pilot.SubmittedAt < polledAt)
             {
                 _pilots.Remove(agent);
                 OnEnded(agent, pilot);
@@ -187,36 +188,36 @@ internal sealed class PilotFleet : IAsyncDisposable
 
     private void OnEnded(AgentId agent, Pilot pilot)
     {
-        _plan.OnEnded(pilot.HasWorked, _reader.Now);
-        if (pilot.HasWorked)
+        _autoscaler.OnEnded(pilot.HasJoined, _reader.Now);
+        if (pilot.HasJoined)
         {
-            _enrolment.Forget(agent);
+            _launchFiles.DeleteFiles(agent);
             Log.PilotEnded(_logger, agent);
         }
         else
         {
-            Log.PilotInVain(_logger, agent, _enrolment.WordsOf(agent));
+            Log.PilotInVain(_logger, agent, _launchFiles.LogPathOf(agent));
         }
     }
 
     private async Task WorkAsync(CancellationToken cancellationToken)
     {
-        long wanted = await _reader.QueryAsync((core, _) => Read(core), cancellationToken);
-        await SettleAsync();
-        FleetStep step = _plan.Next(
-            wanted, [.. _pilots.Select(one => one.Value.ReadingOf(one.Key))], _reader.Now);
-        int more = _submission is null ? step.Staying + step.Coming : 0;
+        long wanted = await _reader.QueryAsync((core, _) => QueryDemand(core), cancellationToken);
+        await CompleteSubmissionAsync();
+        AutoscaleAction step = _autoscaler.Next(
+            wanted, [.. _pilots.Select(one => one.Value.SnapshotOf(one.Key))], _reader.Now);
+        int more = _submission is null ? step.Permanent + step.Elastic : 0;
         try
         {
-            if (more > 0 || _pilots.Values.Any(pilot => !pilot.HasWorked))
+            if (more > 0 || _pilots.Values.Any(pilot => !pilot.HasJoined))
             {
-                await _enrolment.RenewTokenAsync(more, cancellationToken);
+                await _launchFiles.RenewTokenAsync(more, cancellationToken);
             }
 
             bool isFree = true;
             for (int i = 0; i < more && isFree; i++)
             {
-                isFree = await SendAsync(stays: i < step.Staying, cancellationToken);
+                isFree = await SubmitAsync(isPermanent: i < step.Permanent, cancellationToken);
             }
         }
         catch (Exception refused) when (IsRefusal(refused))
@@ -224,18 +225,18 @@ internal sealed class PilotFleet : IAsyncDisposable
             OnRefused(refused);
         }
 
-        if (step.Spare.Count > 0)
+        if (step.ToCancel.Count > 0)
         {
-            await DismissAsync(step.Spare);
+            await CancelAsync(step.ToCancel);
         }
     }
 
-    private async Task DismissAsync(IReadOnlyList<AgentId> spare)
+    private async Task CancelAsync(IReadOnlyList<AgentId> spare)
     {
         if (_submission is { } waiting && spare.Contains(waiting.Agent))
         {
-            await waiting.GiveUpAsync();
-            await SettleAsync();
+            await waiting.CancelAsync();
+            await CompleteSubmissionAsync();
         }
 
         string[] jobs = [.. spare.Where(_pilots.ContainsKey).Select(agent => _pilots[agent].Job).Where(IsId)];
@@ -247,7 +248,7 @@ internal sealed class PilotFleet : IAsyncDisposable
         foreach (AgentId agent in spare)
         {
             _pilots.Remove(agent);
-            _enrolment.Forget(agent);
+            _launchFiles.DeleteFiles(agent);
         }
     }
 
@@ -256,51 +257,51 @@ internal sealed class PilotFleet : IAsyncDisposable
 
     private void OnRefused(Exception refused)
     {
-        _plan.OnEnded(hasWorked: false, _reader.Now);
+        _autoscaler.OnEnded(hasWorked: false, _reader.Now);
         Log.NoPilot(_logger, refused.Message);
     }
 
     // Runs on the core's thread. Records which pilots have joined, and returns the demand for more.
-    private long Read(AgentCore core)
+    private long QueryDemand(AgentCore core)
     {
         foreach ((AgentId agent, Pilot pilot) in _pilots)
         {
-            if (core.Reading.View.Find(agent) is { } member)
+            if (core.Queries.View.Find(agent) is { } member)
             {
-                pilot.HasWorked = true;
-                _seen = member.Capabilities;
+                pilot.HasJoined = true;
+                _observed = member.Capabilities;
             }
         }
 
-        if (core.Self == default || !core.Reading.View.Has(core.Self) || core.IsDraining)
+        if (core.Self == default || !core.Queries.View.Has(core.Self) || core.IsDraining)
         {
             return 0;
         }
 
         // A pilot's published capabilities are more accurate than those predicted from the settings.
-        Capabilities offered = (_seen ?? _expected) with { EndsMicros = _expected.EndsMicros };
-        return core.Reading.WantedOf(offered, MaxWanted);
+        Capabilities offered = (_observed ?? _expected) with { EndsMicros = _expected.EndsMicros };
+        return core.Queries.GetDemandMilliCores(offered, MaxWanted);
     }
 
     // Returns whether the next submission may follow. A full batch system may block for hours, during which the pilots
     // that it accepted start and need a fresh token.
-    private async Task<bool> SendAsync(bool stays, CancellationToken cancellationToken)
+    private async Task<bool> SubmitAsync(bool isPermanent, CancellationToken cancellationToken)
     {
-        AgentId agent = _enrolment.NextName();
+        AgentId agent = _launchFiles.NextName();
         PilotOrder order = new(
-            $"{_prefix}{(stays ? Stays : Comes)}{agent}",
-            _enrolment.Write(_program, agent, stays),
-            _enrolment.Needs());
-        Pilot pilot = new(stays, long.MaxValue);
+            $"{_prefix}{(isPermanent ? PermanentPrefix : ElasticPrefix)}{agent}",
+            _launchFiles.Write(_program, agent, isPermanent),
+            _launchFiles.JobSpec());
+        Pilot pilot = new(isPermanent, long.MaxValue);
         _pilots[agent] = pilot;
-        _submission = new Submission(
+        _submission = new PilotSubmission(
             agent, token => _host.SubmitPilotAsync(order, why => pilot.Note = why, token), cancellationToken);
-        await _submission.EndsWithinAsync(s_pace, _time);
-        return await SettleAsync();
+        await _submission.WaitAsync(s_pollInterval, _time);
+        return await CompleteSubmissionAsync();
     }
 
     // Returns whether the batch system accepted a pilot since the last call.
-    private async Task<bool> SettleAsync()
+    private async Task<bool> CompleteSubmissionAsync()
     {
         if (_submission is not { Job.IsCompleted: true } ended)
         {
@@ -312,14 +313,14 @@ internal sealed class PilotFleet : IAsyncDisposable
         {
             Pilot pilot = _pilots[ended.Agent];
             pilot.Job = await ended.Job;
-            pilot.SentAt = _time.GetTimestamp();
+            pilot.SubmittedAt = _time.GetTimestamp();
             Log.PilotSent(_logger, ended.Agent, pilot.Job, _options.By!);
             return true;
         }
         catch (Exception refused) when (IsRefusal(refused) || refused is OperationCanceledException)
         {
             _pilots.Remove(ended.Agent);
-            _enrolment.Forget(ended.Agent);
+            _launchFiles.DeleteFiles(ended.Agent);
             if (IsRefusal(refused))
             {
                 OnRefused(refused);
@@ -333,10 +334,10 @@ internal sealed class PilotFleet : IAsyncDisposable
         }
     }
 
-    private void Show() => Volatile.Write(ref _shown, [.. _pilots.Select(one => one.Value.StatusOf(one.Key))]);
+    private void PublishStatuses() => Volatile.Write(ref _statuses, [.. _pilots.Select(one => one.Value.StatusOf(one.Key))]);
 
     /// <summary>One pilot.</summary>
-    private sealed class Pilot(bool stays, long sentAt)
+    private sealed class Pilot(bool isPermanent, long submittedAt)
     {
         internal string Job { get; set; } = "";
 
@@ -344,14 +345,14 @@ internal sealed class PilotFleet : IAsyncDisposable
 
         internal bool HasBegun { get; set; }
 
-        internal bool HasWorked { get; set; }
+        internal bool HasJoined { get; set; }
 
-        internal long SentAt { get; set; } = sentAt;
+        internal long SubmittedAt { get; set; } = submittedAt;
 
-        private PilotStage Stage => HasWorked ? PilotStage.Working
+        private PilotStage Stage => HasJoined ? PilotStage.Working
             : HasBegun ? PilotStage.Starting : PilotStage.Queued;
 
-        internal PilotReading ReadingOf(AgentId agent) => new(agent, stays, Stage);
+        internal PilotSnapshot SnapshotOf(AgentId agent) => new(agent, isPermanent, Stage);
 
         internal PilotStatus StatusOf(AgentId agent) => new(agent, Job, Stage.ToString().ToLowerInvariant(), Note);
     }

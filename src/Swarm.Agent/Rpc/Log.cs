@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swarm.Agent.Rpc;
 
-/// <summary>Log messages of the gRPC hosting; event ids start at 3100.</summary>
+/// <summary>The log messages of this folder.</summary>
 internal static partial class Log
 {
     [LoggerMessage(3100, LogLevel.Error, "{Method} failed unexpectedly")]

@@ -1,5 +1,7 @@
 using System.Threading.Channels;
 using Swarm.Core;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Runtime;
 
@@ -36,7 +38,7 @@ internal sealed class CoreQueryQueue(AgentMailbox mailbox, TimeProvider time) : 
                 }
             },
             cancellationToken);
-        await mailbox.PostAsync(AgentInput.Pause.Instance, cancellationToken);
+        await mailbox.PostAsync(AgentInput.Idle.Instance, cancellationToken);
         return await result.Task.WaitAsync(cancellationToken);
     }
 

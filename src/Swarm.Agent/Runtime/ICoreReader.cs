@@ -1,4 +1,5 @@
 using Swarm.Core;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Runtime;
 

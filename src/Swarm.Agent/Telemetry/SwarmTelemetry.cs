@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Text;
-using Swarm.Core;
-using Swarm.Core.Consensus;
+using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Telemetry;
 

@@ -20,19 +20,19 @@ internal readonly record struct ActivityColumns(
     internal int Count => Index.Count;
 
     /// <summary>Writes rows into empty columns.</summary>
-    internal void Write<T>(IReadOnlyList<T> lines, Func<T, (ActivityId Activity, Attempt Attempt)> of)
+    internal void Write<T>(IReadOnlyList<T> rows, Func<T, (ActivityId Activity, Attempt Attempt)> of)
     {
-        Dictionary<CampaignId, int> places = [];
-        int[] campaign = new int[lines.Count];
+        Dictionary<CampaignId, int> indexes = [];
+        int[] campaign = new int[rows.Count];
         for (int i = 0; i < campaign.Length; i++)
         {
-            (ActivityId activity, Attempt attempt) = of(lines[i]);
-            campaign[i] = PlaceOf(activity.Campaign, places, Campaigns);
+            (ActivityId activity, Attempt attempt) = of(rows[i]);
+            campaign[i] = IndexOf(activity.Campaign, indexes, Campaigns);
             Index.Add(activity.Index);
             Attempt.Add(attempt.Number);
         }
 
-        if (places.Count > 1)
+        if (indexes.Count > 1)
         {
             Campaign.AddRange(campaign);
         }
@@ -43,34 +43,34 @@ internal readonly record struct ActivityColumns(
     internal (ActivityId Activity, Attempt Attempt)[] Read()
     {
         CampaignId[] campaigns = ReadTable(Campaigns);
-        Checked.Columns(Count, Attempt.Count);
+        WireCheck.Columns(Count, Attempt.Count);
         if (Campaign.Count > 0)
         {
-            Checked.Columns(Count, Campaign.Count);
+            WireCheck.Columns(Count, Campaign.Count);
         }
 
-        (ActivityId, Attempt)[] lines = new (ActivityId, Attempt)[Count];
-        for (int i = 0; i < lines.Length; i++)
+        (ActivityId, Attempt)[] rows = new (ActivityId, Attempt)[Count];
+        for (int i = 0; i < rows.Length; i++)
         {
             CampaignId campaign = At(campaigns, Campaign.Count > 0 ? Campaign[i] : 0);
-            ActivityId activity = new(campaign, Checked.Count(Index[i], "an activity's index"));
-            lines[i] = (activity, Checked.Attempt(Attempt[i]));
+            ActivityId activity = new(campaign, WireCheck.NonNegative(Index[i], "an activity's index"));
+            rows[i] = (activity, WireCheck.Attempt(Attempt[i]));
         }
 
-        return lines;
+        return rows;
     }
 
     /// <summary>A campaign's index in a table, adding it if it is new.</summary>
-    internal static int PlaceOf(CampaignId campaign, Dictionary<CampaignId, int> places, RepeatedField<string> table)
+    internal static int IndexOf(CampaignId campaign, Dictionary<CampaignId, int> indexes, RepeatedField<string> table)
     {
-        if (!places.TryGetValue(campaign, out int place))
+        if (!indexes.TryGetValue(campaign, out int position))
         {
-            place = table.Count;
-            places.Add(campaign, place);
+            position = table.Count;
+            indexes.Add(campaign, position);
             table.Add(campaign.Text);
         }
 
-        return place;
+        return position;
     }
 
     /// <summary>Reads a table of campaign ids.</summary>
@@ -79,8 +79,8 @@ internal readonly record struct ActivityColumns(
 
     /// <summary>A table's element at an index.</summary>
     /// <exception cref="FormatException">The index is out of range.</exception>
-    internal static T At<T>(T[] table, int place) =>
-        (uint)place < (uint)table.Length
-            ? table[place]
-            : throw new FormatException($"a row points to index {place} of a table of {table.Length}");
+    internal static T At<T>(T[] table, int position) =>
+        (uint)position < (uint)table.Length
+            ? table[position]
+            : throw new FormatException($"a row points to index {position} of a table of {table.Length}");
 }

@@ -1,5 +1,5 @@
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Wire;
@@ -14,10 +14,10 @@ internal static class BatchCodec
     {
         V1.Batch wire = new();
         ColumnsOf(wire).Write(batch.Items, item => (item.Activity, item.Attempt));
-        Dictionary<MemberKey, int> places = [];
+        Dictionary<MemberKey, int> indexes = [];
         foreach (BatchItem item in batch.Items)
         {
-            wire.Winner.Add(item.IsRevocation ? 0 : PlaceOf(item.Winner, places, wire) + 1);
+            wire.Winner.Add(item.IsRevocation ? 0 : IndexOf(item.Winner, indexes, wire) + 1);
         }
 
         return wire;
@@ -25,20 +25,20 @@ internal static class BatchCodec
 
     internal static Batch Read(V1.Batch? wire)
     {
-        V1.Batch batch = Checked.Present(wire, "a batch");
+        V1.Batch batch = WireCheck.Required(wire, "a batch");
         if (batch.Index.Count > Batch.MaxItems)
         {
             throw new FormatException($"a batch has {batch.Index.Count} assignments; {Batch.MaxItems} are allowed");
         }
 
-        (ActivityId Activity, Attempt Attempt)[] lines = ColumnsOf(batch).Read();
-        Checked.Columns(lines.Length, batch.Winner.Count);
+        (ActivityId Activity, Attempt Attempt)[] rows = ColumnsOf(batch).Read();
+        WireCheck.Columns(rows.Length, batch.Winner.Count);
         MemberKey[] winners = [.. batch.Winners.Select(MembershipCodec.Read)];
-        BatchItem[] items = new BatchItem[lines.Length];
+        BatchItem[] items = new BatchItem[rows.Length];
         for (int i = 0; i < items.Length; i++)
         {
             MemberKey winner = batch.Winner[i] == 0 ? default : ActivityColumns.At(winners, batch.Winner[i] - 1);
-            items[i] = new BatchItem(lines[i].Activity, lines[i].Attempt, winner);
+            items[i] = new BatchItem(rows[i].Activity, rows[i].Attempt, winner);
         }
 
         return new Batch(items);
@@ -47,15 +47,15 @@ internal static class BatchCodec
     private static ActivityColumns ColumnsOf(V1.Batch wire) =>
         new(wire.Campaigns, wire.Campaign, wire.Index, wire.Attempt);
 
-    private static int PlaceOf(MemberKey winner, Dictionary<MemberKey, int> places, V1.Batch wire)
+    private static int IndexOf(MemberKey winner, Dictionary<MemberKey, int> indexes, V1.Batch wire)
     {
-        if (!places.TryGetValue(winner, out int place))
+        if (!indexes.TryGetValue(winner, out int index))
         {
-            place = places.Count;
-            places.Add(winner, place);
+            index = indexes.Count;
+            indexes.Add(winner, index);
             wire.Winners.Add(MembershipCodec.Write(winner));
         }
 
-        return place;
+        return index;
     }
 }

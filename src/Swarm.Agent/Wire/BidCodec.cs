@@ -1,6 +1,5 @@
 using Google.Protobuf.Collections;
-using Swarm.Core;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Messages;
 using Raw = Swarm.Protocol.V1.PeerEnvelope.Types;
 
 namespace Swarm.Agent.Wire;
@@ -8,9 +7,9 @@ namespace Swarm.Agent.Wire;
 /// <summary>Encodes and decodes bids.</summary>
 internal static class BidCodec
 {
-    internal static Raw.Bid Write(PeerMessage.BidMade made)
+    internal static Raw.Bid Write(PeerMessage.BidSubmitted message)
     {
-        Bid bid = made.Bid;
+        Bid bid = message.Bid;
         Raw.Bid wire = new()
         {
             Epoch = bid.Epoch,
@@ -18,7 +17,7 @@ internal static class BidCodec
             Number = bid.Number,
             Basis = bid.Basis,
             BudgetMilliCores = bid.BudgetMilliCores,
-            IsPassedOver = made.IsPassedOver,
+            IsPassedOver = message.IsPassedOver,
         };
         if (bid.FreeMemoryBytes is { } memory)
         {
@@ -38,39 +37,39 @@ internal static class BidCodec
         return wire;
     }
 
-    internal static PeerMessage.BidMade Read(Raw.Bid wire)
+    internal static PeerMessage.BidSubmitted Read(Raw.Bid wire)
     {
         Bid bid = new(
-            Checked.Count(wire.Epoch, "an epoch"),
-            Checked.Count(wire.Bucket, "a bucket"),
-            Checked.Count(wire.Number, "a bid's number"),
+            WireCheck.NonNegative(wire.Epoch, "an epoch"),
+            WireCheck.NonNegative(wire.Bucket, "a bucket"),
+            WireCheck.NonNegative(wire.Number, "a bid's number"),
             wire.Basis,
             wire.BudgetMilliCores,
             ReadLanes(wire),
             ReadItems(wire))
         {
-            FreeMemoryBytes = wire.HasFreeMemoryBytes ? Checked.Count(wire.FreeMemoryBytes, "free memory") : null,
-            FreeGpus = wire.HasFreeGpus ? Checked.Count(wire.FreeGpus, "a number of free GPUs") : null,
+            FreeMemoryBytes = wire.HasFreeMemoryBytes ? WireCheck.NonNegative(wire.FreeMemoryBytes, "free memory") : null,
+            FreeGpus = wire.HasFreeGpus ? WireCheck.NonNegative(wire.FreeGpus, "a number of free GPUs") : null,
         };
-        return new PeerMessage.BidMade(bid, wire.IsPassedOver);
+        return new PeerMessage.BidSubmitted(bid, wire.IsPassedOver);
     }
 
     private static long[] ReadLanes(Raw.Bid wire) => wire.BusyMicros.Count <= Bid.MaxLanes
-        ? [.. wire.BusyMicros.Select(micros => Checked.Count(micros, "a lane's busy time"))]
+        ? [.. wire.BusyMicros.Select(micros => WireCheck.NonNegative(micros, "a lane's busy time"))]
         : throw new FormatException($"a bid has {wire.BusyMicros.Count} lanes; {Bid.MaxLanes} are allowed");
 
     private static BidItem[] ReadItems(Raw.Bid wire)
     {
-        (ActivityId Activity, Attempt Attempt)[] lines = ColumnsOf(wire).Read();
-        BidItem[] items = new BidItem[lines.Length];
+        (ActivityId Activity, Attempt Attempt)[] rows = ColumnsOf(wire).Read();
+        BidItem[] items = new BidItem[rows.Length];
         for (int i = 0; i < items.Length; i++)
         {
             items[i] = new BidItem(
-                lines[i].Activity,
-                lines[i].Attempt,
-                Checked.Count(At(wire.MoveMicros, i, lines.Length), "a time to move"),
-                Checked.Count(At(wire.RunMicros, i, lines.Length), "a time to run"),
-                Checked.Count(At(wire.ShipMicros, i, lines.Length), "a time to ship"));
+                rows[i].Activity,
+                rows[i].Attempt,
+                WireCheck.NonNegative(At(wire.MoveMicros, i, rows.Length), "a time to move"),
+                WireCheck.NonNegative(At(wire.RunMicros, i, rows.Length), "a time to run"),
+                WireCheck.NonNegative(At(wire.ShipMicros, i, rows.Length), "a time to ship"));
         }
 
         return items;
@@ -79,27 +78,27 @@ internal static class BidCodec
     // A constant column is written as one value, since most bids list many activities of one kind.
     private static void Write(RepeatedField<long> column, IReadOnlyList<BidItem> items, Func<BidItem, long> of)
     {
-        bool isOne = true;
-        for (int i = 1; isOne && i < items.Count; i++)
+        bool isConstant = true;
+        for (int i = 1; isConstant && i < items.Count; i++)
         {
-            isOne = of(items[i]) == of(items[0]);
+            isConstant = of(items[i]) == of(items[0]);
         }
 
-        for (int i = 0; i < (isOne ? Math.Min(1, items.Count) : items.Count); i++)
+        for (int i = 0; i < (isConstant ? Math.Min(1, items.Count) : items.Count); i++)
         {
             column.Add(of(items[i]));
         }
     }
 
-    private static long At(RepeatedField<long> column, int line, int lines)
+    private static long At(RepeatedField<long> column, int row, int rows)
     {
         if (column.Count == 1)
         {
             return column[0];
         }
 
-        Checked.Columns(lines, column.Count);
-        return column[line];
+        WireCheck.Columns(rows, column.Count);
+        return column[row];
     }
 
     private static ActivityColumns ColumnsOf(Raw.Bid wire) =>

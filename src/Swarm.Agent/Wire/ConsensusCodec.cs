@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using Swarm.Core.Consensus;
+using Swarm.Core.Messages;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 
@@ -13,11 +13,11 @@ internal static class ConsensusCodec
 
     internal static Slot Read(V1.Slot? wire)
     {
-        V1.Slot slot = Checked.Present(wire, "a slot");
+        V1.Slot slot = WireCheck.Required(wire, "a slot");
         return new Slot(
-            Checked.Count(slot.Epoch, "an epoch"),
-            Checked.Count(slot.Bucket, "a bucket"),
-            Checked.Count(slot.Number, "a slot's number"));
+            WireCheck.NonNegative(slot.Epoch, "an epoch"),
+            WireCheck.NonNegative(slot.Bucket, "a bucket"),
+            WireCheck.NonNegative(slot.Number, "a slot's number"));
     }
 
     internal static V1.SignedVote Write(SignedVote vote) => new()
@@ -32,7 +32,7 @@ internal static class ConsensusCodec
 
     internal static SignedVote Read(V1.SignedVote? wire)
     {
-        V1.SignedVote vote = Checked.Present(wire, "a vote");
+        V1.SignedVote vote = WireCheck.Required(wire, "a vote");
         VotePhase phase = (VotePhase)vote.Phase;
         return phase is VotePhase.Prepare or VotePhase.Commit
             ? new SignedVote(
@@ -41,7 +41,7 @@ internal static class ConsensusCodec
                 phase,
                 ModelCodec.Decode(vote.Batch),
                 MembershipCodec.Read(vote.Voter),
-                Checked.Signature(vote.Signature))
+                WireCheck.Signature(vote.Signature))
             : throw new FormatException($"{(int)phase} is not a known vote phase");
     }
 
@@ -67,12 +67,12 @@ internal static class ConsensusCodec
 
     internal static Certificate Read(V1.Certificate? wire)
     {
-        V1.Certificate certificate = Checked.Present(wire, "a certificate");
+        V1.Certificate certificate = WireCheck.Required(wire, "a certificate");
         Slot slot = Read(certificate.Slot);
         int ballot = ReadBallot(certificate.Ballot);
         Digest batch = ModelCodec.Decode(certificate.Batch);
-        SignedVote whole = new(slot, ballot, VotePhase.Commit, batch, default, default);
-        return new Certificate(slot, ballot, batch, [.. certificate.Commits.Select(part => ReadPart(part, whole))]);
+        SignedVote common = new(slot, ballot, VotePhase.Commit, batch, default, default);
+        return new Certificate(slot, ballot, batch, [.. certificate.Commits.Select(part => ReadPart(part, common))]);
     }
 
     /// <summary>Encodes a vote without the slot, ballot, phase and batch that it shares with others.</summary>
@@ -83,10 +83,10 @@ internal static class ConsensusCodec
     };
 
     /// <summary>Decodes such a vote, taking the shared fields from a template.</summary>
-    internal static SignedVote ReadPart(V1.Certificate.Types.Commit wire, SignedVote whole) => whole with
+    internal static SignedVote ReadPart(V1.Certificate.Types.Commit wire, SignedVote common) => common with
     {
         Voter = MembershipCodec.Read(wire.Voter),
-        Signature = Checked.Signature(wire.Signature),
+        Signature = WireCheck.Signature(wire.Signature),
     };
 
     internal static V1.BallotChange Write(BallotChange change)
@@ -105,17 +105,17 @@ internal static class ConsensusCodec
 
     internal static BallotChange Read(V1.BallotChange? wire)
     {
-        V1.BallotChange change = Checked.Present(wire, "a ballot change");
+        V1.BallotChange change = WireCheck.Required(wire, "a ballot change");
         return new BallotChange(
             Read(change.Slot),
             ReadBallot(change.Ballot),
             change.Lock is null ? null : Read(change.Lock),
             [.. change.Seen.Select(Read)],
             MembershipCodec.Read(change.Voter),
-            Checked.Signature(change.Signature));
+            WireCheck.Signature(change.Signature));
     }
 
-    internal static int ReadBallot(int ballot) => Checked.Count(ballot, "a ballot");
+    internal static int ReadBallot(int ballot) => WireCheck.NonNegative(ballot, "a ballot");
 
     private static V1.BallotMark Write(BallotMark mark) =>
         new() { Batch = ModelCodec.Encode(mark.Batch), Ballot = mark.Ballot };

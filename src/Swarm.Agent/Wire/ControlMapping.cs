@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 

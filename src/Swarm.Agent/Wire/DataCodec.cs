@@ -1,4 +1,4 @@
-using Swarm.Core.Fabric;
+using Swarm.Core.Messages;
 using Swarm.Protocol;
 using Raw = Swarm.Protocol.V1.PeerEnvelope.Types;
 
@@ -7,7 +7,7 @@ namespace Swarm.Agent.Wire;
 /// <summary>Encodes and decodes data requests and offers.</summary>
 internal static class DataCodec
 {
-    internal static Raw.Need Write(DataNeed need) => new()
+    internal static Raw.Need Write(DataRequest need) => new()
     {
         Number = need.Number,
         Digest = need.Digest is { } digest ? ModelCodec.Encode(digest) : null,
@@ -16,17 +16,17 @@ internal static class DataCodec
         IsSizeOnly = need.IsSizeOnly,
     };
 
-    internal static DataNeed Read(Raw.Need wire)
+    internal static DataRequest Read(Raw.Need wire)
     {
         Digest? digest = wire.Digest is null ? null : ModelCodec.Decode(wire.Digest);
         DataRef.At? at = wire.At.Length == 0 ? null : ReadAt(wire.At);
         return digest is null && at is null
             ? throw new FormatException("a data request names neither a digest nor a path")
-            : new DataNeed(
-                Checked.Count(wire.Number, "a data request's number"),
+            : new DataRequest(
+                WireCheck.NonNegative(wire.Number, "a data request's number"),
                 digest,
                 at,
-                Checked.Count(wire.SizeBytes, "a content's length"))
+                WireCheck.NonNegative(wire.SizeBytes, "a content's length"))
             {
                 IsSizeOnly = wire.IsSizeOnly,
             };
@@ -45,9 +45,9 @@ internal static class DataCodec
     internal static DataOffer Read(Raw.Offer wire) => new(
         AgentId.Parse(wire.Holder),
         wire.Endpoint,
-        Checked.Count(wire.SizeBytes, "a content's length"),
+        WireCheck.NonNegative(wire.SizeBytes, "a content's length"),
         ModelCodec.Decode(wire.Digest),
-        Checked.Count(wire.ActiveTransfers, "a number of transfers"))
+        WireCheck.NonNegative(wire.ActiveTransfers, "a number of transfers"))
     {
         Executable = wire.Executable,
     };

@@ -1,10 +1,10 @@
 using Google.Protobuf;
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Protocol;
 using Kind = Swarm.Protocol.V1.RecordedStep.InputOneofCase;
 using Outcome = Swarm.Protocol.V1.RecordedStep.Types.Answer.OutcomeOneofCase;
 using Raw = Swarm.Protocol.V1.RecordedStep.Types;
-using Says = Swarm.Core.AgentInput;
+using InputCase = Swarm.Core.Messages.AgentInput;
 using Simple = Swarm.Protocol.V1.RecordedStep.Types.Simple;
 using V1 = Swarm.Protocol.V1;
 
@@ -15,15 +15,15 @@ internal static class InputCodec
 {
     internal static V1.RecordedStep Write(AgentInput input) => input switch
     {
-        Says.Tick => new V1.RecordedStep { Simple = Simple.Tick },
-        Says.Pause => new V1.RecordedStep { Simple = Simple.Pause },
-        Says.CaughtUp => new V1.RecordedStep { Simple = Simple.CaughtUp },
-        Says.Operator command => new V1.RecordedStep { Simple = Write(command.Command) },
-        Says.Peer peer => new V1.RecordedStep
+        InputCase.Tick => new V1.RecordedStep { Simple = Simple.Tick },
+        InputCase.Idle => new V1.RecordedStep { Simple = Simple.Pause },
+        InputCase.CaughtUp => new V1.RecordedStep { Simple = Simple.CaughtUp },
+        InputCase.Operator command => new V1.RecordedStep { Simple = Write(command.Command) },
+        InputCase.Peer peer => new V1.RecordedStep
         {
             Peer = new Raw.Peer { From = MembershipCodec.Write(peer.From), Message = PeerCodec.Encode(peer.Message) },
         },
-        Says.Signed signed => new V1.RecordedStep
+        InputCase.Signed signed => new V1.RecordedStep
         {
             Signed = new Raw.Signed
             {
@@ -31,9 +31,9 @@ internal static class InputCodec
                 Signature = UnsafeByteOperations.UnsafeWrap(signed.Signature),
             },
         },
-        Says.PoolEntry entry => new V1.RecordedStep { Entry = Write(entry) },
-        Says.AppendAnswered answered => new V1.RecordedStep { Answer = Write(answered) },
-        Says.RunAdvanced run => new V1.RecordedStep
+        InputCase.LogEntryRead entry => new V1.RecordedStep { Entry = Write(entry) },
+        InputCase.AppendCompleted answered => new V1.RecordedStep { Answer = Write(answered) },
+        InputCase.RunAdvanced run => new V1.RecordedStep
         {
             Advanced = new Raw.Progress
             {
@@ -43,7 +43,7 @@ internal static class InputCodec
                 Checkpoint = ResumeCodec.Write(run.Report.Checkpoint),
             },
         },
-        Says.RunEnded run => new V1.RecordedStep
+        InputCase.RunEnded run => new V1.RecordedStep
         {
             Ended = new Raw.Result
             {
@@ -61,14 +61,14 @@ internal static class InputCodec
     internal static AgentInput Read(V1.RecordedStep wire) => wire.InputCase switch
     {
         Kind.Simple => Read(wire.Simple),
-        Kind.Peer => new Says.Peer(
+        Kind.Peer => new InputCase.Peer(
             MembershipCodec.Read(wire.Peer.From),
-            PeerCodec.Decode(Checked.Present(wire.Peer.Message, "a peer's message"))),
-        Kind.Signed => new Says.Signed(
-            PeerCodec.Decode(Checked.Present(wire.Signed.Message, "a signed message")), wire.Signed.Signature.Memory),
+            PeerCodec.Decode(WireCheck.Required(wire.Peer.Message, "a peer's message"))),
+        Kind.Signed => new InputCase.Signed(
+            PeerCodec.Decode(WireCheck.Required(wire.Signed.Message, "a signed message")), wire.Signed.Signature.Memory),
         Kind.Entry => Read(wire.Entry),
-        Kind.Answer => new Says.AppendAnswered(wire.Answer.Number, ReadOutcome(wire.Answer)),
-        Kind.Advanced => new Says.RunAdvanced(new RunReport(
+        Kind.Answer => new InputCase.AppendCompleted(wire.Answer.Number, ReadOutcome(wire.Answer)),
+        Kind.Advanced => new InputCase.RunAdvanced(new RunReport(
             ReadActivity(wire.Advanced.Activity),
             ReadAttempt(wire.Advanced.Activity),
             ModelCodec.Decode(wire.Advanced.State),
@@ -76,7 +76,7 @@ internal static class InputCodec
         {
             Checkpoint = ResumeCodec.Read(wire.Advanced.Checkpoint),
         }),
-        Kind.Ended => new Says.RunEnded(new RunResult(
+        Kind.Ended => new InputCase.RunEnded(new RunResult(
             ReadActivity(wire.Ended.Activity),
             ReadAttempt(wire.Ended.Activity),
             OutcomeCodec.Decode(wire.Ended.Outcome))
@@ -84,29 +84,29 @@ internal static class InputCodec
             Provenance = ResumeCodec.Read(wire.Ended.Provenance),
             Checkpoint = ResumeCodec.Read(wire.Ended.Checkpoint),
         }),
-        Kind.Wanted => new Says.DataWanted(DataCodec.Read(wire.Wanted) with
+        Kind.Wanted => new InputCase.DataRequested(DataCodec.Read(wire.Wanted) with
         {
-            MadeBy = wire.MadeBy is null ? null : ReadActivity(wire.MadeBy),
+            Producer = wire.MadeBy is null ? null : ReadActivity(wire.MadeBy),
         }),
-        Kind.Looked => new Says.DataLooked(
+        Kind.Looked => new InputCase.DataLookupCompleted(
             MembershipCodec.Read(wire.Looked.Asker),
             wire.Looked.Number,
             wire.Looked.Offer is { } offer ? DataCodec.Read(offer) : null),
-        Kind.Measured => new Says.TransferMeasured(
+        Kind.Measured => new InputCase.TransferMeasured(
             AgentId.Parse(wire.Measured.Holder), wire.Measured.Bytes, wire.Measured.Micros),
-        Kind.Arranged => new Says.RingsArranged(RingCodec.Read(wire.Arranged)),
-        Kind.Held => new Says.OutputsHeld(ReadActivity(wire.Held)),
+        Kind.Arranged => new InputCase.RingsComputed(RingCodec.Read(wire.Arranged)),
+        Kind.Held => new InputCase.OutputsHeld(ReadActivity(wire.Held)),
         _ => throw new FormatException("a step is of a kind that this version does not know"),
     };
 
     private static V1.RecordedStep WriteData(AgentInput input) => input switch
     {
-        Says.DataWanted wanted => new V1.RecordedStep
+        InputCase.DataRequested wanted => new V1.RecordedStep
         {
             Wanted = DataCodec.Write(wanted.Need),
-            MadeBy = wanted.Need.MadeBy is { } made ? Write(made, default) : null,
+            MadeBy = wanted.Need.Producer is { } made ? Write(made, default) : null,
         },
-        Says.DataLooked looked => new V1.RecordedStep
+        InputCase.DataLookupCompleted looked => new V1.RecordedStep
         {
             Looked = new Raw.Looked
             {
@@ -115,7 +115,7 @@ internal static class InputCodec
                 Offer = looked.Offer is null ? null : DataCodec.Write(looked.Offer),
             },
         },
-        Says.TransferMeasured transfer => new V1.RecordedStep
+        InputCase.TransferMeasured transfer => new V1.RecordedStep
         {
             Measured = new Raw.Transfer
             {
@@ -124,8 +124,8 @@ internal static class InputCodec
                 Micros = transfer.Micros,
             },
         },
-        Says.RingsArranged arranged => new V1.RecordedStep { Arranged = RingCodec.Write(arranged.Finding) },
-        Says.OutputsHeld held => new V1.RecordedStep { Held = Write(held.Activity, default) },
+        InputCase.RingsComputed arranged => new V1.RecordedStep { Arranged = RingCodec.Write(arranged.Finding) },
+        InputCase.OutputsHeld held => new V1.RecordedStep { Held = Write(held.Activity, default) },
         _ => throw Invariant.Unreachable(input),
     };
 
@@ -139,64 +139,64 @@ internal static class InputCodec
 
     private static AgentInput Read(Simple wire) => wire switch
     {
-        Simple.Tick => Says.Tick.Instance,
-        Simple.Pause => Says.Pause.Instance,
-        Simple.CaughtUp => new Says.CaughtUp(),
-        Simple.Drain => new Says.Operator(OperatorCommand.Drain),
-        Simple.Resume => new Says.Operator(OperatorCommand.Resume),
-        Simple.Leave => new Says.Operator(OperatorCommand.Leave),
+        Simple.Tick => InputCase.Tick.Instance,
+        Simple.Pause => InputCase.Idle.Instance,
+        Simple.CaughtUp => new InputCase.CaughtUp(),
+        Simple.Drain => new InputCase.Operator(OperatorCommand.Drain),
+        Simple.Resume => new InputCase.Operator(OperatorCommand.Resume),
+        Simple.Leave => new InputCase.Operator(OperatorCommand.Leave),
         _ => throw new FormatException("a step is of a kind that this version does not know"),
     };
 
     // A campaign is re-encoded, so the digest of its original bytes is recorded with it.
-    private static Raw.Entry Write(Says.PoolEntry entry)
+    private static Raw.Entry Write(InputCase.LogEntryRead entry)
     {
-        PoolEvent.CampaignSubmitted? submitted = entry.Event as PoolEvent.CampaignSubmitted;
+        LogEntry.CampaignSubmitted? submitted = entry.Event as LogEntry.CampaignSubmitted;
         return new Raw.Entry
         {
             Sequence = entry.Sequence,
             Author = entry.Author.Text,
             BrokerMicros = entry.BrokerMicros,
-            Says = PoolCodec.Wrap(entry.Event),
+            Says = LogEntryCodec.Wrap(entry.Event),
             Body = submitted is null ? null : ModelCodec.Encode(submitted.Body),
-            Doubt = DoubtOf(entry.Event) ?? "",
+            Doubt = VerificationErrorOf(entry.Event) ?? "",
         };
     }
 
-    private static Says.PoolEntry Read(Raw.Entry wire)
+    private static InputCase.LogEntryRead Read(Raw.Entry wire)
     {
-        PoolEvent said = PoolCodec.Unwrap(Checked.Present(wire.Says, "an entry"));
-        string? doubt = wire.Doubt.Length > 0 ? wire.Doubt : null;
-        return new Says.PoolEntry(
+        LogEntry content = LogEntryCodec.Unwrap(WireCheck.Required(wire.Says, "an entry"));
+        string? error = wire.Doubt.Length > 0 ? wire.Doubt : null;
+        return new InputCase.LogEntryRead(
             wire.Sequence,
             AgentId.Parse(wire.Author),
-            Checked.Count(wire.BrokerMicros, "a time"),
-            said switch
+            WireCheck.NonNegative(wire.BrokerMicros, "a time"),
+            content switch
             {
-                PoolEvent.CampaignSubmitted submitted => submitted with
+                LogEntry.CampaignSubmitted submitted => submitted with
                 {
                     Body = ModelCodec.Decode(wire.Body),
-                    Owner = submitted.Owner with { Doubt = doubt },
+                    Owner = submitted.Owner with { VerificationError = error },
                 },
-                PoolEvent.Order order when doubt is not null => order with
+                LogEntry.UserRequest order when error is not null => order with
                 {
-                    Asker = order.Asker with { Who = order.Asker.Who with { Doubt = doubt } },
+                    Requester = order.Requester with { User = order.Requester.User with { VerificationError = error } },
                 },
-                PoolEvent.Trusted trusted => trusted with { Problem = doubt },
-                _ => said,
+                LogEntry.TrustListUpdated trusted => trusted with { Problem = error },
+                _ => content,
             });
     }
 
     // The result of verifying an entry's signatures is local to the process and not part of the entry.
-    private static string? DoubtOf(PoolEvent said) => said switch
+    private static string? VerificationErrorOf(LogEntry content) => content switch
     {
-        PoolEvent.CampaignSubmitted submitted => submitted.Owner.Doubt,
-        PoolEvent.Order order => order.Asker.Who.Doubt,
-        PoolEvent.Trusted trusted => trusted.Problem,
+        LogEntry.CampaignSubmitted submitted => submitted.Owner.VerificationError,
+        LogEntry.UserRequest order => order.Requester.User.VerificationError,
+        LogEntry.TrustListUpdated trusted => trusted.Problem,
         _ => null,
     };
 
-    private static Raw.Answer Write(Says.AppendAnswered answered)
+    private static Raw.Answer Write(InputCase.AppendCompleted answered)
     {
         Raw.Answer wire = new() { Number = answered.Number };
         switch (answered.Outcome)
@@ -225,7 +225,7 @@ internal static class InputCodec
     {
         Outcome.Stored => new AppendOutcome.Stored(wire.Stored),
         Outcome.Refused => new AppendOutcome.Refused(
-            (ErrorCode)Checked.Present(wire.Refused.Code, "a code").Number, wire.Refused.Message),
+            (ErrorCode)WireCheck.Required(wire.Refused.Code, "a code").Number, wire.Refused.Message),
         Outcome.Unknown => new AppendOutcome.Unknown(wire.Unknown),
         _ => throw new FormatException("an append has no outcome"),
     };
@@ -239,10 +239,10 @@ internal static class InputCodec
 
     private static ActivityId ReadActivity(Raw.Activity? wire)
     {
-        Raw.Activity activity = Checked.Present(wire, "an activity");
+        Raw.Activity activity = WireCheck.Required(wire, "an activity");
         return new ActivityId(
-            CampaignId.Parse(activity.CampaignId), Checked.Count(activity.Index, "an activity's index"));
+            CampaignId.Parse(activity.CampaignId), WireCheck.NonNegative(activity.Index, "an activity's index"));
     }
 
-    private static Attempt ReadAttempt(Raw.Activity wire) => Checked.Attempt(wire.Attempt);
+    private static Attempt ReadAttempt(Raw.Activity wire) => WireCheck.Attempt(wire.Attempt);
 }

@@ -1,6 +1,7 @@
 using Google.Protobuf;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 
@@ -16,7 +17,7 @@ internal static class MembershipCodec
 
     internal static MemberKey Read(V1.MemberKey? wire)
     {
-        V1.MemberKey key = Checked.Present(wire, "a member's key");
+        V1.MemberKey key = WireCheck.Required(wire, "a member's key");
         return new MemberKey(AgentId.Parse(key.Agent), new Incarnation(key.Incarnation));
     }
 
@@ -58,7 +59,7 @@ internal static class MembershipCodec
 
     internal static SwarmRules Read(V1.SwarmRules? wire)
     {
-        V1.SwarmRules rules = Checked.Present(wire, "the set of swarm rules");
+        V1.SwarmRules rules = WireCheck.Required(wire, "the set of swarm rules");
         AgreementMode mode = (AgreementMode)rules.Mode;
         return mode is >= AgreementMode.AllToAll and <= AgreementMode.SingleVote
             && rules.Seats is >= 1 and <= SwarmRules.MaxSeats
@@ -86,11 +87,11 @@ internal static class MembershipCodec
 
     internal static Capabilities Read(V1.Capabilities? wire)
     {
-        V1.Capabilities offered = Checked.Present(wire, "an agent's capability list");
-        Resources resources = ModelCodec.Decode(Checked.Present(offered.Resources, "an agent's resource limit"));
-        Checked.Count(resources.MilliCores, "an agent's number of cores");
-        Checked.Count(resources.MemoryBytes, "an agent's memory");
-        Checked.Count(resources.Gpus, "an agent's number of GPUs");
+        V1.Capabilities offered = WireCheck.Required(wire, "an agent's capability list");
+        Resources resources = ModelCodec.Decode(WireCheck.Required(offered.Resources, "an agent's resource limit"));
+        WireCheck.NonNegative(resources.MilliCores, "an agent's number of cores");
+        WireCheck.NonNegative(resources.MemoryBytes, "an agent's memory");
+        WireCheck.NonNegative(resources.Gpus, "an agent's number of GPUs");
         return new Capabilities(
             [.. offered.Plugins],
             [.. offered.Tags],
@@ -100,7 +101,7 @@ internal static class MembershipCodec
                 : throw new FormatException($"an agent's speed is {offered.SpeedPermille}"))
         {
             Allow = OwnerCodec.Read(offered.Allow),
-            EndsMicros = Checked.Count(offered.EndsMicros, "an agent's end time"),
+            EndsMicros = WireCheck.NonNegative(offered.EndsMicros, "an agent's end time"),
             Pilots = Read(offered.Pilots),
         };
     }
@@ -115,7 +116,7 @@ internal static class MembershipCodec
 
     internal static MemberView Read(V1.MemberView? wire)
     {
-        V1.MemberView view = Checked.Present(wire, "a view");
+        V1.MemberView view = WireCheck.Required(wire, "a view");
         Member[] members = [.. view.Members.Select(Read)];
         for (int i = 1; i < members.Length; i++)
         {
@@ -127,14 +128,14 @@ internal static class MembershipCodec
 
         return view.BucketBits is >= 0 and <= MaxBucketBits
             ? new MemberView(
-                Checked.Count(view.Epoch, "an epoch"),
+                WireCheck.NonNegative(view.Epoch, "an epoch"),
                 members,
                 [.. view.Barred.Select(AgentId.Parse)],
                 view.BucketBits)
             : throw new FormatException($"a view has {view.BucketBits} bucket bits");
     }
 
-    internal static V1.CutVote Write(CutVote vote) => new()
+    internal static V1.CutVote Write(ViewVote vote) => new()
     {
         Epoch = vote.Epoch,
         View = ModelCodec.Encode(vote.View),
@@ -142,14 +143,14 @@ internal static class MembershipCodec
         Signature = UnsafeByteOperations.UnsafeWrap(vote.Signature),
     };
 
-    internal static CutVote Read(V1.CutVote? wire)
+    internal static ViewVote Read(V1.CutVote? wire)
     {
-        V1.CutVote vote = Checked.Present(wire, "a vote for a view");
-        return new CutVote(
-            Checked.Count(vote.Epoch, "an epoch"),
+        V1.CutVote vote = WireCheck.Required(wire, "a vote for a view");
+        return new ViewVote(
+            WireCheck.NonNegative(vote.Epoch, "an epoch"),
             ModelCodec.Decode(vote.View),
             Read(vote.Voter),
-            Checked.Signature(vote.Signature));
+            WireCheck.Signature(vote.Signature));
     }
 
     private static ReplayLimits Read(V1.ReplayLimits? wire)
@@ -186,7 +187,7 @@ internal static class MembershipCodec
         V1.PilotOffer wire = new()
         {
             Resources = ModelCodec.Encode(offered.Resources),
-            LastsMicros = offered.LastsMicros,
+            LastsMicros = offered.LifetimeMicros,
         };
         wire.Plugins.AddRange(offered.Plugins);
         return wire;
@@ -194,6 +195,6 @@ internal static class MembershipCodec
 
     private static PilotOffer? Read(V1.PilotOffer? wire) => wire is null ? null : new PilotOffer(
         [.. wire.Plugins],
-        ModelCodec.Decode(Checked.Present(wire.Resources, "a pilot's resource limit")),
-        Checked.Count(wire.LastsMicros, "a pilot's lifetime"));
+        ModelCodec.Decode(WireCheck.Required(wire.Resources, "a pilot's resource limit")),
+        WireCheck.NonNegative(wire.LastsMicros, "a pilot's lifetime"));
 }

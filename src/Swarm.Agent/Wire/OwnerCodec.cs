@@ -12,7 +12,7 @@ internal static class OwnerCodec
 
     internal static V1.CampaignOwner? Write(CampaignOwner owner)
     {
-        if (!owner.IsSomebody)
+        if (!owner.IsNamed)
         {
             return null;
         }
@@ -26,18 +26,18 @@ internal static class OwnerCodec
     /// <summary>Decodes an owner.</summary>
     /// <exception cref="FormatException">The message is invalid.</exception>
     internal static CampaignOwner Read(V1.CampaignOwner? wire) =>
-        wire is null ? CampaignOwner.Nobody
+        wire is null ? CampaignOwner.Anonymous
         : AgentId.TryParse(wire.Name, out _) && wire.Groups.Count <= MaxGroups
             ? new CampaignOwner(wire.Name, [.. wire.Groups]) { Proof = wire.Proof is { } proof ? Read(proof) : null }
             : throw new FormatException("the owner of a campaign has no name, or too many groups");
 
-    internal static V1.PoolEntry.Types.Asker? Write(Asker asker) => asker == Asker.Local ? null
-        : new V1.PoolEntry.Types.Asker { Who = Write(asker.Who), AtMicros = asker.AtMicros };
+    internal static V1.PoolEntry.Types.Asker? Write(Requester asker) => asker == Requester.Local ? null
+        : new V1.PoolEntry.Types.Asker { Who = Write(asker.User), AtMicros = asker.AtMicros };
 
     /// <summary>Decodes a requester.</summary>
     /// <exception cref="FormatException">The message is invalid.</exception>
-    internal static Asker Read(V1.PoolEntry.Types.Asker? wire) =>
-        wire is null ? Asker.Local : new Asker(Read(wire.Who), Checked.Count(wire.AtMicros, "a time"));
+    internal static Requester Read(V1.PoolEntry.Types.Asker? wire) =>
+        wire is null ? Requester.Local : new Requester(Read(wire.Who), WireCheck.NonNegative(wire.AtMicros, "a time"));
 
     internal static V1.OwnerProof Write(OwnerProof proof)
     {
@@ -51,10 +51,10 @@ internal static class OwnerCodec
     internal static OwnerProof Read(V1.OwnerProof wire) =>
         wire.Certificates.Count is > 0 and <= OwnerProof.MaxCertificates
             && wire.Certificates.All(one => one.Length is > 0 and <= OwnerProof.MaxCertificateBytes)
-                ? new OwnerProof([.. wire.Certificates.Select(one => one.Memory)], Checked.Signature(wire.Signature))
+                ? new OwnerProof([.. wire.Certificates.Select(one => one.Memory)], WireCheck.Signature(wire.Signature))
                 : throw new FormatException("a proof has one to three certificates of at most 4096 bytes");
 
-    internal static V1.Allowance Write(Allowance allowance)
+    internal static V1.Allowance Write(AllowPolicy allowance)
     {
         V1.Allowance wire = new();
         wire.Rules.AddRange(allowance.Rules.Select(Write));
@@ -62,9 +62,9 @@ internal static class OwnerCodec
     }
 
     // An agent without a policy allows only the swarm's founders.
-    internal static Allowance Read(V1.Allowance? wire) =>
-        wire is null ? Allowance.Founders
-        : wire.Rules.Count <= MaxRules ? new Allowance([.. wire.Rules.Select(Read)])
+    internal static AllowPolicy Read(V1.Allowance? wire) =>
+        wire is null ? AllowPolicy.Founders
+        : wire.Rules.Count <= MaxRules ? new AllowPolicy([.. wire.Rules.Select(Read)])
         : throw new FormatException($"an agent's 'allow' has {wire.Rules.Count} rules, which is too many");
 
     private static V1.AllowRule Write(AllowRule rule)
@@ -88,9 +88,9 @@ internal static class OwnerCodec
         Plugins = [.. wire.Plugins],
         Executables = [.. wire.Executables],
         Data = [.. wire.Data],
-        MilliCores = Checked.Count(wire.MilliCores, "a number of cores"),
-        MemoryBytes = Checked.Count(wire.MemoryBytes, "an amount of memory"),
-        MaxMicros = Checked.Count(wire.MaxMicros, "a time limit"),
-        KeptBytes = Checked.Count(wire.KeptBytes, "an amount of outputs"),
+        MilliCores = WireCheck.NonNegative(wire.MilliCores, "a number of cores"),
+        MemoryBytes = WireCheck.NonNegative(wire.MemoryBytes, "an amount of memory"),
+        MaxMicros = WireCheck.NonNegative(wire.MaxMicros, "a time limit"),
+        KeptBytes = WireCheck.NonNegative(wire.KeptBytes, "an amount of outputs"),
     };
 }

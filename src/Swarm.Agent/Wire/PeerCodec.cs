@@ -1,12 +1,12 @@
 using Google.Protobuf;
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Protocol;
 using Swarm.Protocol.V1;
 using Kind = Swarm.Protocol.V1.PeerEnvelope.KindOneofCase;
 using Raw = Swarm.Protocol.V1.PeerEnvelope.Types;
-using Says = Swarm.Core.PeerMessage;
-using SignedVote = Swarm.Core.Consensus.SignedVote;
-using VotePhase = Swarm.Core.Consensus.VotePhase;
+using MessageCase = Swarm.Core.Messages.PeerMessage;
+using SignedVote = Swarm.Core.Messages.SignedVote;
+using VotePhase = Swarm.Core.Messages.VotePhase;
 
 namespace Swarm.Agent.Wire;
 
@@ -18,33 +18,33 @@ internal static class PeerCodec
 {
     internal static PeerEnvelope Encode(PeerMessage message) => message switch
     {
-        Says.Heartbeat beat => new PeerEnvelope
+        MessageCase.Heartbeat beat => new PeerEnvelope
         {
-            Heartbeat = new Raw.Heartbeat { Number = beat.Number, Folded = beat.Folded, Echo = beat.Echo },
+            Heartbeat = new Raw.Heartbeat { Number = beat.Number, Folded = beat.AppliedSequence, Echo = beat.Echo },
         },
-        Says.Suspected suspected => new PeerEnvelope { Suspected = Write(suspected) },
-        Says.BidMade made => new PeerEnvelope { Bid = BidCodec.Write(made) },
-        Says.Proposal proposal => new PeerEnvelope { Proposal = Write(proposal) },
-        Says.VoteCast cast => new PeerEnvelope
+        MessageCase.Suspected suspected => new PeerEnvelope { Suspected = Write(suspected) },
+        MessageCase.BidSubmitted made => new PeerEnvelope { Bid = BidCodec.Write(made) },
+        MessageCase.Proposal proposal => new PeerEnvelope { Proposal = Write(proposal) },
+        MessageCase.VoteCast cast => new PeerEnvelope
         {
             Vote = new Raw.VoteCast
             {
                 Vote = ConsensusCodec.Write(cast.Vote),
-                Proposed = UnsafeByteOperations.UnsafeWrap(cast.Proposed),
+                Proposed = UnsafeByteOperations.UnsafeWrap(cast.ProposerSignature),
             },
         },
-        Says.PreparesCollected collected => new PeerEnvelope { PreparesCollected = Write(collected) },
-        Says.BallotChanged changed => new PeerEnvelope { BallotChanged = Write(changed) },
-        Says.CutProposed cut => new PeerEnvelope
+        MessageCase.PreparesCollected collected => new PeerEnvelope { PreparesCollected = Write(collected) },
+        MessageCase.BallotChanged changed => new PeerEnvelope { BallotChanged = Write(changed) },
+        MessageCase.ViewProposed cut => new PeerEnvelope
         {
             CutProposed = new Raw.CutProposed { Vote = MembershipCodec.Write(cut.Vote) },
         },
-        Says.LatenciesTold told => new PeerEnvelope { LatenciesTold = RingCodec.Write(told) },
-        Says.RingsProposed proposed => new PeerEnvelope { RingsProposed = RingCodec.Write(proposed.Rings) },
-        Says.RingsVoted voted => new PeerEnvelope { RingsVoted = RingCodec.Write(voted.Vote) },
-        Says.Passed passed => new PeerEnvelope { Passed = RingCodec.Write(passed) },
-        Says.Needed needed => new PeerEnvelope { Needed = DataCodec.Write(needed.Need) },
-        Says.Offered offered => new PeerEnvelope
+        MessageCase.LatencyReport report => new PeerEnvelope { LatenciesTold = RingCodec.Write(report) },
+        MessageCase.RingsProposed proposed => new PeerEnvelope { RingsProposed = RingCodec.Write(proposed.Rings) },
+        MessageCase.RingsVoted voted => new PeerEnvelope { RingsVoted = RingCodec.Write(voted.Vote) },
+        MessageCase.Gossiped passed => new PeerEnvelope { Passed = RingCodec.Write(passed) },
+        MessageCase.DataQuery needed => new PeerEnvelope { Needed = DataCodec.Write(needed.Request) },
+        MessageCase.DataReply offered => new PeerEnvelope
         {
             Offered = new Raw.Offered
             {
@@ -59,40 +59,40 @@ internal static class PeerCodec
     /// <exception cref="FormatException">Its message is of an unknown kind, or invalid.</exception>
     internal static PeerMessage Decode(PeerEnvelope envelope) => envelope.KindCase switch
     {
-        Kind.Heartbeat => new Says.Heartbeat(
-            Checked.Count(envelope.Heartbeat.Number, "a heartbeat's number"),
+        Kind.Heartbeat => new MessageCase.Heartbeat(
+            WireCheck.NonNegative(envelope.Heartbeat.Number, "a heartbeat's number"),
             envelope.Heartbeat.Folded,
-            Checked.Count(envelope.Heartbeat.Echo, "a heartbeat's echo")),
-        Kind.Suspected => new Says.Suspected(
-            Checked.Count(envelope.Suspected.Epoch, "an epoch"), [.. envelope.Suspected.Silent.Select(AgentId.Parse)]),
+            WireCheck.NonNegative(envelope.Heartbeat.Echo, "a heartbeat's echo")),
+        Kind.Suspected => new MessageCase.Suspected(
+            WireCheck.NonNegative(envelope.Suspected.Epoch, "an epoch"), [.. envelope.Suspected.Silent.Select(AgentId.Parse)]),
         Kind.Bid => BidCodec.Read(envelope.Bid),
         Kind.Proposal => Read(envelope.Proposal),
-        Kind.Vote => new Says.VoteCast(
-            ConsensusCodec.Read(envelope.Vote.Vote), Checked.Signature(envelope.Vote.Proposed)),
+        Kind.Vote => new MessageCase.VoteCast(
+            ConsensusCodec.Read(envelope.Vote.Vote), WireCheck.Signature(envelope.Vote.Proposed)),
         Kind.PreparesCollected => Read(envelope.PreparesCollected),
-        Kind.BallotChanged => new Says.BallotChanged(
+        Kind.BallotChanged => new MessageCase.BallotChanged(
             ConsensusCodec.Read(envelope.BallotChanged.Change),
             envelope.BallotChanged.Locked is { } locked ? BatchCodec.Read(locked) : null),
-        Kind.CutProposed => new Says.CutProposed(MembershipCodec.Read(envelope.CutProposed.Vote)),
+        Kind.CutProposed => new MessageCase.ViewProposed(MembershipCodec.Read(envelope.CutProposed.Vote)),
         Kind.LatenciesTold => RingCodec.Read(envelope.LatenciesTold),
-        Kind.RingsProposed => new Says.RingsProposed(RingCodec.Read(envelope.RingsProposed)),
-        Kind.RingsVoted => new Says.RingsVoted(RingCodec.Read(envelope.RingsVoted)),
+        Kind.RingsProposed => new MessageCase.RingsProposed(RingCodec.Read(envelope.RingsProposed)),
+        Kind.RingsVoted => new MessageCase.RingsVoted(RingCodec.Read(envelope.RingsVoted)),
         Kind.Passed => RingCodec.Read(envelope.Passed),
-        Kind.Needed => new Says.Needed(DataCodec.Read(envelope.Needed)),
-        Kind.Offered => new Says.Offered(
-            Checked.Count(envelope.Offered.Number, "a data request's number"),
+        Kind.Needed => new MessageCase.DataQuery(DataCodec.Read(envelope.Needed)),
+        Kind.Offered => new MessageCase.DataReply(
+            WireCheck.NonNegative(envelope.Offered.Number, "a data request's number"),
             envelope.Offered.Offer is { } offer ? DataCodec.Read(offer) : null),
         _ => throw new FormatException("a peer's message is of a kind that this version does not know"),
     };
 
-    private static Raw.Suspected Write(Says.Suspected suspected)
+    private static Raw.Suspected Write(MessageCase.Suspected suspected)
     {
         Raw.Suspected wire = new() { Epoch = suspected.Epoch };
         wire.Silent.AddRange(suspected.Silent.Select(agent => agent.Text));
         return wire;
     }
 
-    private static Raw.Proposal Write(Says.Proposal proposal)
+    private static Raw.Proposal Write(MessageCase.Proposal proposal)
     {
         Raw.Proposal wire = new()
         {
@@ -106,7 +106,7 @@ internal static class PeerCodec
         return wire;
     }
 
-    private static Says.Proposal Read(Raw.Proposal wire) => new(
+    private static MessageCase.Proposal Read(Raw.Proposal wire) => new(
         ConsensusCodec.Read(wire.Slot),
         ConsensusCodec.ReadBallot(wire.Ballot),
         wire.Basis,
@@ -114,7 +114,7 @@ internal static class PeerCodec
         ConsensusCodec.Read(wire.Vote),
         [.. wire.Justification.Select(ConsensusCodec.Read)]);
 
-    private static Raw.PreparesCollected Write(Says.PreparesCollected collected)
+    private static Raw.PreparesCollected Write(MessageCase.PreparesCollected collected)
     {
         Raw.PreparesCollected wire = new()
         {
@@ -131,23 +131,23 @@ internal static class PeerCodec
         return wire;
     }
 
-    private static Says.PreparesCollected Read(Raw.PreparesCollected wire)
+    private static MessageCase.PreparesCollected Read(Raw.PreparesCollected wire)
     {
-        SignedVote whole = new(
+        SignedVote common = new(
             ConsensusCodec.Read(wire.Slot),
             ConsensusCodec.ReadBallot(wire.Ballot),
             VotePhase.Prepare,
             ModelCodec.Decode(wire.Batch),
             default,
             default);
-        return new Says.PreparesCollected(
-            whole.Slot,
-            whole.Ballot,
-            whole.Batch,
-            [.. wire.Prepares.Select(part => ConsensusCodec.ReadPart(part, whole))]);
+        return new MessageCase.PreparesCollected(
+            common.Slot,
+            common.Ballot,
+            common.Batch,
+            [.. wire.Prepares.Select(part => ConsensusCodec.ReadPart(part, common))]);
     }
 
-    private static Raw.BallotChanged Write(Says.BallotChanged changed) => new()
+    private static Raw.BallotChanged Write(MessageCase.BallotChanged changed) => new()
     {
         Change = ConsensusCodec.Write(changed.Change),
         Locked = changed.Locked is null ? null : BatchCodec.Write(changed.Locked),

@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Settings;
 
 namespace Swarm.Agent.Wire;
 

@@ -1,7 +1,8 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using Google.Protobuf;
-using Swarm.Core;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
 using Swarm.Protocol;
 using V1 = Swarm.Protocol.V1;
 
@@ -70,8 +71,8 @@ internal static class RecordingCodec
     internal static RecordedStep? ReadStep(Stream recording) =>
         TryRead(recording, V1.RecordedStep.Parser, out V1.RecordedStep? wire)
             ? new RecordedStep(
-                new Instant(Checked.Count(wire.AtMicros, "a moment")),
-                Checked.Count(wire.EffectsBefore, "a number of effects"),
+                new Instant(WireCheck.NonNegative(wire.AtMicros, "a moment")),
+                WireCheck.NonNegative(wire.EffectsBefore, "a number of effects"),
                 InputCodec.Read(wire))
             : null;
 

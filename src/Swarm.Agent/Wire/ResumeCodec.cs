@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Protocol;
 using Raw = Swarm.Protocol.V1.PoolEntry.Types;
 

@@ -1,6 +1,6 @@
 using Google.Protobuf;
-using Swarm.Core;
-using Swarm.Core.Overlay;
+using Swarm.Core.Messages;
+using Swarm.Core.Topology;
 using Swarm.Protocol;
 using Peer = Swarm.Protocol.V1.PeerEnvelope.Types;
 using Raw = Swarm.Protocol.V1.PoolEntry.Types;
@@ -37,21 +37,21 @@ internal static class RingCodec
 
     internal static RingProposal Read(V1.RingProposal? wire)
     {
-        V1.RingProposal proposal = Checked.Present(wire, "a proposal of rings");
+        V1.RingProposal proposal = WireCheck.Required(wire, "a proposal of rings");
         foreach (V1.RingProposal.Types.Ring ring in proposal.Rings)
         {
-            Checked.Columns(ring.Members.Count, ring.Micros.Count);
+            WireCheck.Columns(ring.Members.Count, ring.Micros.Count);
         }
 
         return proposal.Rings.Count > MaxRings
             ? throw new FormatException($"{proposal.Rings.Count} rings are proposed")
             : new RingProposal(
-                Checked.Count(proposal.Epoch, "an epoch"),
+                WireCheck.NonNegative(proposal.Epoch, "an epoch"),
                 [.. proposal.Rings.Select(ring => ring.Members.ToArray())],
-                Checked.Count(proposal.DiameterMicros, "a diameter"))
+                WireCheck.NonNegative(proposal.DiameterMicros, "a diameter"))
             {
-                Generation = Checked.Count(proposal.Generation, "a ring generation"),
-                Bound = Checked.Count(proposal.BoundMicros, "a bound"),
+                Generation = WireCheck.NonNegative(proposal.Generation, "a ring generation"),
+                Bound = WireCheck.NonNegative(proposal.BoundMicros, "a bound"),
                 Latencies = [.. proposal.Rings.Select(ring => ring.Micros.ToArray())],
             };
     }
@@ -66,75 +66,75 @@ internal static class RingCodec
 
     internal static RingVote Read(V1.RingVote? wire)
     {
-        V1.RingVote vote = Checked.Present(wire, "a vote for rings");
+        V1.RingVote vote = WireCheck.Required(wire, "a vote for rings");
         return new RingVote(
-            Checked.Count(vote.Epoch, "an epoch"),
+            WireCheck.NonNegative(vote.Epoch, "an epoch"),
             ModelCodec.Decode(vote.Rings),
             MembershipCodec.Read(vote.Voter),
-            Checked.Signature(vote.Signature));
+            WireCheck.Signature(vote.Signature));
     }
 
-    internal static Raw.RingsInstalled Write(PoolEvent.RingsInstalled installed)
+    internal static Raw.RingsInstalled Write(LogEntry.RingsInstalled installed)
     {
         Raw.RingsInstalled wire = new() { Rings = Write(installed.Rings) };
         wire.Evidence.AddRange(installed.Evidence.Select(Write));
         return wire;
     }
 
-    internal static PoolEvent.RingsInstalled Read(Raw.RingsInstalled wire) =>
+    internal static LogEntry.RingsInstalled Read(Raw.RingsInstalled wire) =>
         new(Read(wire.Rings), [.. wire.Evidence.Select(Read)]);
 
-    internal static Peer.LatenciesTold Write(PeerMessage.LatenciesTold told)
+    internal static Peer.LatenciesTold Write(PeerMessage.LatencyReport report)
     {
-        Peer.LatenciesTold wire = new() { Epoch = told.Epoch };
-        wire.Places.AddRange(told.Places);
-        wire.Micros.AddRange(told.Micros);
+        Peer.LatenciesTold wire = new() { Epoch = report.Epoch };
+        wire.Places.AddRange(report.Indexes);
+        wire.Micros.AddRange(report.Micros);
         return wire;
     }
 
-    internal static PeerMessage.LatenciesTold Read(Peer.LatenciesTold wire)
+    internal static PeerMessage.LatencyReport Read(Peer.LatenciesTold wire)
     {
-        Checked.Columns(wire.Places.Count, wire.Micros.Count);
+        WireCheck.Columns(wire.Places.Count, wire.Micros.Count);
         if (wire.Places.Count > LatencyMatrix.MaxCount)
         {
             throw new FormatException($"{wire.Places.Count} latencies are reported");
         }
 
-        return new PeerMessage.LatenciesTold(
-            Checked.Count(wire.Epoch, "an epoch"), [.. wire.Places], [.. wire.Micros]);
+        return new PeerMessage.LatencyReport(
+            WireCheck.NonNegative(wire.Epoch, "an epoch"), [.. wire.Places], [.. wire.Micros]);
     }
 
-    internal static Peer.Passed Write(PeerMessage.Passed passed) => new()
+    internal static Peer.Passed Write(PeerMessage.Gossiped gossip) => new()
     {
-        Origin = MembershipCodec.Write(passed.Origin),
-        Number = passed.Number,
-        Epoch = passed.Epoch,
-        Rings = Math.Max(0, passed.Generation + 1),
-        Need = DataCodec.Write(passed.Word.Need),
+        Origin = MembershipCodec.Write(gossip.Origin),
+        Number = gossip.Number,
+        Epoch = gossip.Epoch,
+        Rings = Math.Max(0, gossip.Generation + 1),
+        Need = DataCodec.Write(gossip.Payload.Request),
     };
 
-    internal static PeerMessage.Passed Read(Peer.Passed wire) => new(
+    internal static PeerMessage.Gossiped Read(Peer.Passed wire) => new(
         MembershipCodec.Read(wire.Origin),
-        Checked.Count(wire.Number, "a gossip message's number"),
-        Checked.Count(wire.Epoch, "an epoch"),
-        Checked.Count(wire.Rings, "a ring generation") - 1,
-        new PeerMessage.Needed(DataCodec.Read(Checked.Present(wire.Need, "a gossip message's payload"))));
+        WireCheck.NonNegative(wire.Number, "a gossip message's number"),
+        WireCheck.NonNegative(wire.Epoch, "an epoch"),
+        WireCheck.NonNegative(wire.Rings, "a ring generation") - 1,
+        new PeerMessage.DataQuery(DataCodec.Read(WireCheck.Required(wire.Need, "a gossip message's payload"))));
 
-    internal static Recorded.Arranged Write(RingFinding finding)
+    internal static Recorded.Arranged Write(RingTaskResult result)
     {
         Recorded.Arranged wire = new()
         {
-            By = MembershipCodec.Write(finding.By),
-            Rings = Write(finding.Proposal),
-            DiameterMicros = finding.Diameter,
-            PresentDiameterMicros = finding.PresentDiameter,
-            Problem = finding.Problem,
+            By = MembershipCodec.Write(result.By),
+            Rings = Write(result.Proposal),
+            DiameterMicros = result.Diameter,
+            PresentDiameterMicros = result.CurrentDiameter,
+            Problem = result.Problem,
         };
-        wire.Doubted.AddRange(finding.Doubted);
+        wire.Doubted.AddRange(result.Outliers);
         return wire;
     }
 
-    internal static RingFinding Read(Recorded.Arranged wire) => new(
+    internal static RingTaskResult Read(Recorded.Arranged wire) => new(
         MembershipCodec.Read(wire.By),
         Read(wire.Rings),
         wire.DiameterMicros,

@@ -35,7 +35,7 @@ internal static class CancelCommand
             .Field("campaign", "campaign", id)
             .Field("activity", "activity", options.Activity.Activity)
             .Field("canceled", "canceled", canceled ? Cell.Of(true) : new Cell(false, "no, it had already ended"))
-            .InShort(options.Activity.Activity));
+            .WithQuiet(options.Activity.Activity));
         return ExitCode.Done;
     }
 }

@@ -33,7 +33,7 @@ internal static class ExplainCommand
             .Lines("reasons", "", context.Form == OutputForm.Table
                 ? [.. explanation.Reasons.SelectMany(CampaignReports.LinesOf)] : explanation.Reasons)
             .Table("candidates", "candidate agents, lowest cost first", PlanReports.Candidates(explanation.Candidates))
-            .InShort(explanation.Reasons));
+            .WithQuiet(explanation.Reasons));
         return ExitCode.Done;
     }
 }

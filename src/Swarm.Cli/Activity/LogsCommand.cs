@@ -34,7 +34,7 @@ internal static class LogsCommand
                     parsed.GetValue(follow),
                     parsed.GetValue(lines)));
             },
-            Readership.Needed<Options>(RunAsync));
+            BrokenPipeGuard.Wrap<Options>(RunAsync));
     }
 
     internal static async Task<int> RunAsync(
@@ -78,12 +78,12 @@ internal static class LogsCommand
             query.Campaign, query.Activity, cancellationToken)).Summary;
         if (activity.IsReused)
         {
-            context.Terminal.Say(
+            context.Terminal.WriteMessage(
                 $"'{Printable.Of(activity.Name, 60)}' reused an earlier result; its log is in the campaign that ran it.");
         }
         else if (activity.Agent.Length == 0)
         {
-            context.Terminal.Say($"'{Printable.Of(activity.Name, 60)}' has not run: it is "
+            context.Terminal.WriteMessage($"'{Printable.Of(activity.Name, 60)}' has not run: it is "
                 + $"{activity.State.ToString().ToLowerInvariant()}.");
         }
     }

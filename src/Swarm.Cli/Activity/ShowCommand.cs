@@ -59,7 +59,7 @@ internal static class ShowCommand
             .Table("outputs", "outputs", CampaignReports.Published(report.Outputs))
             .Lines("message", "message", CampaignReports.LinesOf(summary.Message), Tone.Bad)
             .Table("history", "history", History(report.History))
-            .InShort(summary.State.ToString());
+            .WithQuiet(summary.State.ToString());
     }
 
     private static Grid History(IReadOnlyList<CampaignEvent> history) => Grid.Of(

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
-using Swarm.Agent;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Hosting;
 using Swarm.Cli.Output;
 using Swarm.Model;
@@ -16,7 +16,7 @@ namespace Swarm.Cli.Agent;
 /// <summary>Builds an agent's host and runs it until it is stopped.</summary>
 internal static class AgentHost
 {
-    private const string KeptPort = "port";
+    private const string PortFileName = "port";
 
     /// <summary>The options type that defines all settings.</summary>
     internal static Type Options => typeof(AgentOptions);
@@ -26,7 +26,7 @@ internal static class AgentHost
     internal static async Task RunAsync(
         IConfiguration configuration, Terminal terminal, CancellationToken cancellationToken)
     {
-        AgentOptions options = Settle(OptionsOf(configuration));
+        AgentOptions options = Resolve(OptionsOf(configuration));
         // An empty builder uses less memory and ignores settings files in the current directory.
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration();
@@ -40,10 +40,10 @@ internal static class AgentHost
         });
         builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
         builder.Logging.SetMinimumLevel(options.LogLevel);
-        TelemetrySettings telemetry = TelemetrySettings.Read(AgentPlace.Variables());
+        TelemetrySettings telemetry = TelemetrySettings.Read(ResolvedAgentConfig.Variables());
         foreach (string warning in telemetry.Warnings)
         {
-            terminal.Say($"Warning: {warning}");
+            terminal.WriteMessage($"Warning: {warning}");
         }
 
         if (telemetry.IsEnabled)
@@ -51,7 +51,7 @@ internal static class AgentHost
             AgentTelemetry.AddTo(builder, telemetry, options.Name);
         }
 
-        builder.Services.AddSwarmAgent(options, new PilotProgram(configuration));
+        builder.Services.AddSwarmAgent(options, new PilotScriptWriter(configuration));
         OwnerOnly.CreateFolder(Path.GetDirectoryName(options.Socket)!);
         File.Delete(options.Socket);
         await using WebApplication app = builder.Build();
@@ -65,7 +65,7 @@ internal static class AgentHost
     }
 
     /// <summary>Binds the configuration.</summary>
-    /// <exception cref="HostUnfitException">A setting has an invalid value.</exception>
+    /// <exception cref="HostConfigurationException">A setting has an invalid value.</exception>
     internal static AgentOptions OptionsOf(IConfiguration configuration)
     {
         try
@@ -74,29 +74,29 @@ internal static class AgentHost
         }
         catch (InvalidOperationException unfit)
         {
-            throw new HostUnfitException(
+            throw new HostConfigurationException(
                 $"{unfit.Message} Correct that setting; 'swarm agent doctor' lists all of them.", unfit);
         }
     }
 
-    private static AgentOptions Settle(AgentOptions options)
+    private static AgentOptions Resolve(AgentOptions options)
     {
         // The host validates them too, but the port and the folders are chosen before it exists.
         if (new AgentOptionsValidator().Validate(null, options).Failures is { } problems)
         {
-            throw new HostUnfitException(string.Join('\n', problems));
+            throw new HostConfigurationException(string.Join('\n', problems));
         }
 
         if (!IPAddress.TryParse(options.Listen, out IPAddress? address))
         {
-            throw new HostUnfitException(
+            throw new HostConfigurationException(
                 $"The setting 'listen' is '{options.Listen}', which is not an IP address: use an address of this host, "
                 + "0.0.0.0 for all interfaces, or 127.0.0.1 for loopback only.");
         }
 
         string root = options.Fabric.Root.Length > 0 ? options.Fabric.Root : Path.Combine(options.State, "data");
         Directory.CreateDirectory(root);
-        int port = options.Port == 0 ? KeepFreePort(options.State, address) : options.Port;
+        int port = options.Port == 0 ? ChooseAndSavePort(options.State, address) : options.Port;
         RequireFree(address, port);
         bool isEverywhere = address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
         return options with
@@ -111,18 +111,18 @@ internal static class AgentHost
     // A recording covers one process, and an earlier one must not be overwritten.
     private static string RequireNew(string recording) =>
         File.Exists(recording)
-            ? throw new HostUnfitException(
+            ? throw new HostConfigurationException(
                 $"The recording '{recording}' already exists. Name another file with --record, or move this one.")
             : Directory.Exists(Path.GetDirectoryName(recording)) ? recording
-            : throw new HostUnfitException(
+            : throw new HostConfigurationException(
                 $"The folder of the recording '{recording}' does not exist. Create it, or name another with --record.");
 
     /// <summary>Chooses a port and stores it, so that peers find this agent there after a restart.</summary>
-    internal static int KeepFreePort(string state, IPAddress address)
+    internal static int ChooseAndSavePort(string state, IPAddress address)
     {
-        string file = Path.Combine(state, KeptPort);
+        string file = Path.Combine(state, PortFileName);
         if (File.Exists(file) && int.TryParse(File.ReadAllText(file), out int kept)
-            && WhyNotFree(address, kept) is null)
+            && ProbePort(address, kept) is null)
         {
             return kept;
         }
@@ -130,7 +130,7 @@ internal static class AgentHost
         // The server binds the port seconds later. Until then any outgoing connection could take an ephemeral port, so
         // this range lies below those, and below the broker's.
         int port = Enumerable.Range(0, 100).Select(_ => Random.Shared.Next(12_000, 20_000))
-            .FirstOrDefault(candidate => WhyNotFree(address, candidate) is null);
+            .FirstOrDefault(candidate => ProbePort(address, candidate) is null);
         if (port == 0)
         {
             using Socket probe = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
@@ -144,16 +144,16 @@ internal static class AgentHost
 
     private static void RequireFree(IPAddress address, int port)
     {
-        if (WhyNotFree(address, port) is { } refused)
+        if (ProbePort(address, port) is { } refused)
         {
-            throw new HostUnfitException(refused.SocketErrorCode == SocketError.AddressAlreadyInUse
+            throw new HostConfigurationException(refused.SocketErrorCode == SocketError.AddressAlreadyInUse
                 ? $"Port {port} is in use by another program. Choose another with --port PORT; 0 takes any free one."
                 : $"Port {port} of {address} cannot be bound: {refused.Message}. Correct 'port' or 'listen'.");
         }
     }
 
     /// <summary>The error from binding the port; null if it is free.</summary>
-    internal static SocketException? WhyNotFree(IPAddress address, int port)
+    internal static SocketException? ProbePort(IPAddress address, int port)
     {
         using Socket probe = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try

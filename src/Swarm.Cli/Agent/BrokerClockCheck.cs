@@ -1,4 +1,4 @@
-using Swarm.Agent.Pool;
+using Swarm.Agent.EventLog;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -8,39 +8,39 @@ namespace Swarm.Cli.Agent;
 /// <summary>
 /// Compares the broker's clock with this host's. It asks the agent if one is running, or else the configured broker.
 /// </summary>
-internal sealed class BrokerClockCheck(AgentPlace place, CommandContext context)
+internal sealed class BrokerClockCheck(ResolvedAgentConfig config, CommandContext context)
 {
     private const string Name = "broker's clock";
 
-    internal async Task<Finding> RunAsync(CancellationToken cancellationToken)
+    internal async Task<DoctorFinding> RunAsync(CancellationToken cancellationToken)
     {
         try
         {
-            bool isRunning = PidFile.Read(place.StateFolder) is { } pid && pid.IsAlive();
-            return Judge(isRunning
+            bool isRunning = PidFile.Read(config.StateFolder) is { } pid && pid.IsAlive();
+            return Evaluate(isRunning
                 ? await AskAgentAsync(cancellationToken)
                 : await BrokerClock.AheadAsync(
-                    AgentHost.OptionsOf(place.Settings.Configuration), context.Time, cancellationToken));
+                    AgentHost.OptionsOf(config.Settings.Configuration), context.Time, cancellationToken));
         }
-        catch (Exception unknown) when (unknown is SwarmException or HostUnfitException)
+        catch (Exception unknown) when (unknown is SwarmException or HostConfigurationException)
         {
-            return Finding.Note(Name, $"cannot be checked: {unknown.Message}");
+            return DoctorFinding.Note(Name, $"cannot be checked: {unknown.Message}");
         }
     }
 
     /// <summary>Rates a clock offset.</summary>
-    internal static Finding Judge(TimeSpan? ahead) => ahead is not { } apart
-        ? Finding.Ok(Name, "no broker to compare with yet")
-        : !BrokerClock.IsApart(apart)
-            ? Finding.Ok(Name, $"{Units.Span(apart.Duration())} apart from this host's")
-            : Finding.Note(
+    internal static DoctorFinding Evaluate(TimeSpan? ahead) => ahead is not { } apart
+        ? DoctorFinding.Ok(Name, "no broker to compare with yet")
+        : !BrokerClock.IsSkewed(apart)
+            ? DoctorFinding.Ok(Name, $"{Units.Span(apart.Duration())} apart from this host's")
+            : DoctorFinding.Note(
                 Name,
                 $"{Units.Span(apart.Duration())} {(apart > TimeSpan.Zero ? "ahead of" : "behind")} this host's, and "
                 + "the swarm uses the broker's time: run a time service on both hosts (Debian: apt-get install chrony)");
 
     private async Task<TimeSpan?> AskAgentAsync(CancellationToken cancellationToken)
     {
-        using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket(place.Name, place.Socket)]);
+        using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket(config.Name, config.Socket)]);
         return (await client.StatusAsync(cancellationToken)).Broker.ClockAhead;
     }
 }

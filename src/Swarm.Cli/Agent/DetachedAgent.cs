@@ -7,43 +7,43 @@ using Swarm.Sdk.Views;
 namespace Swarm.Cli.Agent;
 
 /// <summary>Starts this executable as a background agent and waits until it is ready.</summary>
-internal sealed class DetachedAgent(AgentPlace place, CommandContext context)
+internal sealed class DetachedAgent(ResolvedAgentConfig config, CommandContext context)
 {
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The time allowed for the agent to become ready.</summary>
-    internal TimeSpan Limit { get; init; } = TimeSpan.FromSeconds(60);
+    internal TimeSpan ReadyTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>Starts the agent. Returns 0 once it is ready, or its exit code if it exits.</summary>
     internal async Task<int> StartAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken)
     {
-        long logBegins = File.Exists(place.LogFile) ? new FileInfo(place.LogFile).Length : 0;
+        long logBegins = File.Exists(config.LogFile) ? new FileInfo(config.LogFile).Length : 0;
         using Process process = new() { StartInfo = StartOf(arguments) };
         process.Start();
         try
         {
             if (await ReadyAsync(process, cancellationToken) is { } status)
             {
-                return SayReady(status);
+                return ReportReady(status);
             }
         }
         catch (OperationCanceledException)
         {
-            Detachment.End(process.Id);
-            context.Terminal.Say($"Agent '{place.Name}' was not ready yet and is being stopped.");
+            Daemonizer.Stop(process.Id);
+            context.Terminal.WriteMessage($"Agent '{config.Name}' was not ready yet and is being stopped.");
             throw;
         }
 
         if (process.HasExited)
         {
-            context.Terminal.Say(LogTail.LastLineSince(place.LogFile, logBegins)
-                ?? $"Agent '{place.Name}' exited with code {process.ExitCode} and no output.");
+            context.Terminal.WriteMessage(LogTail.LastLineSince(config.LogFile, logBegins)
+                ?? $"Agent '{config.Name}' exited with code {process.ExitCode} and no output.");
             return process.ExitCode;
         }
 
-        context.Terminal.Say(
-            $"Agent '{place.Name}' runs as process {process.Id} but is not ready after {Units.Span(Limit)}. "
-            + $"See 'swarm agent logs {place.Name}'; stop it with 'swarm agent stop {place.Name}'.");
+        context.Terminal.WriteMessage(
+            $"Agent '{config.Name}' runs as process {process.Id} but is not ready after {Units.Span(ReadyTimeout)}. "
+            + $"See 'swarm agent logs {config.Name}'; stop it with 'swarm agent stop {config.Name}'.");
         return ExitCode.Unreachable;
     }
 
@@ -51,45 +51,45 @@ internal sealed class DetachedAgent(AgentPlace place, CommandContext context)
     private async Task<AgentStatus?> ReadyAsync(Process process, CancellationToken cancellationToken)
     {
         long began = context.Time.GetTimestamp();
-        while (!process.HasExited && context.Time.GetElapsedTime(began) < Limit)
+        while (!process.HasExited && context.Time.GetElapsedTime(began) < ReadyTimeout)
         {
             if (await StatusAsync(process.Id, cancellationToken) is { State: "ready" } status)
             {
                 return status;
             }
 
-            await Task.Delay(s_pause, context.Time, cancellationToken);
+            await Task.Delay(s_pollInterval, context.Time, cancellationToken);
         }
 
         return null;
     }
 
-    private int SayReady(AgentStatus status)
+    private int ReportReady(AgentStatus status)
     {
-        context.Terminal.Say(
-            $"Agent '{status.Agent}' is ready: process {status.ProcessId}, {status.Endpoint}, log {place.LogFile}");
+        context.Terminal.WriteMessage(
+            $"Agent '{status.Agent}' is ready: process {status.ProcessId}, {status.Endpoint}, log {config.LogFile}");
         context.Output.Write(new Report()
             .Field("agent", "agent", status.Agent)
             .Field("processId", "process", Cell.Of(status.ProcessId))
             .Field("endpoint", "endpoint", status.Endpoint)
-            .Field("socket", "socket", place.Socket)
-            .Field("state", "state", place.StateFolder)
-            .Field("log", "log", place.LogFile)
-            .InShort(status.Agent));
+            .Field("socket", "socket", config.Socket)
+            .Field("state", "state", config.StateFolder)
+            .Field("log", "log", config.LogFile)
+            .WithQuiet(status.Agent));
         return ExitCode.Done;
     }
 
     /// <summary>The new process's status. An older agent on the same socket is ignored.</summary>
     private async Task<AgentStatus?> StatusAsync(int processId, CancellationToken cancellationToken)
     {
-        if (!File.Exists(place.Socket))
+        if (!File.Exists(config.Socket))
         {
             return null;
         }
 
         try
         {
-            using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket(place.Name, place.Socket)]);
+            using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket(config.Name, config.Socket)]);
             AgentStatus status = await client.StatusAsync(cancellationToken);
             return status.ProcessId == processId ? status : null;
         }
@@ -101,9 +101,9 @@ internal sealed class DetachedAgent(AgentPlace place, CommandContext context)
 
     private ProcessStartInfo StartOf(IReadOnlyList<string> arguments)
     {
-        IReadOnlyList<string> self = OwnProgram.Words();
+        IReadOnlyList<string> self = SelfExecutable.CommandPrefix();
         ProcessStartInfo start = new(self[0], [.. self.Skip(1), .. arguments]) { UseShellExecute = false };
-        Detachment.Ask(start.Environment, place.LogFile);
+        Daemonizer.Request(start.Environment, config.LogFile);
         return start;
     }
 }

@@ -9,7 +9,7 @@ namespace Swarm.Cli.Agent;
 internal static class DoctorCommand
 {
     /// <summary>The command's options.</summary>
-    internal sealed record Options(AgentOrder Order);
+    internal sealed record Options(AgentCommandLine CommandLine);
 
     internal static Command Create(CommandBinder binder)
     {
@@ -22,21 +22,21 @@ internal static class DoctorCommand
     internal static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
-        AgentPlace place = AgentPlace.Settle(options.Order, context);
-        context.Terminal.Warn(place.Settings.Notes.Select(note => note.TrimEnd('.')));
-        IReadOnlyList<Finding> findings = await new HostChecks(place, context).RunAsync(cancellationToken);
+        ResolvedAgentConfig config = ResolvedAgentConfig.Resolve(options.CommandLine, context);
+        context.Terminal.Warn(config.Settings.Notes.Select(note => note.TrimEnd('.')));
+        IReadOnlyList<DoctorFinding> findings = await new HostChecks(config, context).RunAsync(cancellationToken);
         context.Output.Write(new Report()
             .Table("checks", "checks", Grid.Of(
                 findings,
-                new Column<Finding>("check", "check", f => Cell.Of(f.Check)),
-                new("verdict", "status", f => Cell.Of(f.Word, f.Verdict)),
+                new Column<DoctorFinding>("check", "check", f => Cell.Of(f.Check)),
+                new("verdict", "status", f => Cell.Of(f.VerdictText, f.Verdict)),
                 new("finding", "finding", f => Cell.Of(f.What))))
             .Table("settings", "settings", Grid.Of(
-                Settings(place.Settings),
+                Settings(config.Settings),
                 new Column<Setting>("key", "setting", s => Cell.Of(KnownKeys.YamlOf(s.Key))),
                 new("value", "value", s => Cell.Of(s.Value ?? "", s.Place == Default ? Tone.Faint : Tone.Plain)),
                 new("source", "source", s => Cell.Of(s.Place, s.Place == Default ? Tone.Faint : Tone.Plain))))
-            .InShort(findings.Where(finding => finding.Verdict == Tone.Bad).Select(finding => finding.Check)));
+            .WithQuiet(findings.Where(finding => finding.Verdict == Tone.Bad).Select(finding => finding.Check)));
         return findings.Any(finding => finding.Verdict == Tone.Bad) ? ExitCode.HostUnfit : ExitCode.Done;
     }
 

@@ -32,7 +32,7 @@ internal static class DrainCommand
             .Field("agent", "agent", client.Agent)
             .Field("draining", "draining", Cell.Of(!options.Resume))
             .Field("running", "still running", Cell.Of(running))
-            .InShort(client.Agent));
+            .WithQuiet(client.Agent));
         return ExitCode.Done;
     }
 }

@@ -28,7 +28,7 @@ internal static class EvictCommand
         context.Output.Write(new Report()
             .Field("agent", "agent", options.Name)
             .Field("evicted", "evicted", Cell.Of(true))
-            .InShort(options.Name));
+            .WithQuiet(options.Name));
         return ExitCode.Done;
     }
 }

@@ -25,7 +25,7 @@ internal static class LogTail
 
     /// <summary>Prints the last lines of a file and, if requested, follows it until canceled.</summary>
     internal static async Task WriteAsync(
-        string file, LogView view, CommandContext context, CancellationToken cancellationToken)
+        string file, LogTailRequest view, CommandContext context, CancellationToken cancellationToken)
     {
         using FileStream log = Open(file);
         using StreamReader reader = new(log, Encoding.UTF8);

@@ -10,7 +10,7 @@ namespace Swarm.Cli.Agent;
 internal static class LogsCommand
 {
     /// <summary>The command's options.</summary>
-    internal sealed record Options(string? Name, string? State, LogView View);
+    internal sealed record Options(string? Name, string? State, LogTailRequest View);
 
     internal static Command Create(CommandBinder binder)
     {
@@ -31,8 +31,8 @@ internal static class LogsCommand
             parsed => new Options(
                 parsed.GetValue(name),
                 parsed.GetValue(state),
-                new LogView(Math.Max(0, parsed.GetValue(lines)), parsed.GetValue(follow))),
-            Readership.Needed<Options>(RunAsync));
+                new LogTailRequest(Math.Max(0, parsed.GetValue(lines)), parsed.GetValue(follow))),
+            BrokenPipeGuard.Wrap<Options>(RunAsync));
     }
 
     internal static async Task<int> RunAsync(
@@ -44,7 +44,7 @@ internal static class LogsCommand
         }
 
         string folder = context.Local?.Path ?? options.State ?? FolderOf(options.Name ?? context.Agent, context);
-        string file = Path.Combine(folder, AgentPlace.LogFileName);
+        string file = Path.Combine(folder, ResolvedAgentConfig.LogFileName);
         if (!File.Exists(file))
         {
             throw new SwarmException(

@@ -27,7 +27,7 @@ internal static class PardonCommand
         context.Output.Write(new Report()
             .Field("agent", "agent", options.Name)
             .Field("pardoned", "pardoned", Cell.Of(true))
-            .InShort(options.Name));
+            .WithQuiet(options.Name));
         return ExitCode.Done;
     }
 }

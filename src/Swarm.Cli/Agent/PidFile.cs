@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
-using Swarm.Agent.Execution;
+using Swarm.Agent.Platform;
 
 namespace Swarm.Cli.Agent;
 

@@ -1,25 +1,25 @@
 using System.Collections;
-using Swarm.Agent;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Security.Administration;
 using Swarm.Model;
 using Swarm.Plugins;
 
 namespace Swarm.Cli.Agent;
 
 /// <summary>Checks the site's optional features: its batch system, its workflow tools and pilot support.</summary>
-internal sealed class SiteChecks(AgentPlace place, CommandContext context)
+internal sealed class SiteChecks(ResolvedAgentConfig config, CommandContext context)
 {
     private const string Batch = "batch system";
 
     /// <summary>Checks the plugins that an agent would offer.</summary>
-    internal async Task<IReadOnlyList<Finding>> RunAsync(CancellationToken cancellationToken)
+    internal async Task<IReadOnlyList<DoctorFinding>> RunAsync(CancellationToken cancellationToken)
     {
-        AgentOptions options = AgentHost.OptionsOf(place.Settings.Configuration);
+        AgentOptions options = AgentHost.OptionsOf(config.Settings.Configuration);
         List<string> noBatch = [];
-        (IReadOnlyList<IActivityPlugin> plugins, List<Finding> findings) = PluginsOf(options.Plugins);
+        (IReadOnlyList<IActivityPlugin> plugins, List<DoctorFinding> findings) = PluginsOf(options.Plugins);
         foreach (IActivityPlugin plugin in plugins)
         {
-            PluginReport report = await AskAsync(plugin, cancellationToken);
+            PluginReport report = await ProbeAsync(plugin, cancellationToken);
             string what = string.Join("; ", [report.Version, .. report.Findings, .. report.Offers]).Trim(' ', ';');
             if (plugin is IPilotHost && !report.IsUsable)
             {
@@ -28,25 +28,25 @@ internal sealed class SiteChecks(AgentPlace place, CommandContext context)
             else
             {
                 // A batch system that is installed but not responding gets a note.
-                bool isWell = report.IsUsable && (plugin is not IPilotHost || report.Findings.Count == 0);
+                bool isHealthy = report.IsUsable && (plugin is not IPilotHost || report.Findings.Count == 0);
                 string check = $"{(plugin is IPilotHost ? Batch : "plugin")} {plugin.Name}";
-                findings.Add(isWell ? Finding.Ok(check, what) : Finding.Note(check, what));
+                findings.Add(isHealthy ? DoctorFinding.Ok(check, what) : DoctorFinding.Note(check, what));
             }
         }
 
         if (noBatch.Count > 0 && !findings.Any(one => one.Check.StartsWith(Batch, StringComparison.Ordinal)))
         {
-            findings.Add(Finding.Note(Batch, $"none is available ({string.Join("; ", noBatch)})"));
+            findings.Add(DoctorFinding.Note(Batch, $"none is available ({string.Join("; ", noBatch)})"));
         }
 
         return options.Pilots.By is { Length: > 0 } by ? [.. findings, Pilots(by, findings)] : findings;
     }
 
     // An agent refuses to start if any plugin name is invalid. Load them one by one to report each.
-    private static (IReadOnlyList<IActivityPlugin> Plugins, List<Finding> Wrong) PluginsOf(IReadOnlyList<string> wanted)
+    private static (IReadOnlyList<IActivityPlugin> Plugins, List<DoctorFinding> Wrong) PluginsOf(IReadOnlyList<string> wanted)
     {
         List<IActivityPlugin> plugins = [];
-        List<Finding> wrong = [];
+        List<DoctorFinding> wrong = [];
         IEnumerable<IReadOnlyList<string>> parts =
             wanted.Count == 0 ? new[] { wanted } : wanted.Select(word => new[] { word });
         foreach (IReadOnlyList<string> some in parts)
@@ -57,37 +57,37 @@ internal sealed class SiteChecks(AgentPlace place, CommandContext context)
             }
             catch (SwarmException unfit)
             {
-                wrong.Add(Finding.Wrong($"plugin {Printable.Of(some[0], 60)}", unfit.Message));
+                wrong.Add(DoctorFinding.Error($"plugin {Printable.Of(some[0], 60)}", unfit.Message));
             }
         }
 
         return (plugins, wrong);
     }
 
-    private Finding Pilots(string by, List<Finding> findings) =>
+    private DoctorFinding Pilots(string by, List<DoctorFinding> findings) =>
         !findings.Any(one => one.Check == $"{Batch} {by}")
-            ? Finding.Wrong("pilots", $"'{by}' is not available here: set 'pilots.by' to a working batch system")
-            : CertificateDesk.OfIssuer(place.StateFolder, context.Time) is { } desk
+            ? DoctorFinding.Error("pilots", $"'{by}' is not available here: set 'pilots.by' to a working batch system")
+            : EnrolmentAdmin.OfIssuer(config.StateFolder, context.Time) is { } desk
                 ? desk.Report.NotAfter > context.Time.GetUtcNow()
-                    ? Finding.Ok("pilots", $"{place.Name} can enrol pilots until {desk.Report.NotAfter:u}")
-                    : Finding.Wrong("pilots", $"the delegation of {place.Name} has expired: {Remedy}")
-                : Finding.Note("pilots", $"{place.Name} can enrol pilots if it founds its own swarm; otherwise {Remedy}");
+                    ? DoctorFinding.Ok("pilots", $"{config.Name} can enrol pilots until {desk.Report.NotAfter:u}")
+                    : DoctorFinding.Error("pilots", $"the delegation of {config.Name} has expired: {Remedy}")
+                : DoctorFinding.Note("pilots", $"{config.Name} can enrol pilots if it founds its own swarm; otherwise {Remedy}");
 
-    private string Remedy => $"run 'swarm ca delegate {place.Name}' on the host with the CA folder";
+    private string Remedy => $"run 'swarm ca delegate {config.Name}' on the host with the CA folder";
 
     // Plugins get a temporary folder, because the agent may be running or may not exist yet.
-    private async Task<PluginReport> AskAsync(IActivityPlugin plugin, CancellationToken cancellationToken)
+    private async Task<PluginReport> ProbeAsync(IActivityPlugin plugin, CancellationToken cancellationToken)
     {
         DirectoryInfo folder = Directory.CreateTempSubdirectory("swarm-doctor-");
         try
         {
             plugin.Begin(new PluginSite
             {
-                Agent = AgentId.Parse(place.Name),
+                Agent = AgentId.Parse(config.Name),
                 Folder = folder.FullName,
                 Environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
                     .ToDictionary(pair => (string)pair.Key, pair => pair.Value as string ?? ""),
-                Processes = new HostPrograms(),
+                Processes = new HostProcessRunner(),
                 Time = context.Time,
             });
             PluginReport report = await plugin.ReportAsync(cancellationToken);

@@ -9,16 +9,16 @@ namespace Swarm.Cli.Agent;
 /// </summary>
 internal static class StartCommand
 {
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The command's options.</summary>
-    /// <param name="Order">The configuration sources.</param>
+    /// <param name="CommandLine">The configuration sources.</param>
     /// <param name="Detach">Whether to run in the background and return once the agent is ready.</param>
     /// <param name="Arguments">The original command line, for the background process.</param>
-    internal sealed record Options(AgentOrder Order, bool Detach, IReadOnlyList<string> Arguments)
+    internal sealed record Options(AgentCommandLine CommandLine, bool Detach, IReadOnlyList<string> Arguments)
     {
         /// <summary>The time allowed for a background agent to become ready.</summary>
-        internal TimeSpan Limit { get; init; } = TimeSpan.FromSeconds(60);
+        internal TimeSpan ReadyTimeout { get; init; } = TimeSpan.FromSeconds(60);
     }
 
     internal static Command Create(CommandBinder binder)
@@ -42,44 +42,44 @@ internal static class StartCommand
     internal static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
-        AgentPlace place = AgentPlace.Settle(options.Order, context);
-        foreach (string note in place.Settings.Notes)
+        ResolvedAgentConfig config = ResolvedAgentConfig.Resolve(options.CommandLine, context);
+        foreach (string note in config.Settings.Notes)
         {
-            context.Terminal.Say(note);
+            context.Terminal.WriteMessage(note);
         }
 
-        StateFolder.Prepare(place.StateFolder);
+        StateFolder.Prepare(config.StateFolder);
         if (options.Detach)
         {
-            place.Take().Dispose();
-            return await new DetachedAgent(place, context) { Limit = options.Limit }
+            config.AcquireLock().Dispose();
+            return await new DetachedAgent(config, context) { ReadyTimeout = options.ReadyTimeout }
                 .StartAsync(options.Arguments, cancellationToken);
         }
 
-        using FileStream taken = place.Take();
-        PidFile.OfThisProcess.Write(place.StateFolder);
+        using FileStream taken = config.AcquireLock();
+        PidFile.OfThisProcess.Write(config.StateFolder);
         try
         {
-            await HostAsync(place, context, cancellationToken);
+            await HostAsync(config, context, cancellationToken);
             return ExitCode.Done;
         }
         finally
         {
-            PidFile.Remove(place.StateFolder);
+            PidFile.Remove(config.StateFolder);
         }
     }
 
-    private static async Task HostAsync(AgentPlace place, CommandContext context, CancellationToken cancellationToken)
+    private static async Task HostAsync(ResolvedAgentConfig config, CommandContext context, CancellationToken cancellationToken)
     {
         using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task greeting = GreetAsync(place, context, ended.Token);
+        Task greeting = AnnounceReadyAsync(config, context, ended.Token);
         try
         {
-            await AgentHost.RunAsync(place.Settings.Configuration, context.Terminal, cancellationToken);
+            await AgentHost.RunAsync(config.Settings.Configuration, context.Terminal, cancellationToken);
         }
         catch (SwarmException refused) when (refused.Code is ErrorCode.PluginRefused or ErrorCode.BrokerUnavailable)
         {
-            throw new HostUnfitException(refused.Message, refused);
+            throw new HostConfigurationException(refused.Message, refused);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -93,18 +93,18 @@ internal static class StartCommand
     }
 
     /// <summary>Prints a message once the agent is ready.</summary>
-    private static async Task GreetAsync(AgentPlace place, CommandContext context, CancellationToken cancellationToken)
+    private static async Task AnnounceReadyAsync(ResolvedAgentConfig config, CommandContext context, CancellationToken cancellationToken)
     {
-        using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket(place.Name, place.Socket)]);
+        using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket(config.Name, config.Socket)]);
         while (!cancellationToken.IsCancellationRequested)
         {
             try
             {
                 if (await client.StatusAsync(cancellationToken) is { State: "ready" } status)
                 {
-                    context.Terminal.Say(
-                        $"Agent '{place.Name}' is ready at {status.Endpoint}, broker {status.Broker.Durability}. "
-                        + $"Stop it with Ctrl-C or 'swarm agent stop {place.Name}'.");
+                    context.Terminal.WriteMessage(
+                        $"Agent '{config.Name}' is ready at {status.Endpoint}, broker {status.Broker.Durability}. "
+                        + $"Stop it with Ctrl-C or 'swarm agent stop {config.Name}'.");
                     return;
                 }
             }
@@ -113,7 +113,7 @@ internal static class StartCommand
                 // The agent is not listening yet.
             }
 
-            await Task.Delay(s_pause, context.Time, cancellationToken);
+            await Task.Delay(s_pollInterval, context.Time, cancellationToken);
         }
     }
 }

@@ -53,7 +53,7 @@ internal sealed class StartFlags
     }
 
     /// <exception cref="FormatException">A <c>--set</c> has no '='.</exception>
-    internal AgentOrder Read(ParseResult parsed)
+    internal AgentCommandLine Read(ParseResult parsed)
     {
         List<Setting> flags = [];
         foreach ((Option<string?> option, string key) in _values)
@@ -72,6 +72,6 @@ internal sealed class StartFlags
         }
 
         flags.AddRange((parsed.GetValue(_set) ?? []).Select(Setting.OfFlag));
-        return new AgentOrder(parsed.GetValue(_config)?.FullName, flags);
+        return new AgentCommandLine(parsed.GetValue(_config)?.FullName, flags);
     }
 }

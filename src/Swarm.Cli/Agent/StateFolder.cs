@@ -12,7 +12,7 @@ internal static class StateFolder
     ];
 
     /// <summary>Creates and checks the folder.</summary>
-    /// <exception cref="HostUnfitException">It cannot be used; the message names the remedy.</exception>
+    /// <exception cref="HostConfigurationException">It cannot be used; the message names the remedy.</exception>
     internal static void Prepare(string folder)
     {
         try
@@ -24,7 +24,7 @@ internal static class StateFolder
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            throw new HostUnfitException(
+            throw new HostConfigurationException(
                 $"The state folder '{folder}' cannot be written: {refused.Message} "
                 + "Choose another with --state DIR.",
                 refused);
@@ -32,14 +32,14 @@ internal static class StateFolder
 
         if (NetworkFormatOf(folder) is { } format)
         {
-            throw new HostUnfitException(
+            throw new HostConfigurationException(
                 $"The state folder '{folder}' is on a network file system ({format}), which does not guarantee locking "
                 + "or durable writes. Choose a folder on a local disk with --state DIR.");
         }
     }
 
     /// <summary>Locks the folder until the result is disposed.</summary>
-    /// <exception cref="HostUnfitException">Another process holds the lock.</exception>
+    /// <exception cref="HostConfigurationException">Another process holds the lock.</exception>
     internal static FileStream Lock(string folder, string name)
     {
         try
@@ -50,7 +50,7 @@ internal static class StateFolder
         catch (IOException taken)
         {
             string process = PidFile.Read(folder) is { } pid && pid.IsAlive() ? $" as process {pid.ProcessId}" : "";
-            throw new HostUnfitException(
+            throw new HostConfigurationException(
                 $"Agent '{name}' is already running{process}. Check it with 'swarm agent status {name}', stop it with "
                 + $"'swarm agent stop {name}', or give this one another --name.",
                 taken);

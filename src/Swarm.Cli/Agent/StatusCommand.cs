@@ -33,7 +33,7 @@ internal static class StatusCommand
             return new Cell(null, "-", Tone.Faint);
         }
 
-        Finding finding = BrokerClockCheck.Judge(ahead);
+        DoctorFinding finding = BrokerClockCheck.Evaluate(ahead);
         return new Cell((long)ahead.TotalMicroseconds, finding.What, finding.Verdict);
     }
 
@@ -92,5 +92,5 @@ internal static class StatusCommand
             new("job", "job", pilot => Cell.Of(pilot.Job)),
             new("state", "state", pilot => Cell.Of(pilot.State)),
             new("note", "note", pilot => Cell.Of(pilot.Note))))
-        .InShort(agent.State);
+        .WithQuiet(agent.State);
 }

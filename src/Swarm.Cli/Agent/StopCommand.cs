@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
-using Swarm.Agent.Broker;
+using Swarm.Agent.EventLog.Broker;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -17,8 +17,8 @@ internal static class StopCommand
     private static readonly TimeSpan s_margin = TimeSpan.FromSeconds(30);
 
     // The wait for an unresponsive agent, which may be starting and still exit cleanly.
-    private static readonly TimeSpan s_patienceWithSilent = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan s_unresponsiveTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>The command's options.</summary>
     internal sealed record Options(string? Name, TimeSpan Grace, bool Now, bool WithBroker);
@@ -49,52 +49,52 @@ internal static class StopCommand
         AgentAddress address = context.Locate(options.Name);
         options = options with { WithBroker = options.WithBroker || context.Local is not null };
         using SwarmClient client = SwarmClient.Connect([address]);
-        (int processId, PidFile? process, bool hears) =
-            await AskAsync(options, address, client, context, cancellationToken);
-        Task<bool> LivesAsync() =>
+        (int processId, PidFile? process, bool responded) =
+            await RequestStopAsync(options, address, client, context, cancellationToken);
+        Task<bool> IsAliveAsync() =>
             process is null ? AnswersAsync(client, cancellationToken) : Task.FromResult(process.IsAlive());
-        TimeSpan patience = hears ? options.Grace + s_margin : s_patienceWithSilent;
-        if (!await IsGoneAsync(LivesAsync, patience, context, cancellationToken))
+        TimeSpan timeout = responded ? options.Grace + s_margin : s_unresponsiveTimeout;
+        if (!await IsGoneAsync(IsAliveAsync, timeout, context, cancellationToken))
         {
             if (!options.Now || process is null)
             {
-                context.Terminal.Say(
-                    $"Agent '{address}' (process {processId}) is still running after {Units.Span(patience)}. "
+                context.Terminal.WriteMessage(
+                    $"Agent '{address}' (process {processId}) is still running after {Units.Span(timeout)}. "
                     + (options.Now ? "Kill that process on its own host."
-                        : $"Force it with 'swarm agent stop {WordFor(address, context)} --now'."));
+                        : $"Force it with 'swarm agent stop {ArgumentFor(address, context)} --now'."));
                 return ExitCode.Failed;
             }
 
-            using Process doomed = Process.GetProcessById(processId);
-            doomed.Kill();
-            await IsGoneAsync(LivesAsync, s_margin, context, cancellationToken);
-            context.Terminal.Say($"Agent '{address}' did not exit; its process {processId} was killed.");
-            await LeaveBrokerAsync(options, address, context, cancellationToken);
+            using Process target = Process.GetProcessById(processId);
+            target.Kill();
+            await IsGoneAsync(IsAliveAsync, s_margin, context, cancellationToken);
+            context.Terminal.WriteMessage($"Agent '{address}' did not exit; its process {processId} was killed.");
+            await HandleOrphanedBrokerAsync(options, address, context, cancellationToken);
         }
 
         context.Output.Write(new Report()
             .Field("agent", "stopped", address.Text)
             .Field("processId", "process", Cell.Of(processId))
-            .InShort(address.Text));
+            .WithQuiet(address.Text));
         return ExitCode.Done;
     }
 
     // A killed agent has not stopped its broker, which other agents may use.
-    private static async Task LeaveBrokerAsync(
+    private static async Task HandleOrphanedBrokerAsync(
         Options options, AgentAddress address, CommandContext context, CancellationToken cancellationToken)
     {
-        if (StateFolderOf(address, context) is not { } folder || LeftBroker.Find(folder) is not { } broker)
+        if (StateFolderOf(address, context) is not { } folder || OrphanedBroker.Find(folder) is not { } broker)
         {
             return;
         }
 
         if (options.WithBroker)
         {
-            await LeftBroker.EndAsync(folder, context.Time, cancellationToken);
+            await OrphanedBroker.EndAsync(folder, context.Time, cancellationToken);
         }
         else
         {
-            context.Terminal.Say(
+            context.Terminal.WriteMessage(
                 $"Its broker is still running as process {broker}: start the agent again, or stop the broker with "
                 + $"'kill {broker}'.");
         }
@@ -104,7 +104,7 @@ internal static class StopCommand
     /// Asks the agent to stop and returns its process, which may only be killed if it is on this machine. An
     /// unresponsive agent is identified by its pid file.
     /// </summary>
-    private static async Task<(int ProcessId, PidFile? Here, bool Hears)> AskAsync(
+    private static async Task<(int ProcessId, PidFile? Here, bool Hears)> RequestStopAsync(
         Options options,
         AgentAddress address,
         SwarmClient client,
@@ -119,24 +119,24 @@ internal static class StopCommand
             int processId = await client.StopAsync(options.Grace, options.WithBroker, cancellationToken);
             return (processId, listener?.ProcessId == processId ? listener : null, true);
         }
-        catch (SwarmException silent) when (silent.Code == ErrorCode.PeerUnreachable)
+        catch (SwarmException unreachable) when (unreachable.Code == ErrorCode.PeerUnreachable)
         {
             if (written?.IsAlive() != true)
             {
                 throw new SwarmException(
-                    silent.Code, $"Agent '{address}' is not running on this machine. See 'swarm agent list'.");
+                    unreachable.Code, $"Agent '{address}' is not running on this machine. See 'swarm agent list'.");
             }
 
             if (!options.Now)
             {
                 throw new SwarmException(
-                    silent.Code,
+                    unreachable.Code,
                     $"Agent '{address}' is running as process {written.ProcessId} but does not respond. "
-                    + $"Stop it with 'swarm agent stop {WordFor(address, context)} --now'.",
-                    silent);
+                    + $"Stop it with 'swarm agent stop {ArgumentFor(address, context)} --now'.",
+                    unreachable);
             }
 
-            Detachment.End(written.ProcessId);
+            Daemonizer.Stop(written.ProcessId);
             return (written.ProcessId, written, false);
         }
     }
@@ -154,7 +154,7 @@ internal static class StopCommand
         }
     }
 
-    private static string WordFor(AgentAddress address, CommandContext context) =>
+    private static string ArgumentFor(AgentAddress address, CommandContext context) =>
         context.Local is null ? address.Text : Local.LocalOption.Name;
 
     private static string? StateFolderOf(AgentAddress address, CommandContext context) =>
@@ -163,17 +163,17 @@ internal static class StopCommand
         : Path.GetDirectoryName(address.Socket);
 
     private static async Task<bool> IsGoneAsync(
-        Func<Task<bool>> lives, TimeSpan patience, CommandContext context, CancellationToken cancellationToken)
+        Func<Task<bool>> isAlive, TimeSpan timeout, CommandContext context, CancellationToken cancellationToken)
     {
         long began = context.Time.GetTimestamp();
-        while (await lives())
+        while (await isAlive())
         {
-            if (context.Time.GetElapsedTime(began) > patience)
+            if (context.Time.GetElapsedTime(began) > timeout)
             {
                 return false;
             }
 
-            await Task.Delay(s_pause, context.Time, cancellationToken);
+            await Task.Delay(s_pollInterval, context.Time, cancellationToken);
         }
 
         return true;

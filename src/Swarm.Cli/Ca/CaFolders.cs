@@ -1,5 +1,5 @@
-using Swarm.Agent;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Peers.Enrolment;
+using Swarm.Agent.Security.Administration;
 using Swarm.Model;
 
 namespace Swarm.Cli.Ca;
@@ -8,7 +8,7 @@ namespace Swarm.Cli.Ca;
 internal sealed class CaFolders(CommandContext context)
 {
     /// <summary>The lifetime of a token that the issuing command redeems itself.</summary>
-    internal static readonly TimeSpan AtOnce = TimeSpan.FromMinutes(1);
+    internal static readonly TimeSpan LocalTokenLifetime = TimeSpan.FromMinutes(1);
 
     /// <summary>The default CA folder: <c>$XDG_DATA_HOME/swarm/ca</c>.</summary>
     internal string Authority => Path.Combine(context.Locator.DataRoot, "ca");
@@ -23,11 +23,11 @@ internal sealed class CaFolders(CommandContext context)
     /// because other hosts can reach it; else the CA.
     /// </summary>
     /// <exception cref="SwarmException">There is none.</exception>
-    internal (CertificateDesk Desk, string? Agent) Find(DeskChoice choice)
+    internal (EnrolmentAdmin Desk, string? Agent) Find(IssuerSelector choice)
     {
         if (choice.Agent is { } name)
         {
-            return (CertificateDesk.OfAgent(context.Locator.StateFolderOf(name), context.Time)
+            return (EnrolmentAdmin.OfAgent(context.Locator.StateFolderOf(name), context.Time)
                 ?? throw new SwarmException(
                     ErrorCode.PeerRefused,
                     $"Agent '{name}' of this host cannot enrol others. Delegate to it with 'swarm ca token --issuer "
@@ -38,15 +38,15 @@ internal sealed class CaFolders(CommandContext context)
         {
             foreach (string state in Agents)
             {
-                if (CertificateDesk.OfAgent(state, context.Time) is { } desk
-                    && desk.Report.NotAfter > context.Time.GetUtcNow())
+                if (EnrolmentAdmin.OfAgent(state, context.Time) is { } issuer
+                    && issuer.Report.NotAfter > context.Time.GetUtcNow())
                 {
-                    return (desk, Path.GetFileName(state));
+                    return (issuer, Path.GetFileName(state));
                 }
             }
         }
 
-        return (CertificateDesk.OfAuthority(Path.GetFullPath(choice.Folder ?? Authority), context.Time), null);
+        return (EnrolmentAdmin.OfAuthority(Path.GetFullPath(choice.Folder ?? Authority), context.Time), null);
     }
 
     /// <summary>Enrols an agent or user directly, on the host with the CA folder.</summary>
@@ -54,12 +54,12 @@ internal sealed class CaFolders(CommandContext context)
     /// <param name="into">The folder for the key and certificate.</param>
     /// <param name="cancellationToken">Cancels the enrolment.</param>
     /// <exception cref="SwarmException">There is no CA, or the folder belongs to another principal.</exception>
-    internal async Task<EnrolmentReport> EnrolHereAsync(
-        TokenOrder order, string into, CancellationToken cancellationToken)
+    internal async Task<EnrolmentReport> EnrolLocallyAsync(
+        TokenRequest order, string into, CancellationToken cancellationToken)
     {
-        CertificateDesk desk = CertificateDesk.OfAuthority(order.Place, context.Time);
-        string token = await desk.NewTokenAsync(order, cancellationToken);
-        return await Enrolment.JoinAsync(
+        EnrolmentAdmin issuer = EnrolmentAdmin.OfAuthority(order.Place, context.Time);
+        string token = await issuer.NewTokenAsync(order, cancellationToken);
+        return await HostEnrolment.JoinAsync(
             new EnrolmentOrder(token, order.Name!, into), context.Time, cancellationToken);
     }
 }

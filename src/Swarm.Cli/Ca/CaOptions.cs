@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Security.Certificates;
 using Swarm.Cli.Configuration;
 using Swarm.Cli.Output;
 using Swarm.Model;
@@ -44,9 +44,9 @@ internal static class CaOptions
 
     /// <summary>Validates agent, user and group names.</summary>
     /// <exception cref="FormatException">A name is invalid.</exception>
-    internal static void RequireNames(params IEnumerable<string?> words)
+    internal static void RequireNames(params IEnumerable<string?> names)
     {
-        if (words.FirstOrDefault(word => word is not null && !AgentId.TryParse(word, out _)) is { } wrong)
+        if (names.FirstOrDefault(candidate => candidate is not null && !AgentId.TryParse(candidate, out _)) is { } wrong)
         {
             throw new FormatException(
                 $"'{Printable.Of(wrong)}' is not a valid name: use 1 to {AgentId.MaxLength} of a-z, 0-9, '-' and '_'.");
@@ -59,12 +59,12 @@ internal static class CaOptions
     private static TimeSpan Read(ArgumentResult argument)
     {
         string text = argument.Tokens[0].Value;
-        if (SpanText.Read(text) is { } span && span > TimeSpan.Zero && span <= s_longest)
+        if (DurationParser.Read(text) is { } span && span > TimeSpan.Zero && span <= s_longest)
         {
             return span;
         }
 
-        argument.AddError($"'{text}' is not a valid duration: use {SpanText.Forms}, up to 3650d.");
+        argument.AddError($"'{text}' is not a valid duration: use {DurationParser.Forms}, up to 3650d.");
         return default;
     }
 }

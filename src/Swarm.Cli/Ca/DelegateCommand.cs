@@ -1,6 +1,7 @@
 using System.CommandLine;
-using Swarm.Agent;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Peers.Enrolment;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Certificates;
 using Swarm.Cli.Output;
 using Swarm.Sdk;
 
@@ -9,20 +10,20 @@ namespace Swarm.Cli.Ca;
 /// <summary><c>swarm ca delegate</c>: lets an agent on this host issue certificates for a limited time.</summary>
 internal static class DelegateCommand
 {
-    private static readonly TimeSpan s_goodFor = TimeSpan.FromDays(7);
+    private static readonly TimeSpan s_defaultLifetime = TimeSpan.FromDays(7);
 
     /// <summary>The command's options.</summary>
     /// <param name="Name">The agent.</param>
-    /// <param name="GoodFor">How long it may enrol others.</param>
+    /// <param name="Lifetime">How long it may enrol others.</param>
     /// <param name="Folder">The CA folder, or null.</param>
     /// <param name="State">The agent's state folder, or null.</param>
-    internal sealed record Options(string Name, TimeSpan GoodFor, string? Folder, string? State);
+    internal sealed record Options(string Name, TimeSpan Lifetime, string? Folder, string? State);
 
     internal static Command Create(CommandBinder binder)
     {
         Argument<string> name = new("AGENT") { Description = "An agent of this host, running or not" };
-        Option<TimeSpan> goodFor = CaOptions.Span(
-            "--good-for", "Lifetime of the delegation, which also caps the certificates it issues", s_goodFor);
+        Option<TimeSpan> lifetime = CaOptions.Span(
+            "--good-for", "Lifetime of the delegation, which also caps the certificates it issues", s_defaultLifetime);
         Option<string?> folder = CaOptions.Folder();
         Option<string?> state = new("--state") { Description = "The agent's state folder", HelpName = "DIR" };
         return binder.Bind(
@@ -33,11 +34,11 @@ internal static class DelegateCommand
                 + "an agent on another host, use 'swarm ca token --issuer'. 'swarm ca revoke AGENT' ends the "
                 + "delegation and invalidates the certificates issued under it")
             {
-                name, goodFor, folder, state,
+                name, lifetime, folder, state,
             },
             parsed => new Options(
                 parsed.GetRequiredValue(name),
-                parsed.GetValue(goodFor),
+                parsed.GetValue(lifetime),
                 parsed.GetValue(folder),
                 parsed.GetValue(state)),
             RunAsync);
@@ -50,17 +51,17 @@ internal static class DelegateCommand
         CaFolders folders = new(context);
         string folder = Path.GetFullPath(options.Folder ?? folders.Authority);
         string state = Path.GetFullPath(options.State ?? context.Locator.StateFolderOf(options.Name));
-        EnrolmentReport done = await folders.EnrolHereAsync(
-            new TokenOrder(PrincipalKind.Issuer, options.Name, CaFolders.AtOnce, options.GoodFor, folder),
+        EnrolmentReport done = await folders.EnrolLocallyAsync(
+            new TokenRequest(PrincipalKind.Issuer, options.Name, CaFolders.LocalTokenLifetime, options.Lifetime, folder),
             state,
             cancellationToken);
         context.Output.Write(new Report()
             .Field("name", "issuer", done.Name)
             .Field("title", "swarm", done.Title)
-            .Field("notAfterMicros", "valid until", Cell.Of(context.Time.GetUtcNow() + options.GoodFor))
+            .Field("notAfterMicros", "valid until", Cell.Of(context.Time.GetUtcNow() + options.Lifetime))
             .Field("folder", "folder", done.Folder)
-            .InShort(done.Name));
-        context.Terminal.Say(
+            .WithQuiet(done.Name));
+        context.Terminal.WriteMessage(
             $"Next: 'swarm ca token --by {done.Name}' prints tokens that this agent redeems, without the CA folder.");
         return ExitCode.Done;
     }

@@ -1,6 +1,7 @@
 using System.CommandLine;
-using Swarm.Agent;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Peers.Enrolment;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Users;
 using Swarm.Cli.Output;
 using Swarm.Sdk;
 
@@ -50,8 +51,8 @@ internal static class InitCommand
         CaOptions.RequireNames(options.Owner);
         string folder = Path.GetFullPath(options.Folder ?? new CaFolders(context).Authority);
         Authority.Create(folder, options.Title, context.Time);
-        AuthorityReport made = CertificateDesk.OfAuthority(folder, context.Time).Report;
-        string? taken = Enrolment.UserIn(context.Locator.UserFolder);
+        AuthorityReport made = EnrolmentAdmin.OfAuthority(folder, context.Time).Report;
+        string? taken = HostEnrolment.UserIn(context.Locator.UserFolder);
         if (taken is null)
         {
             await UserCommand.MakeAsync(Founder(options.Owner, folder), context, cancellationToken);
@@ -64,13 +65,13 @@ internal static class InitCommand
             .Field("fingerprint", "fingerprint", made.Fingerprint)
             .Field("notAfterMicros", "valid until", Cell.Of(made.NotAfter))
             .Field("owner", "founded by", taken is null ? options.Owner : "not created yet")
-            .InShort(made.Fingerprint));
-        context.Terminal.Say(taken is null
+            .WithQuiet(made.Fingerprint));
+        context.Terminal.WriteMessage(taken is null
             ? $"You are its user '{options.Owner}' ({context.Locator.UserFolder}): agents run your campaigns, and no "
                 + "other user's unless their 'allow' rules permit it."
             : $"This account is user '{taken}' of another swarm. Create the founder in another folder: swarm ca user "
                 + $"{options.Owner} --group {UserGroups.Founders} --operator --to DIR.");
-        context.Terminal.Say(
+        context.Terminal.WriteMessage(
             "Next, on the host of the first agent, which will enrol the others: swarm ca token --issuer --for NAME, "
             + "then swarm ca join TOKEN.");
         return ExitCode.Done;
@@ -79,7 +80,7 @@ internal static class InitCommand
     private static UserCommand.Options Founder(string name, string folder) => new(
         name,
         [UserGroups.Founders, UserGroups.Operators],
-        CertificateDesk.LongestValidity,
+        EnrolmentAdmin.LongestValidity,
         folder,
         To: null);
 }

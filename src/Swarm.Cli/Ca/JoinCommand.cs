@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Swarm.Agent;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Peers.Enrolment;
+using Swarm.Agent.Security.Certificates;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Output;
 using Swarm.Sdk;
@@ -49,18 +49,18 @@ internal static class JoinCommand
     {
         string token = options.Token == FromInput
             ? (await context.Terminal.Input.ReadToEndAsync(cancellationToken)).Trim() : options.Token;
-        HiddenArgument.Erase(token);
-        TokenReading read = Enrolment.Read(token);
-        if (read.Name is { } meant && options.Name is { } said && meant != said)
+        CommandLineRedactor.Erase(token);
+        TokenInfo read = HostEnrolment.Read(token);
+        if (read.Name is { } meant && options.Name is { } given && meant != given)
         {
-            throw new FormatException($"The token is for '{meant}', not for '{said}': omit --name.");
+            throw new FormatException($"The token is for '{meant}', not for '{given}': omit --name.");
         }
 
         bool isUser = read.Kind == PrincipalKind.User;
-        string name = read.Name ?? options.Name ?? (isUser ? Environment.UserName : AgentPlace.NameOfHost());
+        string name = read.Name ?? options.Name ?? (isUser ? Environment.UserName : ResolvedAgentConfig.NameOfHost());
         string folder = options.State
             ?? (isUser ? context.Locator.UserFolder : context.Locator.StateFolderOf(name));
-        EnrolmentReport done = await Enrolment.JoinAsync(
+        EnrolmentReport done = await HostEnrolment.JoinAsync(
             new EnrolmentOrder(token, name, Path.GetFullPath(folder)), context.Time, cancellationToken);
         context.Output.Write(new Report()
             .Field("name", "enrolled", done.Name)
@@ -68,8 +68,8 @@ internal static class JoinCommand
             .Field("title", "swarm", done.Title)
             .Field("notAfterMicros", "valid until", Cell.Of(done.NotAfter))
             .Field("folder", "folder", done.Folder)
-            .InShort(done.Name));
-        context.Terminal.Say(isUser
+            .WithQuiet(done.Name));
+        context.Terminal.WriteMessage(isUser
             ? "Agents now accept your commands: select one with --agent HOST:PORT."
             : $"Next: swarm agent start --name {done.Name}"
                 + (options.State is null ? "." : $" --state {ShellWords.Quote(options.State)}."));

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Security.Administration;
 using Swarm.Cli.Output;
 using Swarm.Sdk;
 
@@ -9,7 +9,7 @@ namespace Swarm.Cli.Ca;
 internal static class ListCommand
 {
     /// <summary>The command's options.</summary>
-    internal sealed record Options(DeskChoice Desk);
+    internal sealed record Options(IssuerSelector Issuer);
 
     internal static Command Create(CommandBinder binder)
     {
@@ -23,7 +23,7 @@ internal static class ListCommand
                 folder,
                 by,
             },
-            parsed => new Options(new DeskChoice(
+            parsed => new Options(new IssuerSelector(
                 parsed.GetValue(folder), parsed.GetValue(by), OnlyAuthority: parsed.GetValue(by) is null)),
             RunAsync);
     }
@@ -31,8 +31,8 @@ internal static class ListCommand
     internal static Task<int> RunAsync(Options options, CommandContext context, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        (CertificateDesk desk, _) = new CaFolders(context).Find(options.Desk);
-        AuthorityReport report = desk.Report;
+        (EnrolmentAdmin issuer, _) = new CaFolders(context).Find(options.Issuer);
+        AuthorityReport report = issuer.Report;
         context.Output.Write(new Report()
             .Field("title", "swarm", report.Title)
             .Field("swarm", "swarm id", report.Swarm)
@@ -41,9 +41,9 @@ internal static class ListCommand
             .Field("notAfterMicros", "valid until", Cell.Of(report.NotAfter))
             .Field("rotating", "rotating key", Cell.Of(report.IsRotating))
             .Field("trustVersion", "trust list", Cell.Of(report.TrustVersion))
-            .Table("certificates", "certificates", Certificates(desk.Certificates))
-            .Table("tokens", "tokens", Tokens(desk.Tokens))
-            .InShort(desk.Certificates.Select(one => one.Name).Distinct()));
+            .Table("certificates", "certificates", Certificates(issuer.Certificates))
+            .Table("tokens", "tokens", Tokens(issuer.Tokens))
+            .WithQuiet(issuer.Certificates.Select(one => one.Name).Distinct()));
         return Task.FromResult(ExitCode.Done);
     }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Certificates;
 using Swarm.Cli.Output;
 using Swarm.Sdk;
 
@@ -48,9 +49,9 @@ internal static class RevokeCommand
         string folder = Path.GetFullPath(options.Folder ?? folders.Authority);
         PrincipalKind kind = options.IsUser ? PrincipalKind.User : PrincipalKind.Agent;
         Authority.Revoke(folder, kind, options.NameOrSerial, options.Why, context.Time);
-        TrustChange.Tell(folder, folders, context, new Report()
+        TrustListPublisher.Publish(folder, folders, context, new Report()
             .Field("revoked", "revoked", options.NameOrSerial)
-            .InShort(options.NameOrSerial));
+            .WithQuiet(options.NameOrSerial));
         return Task.FromResult(ExitCode.Done);
     }
 }

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Security.Administration;
 using Swarm.Cli.Output;
 using Swarm.Sdk;
 
@@ -39,11 +39,11 @@ internal static class RotateCommand
         CaFolders folders = new(context);
         string folder = Path.GetFullPath(options.Folder ?? folders.Authority);
         Authority.Rotate(folder, options.Finish, context.Time);
-        AuthorityReport report = CertificateDesk.OfAuthority(folder, context.Time).Report;
-        TrustChange.Tell(folder, folders, context, new Report()
+        AuthorityReport report = EnrolmentAdmin.OfAuthority(folder, context.Time).Report;
+        TrustListPublisher.Publish(folder, folders, context, new Report()
             .Field("fingerprint", "fingerprint", report.Fingerprint)
             .Field("rotating", "rotating key", Cell.Of(report.IsRotating))
-            .InShort(report.Fingerprint));
+            .WithQuiet(report.Fingerprint));
         return Task.FromResult(ExitCode.Done);
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Certificates;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -10,19 +11,19 @@ namespace Swarm.Cli.Ca;
 /// <summary><c>swarm ca token</c>: issues a short-lived enrolment token for an agent or user.</summary>
 internal static class TokenCommand
 {
-    private static readonly TimeSpan s_valid = TimeSpan.FromMinutes(15);
-    private static readonly TimeSpan s_goodFor = TimeSpan.FromDays(30);
-    private static readonly TimeSpan s_delegated = TimeSpan.FromDays(7);
+    private static readonly TimeSpan s_tokenLifetime = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan s_certificateLifetime = TimeSpan.FromDays(30);
+    private static readonly TimeSpan s_delegationLifetime = TimeSpan.FromDays(7);
 
     /// <summary>The command's options.</summary>
     /// <param name="Kind">The kind of principal to enrol.</param>
     /// <param name="Name">The principal's name, or null for any.</param>
     /// <param name="Valid">The token's lifetime.</param>
-    /// <param name="GoodFor">The certificate's lifetime; null for the default.</param>
-    /// <param name="Desk">The issuer that redeems the token.</param>
+    /// <param name="CertificateLifetime">The certificate's lifetime; null for the default.</param>
+    /// <param name="Issuer">The issuer that redeems the token.</param>
     /// <param name="At">The issuing agent's address, or null.</param>
     internal sealed record Options(
-        PrincipalKind Kind, string? Name, TimeSpan Valid, TimeSpan? GoodFor, DeskChoice Desk, string? At)
+        PrincipalKind Kind, string? Name, TimeSpan Valid, TimeSpan? CertificateLifetime, IssuerSelector Issuer, string? At)
     {
         /// <summary>The groups of the user.</summary>
         internal IReadOnlyList<string> Groups { get; init; } = [];
@@ -34,8 +35,8 @@ internal static class TokenCommand
     internal static Command Create(CommandBinder binder)
     {
         Option<string?> name = new("--for") { Description = "Name to enrol (default: any unused name)", HelpName = "NAME" };
-        Option<TimeSpan> valid = CaOptions.Span("--valid", "Lifetime of the token", s_valid);
-        Option<TimeSpan> goodFor = CaOptions.Span(
+        Option<TimeSpan> valid = CaOptions.Span("--valid", "Lifetime of the token", s_tokenLifetime);
+        Option<TimeSpan> lifetime = CaOptions.Span(
             "--good-for", "Lifetime of the certificate (default: 30d; 7d for a delegation)", TimeSpan.Zero);
         Option<bool> issuer = new("--issuer")
         {
@@ -56,7 +57,7 @@ internal static class TokenCommand
             "Print an enrolment token for 'swarm ca join'. By default it is valid once, for a few minutes. It is not "
             + "stored, so send it to its recipient over a secure channel")
         {
-            name, valid, uses, goodFor, issuer, user, group, folder, by, at,
+            name, valid, uses, lifetime, issuer, user, group, folder, by, at,
         };
         command.Validators.Add(result => Check(
             result, result.GetValue(issuer), result.GetValue(user), result.GetValue(group) is { Length: > 0 }));
@@ -74,8 +75,8 @@ internal static class TokenCommand
                     : parsed.GetValue(user) ? PrincipalKind.User : PrincipalKind.Agent,
                 parsed.GetValue(name),
                 parsed.GetValue(valid),
-                parsed.GetValue(goodFor) is { Ticks: > 0 } span ? span : null,
-                new DeskChoice(
+                parsed.GetValue(lifetime) is { Ticks: > 0 } span ? span : null,
+                new IssuerSelector(
                     parsed.GetValue(folder),
                     parsed.GetValue(by),
                     parsed.GetValue(issuer) || parsed.GetValue(group) is { Length: > 0 }),
@@ -111,9 +112,9 @@ internal static class TokenCommand
         };
         uses.Validators.Add(result =>
         {
-            if (result.GetValueOrDefault<int>() is < 1 or > TokenOrder.MostUses)
+            if (result.GetValueOrDefault<int>() is < 1 or > TokenRequest.MaxUses)
             {
-                result.AddError($"'--uses' must be 1 to {TokenOrder.MostUses}.");
+                result.AddError($"'--uses' must be 1 to {TokenRequest.MaxUses}.");
             }
         });
         return uses;
@@ -123,12 +124,12 @@ internal static class TokenCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         CaOptions.RequireNames(options.Groups.Append(options.Name));
-        (CertificateDesk desk, string? agent) = new CaFolders(context).Find(options.Desk);
+        (EnrolmentAdmin desk, string? agent) = new CaFolders(context).Find(options.Issuer);
         string place = agent is null
-            ? desk.Report.Folder : await PlaceOfAsync(agent, options, context, cancellationToken);
-        TimeSpan goodFor = options.GoodFor ?? (options.Kind == PrincipalKind.Issuer ? s_delegated : s_goodFor);
+            ? desk.Report.Folder : await AddressOfAsync(agent, options, context, cancellationToken);
+        TimeSpan lifetime = options.CertificateLifetime ?? (options.Kind == PrincipalKind.Issuer ? s_delegationLifetime : s_certificateLifetime);
         string token = await desk.NewTokenAsync(
-            new TokenOrder(options.Kind, options.Name, options.Valid, goodFor, place)
+            new TokenRequest(options.Kind, options.Name, options.Valid, lifetime, place)
             {
                 Groups = options.Groups,
                 Uses = options.Uses,
@@ -140,15 +141,15 @@ internal static class TokenCommand
             .Field("name", "name", options.Name ?? "(any unused name)")
             .Field("untilMicros", "valid until", Cell.Of(context.Time.GetUtcNow() + options.Valid))
             .Field("answeredAt", "issuer", place)
-            .InShort(token));
-        context.Terminal.Say(
+            .WithQuiet(token));
+        context.Terminal.WriteMessage(
             agent is null
                 ? "Redeem it on this host, as a user who can read that folder: swarm ca join TOKEN."
                 : "On the other host: swarm ca join - (reads the token from standard input, hidden from 'ps').");
         return ExitCode.Done;
     }
 
-    private static async Task<string> PlaceOfAsync(
+    private static async Task<string> AddressOfAsync(
         string agent, Options options, CommandContext context, CancellationToken cancellationToken)
     {
         if (options.At is { } at)
@@ -162,13 +163,13 @@ internal static class TokenCommand
         {
             return (await client.StatusAsync(cancellationToken)).Endpoint;
         }
-        catch (SwarmException silent) when (silent.Code == ErrorCode.PeerUnreachable)
+        catch (SwarmException unreachable) when (unreachable.Code == ErrorCode.PeerUnreachable)
         {
             throw new SwarmException(
-                silent.Code,
+                unreachable.Code,
                 $"The issuing agent '{agent}' is not running. Start it, or give its future address with --at "
                 + "HOST:PORT.",
-                silent);
+                unreachable);
         }
     }
 }

@@ -1,6 +1,8 @@
 using System.CommandLine;
-using Swarm.Agent;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Peers.Enrolment;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Users;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -10,16 +12,16 @@ namespace Swarm.Cli.Ca;
 /// <summary><c>swarm ca user</c>: issues a user certificate on the host with the CA folder.</summary>
 internal static class UserCommand
 {
-    private static readonly TimeSpan s_goodFor = TimeSpan.FromDays(365);
+    private static readonly TimeSpan s_defaultLifetime = TimeSpan.FromDays(365);
 
     /// <summary>The command's options.</summary>
     /// <param name="Name">The user.</param>
     /// <param name="Groups">The user's groups.</param>
-    /// <param name="GoodFor">The certificate's lifetime.</param>
+    /// <param name="Lifetime">The certificate's lifetime.</param>
     /// <param name="Folder">The CA folder, or null.</param>
     /// <param name="To">The folder for the key and certificate, or null for this account's.</param>
     internal sealed record Options(
-        string Name, IReadOnlyList<string> Groups, TimeSpan GoodFor, string? Folder, string? To);
+        string Name, IReadOnlyList<string> Groups, TimeSpan Lifetime, string? Folder, string? To);
 
     internal static Command Create(CommandBinder binder)
     {
@@ -29,7 +31,7 @@ internal static class UserCommand
         {
             Description = $"Add to the group '{UserGroups.Operators}', which may cancel, retry and read any campaign",
         };
-        Option<TimeSpan> goodFor = CaOptions.Span("--good-for", "Lifetime of the certificate", s_goodFor);
+        Option<TimeSpan> lifetime = CaOptions.Span("--good-for", "Lifetime of the certificate", s_defaultLifetime);
         Option<string?> folder = CaOptions.Folder();
         Option<string?> to = new("--to")
         {
@@ -43,7 +45,7 @@ internal static class UserCommand
                 + "their 'allow' rules. Run this again to renew. For a user on another host, use 'swarm ca token "
                 + "--user', so that the key is generated there")
             {
-                name, group, isOperator, goodFor, folder, to,
+                name, group, isOperator, lifetime, folder, to,
             },
             parsed => new Options(
                 parsed.GetRequiredValue(name),
@@ -51,7 +53,7 @@ internal static class UserCommand
                     .. parsed.GetValue(group) ?? [],
                     .. parsed.GetValue(isOperator) ? (string[])[UserGroups.Operators] : [],
                 ],
-                parsed.GetValue(goodFor),
+                parsed.GetValue(lifetime),
                 parsed.GetValue(folder),
                 parsed.GetValue(to)),
             RunAsync);
@@ -67,7 +69,7 @@ internal static class UserCommand
             .Field("title", "swarm", made.Title)
             .Field("notAfterMicros", "valid until", Cell.Of(made.NotAfter))
             .Field("folder", "folder", made.Folder)
-            .InShort(made.Name));
+            .WithQuiet(made.Name));
         return ExitCode.Done;
     }
 
@@ -81,9 +83,9 @@ internal static class UserCommand
         CaFolders folders = new(context);
         string to = Path.GetFullPath(options.To ?? context.Locator.UserFolder);
         string folder = Path.GetFullPath(options.Folder ?? folders.Authority);
-        Authority.HandToUser(folder, to, context.Time);
-        return await folders.EnrolHereAsync(
-            new TokenOrder(PrincipalKind.User, options.Name, CaFolders.AtOnce, options.GoodFor, folder)
+        Authority.CopyTrustListToUser(folder, to, context.Time);
+        return await folders.EnrolLocallyAsync(
+            new TokenRequest(PrincipalKind.User, options.Name, CaFolders.LocalTokenLifetime, options.Lifetime, folder)
             {
                 Groups = [.. options.Groups.Distinct(StringComparer.Ordinal)],
             },

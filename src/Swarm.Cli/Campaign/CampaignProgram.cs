@@ -13,36 +13,36 @@ namespace Swarm.Cli.Campaign;
 /// </summary>
 internal sealed class CampaignProgram : IDisposable
 {
-    private static readonly TimeSpan s_lastWords = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_drainTimeout = TimeSpan.FromSeconds(5);
 
     private readonly string _pipe;
     private readonly Socket _listener;
     private readonly Process _process;
     private readonly CommandContext _context;
 
-    private CampaignProgram(ProgramOrder order, CommandContext context)
+    private CampaignProgram(CampaignLaunch launch, CommandContext context)
     {
         _context = context;
         _pipe = SocketFolder.CreateFor("pipe");
         _listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         _listener.Bind(new UnixDomainSocketEndPoint(_pipe));
-        OwnerOnly.Close(_pipe);
+        OwnerOnly.Restrict(_pipe);
         _listener.Listen();
-        _process = new Process { StartInfo = StartOf(order, _pipe, context) };
+        _process = new Process { StartInfo = StartOf(launch, _pipe, context) };
     }
 
     /// <summary>The exit code, once the program has exited.</summary>
     internal int ExitCode => _process.ExitCode;
 
     /// <summary>Starts a campaign file.</summary>
-    /// <exception cref="HostUnfitException">There is no dotnet.</exception>
-    internal static CampaignProgram Start(ProgramOrder order, CommandContext context)
+    /// <exception cref="HostConfigurationException">There is no dotnet.</exception>
+    internal static CampaignProgram Start(CampaignLaunch launch, CommandContext context)
     {
-        EditorSdk.RefreshBeside(order.File, context.Terminal);
-        CampaignProgram program = new(order, context);
+        EditorSdk.RefreshBeside(launch.File, context.Terminal);
+        CampaignProgram program = new(launch, context);
         if (context.Terminal.IsInteractive)
         {
-            context.Terminal.Say($"Building and starting {Path.GetFileName(order.File)} …");
+            context.Terminal.WriteMessage($"Building and starting {Path.GetFileName(launch.File)} …");
         }
 
         try
@@ -53,7 +53,7 @@ internal sealed class CampaignProgram : IDisposable
         catch (System.ComponentModel.Win32Exception missing)
         {
             program.Dispose();
-            throw new HostUnfitException(
+            throw new HostConfigurationException(
                 $"A campaign in C# needs 'dotnet' ({missing.Message}). Install the .NET SDK 10, or add it to "
                     + "PATH.", missing);
         }
@@ -83,8 +83,8 @@ internal sealed class CampaignProgram : IDisposable
     /// <summary>Passes on what the program prints until it ends.</summary>
     internal Task PumpAsync(CancellationToken cancellationToken) => _process.StartInfo.RedirectStandardOutput
         ? Task.WhenAll(
-            PassOnAsync(_process.StandardOutput, cancellationToken),
-            PassOnAsync(_process.StandardError, cancellationToken))
+            ForwardAsync(_process.StandardOutput, cancellationToken),
+            ForwardAsync(_process.StandardError, cancellationToken))
         : Task.CompletedTask;
 
     /// <summary>Waits for the program's end.</summary>
@@ -94,14 +94,14 @@ internal sealed class CampaignProgram : IDisposable
     internal async IAsyncEnumerable<CampaignNotice> EndAsync()
     {
         Kill();
-        using CancellationTokenSource limit = new(s_lastWords, _context.Time);
+        using CancellationTokenSource limit = new(s_drainTimeout, _context.Time);
         while (_listener.Poll(0, SelectMode.SelectRead))
         {
             using Socket caller = await _listener.AcceptAsync(limit.Token);
             await using NetworkStream stream = new(caller);
-            if (await CampaignNotice.ReadAsync(stream, limit.Token) is { } handed)
+            if (await CampaignNotice.ReadAsync(stream, limit.Token) is { } received)
             {
-                yield return handed.Notice;
+                yield return received.Notice;
             }
         }
     }
@@ -130,42 +130,42 @@ internal sealed class CampaignProgram : IDisposable
         }
     }
 
-    private static ProcessStartInfo StartOf(ProgramOrder order, string pipe, CommandContext context)
+    private static ProcessStartInfo StartOf(CampaignLaunch launch, string pipe, CommandContext context)
     {
         // The program must not write directly into the live display or into machine-readable output.
-        bool passOn = context.Terminal.IsInteractive || context.Form != OutputForm.Table;
+        bool forward = context.Terminal.IsInteractive || context.Form != OutputForm.Table;
         // 'dotnet run' builds below this folder, and fails with a misleading error about Windows if it does not exist.
         _ = Environment.GetFolderPath(
             Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.Create);
         ProcessStartInfo start = new(context.Variable("DOTNET_HOST_PATH") ?? "dotnet")
         {
-            RedirectStandardOutput = passOn,
-            RedirectStandardError = passOn,
-            ArgumentList = { "run", "--file", order.File },
+            RedirectStandardOutput = forward,
+            RedirectStandardError = forward,
+            ArgumentList = { "run", "--file", launch.File },
             Environment =
             {
-                [CampaignNotice.ModeVariable] = order.Mode,
+                [CampaignNotice.ModeVariable] = launch.Mode,
                 [CampaignNotice.PipeVariable] = pipe,
-                [CampaignFolder.FolderVariable] = Path.GetDirectoryName(order.File),
-                [AgentLocator.AgentVariable] = order.Agents,
+                [CampaignFolder.FolderVariable] = Path.GetDirectoryName(launch.File),
+                [AgentLocator.AgentVariable] = launch.Agents,
             },
         };
-        if (order.Id is { } id)
+        if (launch.Id is { } id)
         {
             start.Environment[CampaignFreezer.IdVariable] = id;
         }
 
-        if (order.Resume is { } earlier)
+        if (launch.Resume is { } earlier)
         {
             start.Environment[CampaignResume.Variable] = earlier;
         }
 
-        if (order.NoReuse)
+        if (launch.NoReuse)
         {
             start.Environment[CampaignFreezer.FreshVariable] = "1";
         }
 
-        foreach (string argument in SdkReference.ArgumentsFor(order.File).Append("--").Concat(order.Arguments))
+        foreach (string argument in SdkReference.ArgumentsFor(launch.File).Append("--").Concat(launch.Arguments))
         {
             start.ArgumentList.Add(argument);
         }
@@ -173,15 +173,15 @@ internal sealed class CampaignProgram : IDisposable
         return start;
     }
 
-    private async Task PassOnAsync(StreamReader from, CancellationToken cancellationToken)
+    private async Task ForwardAsync(StreamReader from, CancellationToken cancellationToken)
     {
         while (await from.ReadLineAsync(cancellationToken) is { } line)
         {
-            PassOn(line);
+            Forward(line);
         }
     }
 
-    private void PassOn(string line)
+    private void Forward(string line)
     {
         if (_context.Form == OutputForm.Table)
         {
@@ -189,7 +189,7 @@ internal sealed class CampaignProgram : IDisposable
         }
         else
         {
-            _context.Terminal.Say(line);
+            _context.Terminal.WriteMessage(line);
         }
     }
 }

@@ -30,7 +30,7 @@ internal static class CampaignReports
     /// <summary>
     /// Fetches a campaign's report, with all published files for JSON output and the first 1,000 otherwise.
     /// </summary>
-    internal static Task<CampaignReport> AskAsync(
+    internal static Task<CampaignReport> FetchAsync(
         SwarmClient client, CommandContext context, string campaign, ActivityPage? page, CancellationToken ct) =>
         context.Form == OutputForm.Json
             ? client.ShowPublishedAsync(campaign, page, ct) : client.ShowCampaignAsync(campaign, page, ct);
@@ -47,7 +47,7 @@ internal static class CampaignReports
         .Field("submittedMicros", "submitted", Cell.Of((DateTimeOffset?)summary.Submitted))
         .Field("tookMicros", "took", Cell.Of(Took(summary, time)))
         .Field("lastChange", "last change", Cell.Of(summary.LastChange))
-        .InShort(summary.Id);
+        .WithQuiet(summary.Id);
 
     /// <summary>The machine-readable report of a campaign. Table output uses <see cref="CampaignOverview"/>.</summary>
     internal static Report Of(CampaignReport report, TimeProvider time) =>
@@ -100,7 +100,7 @@ internal static class CampaignReports
         .Field("agent", "", change.Agent)
         .Field("code", "", Cell.Of((int)change.Code))
         .Field("message", "", change.Message)
-        .InShort(change.Number.ToString(System.Globalization.CultureInfo.InvariantCulture));
+        .WithQuiet(change.Number.ToString(System.Globalization.CultureInfo.InvariantCulture));
 
     /// <summary>Splits untrusted text into printable lines.</summary>
     internal static IReadOnlyList<string> LinesOf(string text) =>

@@ -33,7 +33,7 @@ internal static class CancelCommand
         context.Output.Write(new Report()
             .Field("campaign", "campaign", id)
             .Field("canceled", "canceled", canceled ? Cell.Of(true) : new Cell(false, "no, it had already ended"))
-            .InShort(id));
+            .WithQuiet(id));
         return ExitCode.Done;
     }
 }

@@ -39,7 +39,7 @@ internal static class EditorSdk
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            terminal.Say($"Note: the editor's copy of the SDK in '{Folder}' was not updated: {refused.Message}");
+            terminal.WriteMessage($"Note: the editor's copy of the SDK in '{Folder}' was not updated: {refused.Message}");
         }
     }
 

@@ -28,7 +28,7 @@ internal static class ListCommand
         context.Output.Write(Report.OfList(CampaignReports.List(campaigns, context.Time)));
         if (campaigns.Count == 0)
         {
-            context.Terminal.Say($"No campaign yet. Run one with 'swarm campaign run FILE.cs{context.AgentFlag}'.");
+            context.Terminal.WriteMessage($"No campaign yet. Run one with 'swarm campaign run FILE.cs{context.AgentFlag}'.");
         }
 
         return ExitCode.Done;

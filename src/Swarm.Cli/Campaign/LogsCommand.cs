@@ -39,7 +39,7 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
             parsed => new Options(
                 parsed.GetRequiredValue(campaign), filter.Read(parsed), parsed.GetValue(follow),
                 parsed.GetValue(lines)),
-            Readership.Needed<Options>(RunAsync));
+            BrokenPipeGuard.Wrap<Options>(RunAsync));
     }
 
     internal static async Task<int> RunAsync(
@@ -102,7 +102,7 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
             lock (_output)
             {
                 _isIncomplete = true;
-                context.Terminal.Say(
+                context.Terminal.WriteMessage(
                     $"The log of '{Printable.Of(query.Activity, 60)}' is not available: {lost.Message}");
             }
         }
@@ -128,7 +128,7 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
                     .Field("activity", "", query.Activity)
                     .Field("isError", "", Cell.Of(isError))
                     .Field("text", "", new Cell(text, text))
-                    .InShort(text),
+                    .WithQuiet(text),
                 prefixed);
         }
     }

@@ -23,8 +23,8 @@ internal static class NewCommand
     {
         string name = Starter.Write(options.Folder);
         string file = Path.Combine(options.Folder, Starter.CampaignFile);
-        context.Output.Write(new Report().Field("name", "campaign", name).Field("file", "file", file).InShort(file));
-        context.Terminal.Say($"Run it with: swarm campaign run {ShellWords.Quote(file)} --local");
+        context.Output.Write(new Report().Field("name", "campaign", name).Field("file", "file", file).WithQuiet(file));
+        context.Terminal.WriteMessage($"Run it with: swarm campaign run {ShellWords.Quote(file)} --local");
         return Task.FromResult(ExitCode.Done);
     }
 }

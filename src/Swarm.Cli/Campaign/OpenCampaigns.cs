@@ -8,7 +8,7 @@ namespace Swarm.Cli.Campaign;
 /// </summary>
 internal sealed class OpenCampaigns(CommandContext context)
 {
-    private static readonly TimeSpan s_cancelLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_cancelTimeout = TimeSpan.FromSeconds(30);
 
     private readonly List<string> _open = [];
 
@@ -16,15 +16,15 @@ internal sealed class OpenCampaigns(CommandContext context)
     internal bool HadAny { get; private set; }
 
     /// <summary>The campaign being submitted, whose acceptance is not yet known.</summary>
-    internal string? Sent { get; set; }
+    internal string? Submitting { get; set; }
 
     /// <summary>The message for an interrupt when no campaign is running.</summary>
-    internal string WhenNone { get; set; } = "Interrupted; nothing was dispatched.";
+    internal string IdleMessage { get; set; } = "Interrupted; nothing was dispatched.";
 
     internal void Add(string id)
     {
         HadAny = true;
-        Sent = null;
+        Submitting = null;
         _open.Add(id);
     }
 
@@ -34,16 +34,16 @@ internal sealed class OpenCampaigns(CommandContext context)
     internal async Task LeaveAsync(bool cancels)
     {
         using SwarmClient client = context.Connect();
-        using CancellationTokenSource limit = new(s_cancelLimit, context.Time);
-        string[] left = Sent is null ? [.. _open] : [.. _open, Sent];
+        using CancellationTokenSource limit = new(s_cancelTimeout, context.Time);
+        string[] left = Submitting is null ? [.. _open] : [.. _open, Submitting];
         foreach (string id in left)
         {
-            context.Terminal.Say(cancels ? await CancelAsync(client, id, limit.Token) : Detached(id));
+            context.Terminal.WriteMessage(cancels ? await CancelAsync(client, id, limit.Token) : Detached(id));
         }
 
         if (left.Length == 0)
         {
-            context.Terminal.Say(WhenNone);
+            context.Terminal.WriteMessage(IdleMessage);
         }
     }
 
@@ -57,15 +57,15 @@ internal sealed class OpenCampaigns(CommandContext context)
         catch (SwarmException unknown) when (unknown.Code == ErrorCode.UnknownCampaign)
         {
             // The agent may still be about to accept it.
-            return $"Campaign {id} may have been accepted, and is not canceled.{Ways(id)}";
+            return $"Campaign {id} may have been accepted, and is not canceled.{NextSteps(id)}";
         }
     }
 
     /// <summary>The message that explains how to reattach to a running campaign.</summary>
     internal string Detached(string id) =>
-        (id == Sent ? $"Campaign {id} may have been accepted." : "Detached; the campaign keeps running.") + Ways(id);
+        (id == Submitting ? $"Campaign {id} may have been accepted." : "Detached; the campaign keeps running.") + NextSteps(id);
 
-    private string Ways(string id) =>
+    private string NextSteps(string id) =>
         $"\n  watch it:  swarm campaign watch {id}{context.AgentFlag}"
         + $"\n  cancel it: swarm campaign cancel {id}{context.AgentFlag}";
 }

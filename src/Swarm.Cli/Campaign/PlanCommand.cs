@@ -22,7 +22,7 @@ internal static class PlanCommand
 
     internal static Command Create(CommandBinder binder)
     {
-        Argument<FileInfo> file = new("FILE") { Description = CampaignDocument.Described };
+        Argument<FileInfo> file = new("FILE") { Description = WorkflowFileImporter.ArgumentDescription };
         ReplayOptions replay = new();
         Argument<string[]> arguments = ProgramArguments.Create();
         return binder.Bind(
@@ -35,7 +35,7 @@ internal static class PlanCommand
                 FileInfo named = parsed.GetRequiredValue(file);
                 IReadOnlyList<string> warnings = ProgramArguments.NearMisses(parsed, arguments, named);
                 return new Options(
-                    ProgramOrder.Checked(named, id: null), replay.Read(parsed), parsed.GetValue(arguments) ?? [])
+                    CampaignLaunch.Checked(named, id: null), replay.Read(parsed), parsed.GetValue(arguments) ?? [])
                 { Warnings = warnings };
             },
             RunAsync);
@@ -44,26 +44,26 @@ internal static class PlanCommand
     internal static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
-        context.Terminal.Say(options.Warnings);
+        context.Terminal.WriteMessage(options.Warnings);
         IReadOnlyList<AgentAddress> agents = context.HasAgent ? context.LocateAll() : [];
-        if (CampaignDocument.Is(options.File))
+        if (WorkflowFileImporter.IsDocument(options.File))
         {
             Sdk.Campaign campaign =
-                await CampaignDocument.ReadAsync(options.File, options.Replay, context, cancellationToken);
+                await WorkflowFileImporter.ReadAsync(options.File, options.Replay, context, cancellationToken);
             FrozenCampaign frozen = await campaign.FreezeAsync(cancellationToken);
             return await WriteAsync(frozen.Graph.Name, frozen.Bytes, agents, context, cancellationToken);
         }
 
-        ProgramOrder order = ProgramOrder.Of(options.File, CampaignNotice.PlanMode, null, options.Arguments, agents);
-        using CampaignProgram program = CampaignProgram.Start(order, context);
+        CampaignLaunch launch = CampaignLaunch.Of(options.File, CampaignNotice.PlanMode, null, options.Arguments, agents);
+        using CampaignProgram program = CampaignProgram.Start(launch, context);
         Task pump = program.PumpAsync(cancellationToken);
-        (CampaignNotice Notice, byte[] Campaign)? handed = await program.NextAsync(cancellationToken);
+        (CampaignNotice Notice, byte[] Campaign)? received = await program.NextAsync(cancellationToken);
         await program.WaitAsync(cancellationToken);
         await pump;
-        context.Terminal.Warn(handed?.Notice.Warnings ?? []);
-        return handed is { } found
+        context.Terminal.Warn(received?.Notice.Warnings ?? []);
+        return received is { } found
             ? await WriteAsync(found.Notice.Name, found.Campaign, agents, context, cancellationToken)
-            : ProgramEnd.WithoutCampaign(program.ExitCode, options.File, context);
+            : ProgramExitReporter.WithoutCampaign(program.ExitCode, options.File, context);
     }
 
     private static async Task<int> WriteAsync(
@@ -76,7 +76,7 @@ internal static class PlanCommand
         if (agents.Count == 0)
         {
             context.Output.Write(PlanReports.WithoutAgent(CampaignBytes.Decode(campaign)));
-            context.Terminal.Say(
+            context.Terminal.WriteMessage(
                 "The campaign is valid. No agent runs on this machine, so placement, plugins and resources were not "
                 + "checked; add --local or --agent for that.");
             return ExitCode.Done;

@@ -17,12 +17,12 @@ internal static class PlanReports
             new Column<PlannedActivity>("activity", "activity", a => Cell.Of(a.Name)),
             new("wave", "wave", a => Cell.Of(a.Wave), IsNumber: true),
             new("best", "best agent", a => Best(a) is { } best ? Cell.Of(best.Agent) : Cell.Of("none", Tone.Bad)),
-            new("others", "other agents", a => Cell.Of([.. Able(a).Skip(1).Select(candidate => candidate.Agent)])),
+            new("others", "other agents", a => Cell.Of([.. Eligible(a).Skip(1).Select(candidate => candidate.Agent)])),
             new("moveBytes", "transfer", a => Cell.Bytes(Best(a)?.MoveBytes ?? 0), IsNumber: true),
             new("waitMicros", "est. wait", a => Cell.Of(Best(a)?.Wait ?? default), IsNumber: true),
             new("runMicros", "est. runtime", a => Cell.Of(Best(a)?.Run ?? default), IsNumber: true)))
         .Lines("problems", "no agent can run", plan.Problems, Tone.Bad)
-        .InShort(plan.Activities.Select(activity => activity.Name));
+        .WithQuiet(plan.Activities.Select(activity => activity.Name));
 
     /// <summary>
     /// The plan without an agent. JSON output has the keys of <see cref="Of"/> too, with empty values.
@@ -49,7 +49,7 @@ internal static class PlanReports
                 new("waitMicros", "", _ => Cell.Of(TimeSpan.Zero)),
                 new("runMicros", "", _ => Cell.Of(TimeSpan.Zero))))
             .Lines("problems", "", [])
-            .InShort(order.Select(index => graph.Activities[index].Name));
+            .WithQuiet(order.Select(index => graph.Activities[index].Name));
     }
 
     /// <summary>Candidate agents with their estimated costs.</summary>
@@ -64,8 +64,8 @@ internal static class PlanReports
         new("ageMicros", "estimate age", c => Cell.Of(c.Age), IsNumber: true),
         new("refusal", "ineligible because", c => Cell.Of(c.Refusal, Tone.Bad)));
 
-    private static IEnumerable<Candidate> Able(PlannedActivity activity) =>
+    private static IEnumerable<Candidate> Eligible(PlannedActivity activity) =>
         activity.Candidates.Where(candidate => candidate.Refusal.Length == 0);
 
-    private static Candidate? Best(PlannedActivity activity) => Able(activity).FirstOrDefault();
+    private static Candidate? Best(PlannedActivity activity) => Eligible(activity).FirstOrDefault();
 }

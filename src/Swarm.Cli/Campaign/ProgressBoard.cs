@@ -20,18 +20,18 @@ internal static class ProgressBoard
     ];
 
     /// <summary>Renders the board.</summary>
-    /// <param name="picture">The campaign's progress.</param>
+    /// <param name="progress">The campaign's progress.</param>
     /// <param name="now">The current time, by the broker's clock as far as it is known.</param>
     /// <param name="height">The screen's height in lines.</param>
-    internal static IRenderable Draw(CampaignPicture picture, DateTimeOffset now, int height)
+    internal static IRenderable Draw(CampaignDisplayState progress, DateTimeOffset now, int height)
     {
-        IReadOnlyList<ActivityPicture> shown = Choose(picture.Activities, Math.Max(3, height - LinesAroundRows));
-        List<IRenderable> parts = [Head(picture, now), Bar(picture), Rows(shown, now)];
-        int hidden = picture.Total - shown.Count;
+        IReadOnlyList<ActivityDisplayState> shown = Choose(progress.Activities, Math.Max(3, height - LinesAroundRows));
+        List<IRenderable> parts = [Head(progress, now), Bar(progress), Rows(shown, now)];
+        int hidden = progress.Total - shown.Count;
         if (hidden > 0)
         {
             parts.Add(
-                new Text($"  … and {hidden} more: swarm campaign show {picture.Id}", Terminal.StyleOf(Tone.Faint)));
+                new Text($"  … and {hidden} more: swarm campaign show {progress.Id}", Terminal.StyleOf(Tone.Faint)));
         }
 
         return new Rows(parts);
@@ -41,12 +41,12 @@ internal static class ProgressBoard
     /// Selects the rows that fit: failed and running activities first, then queued, then finished. They are shown in
     /// the campaign's order.
     /// </summary>
-    internal static IReadOnlyList<ActivityPicture> Choose(IReadOnlyList<ActivityPicture> activities, int room) =>
-        activities.Count <= room
+    internal static IReadOnlyList<ActivityDisplayState> Choose(IReadOnlyList<ActivityDisplayState> activities, int maxRows) =>
+        activities.Count <= maxRows
             ? activities
             : [.. activities.Index()
                 .OrderBy(a => Interest(a.Item.State)).ThenBy(a => a.Item.State.IsFinal() ? -a.Index : a.Index)
-                .Take(room).OrderBy(a => a.Index).Select(a => a.Item)];
+                .Take(maxRows).OrderBy(a => a.Index).Select(a => a.Item)];
 
     private static int Interest(ActivityState state) => state switch
     {
@@ -57,19 +57,19 @@ internal static class ProgressBoard
         _ => 4,
     };
 
-    private static Text Head(CampaignPicture picture, DateTimeOffset now)
+    private static Text Head(CampaignDisplayState progress, DateTimeOffset now)
     {
-        TimeSpan elapsed = now > picture.Submitted ? now - picture.Submitted : TimeSpan.Zero;
-        string end = RemainingTime.Of(picture, now) is { } left
+        TimeSpan elapsed = now > progress.Submitted ? now - progress.Submitted : TimeSpan.Zero;
+        string end = RemainingTime.Of(progress, now) is { } left
             ? $"  about {Units.Span(left)} left, until {(now + left).ToLocalTime():HH:mm}" : "";
         return new Text(
-            $"{Printable.Of(picture.Name)}  {picture.Id}  {Units.Span(elapsed)}{end}", Terminal.StyleOf(Tone.Strong));
+            $"{Printable.Of(progress.Name)}  {progress.Id}  {Units.Span(elapsed)}{end}", Terminal.StyleOf(Tone.Strong));
     }
 
-    private static BreakdownChart Bar(CampaignPicture picture)
+    private static BreakdownChart Bar(CampaignDisplayState progress)
     {
         BreakdownChart chart = new BreakdownChart().FullSize().ShowTagValues();
-        IReadOnlyDictionary<ActivityState, int> counts = picture.Counts();
+        IReadOnlyDictionary<ActivityState, int> counts = progress.Counts();
         foreach (ActivityState state in s_bar.Where(state => counts.GetValueOrDefault(state) > 0))
         {
             chart.AddItem(state.ToString().ToLowerInvariant(), counts[state], ColorOf(state));
@@ -78,9 +78,9 @@ internal static class ProgressBoard
         return chart;
     }
 
-    private static Table Rows(IReadOnlyList<ActivityPicture> shown, DateTimeOffset now) => SpectreTable.Of(Grid.Of(
+    private static Table Rows(IReadOnlyList<ActivityDisplayState> shown, DateTimeOffset now) => SpectreTable.Of(Grid.Of(
         shown,
-        new Column<ActivityPicture>("activity", "activity", a => Cell.Of(a.Name)),
+        new Column<ActivityDisplayState>("activity", "activity", a => Cell.Of(a.Name)),
         new("state", "state", a =>
             CampaignReports.StateOf(a.State, a.State == ActivityState.Completed && a.Cost.IsReused)),
         new("agent", "agent", a => Cell.Of(a.Agent)),
@@ -88,9 +88,9 @@ internal static class ProgressBoard
         new("waited", "waited", a => Cell.Of(a.Waited), IsNumber: true),
         new("staged", "staged", a => Cell.Bytes(a.Cost.StagedBytes), IsNumber: true),
         new("ran", "ran", a => Cell.Of(a.RanAt(now)), IsNumber: true),
-        new("why", shown.Any(a => a.State == ActivityState.Failed) ? "error" : "", ReasonOf)).ForPeople());
+        new("why", shown.Any(a => a.State == ActivityState.Failed) ? "error" : "", ReasonOf)).WithVisibleColumns());
 
-    private static Cell ReasonOf(ActivityPicture activity) => Cell.Of(
+    private static Cell ReasonOf(ActivityDisplayState activity) => Cell.Of(
         activity.State == ActivityState.Failed
             ? Printable.Of(Sdk.CampaignEvent.Headline(activity.Message), MaxReason) : "",
         Tone.Bad);

@@ -11,11 +11,11 @@ internal static class RemainingTime
     /// The remaining work divided by the number of running activities. Each activity is expected to take the mean of
     /// the completed ones of its series, or else of all. Null until a series that is running has a completed activity.
     /// </summary>
-    internal static TimeSpan? Of(CampaignPicture picture, DateTimeOffset now)
+    internal static TimeSpan? Of(CampaignDisplayState picture, DateTimeOffset now)
     {
-        ActivityPicture[] measured =
+        ActivityDisplayState[] measured =
             [.. picture.Activities.Where(one => one is { State: ActivityState.Completed, Cost.IsReused: false })];
-        ActivityPicture[] running =
+        ActivityDisplayState[] running =
             [.. picture.Activities.Where(one => one.State is ActivityState.Running or ActivityState.StagingIn)];
         Dictionary<string, double> means = measured.GroupBy(one => one.Series)
             .ToDictionary(series => series.Key, series => series.Average(SecondsOf));
@@ -25,7 +25,7 @@ internal static class RemainingTime
         }
 
         double mean = measured.Average(SecondsOf);
-        double Left(ActivityPicture one) =>
+        double Left(ActivityDisplayState one) =>
             Math.Max(0, means.GetValueOrDefault(one.Series, mean) - one.RanAt(now).TotalSeconds);
 
         double work = picture.Activities.Where(one => !one.State.IsFinal()).Sum(Left)
@@ -34,6 +34,6 @@ internal static class RemainingTime
         return seconds >= 1 && seconds < s_longest.TotalSeconds ? TimeSpan.FromSeconds(Math.Round(seconds)) : null;
     }
 
-    private static double SecondsOf(ActivityPicture activity) =>
+    private static double SecondsOf(ActivityDisplayState activity) =>
         (activity.Cost.RunMicros + activity.Cost.StagingMicros) / 1e6;
 }

@@ -34,8 +34,8 @@ internal static class RetryCommand
         context.Output.Write(new Report()
             .Field("campaign", "campaign", id)
             .Field("reopened", "retried", Cell.Of(reopened))
-            .InShort(id));
-        context.Terminal.Say(reopened == 0
+            .WithQuiet(id));
+        context.Terminal.WriteMessage(reopened == 0
             ? "There was nothing to retry."
             : "The retry uses the commands and files as they were submitted. If you have changed one, run "
                 + $"'swarm campaign run FILE --resume {id}{context.AgentFlag}' instead.\n"

@@ -38,7 +38,7 @@ internal static class RunCommand
 
     internal static Command Create(CommandBinder binder)
     {
-        Argument<FileInfo> file = new("FILE") { Description = CampaignDocument.Described };
+        Argument<FileInfo> file = new("FILE") { Description = WorkflowFileImporter.ArgumentDescription };
         Option<string?> id = new("--id")
         {
             Description = "Campaign id; submitting the same campaign with the same id again runs it only once",
@@ -75,7 +75,7 @@ internal static class RunCommand
                 FileInfo named = parsed.GetRequiredValue(file);
                 IReadOnlyList<string> warnings = ProgramArguments.NearMisses(parsed, arguments, named);
                 return Checked(new Options(
-                    ProgramOrder.Checked(named, parsed.GetValue(id)),
+                    CampaignLaunch.Checked(named, parsed.GetValue(id)),
                     parsed.GetValue(id),
                     parsed.GetValue(cancel),
                     replay.Read(parsed),
@@ -109,10 +109,10 @@ internal static class RunCommand
     internal static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
-        context.Terminal.Say(options.Warnings);
+        context.Terminal.WriteMessage(options.Warnings);
         if (options.IsDryRun)
         {
-            context.Terminal.Say(options.Resume is null
+            context.Terminal.WriteMessage(options.Resume is null
                 ? "Dry run: nothing is submitted."
                 : "Dry run: nothing is submitted. The plan lists every activity, also those that would be reused.");
             return await PlanCommand.RunAsync(
@@ -128,7 +128,7 @@ internal static class RunCommand
         OpenCampaigns open = new(context);
         try
         {
-            return CampaignDocument.Is(options.File)
+            return WorkflowFileImporter.IsDocument(options.File)
                 ? await RunDocumentAsync(options, open, context, cancellationToken)
                 : await RunProgramAsync(options, open, context, cancellationToken);
         }
@@ -144,29 +144,29 @@ internal static class RunCommand
     {
         IReadOnlyList<AgentAddress> agents = context.LocateAll();
         string mode = options.IsDetached ? CampaignNotice.DetachMode : Mode;
-        ProgramOrder order = ProgramOrder.Of(options.File, mode, options.Id, options.Arguments, agents) with
+        CampaignLaunch launch = CampaignLaunch.Of(options.File, mode, options.Id, options.Arguments, agents) with
         {
             NoReuse = options.NoReuse,
             Resume = options.Resume,
         };
-        open.WhenNone = $"Interrupted; if '{options.File.Name}' was just sending a campaign, "
+        open.IdleMessage = $"Interrupted; if '{options.File.Name}' was just sending a campaign, "
             + $"'swarm campaign list{context.AgentFlag}' shows whether it was accepted.";
         using SwarmClient client = SwarmClient.Connect(agents);
-        using CampaignProgram program = CampaignProgram.Start(order, context);
+        using CampaignProgram program = CampaignProgram.Start(launch, context);
         Task pump = program.PumpAsync(cancellationToken);
         int code = ExitCode.Done;
         try
         {
-            while (await program.NextAsync(cancellationToken) is { } handed)
+            while (await program.NextAsync(cancellationToken) is { } received)
             {
-                open.Add(handed.Notice.Id);
-                if (options.Resume is not null && !handed.Notice.IsResuming)
+                open.Add(received.Notice.Id);
+                if (options.Resume is not null && !received.Notice.IsResuming)
                 {
                     context.Terminal.Warn(
                         [$"'{options.File.Name}' references an SDK that cannot resume, so everything runs; upgrade its Swarm.Sdk"]);
                 }
 
-                int end = await FollowAsync(handed.Notice, options, open, client, context, cancellationToken);
+                int end = await FollowAsync(received.Notice, options, open, client, context, cancellationToken);
                 code = code == ExitCode.Done ? end : code;
             }
 
@@ -184,7 +184,7 @@ internal static class RunCommand
 
         await pump;
         return !open.HadAny
-            ? ProgramEnd.WithoutCampaign(program.ExitCode, options.File, context)
+            ? ProgramExitReporter.WithoutCampaign(program.ExitCode, options.File, context)
             : CodeOf(code, program.ExitCode, options.File, context);
     }
 
@@ -192,7 +192,7 @@ internal static class RunCommand
         Options options, OpenCampaigns open, CommandContext context, CancellationToken cancellationToken)
     {
         WfFormatOptions replay = options.Replay with { Id = options.Id };
-        Sdk.Campaign campaign = await CampaignDocument.ReadAsync(options.File, replay, context, cancellationToken);
+        Sdk.Campaign campaign = await WorkflowFileImporter.ReadAsync(options.File, replay, context, cancellationToken);
         FrozenCampaign frozen = await campaign.FreezeAsync(cancellationToken);
         using SwarmClient client = context.Connect();
         if (options.Resume is { } earlier)
@@ -201,10 +201,10 @@ internal static class RunCommand
         }
 
         string id = frozen.Graph.Id.Text;
-        open.Sent = id;
+        open.Submitting = id;
         IReadOnlyList<string> warnings = await client.SubmitAsync(frozen, cancellationToken);
         open.Add(id);
-        open.WhenNone = "Interrupted; the campaign had ended.";
+        open.IdleMessage = "Interrupted; the campaign had ended.";
         CampaignNotice notice = new(id, frozen.Graph.Name, "", 0) { Warnings = [.. frozen.Warnings, .. warnings] };
         return await FollowAsync(notice, options, open, client, context, cancellationToken);
     }
@@ -217,17 +217,17 @@ internal static class RunCommand
         CommandContext context,
         CancellationToken cancellationToken)
     {
-        context.Terminal.Say($"Campaign '{Printable.Of(notice.Name)}' is {notice.Id}.");
+        context.Terminal.WriteMessage($"Campaign '{Printable.Of(notice.Name)}' is {notice.Id}.");
         context.Terminal.Warn(notice.Warnings);
         if (options.IsDetached)
         {
             context.Output.WriteEvent(
-                new Report().Field("id", "", notice.Id).Field("name", "", notice.Name).InShort(notice.Id), notice.Id);
-            context.Terminal.Say(open.Detached(notice.Id));
+                new Report().Field("id", "", notice.Id).Field("name", "", notice.Name).WithQuiet(notice.Id), notice.Id);
+            context.Terminal.WriteMessage(open.Detached(notice.Id));
             return ExitCode.Done;
         }
 
-        CampaignReport report = await new Follower(client, context).FollowAsync(notice.Id, 0, cancellationToken);
+        CampaignReport report = await new CampaignFollower(client, context).FollowAsync(notice.Id, 0, cancellationToken);
         open.End(notice.Id);
         CampaignOverview overview = new(client, context)
         {
@@ -248,12 +248,12 @@ internal static class RunCommand
         if (options.Results is { } folder)
         {
             int saved = (await client.SaveResultsAsync(notice.Id, folder, OutputScope.Final, cancellationToken)).Count;
-            context.Terminal.Say(saved > 0
+            context.Terminal.WriteMessage(saved > 0
                 ? $"Saved {saved} file(s) in {Path.GetFullPath(folder)}"
                 : Data.GetCommand.NoResults(notice.Id, context));
         }
 
-        return await CampaignEnd.JudgeAsync(report, client, cancellationToken);
+        return await CampaignExitCode.ResolveAsync(report, client, cancellationToken);
     }
 
     /// <summary>
@@ -267,7 +267,7 @@ internal static class RunCommand
             return campaign;
         }
 
-        context.Terminal.Say($"The campaign succeeded, but '{file.Name}' exited with {program}.");
+        context.Terminal.WriteMessage($"The campaign succeeded, but '{file.Name}' exited with {program}.");
         return ExitCode.Failed;
     }
 }

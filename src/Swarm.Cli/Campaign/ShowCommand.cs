@@ -31,7 +31,7 @@ internal static class ShowCommand
     {
         using SwarmClient client = context.Connect();
         ActivityPage page = new(options.Skip, options.Limit, options.OnlyFailed);
-        CampaignReport report = await CampaignReports.AskAsync(
+        CampaignReport report = await CampaignReports.FetchAsync(
             client, context, options.Campaign, page, cancellationToken);
         context.Output.Write(context.Form == Output.OutputForm.Table
             ? await new CampaignOverview(client, context).OfAsync(report, cancellationToken)

@@ -18,14 +18,14 @@ internal static class WatchCommand
         return binder.Bind(
             new Command("watch", "Follow a campaign to its end") { campaign, from },
             parsed => new Options(parsed.GetRequiredValue(campaign), parsed.GetValue(from)),
-            Readership.Needed<Options>(RunAsync));
+            BrokenPipeGuard.Wrap<Options>(RunAsync));
     }
 
     internal static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
-        CampaignReport report = await new Follower(client, context).FollowAsync(
+        CampaignReport report = await new CampaignFollower(client, context).FollowAsync(
             options.Campaign, options.From, cancellationToken);
         if (context.Form == OutputForm.Table)
         {
@@ -34,9 +34,9 @@ internal static class WatchCommand
         }
         else if (context.Form == OutputForm.Quiet)
         {
-            context.Output.Write(new Report().InShort(report.Summary.State.ToString()));
+            context.Output.Write(new Report().WithQuiet(report.Summary.State.ToString()));
         }
 
-        return await CampaignEnd.JudgeAsync(report, client, cancellationToken);
+        return await CampaignExitCode.ResolveAsync(report, client, cancellationToken);
     }
 }

@@ -13,7 +13,7 @@ internal sealed class AgentSettings
     private const int MaxProblems = 50;
 
     /// <summary>The <c>SWARM_*</c> variables that are not agent settings.</summary>
-    private static readonly string[] s_others =
+    private static readonly string[] s_nonSettingVariables =
     [
         "AGENT", "DEBUG", "DETACHED_LOG", "CAMPAIGN", "CAMPAIGN_", "ACTIVITY", "ATTEMPT", "AGENTDIR", "WORKINGDIR",
         "OUTPUTDIR", "MEMORY_BYTES", "MEMORY_MIB", "INPUT_",
@@ -51,27 +51,27 @@ internal sealed class AgentSettings
     /// <param name="file">The YAML file, or null.</param>
     /// <param name="variables">The environment.</param>
     /// <param name="flags">The settings from the command line.</param>
-    /// <exception cref="HostUnfitException">
+    /// <exception cref="HostConfigurationException">
     /// A setting is invalid; all problems are listed with their locations.
     /// </exception>
     internal static AgentSettings Read(
         Type options, string? file, IEnumerable<KeyValuePair<string, string>> variables, IEnumerable<Setting> flags)
     {
         AgentSettings settings = new(options, variables);
-        settings.Take(file is null ? [] : settings.Prepare(YamlSettings.Read(file)));
-        settings.Take(variables.Where(IsSetting).Select(OfVariable));
-        settings.Take(flags);
-        return settings.Problemless();
+        settings.Add(file is null ? [] : settings.Prepare(YamlSettings.Read(file)));
+        settings.Add(variables.Where(IsSetting).Select(OfVariable));
+        settings.Add(flags);
+        return settings.Build();
     }
 
     /// <summary>The effective value of a key, or null.</summary>
     internal string? Get(string key) => Configuration[key];
 
-    private AgentSettings Problemless()
+    private AgentSettings Build()
     {
         if (_problems.Count > 0)
         {
-            throw new HostUnfitException(string.Join('\n', _problems));
+            throw new HostConfigurationException(string.Join('\n', _problems));
         }
 
         // A list in a later source replaces an earlier one entirely; a mix of the two would never be intended.
@@ -156,31 +156,31 @@ internal sealed class AgentSettings
         }
     }
 
-    private void Take(IEnumerable<Setting> settings)
+    private void Add(IEnumerable<Setting> settings)
     {
         foreach (Setting setting in settings.SelectMany(Elements).TakeWhile(_ => _problems.Count < MaxProblems))
         {
             if (_settings.Count == YamlLimits.MaxNodes)
             {
-                throw new HostUnfitException(
+                throw new HostConfigurationException(
                     $"{setting.Place}: there are more than {YamlLimits.MaxNodes} settings. Shorten the lists.");
             }
 
             if (_known.Find(setting.Key) is { } known)
             {
-                _settings.Add(Expanded(setting with { Key = known, Value = _known.Spelling(known, setting.Value) }));
-                if (_known.Objection(known, setting.Value) is { } objection)
+                _settings.Add(Expanded(setting with { Key = known, Value = _known.NormalizeValue(known, setting.Value) }));
+                if (_known.GetValueError(known, setting.Value) is { } error)
                 {
-                    _problems.Add($"{setting.Place}: {objection}; correct '{KnownKeys.YamlOf(known)}'");
+                    _problems.Add($"{setting.Place}: {error}; correct '{KnownKeys.YamlOf(known)}'");
                 }
             }
             else
             {
                 string nearest = _known.Nearest(setting.Key) is { } hint ? $"; did you mean '{hint}'?"
                     : ". 'swarm agent doctor' lists all settings.";
-                List<string> told = setting.Source == SettingSource.Variable ? _notes : _problems;
+                List<string> target = setting.Source == SettingSource.Variable ? _notes : _problems;
                 string key = Printable.Of(KnownKeys.YamlOf(setting.Key));
-                told.Add($"{setting.Place}: there is no setting '{key}'{nearest}");
+                target.Add($"{setting.Place}: there is no setting '{key}'{nearest}");
             }
         }
     }
@@ -215,7 +215,7 @@ internal sealed class AgentSettings
 
     private static bool IsSetting(KeyValuePair<string, string> variable) =>
         variable.Key.StartsWith(Prefix, StringComparison.Ordinal)
-        && !s_others.Any(other => other.EndsWith('_')
+        && !s_nonSettingVariables.Any(other => other.EndsWith('_')
             ? variable.Key[Prefix.Length..].StartsWith(other, StringComparison.Ordinal)
             : variable.Key[Prefix.Length..] == other);
 

@@ -22,7 +22,7 @@ internal sealed class KnownKeys
     internal KnownKeys(Type options)
     {
         Collect("", options);
-        _normalized = [.. _types.Keys.Select(pattern => (pattern, Plain(pattern).Split(':')))];
+        _normalized = [.. _types.Keys.Select(pattern => (pattern, Normalize(pattern).Split(':')))];
     }
 
     /// <summary>All keys; <c>*</c> stands for a list index or a user-defined key.</summary>
@@ -40,7 +40,7 @@ internal sealed class KnownKeys
     internal bool IsSection(string key) => Below(key).Any(match => match.Next is not null);
 
     /// <summary>Why a value is invalid for a known key; null if it is valid.</summary>
-    internal string? Objection(string key, string? value)
+    internal string? GetValueError(string key, string? value)
     {
         Type type = FindPattern(key) is { } pattern ? _types[pattern] : typeof(string);
         Type plain = Nullable.GetUnderlyingType(type) ?? type;
@@ -54,19 +54,19 @@ internal sealed class KnownKeys
     // The patterns that begin with a key, each with its next name; null where the key is the whole pattern.
     private IEnumerable<(string Pattern, string? Next)> Below(string key)
     {
-        string[] words = Plain(key).Split(':');
+        string[] words = Normalize(key).Split(':');
         return _normalized
             .Where(one =>
-                one.Parts.Length >= words.Length && one.Parts[0] == words[0] && one.Parts.Zip(words).All(IsMet))
+                one.Parts.Length >= words.Length && one.Parts[0] == words[0] && one.Parts.Zip(words).All(Matches))
             .Select(one => (one.Pattern, one.Parts.ElementAtOrDefault(words.Length)));
     }
 
     /// <summary>The known key that looks most like an unknown one, as YAML writes it; null when none does.</summary>
     internal string? Nearest(string key)
     {
-        string plain = Plain(key[..Math.Min(key.Length, MaxCompared)]);
+        string plain = Normalize(key[..Math.Min(key.Length, MaxCompared)]);
         (string Pattern, int Distance) best = _types.Keys
-            .Select(pattern => (pattern, EditDistance.Of(plain, Plain(pattern))))
+            .Select(pattern => (pattern, EditDistance.Of(plain, Normalize(pattern))))
             .DefaultIfEmpty(("", int.MaxValue))
             .MinBy(pair => pair.Item2);
         return best.Distance <= Math.Max(2, plain.Length / 3) ? YamlOf(best.Pattern) : null;
@@ -80,34 +80,34 @@ internal sealed class KnownKeys
     /// Normalizes a value for the configuration binder: <c>round-robin</c> becomes the enum value RoundRobin, and a
     /// duration with a unit becomes a <see cref="TimeSpan"/> string.
     /// </summary>
-    internal string? Spelling(string key, string? value)
+    internal string? NormalizeValue(string key, string? value)
     {
         Type type = FindPattern(key) is { } pattern ? _types[pattern] : typeof(string);
         Type plain = Nullable.GetUnderlyingType(type) ?? type;
         return value is null ? null
-            : plain == typeof(TimeSpan) ? SpanText.Read(value)?.ToString("c", CultureInfo.InvariantCulture) ?? value
+            : plain == typeof(TimeSpan) ? DurationParser.Read(value)?.ToString("c", CultureInfo.InvariantCulture) ?? value
             : plain.IsEnum ? Array.Find(Enum.GetNames(plain), name => IsSame(name, value)) ?? value
             : value;
     }
 
     private static bool IsValid(Type type, string value) => type.IsEnum
         ? Array.Exists(Enum.GetNames(type), name => IsSame(name, value))
-        : type == typeof(TimeSpan) ? SpanText.Read(value) is not null
+        : type == typeof(TimeSpan) ? DurationParser.Read(value) is not null
         : TypeDescriptor.GetConverter(type).IsValid(value);
 
     private static string Describe(Type type) =>
         type.IsEnum ? $"one of {string.Join(", ", Enum.GetNames(type))}"
         : type == typeof(bool) ? "true or false"
-        : type == typeof(TimeSpan) ? $"a duration such as {SpanText.Forms}"
+        : type == typeof(TimeSpan) ? $"a duration such as {DurationParser.Forms}"
         : type == typeof(double) ? "a number"
         : type.IsPrimitive ? "an integer within range"
         : type.Name;
 
-    private static bool IsMet((string Part, string Word) pair) => pair.Part == AnyKey || pair.Part == pair.Word;
+    private static bool Matches((string Part, string Word) pair) => pair.Part == AnyKey || pair.Part == pair.Word;
 
-    private static bool IsSame(string known, string word) => Plain(known).Equals(Plain(word), StringComparison.Ordinal);
+    private static bool IsSame(string known, string word) => Normalize(known).Equals(Normalize(word), StringComparison.Ordinal);
 
-    private static string Plain(string key) =>
+    private static string Normalize(string key) =>
         new([.. key.Where(c => c is not ('-' or '_')).Select(char.ToLowerInvariant)]);
 
     private void Collect(string key, Type type)

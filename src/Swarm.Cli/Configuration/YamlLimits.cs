@@ -18,7 +18,7 @@ internal static class YamlLimits
     /// <summary>The maximum number of characters in keys and values, with aliases expanded.</summary>
     internal const int MaxCharacters = 4 * MaxBytes;
 
-    /// <exception cref="HostUnfitException">A limit is exceeded.</exception>
+    /// <exception cref="HostConfigurationException">A limit is exceeded.</exception>
     /// <exception cref="YamlException">The text is not YAML.</exception>
     internal static void Require(string file, string text)
     {
@@ -49,7 +49,7 @@ internal static class YamlLimits
                     break;
                 case AnchorAlias alias:
                     var copy = anchors.TryGetValue(alias.Value, out var defined) ? defined
-                        : throw new HostUnfitException(
+                        : throw new HostConfigurationException(
                             $"{file}:{next.Start.Line}: the alias '*{Model.Printable.Of(alias.Value.Value, 40)}' has no "
                             + "complete anchor before it. Put quotes around a value that starts with '*'.");
                     (nodes, characters) = (nodes + copy.Nodes, characters + copy.Characters);
@@ -64,7 +64,7 @@ internal static class YamlLimits
                 : null;
             if (excess is not null)
             {
-                throw new HostUnfitException($"{file}:{next.Start.Line}: the configuration {excess}. Simplify it.");
+                throw new HostConfigurationException($"{file}:{next.Start.Line}: the configuration {excess}. Simplify it.");
             }
         }
     }

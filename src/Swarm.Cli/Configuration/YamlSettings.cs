@@ -12,7 +12,7 @@ internal sealed class YamlSettings(string file)
     private readonly List<Setting> _settings = [];
     private readonly string _shortName = Path.GetFileName(file);
 
-    /// <exception cref="HostUnfitException">
+    /// <exception cref="HostConfigurationException">
     /// The file is missing or is not valid YAML; the message names the line.
     /// </exception>
     internal static IReadOnlyList<Setting> Read(string file)
@@ -24,15 +24,15 @@ internal sealed class YamlSettings(string file)
         }
         catch (FormatException unusable)
         {
-            throw new HostUnfitException($"The configuration '{file}' {unusable.Message}. Name a YAML file.", unusable);
+            throw new HostConfigurationException($"The configuration '{file}' {unusable.Message}. Name a YAML file.", unusable);
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
-            throw new HostUnfitException($"The configuration file '{file}' does not exist.", missing);
+            throw new HostConfigurationException($"The configuration file '{file}' does not exist.", missing);
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
-            throw new HostUnfitException(
+            throw new HostConfigurationException(
                 $"The configuration '{file}' cannot be read: {unreadable.Message}", unreadable);
         }
     }
@@ -51,7 +51,7 @@ internal sealed class YamlSettings(string file)
         {
             // For a tab, the parser gives the position of the enclosing section.
             bool isTab = malformed.Message.Contains(" tab ", StringComparison.Ordinal);
-            throw new HostUnfitException(
+            throw new HostConfigurationException(
                 YamlTypos.Explain(file, text, isTab ? long.MaxValue : malformed.End.Line)
                 ?? $"{file}:{malformed.Start.Line}:{malformed.Start.Column}: invalid YAML: "
                     + Printable.Of(malformed.InnerException?.Message ?? malformed.Message, 300),
@@ -60,7 +60,7 @@ internal sealed class YamlSettings(string file)
         catch (InvalidOperationException lost)
         {
             // The parser gives no position for a list that is not closed.
-            throw new HostUnfitException(
+            throw new HostConfigurationException(
                 YamlTypos.Explain(file, text, long.MaxValue)
                     ?? $"{file}: invalid YAML: a list or a quote is not closed.",
                 lost);
@@ -68,21 +68,21 @@ internal sealed class YamlSettings(string file)
 
         if (stream.Documents.Count > 1)
         {
-            throw new HostUnfitException($"{file}: the file must contain a single YAML document; remove the '---'.");
+            throw new HostConfigurationException($"{file}: the file must contain a single YAML document; remove the '---'.");
         }
 
         if (stream.Documents.Count == 1 && stream.Documents[0].RootNode is not YamlScalarNode { Value: null or "" })
         {
-            Take("", RootOf(stream.Documents[0]));
+            Flatten("", RootOf(stream.Documents[0]));
         }
 
         return _settings;
     }
 
     private YamlMappingNode RootOf(YamlDocument document) => document.RootNode as YamlMappingNode
-        ?? throw new HostUnfitException($"{file}:{document.RootNode.Start.Line}: write 'key: value' lines.");
+        ?? throw new HostConfigurationException($"{file}:{document.RootNode.Start.Line}: write 'key: value' lines.");
 
-    private void Take(string key, YamlNode node)
+    private void Flatten(string key, YamlNode node)
     {
         switch (node)
         {
@@ -91,7 +91,7 @@ internal sealed class YamlSettings(string file)
                 foreach ((YamlNode name, YamlNode value) in mapping.Children.OrderBy(pair => $"{pair.Key}" != "<<"))
                 {
                     string word = (name as YamlScalarNode)?.Value
-                        ?? throw new HostUnfitException($"{file}:{name.Start.Line}: a key must be a plain name.");
+                        ?? throw new HostConfigurationException($"{file}:{name.Start.Line}: a key must be a plain name.");
                     if (word != "<<" && value is YamlScalarNode written)
                     {
                         // An empty value has the position of whatever follows it.
@@ -100,7 +100,7 @@ internal sealed class YamlSettings(string file)
                     }
                     else
                     {
-                        Take(word == "<<" ? key : Join(key, word), value);
+                        Flatten(word == "<<" ? key : Join(key, word), value);
                     }
                 }
 
@@ -111,7 +111,7 @@ internal sealed class YamlSettings(string file)
             case YamlSequenceNode sequence:
                 for (int i = 0; i < sequence.Children.Count; i++)
                 {
-                    Take(
+                    Flatten(
                         Join(key, i.ToString(System.Globalization.CultureInfo.InvariantCulture)), sequence.Children[i]);
                 }
 

@@ -10,7 +10,7 @@ internal static partial class YamlTypos
     /// <summary>
     /// Refuses characters from a word processor or web page that would become part of a key or value.
     /// </summary>
-    /// <exception cref="HostUnfitException">There is one.</exception>
+    /// <exception cref="HostConfigurationException">There is one.</exception>
     internal static void RefuseInvisible(string file, string text)
     {
         if (First(file, text, long.MaxValue, line =>
@@ -19,7 +19,7 @@ internal static partial class YamlTypos
             : CurlyQuote().IsMatch(line) ? "the value has typographic quotes. Use \" or ', or none"
             : null) is { } problem)
         {
-            throw new HostUnfitException(problem);
+            throw new HostConfigurationException(problem);
         }
     }
 

@@ -47,7 +47,7 @@ internal static class GetCommand
             && await client.SummaryOfAsync(campaign, cancellationToken) is var summary
             && (written.Count == 0 || summary.State != ActivityState.Completed))
         {
-            context.Terminal.Say(written.Count == 0
+            context.Terminal.WriteMessage(written.Count == 0
                 ? NoResults(summary.Id, context)
                 : $"Warning: only {summary.Completed} of the campaign's {summary.Activities} activities have completed, "
                     + "so these results may be incomplete.");

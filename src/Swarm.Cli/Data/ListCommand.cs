@@ -62,7 +62,7 @@ internal static class ListCommand
             new("sha256", "", row => Cell.Of(row.File.Digest.ToString())))));
         if (rows.Count == 0 && options.Scope == OutputScope.Final)
         {
-            context.Terminal.Say(GetCommand.NoResults(id, context));
+            context.Terminal.WriteMessage(GetCommand.NoResults(id, context));
         }
 
         return ExitCode.Done;

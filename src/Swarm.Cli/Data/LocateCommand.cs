@@ -36,7 +36,7 @@ internal static class LocateCommand
             new("agents", "agents", file => Cell.Of([.. agents[file.Digest]])))));
         if (places.Files.Count == 0)
         {
-            context.Terminal.Say(
+            context.Terminal.WriteMessage(
                 $"No data was found for '{options.Reference}'. List the outputs with 'swarm campaign show'.");
             return ExitCode.NotFound;
         }

@@ -34,10 +34,10 @@ internal static class PutCommand
         context.Output.Write(new Report()
             .Field("sha256", "digest", receipt.Digest.ToString())
             .Field("sizeBytes", "size", Cell.Bytes(receipt.SizeBytes))
-            .InShort(receipt.Digest.ToString()));
+            .WithQuiet(receipt.Digest.ToString()));
         if (receipt.Warning.Length > 0)
         {
-            context.Terminal.Say(receipt.Warning);
+            context.Terminal.WriteMessage(receipt.Warning);
         }
 
         return ExitCode.Done;

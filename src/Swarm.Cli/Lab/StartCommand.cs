@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
-using Swarm.Agent.Lab;
+using Swarm.Agent.Configuration;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Configuration;
 using Swarm.Cli.Output;
@@ -11,14 +11,14 @@ namespace Swarm.Cli.Lab;
 /// <summary><c>swarm lab start</c>: starts a swarm on this machine with simulated latencies between sites.</summary>
 internal static class StartCommand
 {
-    private const int MostAgents = 200;
+    private const int MaxAgents = 200;
 
     // The last of many agents starts while all the others are busy admitting it.
-    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_readyTimeout = TimeSpan.FromMinutes(5);
 
     // Many agents share a few cores, so disable thread pool spinning and tiered recompilation, which only pays off for
     // a lone agent after half a minute.
-    private static readonly string[] s_lean =
+    private static readonly string[] s_runtimeKnobs =
         ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "DOTNET_TC_CallCounting"];
 
     /// <summary>The command's options.</summary>
@@ -65,13 +65,13 @@ internal static class StartCommand
     {
         LabSites sites = LabSites.Read(options.Sites.FullName);
         int count = options.Agents ?? sites.Count;
-        if (count is < 1 or > MostAgents)
+        if (count is < 1 or > MaxAgents)
         {
-            throw new FormatException($"A lab has 1 to {MostAgents} agents: correct --agents {count}.");
+            throw new FormatException($"A lab has 1 to {MaxAgents} agents: correct --agents {count}.");
         }
 
         IReadOnlyList<string> names = sites.NamesFor(count);
-        LabPlace place = new(context.Locator);
+        LabState lab = new(context.Locator);
         string[] common =
         [
             "port=0",
@@ -80,16 +80,16 @@ internal static class StartCommand
             "peers.introductionLimit=00:00:30",
             $"lab.latencies={options.Sites.FullName}",
             string.Create(CultureInfo.InvariantCulture, $"lab.jitter={options.Jitter}"),
-            $"lab.losses={place.Losses}",
+            $"lab.losses={lab.Losses}",
             .. options.Settings.Any(setting => setting.StartsWith("plugins.", StringComparison.OrdinalIgnoreCase))
                 ? (string[])[] : ["plugins.0=shell", "plugins.1=noop"],
             .. options.Settings,
         ];
 
         // Validate the settings before creating any lab state.
-        AgentPlace.Settle(OrderOf([$"name={names[0]}", .. common]), context);
-        place.Begin(names);
-        BeLean();
+        ResolvedAgentConfig.Resolve(CommandLineOf([$"name={names[0]}", .. common]), context);
+        lab.Create(names);
+        ReduceRuntimeOverhead();
         int code = ExitCode.Interrupted;
         try
         {
@@ -99,7 +99,7 @@ internal static class StartCommand
         {
             if (code != ExitCode.Done)
             {
-                context.Terminal.Say("The lab did not start completely. Clean it up with 'swarm lab stop'.");
+                context.Terminal.WriteMessage("The lab did not start completely. Clean it up with 'swarm lab stop'.");
             }
         }
 
@@ -111,15 +111,15 @@ internal static class StartCommand
         context.Output.Write(new Report()
             .Field("agents", "agents", Cell.Of(count))
             .Field("sites", "sites", Cell.Of(Math.Min(count, sites.Count)))
-            .Field("losses", "losses", place.Losses)
-            .InShort(names));
+            .Field("losses", "losses", lab.Losses)
+            .WithQuiet(names));
         return ExitCode.Done;
     }
 
     // The agents inherit these variables from this process.
-    private static void BeLean()
+    private static void ReduceRuntimeOverhead()
     {
-        foreach (string name in s_lean.Where(name => Environment.GetEnvironmentVariable(name) is null))
+        foreach (string name in s_runtimeKnobs.Where(name => Environment.GetEnvironmentVariable(name) is null))
         {
             Environment.SetEnvironmentVariable(name, "0");
         }
@@ -153,7 +153,7 @@ internal static class StartCommand
         return worst;
     }
 
-    private static AgentOrder OrderOf(IReadOnlyList<string> settings) =>
+    private static AgentCommandLine CommandLineOf(IReadOnlyList<string> settings) =>
         new(null, [.. settings.Select(Setting.OfFlag)]);
 
     private static Task<int> StartAsync(
@@ -162,11 +162,11 @@ internal static class StartCommand
         string[] settings = [$"name={name}", .. common];
         return Agent.StartCommand.RunAsync(
             new Agent.StartCommand.Options(
-                OrderOf(settings),
+                CommandLineOf(settings),
                 Detach: true,
                 ["agent", "start", .. settings.SelectMany(setting => (string[])["--set", setting])])
             {
-                Limit = s_limit,
+                ReadyTimeout = s_readyTimeout,
             },
             context.ForStep,
             cancellationToken);

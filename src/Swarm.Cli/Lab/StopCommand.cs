@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Swarm.Agent.Broker;
+using Swarm.Agent.EventLog.Broker;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -18,8 +18,8 @@ internal static class StopCommand
     internal static async Task<int> RunAsync(
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
-        LabPlace place = new(context.Locator);
-        IReadOnlyList<string> agents = place.Agents;
+        LabState lab = new(context.Locator);
+        IReadOnlyList<string> agents = lab.Agents;
         if (agents.Count == 0)
         {
             throw new SwarmException(
@@ -31,9 +31,9 @@ internal static class StopCommand
 
         // The first agent runs the broker, which outlives it if it was killed.
         await StopAsync(agents[0], context, cancellationToken);
-        await LeftBroker.EndAsync(context.Locator.StateFolderOf(agents[0]), context.Time, cancellationToken);
-        place.End();
-        context.Output.Write(new Report().Field("agents", "stopped", Cell.Of(agents.Count)).InShort(agents));
+        await OrphanedBroker.EndAsync(context.Locator.StateFolderOf(agents[0]), context.Time, cancellationToken);
+        lab.Delete();
+        context.Output.Write(new Report().Field("agents", "stopped", Cell.Of(agents.Count)).WithQuiet(agents));
         return ExitCode.Done;
     }
 

@@ -29,11 +29,11 @@ internal sealed partial class FileLock : IDisposable
     private FileLock(SafeFileHandle file) => _file = file;
 
     /// <summary>Takes a shared lock; null while an exclusive one is held.</summary>
-    /// <exception cref="HostUnfitException">The file cannot be opened or locked.</exception>
+    /// <exception cref="HostConfigurationException">The file cannot be opened or locked.</exception>
     internal static FileLock? TryShared(string path) => Try(path, Shared);
 
     /// <summary>Takes an exclusive lock; null while any lock is held.</summary>
-    /// <exception cref="HostUnfitException">The file cannot be opened or locked.</exception>
+    /// <exception cref="HostConfigurationException">The file cannot be opened or locked.</exception>
     internal static FileLock? TryExclusive(string path) => Try(path, Exclusive);
 
     /// <summary>Releases the lock.</summary>
@@ -68,7 +68,7 @@ internal sealed partial class FileLock : IDisposable
 
     private static int Descriptor(SafeFileHandle file) => file.DangerousGetHandle().ToInt32();
 
-    private static HostUnfitException Unusable(string path, int error) => new(
+    private static HostConfigurationException Unusable(string path, int error) => new(
         $"'{path}' cannot be locked: {new Win32Exception(error).Message}. Set XDG_STATE_HOME to a writable folder on "
         + "a local disk.");
 

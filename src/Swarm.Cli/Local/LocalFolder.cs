@@ -25,7 +25,7 @@ internal sealed record LocalFolder(string Path)
     internal string UsersLock => In("users.lock");
 
     /// <summary>The agent's log.</summary>
-    internal string LogFile => In(AgentPlace.LogFileName);
+    internal string LogFile => In(ResolvedAgentConfig.LogFileName);
 
     /// <summary>The agent's process; null when none runs.</summary>
     internal PidFile? Process => PidFile.Read(Path) is { } written && written.IsAlive() ? written : null;
@@ -46,7 +46,7 @@ internal sealed record LocalFolder(string Path)
     }
 
     /// <summary>Creates the folder, and closes it to other users.</summary>
-    /// <exception cref="HostUnfitException">It cannot be created, or belongs to another user.</exception>
+    /// <exception cref="HostConfigurationException">It cannot be created, or belongs to another user.</exception>
     internal void Prepare()
     {
         try
@@ -56,7 +56,7 @@ internal sealed record LocalFolder(string Path)
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            throw new HostUnfitException(
+            throw new HostConfigurationException(
                 $"The local agent's state folder '{Path}' cannot be used: {refused.Message} Set XDG_STATE_HOME to a "
                 + "writable folder.",
                 refused);

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Swarm.Agent.Broker;
+using Swarm.Agent.EventLog.Broker;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Output;
 using Swarm.Model;
@@ -19,9 +19,9 @@ namespace Swarm.Cli.Local;
 internal sealed class LocalLease : IAsyncDisposable
 {
     /// <summary>How long the agent may take to be ready, replay of its log included.</summary>
-    internal static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(5);
+    internal static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(5);
 
-    private static readonly TimeSpan s_stopLimit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_stopTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(20);
 
@@ -41,19 +41,19 @@ internal sealed class LocalLease : IAsyncDisposable
     internal AgentStatus Status { get; }
 
     /// <summary>Returns when the agent is ready.</summary>
-    /// <exception cref="HostUnfitException">It cannot be started on this host.</exception>
+    /// <exception cref="HostConfigurationException">It cannot be started on this host.</exception>
     /// <exception cref="SwarmException">It is not ready in time.</exception>
     internal static async Task<LocalLease> AcquireAsync(
         LocalFolder folder, CommandContext context, CancellationToken cancellationToken)
     {
         folder.Prepare();
-        using FileLock transition = await TakeTurnAsync(folder, StartLimit + s_stopLimit, context, cancellationToken)
+        using FileLock transition = await AcquireTransitionLockAsync(folder, StartTimeout + s_stopTimeout, context, cancellationToken)
             ?? throw new SwarmException(
                 ErrorCode.NotReady,
-                $"Another command has been starting or stopping the local agent for {Units.Span(StartLimit)}. Stop "
+                $"Another command has been starting or stopping the local agent for {Units.Span(StartTimeout)}. Stop "
                 + $"the process that has locked '{folder.TransitionLock}', then try again.");
         FileLock use = FileLock.TryShared(folder.UsersLock)
-            ?? throw new HostUnfitException(
+            ?? throw new HostConfigurationException(
                 $"Another program has locked '{folder.UsersLock}'. Stop it, then try again.");
         try
         {
@@ -71,20 +71,20 @@ internal sealed class LocalLease : IAsyncDisposable
     /// </summary>
     public async ValueTask DisposeAsync()
     {
-        using CancellationTokenSource limit = new(s_stopLimit, _context.Time);
+        using CancellationTokenSource limit = new(s_stopTimeout, _context.Time);
         try
         {
-            using FileLock? transition = await TakeTurnAsync(_folder, s_stopLimit, _context, limit.Token);
+            using FileLock? transition = await AcquireTransitionLockAsync(_folder, s_stopTimeout, _context, limit.Token);
             _use.Dispose();
-            if (transition is not null && !LocalWork.HasUsers(_folder))
+            if (transition is not null && !LocalAgentUsage.HasUsers(_folder))
             {
                 await StopIfIdleAsync(limit.Token);
             }
         }
-        catch (Exception failure) when (failure is OperationCanceledException or SwarmException or HostUnfitException)
+        catch (Exception failure) when (failure is OperationCanceledException or SwarmException or HostConfigurationException)
         {
             // A cleanup failure does not change the command's result.
-            _context.Terminal.Say(
+            _context.Terminal.WriteMessage(
                 "The local agent may still be running. See 'swarm agent logs --local'; stop it with 'swarm agent stop "
                 + "--local --now'.");
         }
@@ -96,11 +96,11 @@ internal sealed class LocalLease : IAsyncDisposable
 
     private async Task StopIfIdleAsync(CancellationToken cancellationToken)
     {
-        IReadOnlyList<string>? unfinished = await LocalWork.UnfinishedAsync(_folder, cancellationToken);
+        IReadOnlyList<string>? unfinished = await LocalAgentUsage.UnfinishedAsync(_folder, cancellationToken);
         if (unfinished is [{ } newest, ..])
         {
             string more = unfinished.Count > 1 ? $" and {unfinished.Count - 1} more" : "";
-            _context.Terminal.Say(
+            _context.Terminal.WriteMessage(
                 $"The local agent keeps running for campaign {newest}{more}, and stops when nothing is left. To stop "
                 + "it now: swarm agent stop --local");
             return;
@@ -122,10 +122,10 @@ internal sealed class LocalLease : IAsyncDisposable
         }
 
         // An agent that was killed has left its broker running.
-        await LeftBroker.EndAsync(_folder.Path, _context.Time, cancellationToken);
+        await OrphanedBroker.EndAsync(_folder.Path, _context.Time, cancellationToken);
     }
 
-    private static async Task<FileLock?> TakeTurnAsync(
+    private static async Task<FileLock?> AcquireTransitionLockAsync(
         LocalFolder folder, TimeSpan limit, CommandContext context, CancellationToken cancellationToken)
     {
         long began = context.Time.GetTimestamp();
@@ -148,9 +148,9 @@ internal sealed class LocalLease : IAsyncDisposable
         Process? child = null;
         try
         {
-            while (context.Time.GetElapsedTime(began) < StartLimit)
+            while (context.Time.GetElapsedTime(began) < StartTimeout)
             {
-                if (await LocalWork.ReadyStatusAsync(folder, cancellationToken) is { } status)
+                if (await LocalAgentUsage.ReadyStatusAsync(folder, cancellationToken) is { } status)
                 {
                     return status;
                 }
@@ -173,14 +173,14 @@ internal sealed class LocalLease : IAsyncDisposable
 
             throw new SwarmException(
                 ErrorCode.NotReady,
-                $"The local agent is not ready after {Units.Span(StartLimit)}. See 'swarm agent logs --local'; stop it "
+                $"The local agent is not ready after {Units.Span(StartTimeout)}. See 'swarm agent logs --local'; stop it "
                 + "with 'swarm agent stop --local --now'.");
         }
         catch (OperationCanceledException) when (child is { HasExited: false })
         {
-            Detachment.End(child.Id);
+            Daemonizer.Stop(child.Id);
             await child.WaitForExitAsync(CancellationToken.None)
-                .WaitAsync(s_stopLimit, context.Time, CancellationToken.None)
+                .WaitAsync(s_stopTimeout, context.Time, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
@@ -193,18 +193,18 @@ internal sealed class LocalLease : IAsyncDisposable
     private static Process Start(LocalFolder folder, CommandContext context)
     {
         // Mistakes in the settings are reported here in full; of the agent's log only the last line would be.
-        _ = LocalSettings.Read(folder, "", LocalSettings.FileOf(context.Variable), AgentPlace.Variables());
-        IReadOnlyList<string> self = OwnProgram.Words();
+        _ = LocalSettings.Read(folder, "", LocalSettings.FileOf(context.Variable), ResolvedAgentConfig.Variables());
+        IReadOnlyList<string> self = SelfExecutable.CommandPrefix();
         ProcessStartInfo start = new(self[0], [.. self.Skip(1), "agent", ServeCommand.Name]);
-        Detachment.Ask(start.Environment, folder.LogFile);
+        Daemonizer.Request(start.Environment, folder.LogFile);
         return Process.Start(start)!;
     }
 
-    private static HostUnfitException StartFailure(LocalFolder folder, long logStart, int exitCode)
+    private static HostConfigurationException StartFailure(LocalFolder folder, long logStart, int exitCode)
     {
         string reason = LogTail.LastLineSince(folder.LogFile, logStart) ?? $"it exited with {exitCode}";
         reason = reason.StartsWith("swarm: ", StringComparison.Ordinal) ? reason["swarm: ".Length..] : reason;
-        return new HostUnfitException(
+        return new HostConfigurationException(
             $"The local agent did not start: {reason.TrimEnd('.')}.\nIts log is {folder.LogFile}");
     }
 }

@@ -29,9 +29,9 @@ internal static partial class LocalOption
         await using LocalLease? lease =
             use == LocalUse.Manage ? null : await LocalLease.AcquireAsync(folder, context, cancellationToken);
         if (use == LocalUse.Write
-            && WhyNotDurable(StateFolder.NetworkFormatOf(folder.Path), lease!.Status.Broker.Durability) is { } reason)
+            && GetDurabilityRisk(StateFolder.NetworkFormatOf(folder.Path), lease!.Status.Broker.Durability) is { } reason)
         {
-            context.Terminal.Say(
+            context.Terminal.WriteMessage(
                 $"Warning: the local agent's state may not be durable: {reason}. A power cut may lose recent "
                 + "progress. To avoid that, set XDG_STATE_HOME to a folder on a local ext4 disk.");
         }
@@ -60,7 +60,7 @@ internal static partial class LocalOption
     /// <summary>Why the agent's state may not survive a power cut; null when it does.</summary>
     /// <param name="networkFormat">The network file system that holds the state, if one does.</param>
     /// <param name="durability">What the agent reports of its broker.</param>
-    internal static string? WhyNotDurable(string? networkFormat, string durability) =>
+    internal static string? GetDurabilityRisk(string? networkFormat, string durability) =>
         networkFormat is not null ? $"it is on a network file system ({networkFormat})"
         : durability.StartsWith("durable", StringComparison.Ordinal) ? null
         : LossAccepted().Replace(durability, "$1");

@@ -1,4 +1,4 @@
-using Swarm.Agent;
+using Swarm.Agent.Configuration;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Configuration;
 
@@ -37,7 +37,7 @@ internal static class LocalSettings
     /// <param name="socket">Its control socket.</param>
     /// <param name="file">Its configuration file, which need not exist.</param>
     /// <param name="variables">The environment.</param>
-    /// <exception cref="HostUnfitException">A setting is wrong, or the file sets a fixed one.</exception>
+    /// <exception cref="HostConfigurationException">A setting is wrong, or the file sets a fixed one.</exception>
     internal static AgentSettings Read(
         LocalFolder folder, string socket, string file, IEnumerable<KeyValuePair<string, string>> variables)
     {
@@ -45,7 +45,7 @@ internal static class LocalSettings
             ? AgentSettings.Read(AgentHost.Options, file, variables.Where(IsNoSetting), []).Effective : [];
         if (written.FirstOrDefault(IsFixed) is { } refused)
         {
-            throw new HostUnfitException(
+            throw new HostConfigurationException(
                 $"{refused.Place}: '{KnownKeys.YamlOf(refused.Key)}' cannot be set for the local agent. Remove it from "
                 + $"'{file}', or run an agent of your own with 'swarm agent start'.");
         }

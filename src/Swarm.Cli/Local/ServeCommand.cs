@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Swarm.Agent.Broker;
+using Swarm.Agent.EventLog.Broker;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Configuration;
 using Swarm.Model;
@@ -43,15 +43,15 @@ internal static class ServeCommand
         Task<FileLock?> idle = StopWhenIdleAsync(folder, stop, context);
         try
         {
-            await LeftBroker.EndAsync(folder.Path, context.Time, stop.Token);
+            await OrphanedBroker.EndAsync(folder.Path, context.Time, stop.Token);
             folder.ForgetBrokerPort();
             AgentSettings settings = LocalSettings.Read(
-                folder, folder.ChooseSocket(), LocalSettings.FileOf(context.Variable), AgentPlace.Variables());
+                folder, folder.ChooseSocket(), LocalSettings.FileOf(context.Variable), ResolvedAgentConfig.Variables());
             await AgentHost.RunAsync(settings.Configuration, context.Terminal, stop.Token);
         }
         catch (SwarmException refused) when (refused.Code is ErrorCode.BrokerUnavailable)
         {
-            throw new HostUnfitException(refused.Message.Replace(BrokerByUrl, "", StringComparison.Ordinal), refused);
+            throw new HostConfigurationException(refused.Message.Replace(BrokerByUrl, "", StringComparison.Ordinal), refused);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -61,7 +61,7 @@ internal static class ServeCommand
         {
             await stop.CancelAsync();
             using FileLock? transition = await idle;
-            await LeftBroker.EndAsync(folder.Path, context.Time, CancellationToken.None);
+            await OrphanedBroker.EndAsync(folder.Path, context.Time, CancellationToken.None);
             folder.ForgetSocket();
             PidFile.Remove(folder.Path);
         }
@@ -81,22 +81,22 @@ internal static class ServeCommand
             {
                 await Task.Delay(s_idleCheck, context.Time, stop.Token);
                 transition = FileLock.TryExclusive(folder.TransitionLock);
-                if (transition is null || LocalWork.HasUsers(folder))
+                if (transition is null || LocalAgentUsage.HasUsers(folder))
                 {
                     lastReady = context.Time.GetTimestamp();
                 }
-                else if (await LocalWork.UnfinishedAsync(folder, stop.Token) is { } unfinished)
+                else if (await LocalAgentUsage.UnfinishedAsync(folder, stop.Token) is { } unfinished)
                 {
                     lastReady = context.Time.GetTimestamp();
                     if (unfinished.Count == 0)
                     {
-                        context.Terminal.Say("No command uses the local agent and every campaign has ended; stopping.");
+                        context.Terminal.WriteMessage("No command uses the local agent and every campaign has ended; stopping.");
                         break;
                     }
                 }
-                else if (context.Time.GetElapsedTime(lastReady) > LocalLease.StartLimit)
+                else if (context.Time.GetElapsedTime(lastReady) > LocalLease.StartTimeout)
                 {
-                    context.Terminal.Say("No command uses the local agent and it is not ready; stopping.");
+                    context.Terminal.WriteMessage("No command uses the local agent and it is not ready; stopping.");
                     break;
                 }
 
@@ -108,10 +108,10 @@ internal static class ServeCommand
         {
             // The agent is stopping for another reason.
         }
-        catch (HostUnfitException lost)
+        catch (HostConfigurationException lost)
         {
             // The state folder was removed: no command can reach this agent any more.
-            context.Terminal.Say(lost.Message);
+            context.Terminal.WriteMessage(lost.Message);
         }
 
         await stop.CancelAsync();

@@ -11,7 +11,7 @@ internal sealed record Grid(IReadOnlyList<(string Key, string Title, bool IsNumb
         [.. rows.Select(row => columns.Select(column => column.Cell(row)).ToArray())]);
 
     /// <summary>The columns that have a heading.</summary>
-    internal Grid ForPeople()
+    internal Grid WithVisibleColumns()
     {
         int[] shown = [.. Enumerable.Range(0, Heads.Count).Where(i => Heads[i].Title.Length > 0)];
         return shown.Length == Heads.Count ? this : new Grid(

@@ -21,7 +21,7 @@ internal sealed class Report
     };
 
     /// <summary>Sets the lines that <c>--output quiet</c> prints.</summary>
-    internal Report InShort(params IEnumerable<string> lines)
+    internal Report WithQuiet(params IEnumerable<string> lines)
     {
         Quiet = [.. lines];
         return this;

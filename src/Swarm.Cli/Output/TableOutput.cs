@@ -81,7 +81,7 @@ internal sealed class TableOutput(Terminal terminal) : IOutput
 
     private void WriteGrid(Grid whole)
     {
-        Grid grid = whole.ForPeople();
+        Grid grid = whole.WithVisibleColumns();
         if (terminal.IsInteractive && !WouldWrapPath(grid))
         {
             terminal.Console.Write(SpectreTable.Of(grid));

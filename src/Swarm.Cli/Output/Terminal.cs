@@ -67,24 +67,24 @@ internal sealed class Terminal
     };
 
     /// <summary>Writes one line to standard error.</summary>
-    internal void Say(string line)
+    internal void WriteMessage(string line)
     {
         Error.WriteLine(line);
         Error.Flush();
     }
 
     /// <summary>Writes lines on standard error.</summary>
-    internal void Say(IEnumerable<string> lines)
+    internal void WriteMessage(IEnumerable<string> lines)
     {
         foreach (string line in lines)
         {
-            Say(line);
+            WriteMessage(line);
         }
     }
 
     /// <summary>Writes warnings from an agent or the SDK, which are sentences without a full stop.</summary>
     internal void Warn(IEnumerable<string> warnings) =>
-        Say(warnings.Select(warning => $"Warning: {Model.Printable.Of(warning, 1000)}."));
+        WriteMessage(warnings.Select(warning => $"Warning: {Model.Printable.Of(warning, 1000)}."));
 
     /// <summary>Writes data with a tone.</summary>
     internal void Write(string text, Tone tone)

@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Swarm.Agent.Overlay;
+using Swarm.Overlay.Evaluation;
+using Swarm.Overlay.Matrices;
 using Swarm.Sdk;
 
 namespace Swarm.Cli.Overlay;
@@ -47,7 +48,7 @@ internal static class BenchCommand
             },
             parsed => new Options(parsed.GetRequiredValue(file), new OverlayBenchOptions
             {
-                Reading = new LatencyReading(parsed.GetValue(roundTrip), parsed.GetValue(mend)),
+                Reading = new LatencyFileFormat(parsed.GetValue(roundTrip), parsed.GetValue(mend)),
                 Nodes = parsed.GetValue(nodes),
                 Rings = parsed.GetValue(rings),
                 Builders = [.. (parsed.GetValue(builders) ?? []).SelectMany(names => names.Split(','))],

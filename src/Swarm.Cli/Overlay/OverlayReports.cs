@@ -1,6 +1,6 @@
 using System.Globalization;
-using Swarm.Agent.Overlay;
 using Swarm.Cli.Output;
+using Swarm.Overlay.Evaluation;
 using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Overlay;
@@ -25,7 +25,7 @@ internal static class OverlayReports
                 new("tookMicros", "took", row => Cell.Of(row.Took), IsNumber: true),
                 new("ringHash", "rings", row => new Cell(row.Rings, row.Rings.Length > 8 ? row.Rings[..8] : "-")),
                 new("path", "longest path", row => new Cell(row.Path, string.Join(" - ", row.Path)))))
-            .InShort(bench.Rows.Select(row => row.Builder));
+            .WithQuiet(bench.Rows.Select(row => row.Builder));
         return bench.Churn.Count == 0 ? report : report.Table("churn", "after membership changes", Grid.Of(
             bench.Churn,
             new Column<OverlayChurnRow>("change", "change", row => Cell.Of(row.Change)),
@@ -60,7 +60,7 @@ internal static class OverlayReports
                 new("lengthMicros", "length", row => Cell.Of(
                     row.Ring.Latencies.Aggregate(TimeSpan.Zero, (sum, link) => sum + link)), IsNumber: true),
                 new("members", "members", row => new Cell(row.Ring.Members, string.Join(" ", row.Ring.Members)))))
-            .InShort([overlay.Fingerprint]);
+            .WithQuiet([overlay.Fingerprint]);
     }
 
     private static Cell Latency(TimeSpan span) => Latency((int)span.TotalMicroseconds);

@@ -8,10 +8,10 @@ namespace Swarm.Core.Authorisation;
 public sealed record AllowRule(IReadOnlyList<string> Owners)
 {
     /// <summary>Matches every user.</summary>
-    public const string Anybody = "*";
+    public const string AnyUser = "*";
 
     /// <summary>The prefix of a group name.</summary>
-    public const char GroupMark = '@';
+    public const char GroupPrefix = '@';
 
     /// <summary>Matches everything below an agent's root.</summary>
     public const string WholeRoot = ".";
@@ -50,12 +50,12 @@ public sealed record AllowRule(IReadOnlyList<string> Owners)
     /// <summary>The maximum total size of an owner's outputs stored on the agent, in bytes.</summary>
     public long KeptBytes { get; init; }
 
-    public bool IsFor(CampaignOwner owner)
+    public bool AppliesTo(CampaignOwner owner)
     {
         foreach (string one in Owners)
         {
-            if (one == Anybody
-                || (one.StartsWith(GroupMark) ? owner.IsOf(one[1..]) : owner.IsSomebody && one == owner.Name))
+            if (one == AnyUser
+                || (one.StartsWith(GroupPrefix) ? owner.IsInGroup(one[1..]) : owner.IsNamed && one == owner.Name))
             {
                 return true;
             }
@@ -65,52 +65,52 @@ public sealed record AllowRule(IReadOnlyList<string> Owners)
     }
 
     /// <summary>Describes how an activity exceeds the rule, as a clause; null if it is allowed.</summary>
-    public string? WhyNot(ActivitySpec activity) =>
-        !IsIn(Usable, activity.Plugin) ? $"only the plugins {Words(Usable)}, not '{activity.Plugin}'"
-        : Executables.Count > 0 && activity.Plugin == ProgramPlugin ? WhyNotProgram(activity) ?? WhyNotLimits(activity)
-        : WhyNotLimits(activity);
+    public string? GetRefusalReason(ActivitySpec activity) =>
+        !IsListed(EffectivePlugins, activity.Plugin) ? $"only the plugins {Quote(EffectivePlugins)}, not '{activity.Plugin}'"
+        : Executables.Count > 0 && activity.Plugin == ProgramPlugin ? CheckProgram(activity) ?? CheckLimits(activity)
+        : CheckLimits(activity);
 
     /// <summary>Whether a path may be referenced. It is relative to the agent's root, or absolute.</summary>
     public bool MayUse(string path) => Data.Count == 0 || Data.Any(root =>
         root == WholeRoot ? !path.StartsWith('/') : RefPath.IsWithin(path, root));
 
     // Other plugins can start programs too, and Executables is not enforced for them.
-    private IReadOnlyList<string> Usable => Plugins.Count == 0 && Executables.Count > 0 ? [ProgramPlugin] : Plugins;
+    private IReadOnlyList<string> EffectivePlugins => Plugins.Count == 0 && Executables.Count > 0 ? [ProgramPlugin] : Plugins;
 
-    private string? WhyNotLimits(ActivitySpec activity) =>
+    private string? CheckLimits(ActivitySpec activity) =>
         MilliCores > 0 && activity.Resources.MilliCores > MilliCores
             ? $"{MilliCores / 1000.0:0.###} cores, not {activity.Resources.Cores:0.###}"
         : MemoryBytes > 0 && activity.Resources.MemoryBytes > MemoryBytes
             ? $"{MemoryBytes >> 20} MiB of memory, not {activity.Resources.MemoryBytes >> 20}"
         : MaxMicros > 0 && (activity.TimeLimit is not { } limit || limit.TotalMicroseconds > MaxMicros)
             ? $"a time limit of at most {MaxMicros / 3.6e9:0.###} hours, and the activity has "
-                + (activity.TimeLimit is { } said ? $"{said.TotalHours:0.###}" : "none")
+                + (activity.TimeLimit is { } actual ? $"{actual.TotalHours:0.###}" : "none")
         : null;
 
     // A path with '..' could escape an allowed folder. A bare name could resolve to a bundled file, or be redirected by
     // the activity's environment variables.
-    private string? WhyNotProgram(ActivitySpec activity)
+    private string? CheckProgram(ActivitySpec activity)
     {
         string program = activity.Options.TryGetValue(ShellOption, out string? shell) ? shell
             : activity.Arguments.Count > 0 ? activity.Arguments[0] : "";
         string shown = Printable.Of(program, 60);
-        bool climbs = program.Split('/').Contains("..", StringComparer.Ordinal);
+        bool hasParentSegment = program.Split('/').Contains("..", StringComparer.Ordinal);
         return !Executables.Any(allowed => allowed == program
-            || (!climbs && allowed.EndsWith("/*", StringComparison.Ordinal)
+            || (!hasParentSegment && allowed.EndsWith("/*", StringComparison.Ordinal)
                 && program.StartsWith(allowed[..^1], StringComparison.Ordinal)))
-                ? $"only the programs {Words(Executables)}, not '{shown}'"
+                ? $"only the programs {Quote(Executables)}, not '{shown}'"
             : activity.Inputs.Any(input => RefPath.IsWithin(program, input.Ref.ToString()!) || input.Name == program)
                 ? $"no program that is an input of the activity, such as '{shown}'"
-            : activity.Environment.Keys.FirstOrDefault(Leads) is { } variable
+            : activity.Environment.Keys.FirstOrDefault(AffectsProgramLookup) is { } variable
                 ? $"no variable that changes which program is loaded, such as '{Printable.Of(variable, 60)}'"
             : null;
     }
 
-    private static bool Leads(string variable) =>
+    private static bool AffectsProgramLookup(string variable) =>
         variable == "PATH" || variable.StartsWith("LD_", StringComparison.Ordinal);
 
-    private static bool IsIn(IReadOnlyList<string> words, string word) =>
-        words.Count == 0 || words.Contains(word, StringComparer.Ordinal);
+    private static bool IsListed(IReadOnlyList<string> names, string name) =>
+        names.Count == 0 || names.Contains(name, StringComparer.Ordinal);
 
-    private static string Words(IReadOnlyList<string> words) => string.Join(", ", words.Select(word => $"'{word}'"));
+    private static string Quote(IReadOnlyList<string> names) => string.Join(", ", names.Select(name => $"'{name}'"));
 }

@@ -12,7 +12,7 @@ public sealed record CampaignOwner(string Name, IReadOnlyList<string> Groups)
     public const string Operators = "operator";
 
     /// <summary>The owner of an unsigned request.</summary>
-    public static CampaignOwner Nobody { get; } = new("", []);
+    public static CampaignOwner Anonymous { get; } = new("", []);
 
     /// <summary>
     /// The single identity shared by all users of a swarm that has no CA other than its founder's own.
@@ -26,12 +26,12 @@ public sealed record CampaignOwner(string Name, IReadOnlyList<string> Groups)
     /// Why this agent could not verify the identity, as a clause; null if it could. The result is local and never
     /// logged, because agents may have different revocation lists.
     /// </summary>
-    public string? Doubt { get; init; }
+    public string? VerificationError { get; init; }
 
     /// <summary>Whether the request was signed by a user.</summary>
-    public bool IsSomebody => Name.Length > 0;
+    public bool IsNamed => Name.Length > 0;
 
-    public bool IsOf(string group) => Groups.Contains(group, StringComparer.Ordinal);
+    public bool IsInGroup(string group) => Groups.Contains(group, StringComparer.Ordinal);
 
-    public override string ToString() => IsSomebody ? $"user {Name}" : "nobody";
+    public override string ToString() => IsNamed ? $"user {Name}" : "nobody";
 }

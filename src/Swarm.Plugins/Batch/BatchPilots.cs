@@ -8,7 +8,7 @@ namespace Swarm.Plugins.Batch;
 internal sealed class BatchPilots(IBatchSystem system, BatchQueue queue)
 {
     internal static IReadOnlyList<string> Check(IBatchSystem system, PilotOrder order) =>
-        new BatchOrder(order.Needs, system).Objections;
+        new BatchJobRequest(order.Needs, system).Problems;
 
     internal async ValueTask<string> SubmitAsync(
         PilotOrder order, Action<string> onWaiting, CancellationToken cancellationToken)
@@ -18,8 +18,8 @@ internal sealed class BatchPilots(IBatchSystem system, BatchQueue queue)
             Name = order.Name,
             Script = order.Script,
             WorkingDirectory = Path.GetDirectoryName(order.Script)!,
-            WordsPath = Path.ChangeExtension(order.Script, ".log"),
-            Needs = new BatchOrder(order.Needs, system).Needs,
+            SystemLogPath = Path.ChangeExtension(order.Script, ".log"),
+            Needs = new BatchJobRequest(order.Needs, system).Needs,
         };
         (string? id, string refusal) = await queue.SubmitAsync(
             job, [], why => onWaiting($"{system.Title} is not accepting jobs: {why}"), _ => false, cancellationToken);
@@ -34,8 +34,8 @@ internal sealed class BatchPilots(IBatchSystem system, BatchQueue queue)
 
     internal async ValueTask<IReadOnlyList<PilotJob>?> ListAsync(string prefix, CancellationToken cancellationToken)
     {
-        JobRound round = await queue.FreshAsync(cancellationToken);
-        return round.Silence is not null ? null :
+        JobListing round = await queue.FreshAsync(cancellationToken);
+        return round.Error is not null ? null :
         [
             .. round.Jobs.Values
                 .Where(job => !job.IsFinal && job.Name.StartsWith(prefix, StringComparison.Ordinal))

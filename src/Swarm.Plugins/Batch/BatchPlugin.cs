@@ -14,12 +14,12 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
 
     private const int GeneratedIdLength = 32;
 
-    private static readonly TimeSpan s_reportLimit = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan s_endLimit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_reportTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_cancelTimeout = TimeSpan.FromMinutes(1);
 
     private BatchQueue? _queue;
     private BatchPilots? _pilots;
-    private EarlierElements? _earlier;
+    private MapResumeStore? _earlier;
 
     /// <inheritdoc/>
     public string Name => system.Name;
@@ -33,16 +33,16 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
     /// <inheritdoc/>
     public bool EnclosesElsewhere => true;
 
-    private BatchQueue Queue => _queue ?? throw Lost();
+    private BatchQueue Queue => _queue ?? throw NotStarted();
 
-    private BatchPilots Pilots => _pilots ?? throw Lost();
+    private BatchPilots Pilots => _pilots ?? throw NotStarted();
 
     /// <inheritdoc/>
     public void Begin(PluginSite site)
     {
         _queue = new BatchQueue(system, site);
         _pilots = new BatchPilots(system, _queue);
-        _earlier = new EarlierElements(site);
+        _earlier = new MapResumeStore(site);
     }
 
     /// <inheritdoc/>
@@ -57,19 +57,19 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         }
 
         // An unreachable controller may be back when an activity arrives, but broken commands stay broken.
-        ProcessResult version = await Queue.RunAsync(system.VersionCommand, cancellationToken, s_reportLimit);
+        ProcessResult version = await Queue.RunAsync(system.VersionCommand, cancellationToken, s_reportTimeout);
         string found = version.OutputTail.Split('\n')[0].Trim();
         if (system.OffersCommand is not { } command || version.ExitCode != 0)
         {
             return Report(version, found, []);
         }
 
-        ProcessResult offers = await Queue.RunAsync(command, cancellationToken, s_reportLimit);
+        ProcessResult offers = await Queue.RunAsync(command, cancellationToken, s_reportTimeout);
         return Report(offers, found, offers.ExitCode == 0 ? system.ReadOffers(offers.OutputTail) : []);
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Check(ActivitySpec activity) => new BatchOrder(activity, system).Objections;
+    public IReadOnlyList<string> Check(ActivitySpec activity) => new BatchJobRequest(activity, system).Problems;
 
     /// <inheritdoc/>
     public IReadOnlyList<string> CheckPilot(PilotOrder order) => BatchPilots.Check(system, order);
@@ -85,29 +85,29 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
 
     /// <inheritdoc/>
     public ValueTask<bool> EndPilotsAsync(IReadOnlyCollection<string> ids, TimeSpan limit) =>
-        Queue.EndAsync(ids, limit);
+        Queue.CancelAsync(ids, limit);
 
     /// <inheritdoc/>
     public ValueTask<PluginOutcome> PrepareAsync(ActivityContext context, CancellationToken cancellationToken) =>
-        ValueTask.FromResult(new BatchOrder(context.Spec, system).Elements > 0
-            ? EarlierElements.CheckInputs(context) : PluginOutcome.Done);
+        ValueTask.FromResult(new BatchJobRequest(context.Spec, system).Elements > 0
+            ? MapResumeStore.CheckInputs(context) : PluginOutcome.Done);
 
     /// <inheritdoc/>
     public StreamFeatures StreamsOf(ActivitySpec activity) =>
-        new BatchOrder(activity, system).Elements > 0 ? StreamFeatures.Input : StreamFeatures.All;
+        new BatchJobRequest(activity, system).Elements > 0 ? StreamFeatures.Input : StreamFeatures.All;
 
     /// <inheritdoc/>
     public bool SharesInputs(ActivitySpec activity) => true;
 
     /// <inheritdoc/>
     public int ThreadsPerProgram(ActivitySpec activity) =>
-        Math.Max(1, new BatchOrder(activity, system).Needs.CoresPerTask);
+        Math.Max(1, new BatchJobRequest(activity, system).Needs.CoresPerTask);
 
     /// <inheritdoc/>
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
-        BatchOrder order = new(context.Spec, system);
-        if (order.ReachesOut && context.Enclosure is { IsRequired: true })
+        BatchJobRequest order = new(context.Spec, system);
+        if (order.CanEscapeSandbox && context.Enclosure is { IsRequired: true })
         {
             return new PluginOutcome(
                 ErrorCode.CannotStart,
@@ -120,7 +120,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
             return await RunElementsAsync(context, order, cancellationToken);
         }
 
-        await EndEarlierAsync(context, cancellationToken);
+        await CancelEarlierJobsAsync(context, cancellationToken);
         JobScript script = ScriptOf(context, 0, order.Prologue);
         script.Write(NameOf(context), context, order.Command(context.Arguments, context.Enclosure));
         (string? id, string refusal) = await SubmitAsync(
@@ -141,7 +141,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
     {
         string[] words = handle.Split(' ');
         string[] ids = words.Length > 1 ? words[1..] : [.. await Queue.FindAsync(words[0], cancellationToken)];
-        int elements = new BatchOrder(context.Spec, system).Elements;
+        int elements = new BatchJobRequest(context.Spec, system).Elements;
         if (elements == 0)
         {
             return ids.Length == 0 ? null : await FollowAsync(context, ScriptOf(context, 0), ids[0], cancellationToken);
@@ -151,7 +151,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         using ElementJournal journal = new(context.WorkingDirectory, elements);
         int[] submitted = [.. scripts.SelectMany(script => script.ReadElements())];
         int unsubmitted = journal.Open.Except(submitted).Count();
-        await using ArrayParts parts = new(
+        await using SubmittedArrays parts = new(
             system, Queue, context, journal, submitted.Length + unsubmitted, cancellationToken);
         try
         {
@@ -164,7 +164,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         }
         catch (OperationCanceledException) when (!context.TryLeaveRunning())
         {
-            await EndAsync(context, parts.Jobs);
+            await CancelAsync(context, parts.Jobs);
             throw;
         }
     }
@@ -173,7 +173,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
     public async ValueTask AbandonAsync(string handle, CancellationToken cancellationToken)
     {
         string[] words = handle.Split(' ');
-        if (!await EndAsync(words[0], words[1..]))
+        if (!await CancelAsync(words[0], words[1..]))
         {
             throw new SwarmException(ErrorCode.JobLost, $"{system.Title} did not confirm that job '{words[0]}' has ended");
         }
@@ -182,19 +182,19 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
     /// <summary>The name of an attempt's jobs.</summary>
     internal static string NameOf(ActivityContext context) => $"{PrefixOf(context.Id)}{context.Attempt}";
 
-    private static InvalidOperationException Lost() => new("the plugin was used before Begin was called");
+    private static InvalidOperationException NotStarted() => new("the plugin was used before Begin was called");
 
     private static JobScript ScriptOf(ActivityContext context, int part, string prologue = "") =>
         new(Path.Combine(context.Folder, $"job{part}")) { Prologue = prologue };
 
     private static string PrefixOf(ActivityId activity) => $"{NamePrefix}{activity.Campaign}-{activity.Index}-";
 
-    private static JobSpec SpecOf(ActivityContext context, JobScript script, BatchOrder order) => new()
+    private static JobSpec SpecOf(ActivityContext context, JobScript script, BatchJobRequest order) => new()
     {
         Name = NameOf(context),
         Script = script.Path,
         WorkingDirectory = context.WorkingDirectory,
-        WordsPath = script.WordsPath,
+        SystemLogPath = script.SystemLogPath,
         Needs = order.Needs,
     };
 
@@ -203,29 +203,29 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
 
     private PluginReport Report(ProcessResult last, string version, IReadOnlyList<string> offers)
     {
-        bool isWell = last is { End: ProcessEnd.Exited, ExitCode: 0 };
-        string said = BatchQueue.LastLine(last);
-        bool isUsable = isWell || last.End == ProcessEnd.TimedOut || system.IsOfTheMoment(last.ErrorTail);
-        return new PluginReport(isUsable, version, isWell ? [] : [$"{system.Title} is not responding: {said}"])
+        bool succeeded = last is { End: ProcessEnd.Exited, ExitCode: 0 };
+        string lastLine = BatchQueue.LastLine(last);
+        bool isUsable = succeeded || last.End == ProcessEnd.TimedOut || system.IsTransient(last.ErrorTail);
+        return new PluginReport(isUsable, version, succeeded ? [] : [$"{system.Title} is not responding: {lastLine}"])
         {
             Offers = offers,
         };
     }
 
     private async ValueTask<PluginOutcome> RunElementsAsync(
-        ActivityContext context, BatchOrder order, CancellationToken cancellationToken)
+        ActivityContext context, BatchJobRequest order, CancellationToken cancellationToken)
     {
-        await EndEarlierAsync(context, cancellationToken);
+        await CancelEarlierJobsAsync(context, cancellationToken);
         using ElementJournal journal = _earlier!.Open(context, order.Elements);
         int[] open = [.. journal.Open];
-        await using ArrayParts parts = new(system, Queue, context, journal, open.Length, cancellationToken);
+        await using SubmittedArrays parts = new(system, Queue, context, journal, open.Length, cancellationToken);
         bool isSubmitted = false;
         try
         {
             if (await SubmitPartsAsync(context, order, open, parts, cancellationToken) is { } refusal)
             {
                 // The attempt has already failed, so its other elements are useless.
-                await EndAsync(context, parts.Jobs);
+                await CancelAsync(context, parts.Jobs);
                 return Refused(refusal);
             }
 
@@ -235,7 +235,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         catch (Exception failure) when (failure is OperationCanceledException
             ? parts.Jobs.Count == 0 || !context.TryLeaveRunning() : !isSubmitted)
         {
-            await EndAsync(context, parts.Jobs);
+            await CancelAsync(context, parts.Jobs);
             throw;
         }
     }
@@ -243,7 +243,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
     // Submits the elements in arrays as large as the site accepts. Returns the reason for a permanent rejection, or
     // null.
     private async ValueTask<string?> SubmitPartsAsync(
-        ActivityContext context, BatchOrder order, int[] open, ArrayParts parts, CancellationToken cancellationToken)
+        ActivityContext context, BatchJobRequest order, int[] open, SubmittedArrays parts, CancellationToken cancellationToken)
     {
         ArraySizer sizer = new(system.MaxElements);
         for (int next = 0; next < open.Length;)
@@ -259,9 +259,9 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
             script.Write(
                 NameOf(context),
                 context,
-                [.. some.Select(one => order.Command(order.WordsOf(one, context.Arguments), context.Enclosure))],
+                [.. some.Select(one => order.Command(order.ArgumentsOf(one, context.Arguments), context.Enclosure))],
                 some,
-                system.ElementPlace);
+                system.ElementIndex);
             bool hasShrunk = false;
             (string? id, string refusal) = await SubmitAsync(
                 context,
@@ -293,7 +293,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         JobScript script,
         JobSpec job,
         string[] earlier,
-        Func<string, bool> givesWay,
+        Func<string, bool> tryShrink,
         CancellationToken cancellationToken)
     {
         await context.RememberAsync(string.Join(' ', [job.Name, .. earlier]), cancellationToken);
@@ -302,8 +302,8 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
             (string? id, string refusal) = await Queue.SubmitAsync(
                 job,
                 earlier,
-                why => TellWaiting(context, $"{system.Title} is not accepting jobs: {why}"),
-                givesWay,
+                why => ReportWaiting(context, $"{system.Title} is not accepting jobs: {why}"),
+                tryShrink,
                 cancellationToken);
             if (id is not null)
             {
@@ -315,7 +315,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         catch
         {
             script.Close();
-            await EndAsync(job.Name, [], earlier);
+            await CancelAsync(job.Name, [], earlier);
             throw;
         }
     }
@@ -338,7 +338,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         PluginOutcome? end = null;
         try
         {
-            return end = await new JobWatch(system, Queue, context, script, id).RunAsync(cancellationToken);
+            return end = await new JobMonitor(system, Queue, context, script, id).RunAsync(cancellationToken);
         }
         finally
         {
@@ -350,7 +350,7 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
 
                 // A lost job may have a duplicate, submitted when a response came late.
                 if (cancellationToken.IsCancellationRequested
-                    ? await Queue.EndAsync([id], s_endLimit) : await EndAsync(NameOf(context), [id]))
+                    ? await Queue.CancelAsync([id], s_cancelTimeout) : await CancelAsync(NameOf(context), [id]))
                 {
                     await context.RememberAsync("", CancellationToken.None);
                 }
@@ -363,47 +363,47 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         }
     }
 
-    private async ValueTask EndAsync(ActivityContext context, IReadOnlyList<(JobScript Script, string Id)> jobs)
+    private async ValueTask CancelAsync(ActivityContext context, IReadOnlyList<(JobScript Script, string Id)> jobs)
     {
         Array.ForEach([.. jobs], job => job.Script.Close());
-        await EndAsync(context, [.. jobs.Select(job => job.Id)]);
+        await CancelAsync(context, [.. jobs.Select(job => job.Id)]);
     }
 
-    private async ValueTask EndAsync(ActivityContext context, string[] ids)
+    private async ValueTask CancelAsync(ActivityContext context, string[] ids)
     {
-        if (ids.Length == 0 || await Queue.EndAsync(ids, s_endLimit))
+        if (ids.Length == 0 || await Queue.CancelAsync(ids, s_cancelTimeout))
         {
             await context.RememberAsync("", CancellationToken.None);
         }
     }
 
-    private static void TellWaiting(ActivityContext context, string line) =>
+    private static void ReportWaiting(ActivityContext context, string line) =>
         context.Progress.Report(new ActivityProgress(line) { IsWaiting = true });
 
     // A crashed agent may have left a job of an earlier attempt that it can no longer cancel. A user-chosen campaign id
     // may also exist in another swarm, so such jobs are left alone.
-    private async ValueTask EndEarlierAsync(ActivityContext context, CancellationToken cancellationToken)
+    private async ValueTask CancelEarlierJobsAsync(ActivityContext context, CancellationToken cancellationToken)
     {
         if (context.Attempt == Attempt.First || context.Id.Campaign.Text.Length < GeneratedIdLength)
         {
             return;
         }
 
-        JobRound round = await Queue.HearAsync(
-            why => TellWaiting(context, $"{system.Title} is not responding: {why}"), cancellationToken);
+        JobListing listing = await Queue.WaitForListingAsync(
+            why => ReportWaiting(context, $"{system.Title} is not responding: {why}"), cancellationToken);
         IReadOnlyList<string> earlier =
-            round.Named(name => name.StartsWith(PrefixOf(context.Id), StringComparison.Ordinal));
+            listing.Named(name => name.StartsWith(PrefixOf(context.Id), StringComparison.Ordinal));
         if (earlier.Count > 0)
         {
-            await Queue.EndAsync(earlier, s_endLimit);
+            await Queue.CancelAsync(earlier, s_cancelTimeout);
         }
     }
 
     // Returns whether the batch system confirms that no job of this name is left.
-    private async ValueTask<bool> EndAsync(string name, string[] ids, string[]? spared = null)
+    private async ValueTask<bool> CancelAsync(string name, string[] ids, string[]? spared = null)
     {
         bool isKnown = true;
-        using CancellationTokenSource limit = new(s_endLimit);
+        using CancellationTokenSource limit = new(s_cancelTimeout);
         try
         {
             ids = [.. ids.Union(await Queue.FindAsync(name, limit.Token)).Except(spared ?? [])];
@@ -414,6 +414,6 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
             isKnown = false;
         }
 
-        return (ids.Length == 0 || await Queue.EndAsync(ids, s_endLimit)) && isKnown;
+        return (ids.Length == 0 || await Queue.CancelAsync(ids, s_cancelTimeout)) && isKnown;
     }
 }

@@ -16,35 +16,35 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
     private const int SubmissionsAtOnce = 4;
 
     // Jobs that have ended count against the user's limit for a moment longer, so retry a few times.
-    private const int Doubts = 4;
+    private const int MaxLimitRetries = 4;
 
     // An empty listing, or one that is cut between two lines, looks valid. So a job that vanishes without an end keeps
     // its last status for this many listings.
     private const int ToleratedAbsences = 2;
-    private const string CutListing =
+    private const string TruncatedListing =
         "its job listing was truncated: free space below fabric.root, or raise execution.maxLogBytes";
 
     private static readonly TimeSpan s_shortest = TimeSpan.FromSeconds(0.5);
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan s_commandLimit = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_commandTimeout = TimeSpan.FromMinutes(2);
 
     private readonly SemaphoreSlim _submitting = new(SubmissionsAtOnce);
     private readonly CancellationTokenSource _ending = new();
     private readonly Lock _gate = new();
-    private readonly HashSet<string> _condemned = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _pendingCancels = new(StringComparer.Ordinal);
     private readonly List<JobStatus> _expected = [];
-    private TaskCompletionSource _hurry = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Task<JobRound> _next = Task.FromResult(JobRound.None);
-    private Task _endingLeft = Task.CompletedTask;
-    private JobRound _last = JobRound.None;
-    private TimeSpan _pause = s_shortest;
+    private TaskCompletionSource _wakeUp = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task<JobListing> _next = Task.FromResult(JobListing.None);
+    private Task _cancelingRemaining = Task.CompletedTask;
+    private JobListing _last = JobListing.None;
+    private TimeSpan _pollInterval = s_shortest;
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         await _ending.CancelAsync();
         await ((Task)_next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await _endingLeft.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _cancelingRemaining.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _submitting.Dispose();
         _ending.Dispose();
     }
@@ -69,7 +69,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
                 Arguments = [.. command.Skip(1)],
                 WorkingDirectory = "/",
                 Environment = site.Environment,
-                TimeLimit = limit ?? s_commandLimit,
+                TimeLimit = limit ?? s_commandTimeout,
                 OutputPath = outputPath,
             },
             cancellationToken);
@@ -78,7 +78,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
     /// <param name="job">The job.</param>
     /// <param name="known">The ids of other jobs with the same name.</param>
     /// <param name="onRefused">Receives the reason for each wait.</param>
-    /// <param name="givesWay">
+    /// <param name="tryShrink">
     /// Whether the caller will handle this rejection by submitting a smaller job instead of waiting.
     /// </param>
     /// <param name="cancellationToken">Cancels the call; the job may still have been accepted.</param>
@@ -87,45 +87,45 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         JobSpec job,
         string[] known,
         Action<string> onRefused,
-        Func<string, bool> givesWay,
+        Func<string, bool> tryShrink,
         CancellationToken cancellationToken)
     {
         job = job with { Variables = site.Environment.Keys };
-        for (int doubts = 0; ;)
+        for (int limitRetries = 0; ;)
         {
             ProcessResult result = await SubmitOnceAsync(job, cancellationToken);
-            bool isTaken = result is { End: ProcessEnd.Exited, ExitCode: 0 };
+            bool isAccepted = result is { End: ProcessEnd.Exited, ExitCode: 0 };
 
             // Flux may accept some elements and fail on others, which then count as lost.
-            if ((isTaken || job.Elements > 0) && system.ReadId(job, result.OutputTail) is { } id)
+            if ((isAccepted || job.Elements > 0) && system.ReadId(job, result.OutputTail) is { } id)
             {
-                Hurry();
+                PollSoon();
                 return (id, "");
             }
 
             // Slurm names the limit in the line before the last, and HTCondor may do so further up.
-            string error = isTaken ? "it printed no job id" : LastLines(result, 2);
+            string error = isAccepted ? "it printed no job id" : LastLines(result, 2);
             string all = $"{result.ErrorTail}\n{result.OutputTail}";
-            bool isTransient = result.End == ProcessEnd.TimedOut || system.IsOfTheMoment(all);
+            bool isTransient = result.End == ProcessEnd.TimedOut || system.IsTransient(all);
 
             // A command that was killed, or printed no id, may have submitted the job.
-            bool isUncertain = isTaken || result.End == ProcessEnd.Signaled;
-            if (!isUncertain && (givesWay(all) || !isTransient))
+            bool isUncertain = isAccepted || result.End == ProcessEnd.Signaled;
+            if (!isUncertain && (tryShrink(all) || !isTransient))
             {
                 return (null, error);
             }
 
             onRefused(error);
-            JobRound round = await HearAsync(_ => { }, cancellationToken);
-            if (round.IdsOf(job.Name).Except(known).FirstOrDefault() is { } taken)
+            JobListing listing = await WaitForListingAsync(_ => { }, cancellationToken);
+            if (listing.IdsOf(job.Name).Except(known).FirstOrDefault() is { } taken)
             {
                 // The job was accepted, and only the response was lost.
                 return (taken, "");
             }
 
             // A user who hits the job limit with no jobs queued would wait forever.
-            doubts = system.IsForOwnJobs(all) && round.Jobs.Values.All(other => other.IsFinal) ? doubts + 1 : 0;
-            if (isUncertain || doubts == Doubts)
+            limitRetries = system.IsUserJobLimit(all) && listing.Jobs.Values.All(other => other.IsFinal) ? limitRetries + 1 : 0;
+            if (isUncertain || limitRetries == MaxLimitRetries)
             {
                 return (null, error);
             }
@@ -157,47 +157,47 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
 
     /// <summary>The ids of all jobs with this name, according to a fresh listing.</summary>
     internal async ValueTask<IEnumerable<string>> FindAsync(string name, CancellationToken cancellationToken) =>
-        (await HearAsync(_ => { }, cancellationToken)).IdsOf(name);
+        (await WaitForListingAsync(_ => { }, cancellationToken)).IdsOf(name);
 
     /// <summary>Waits for the first successful poll that starts after now.</summary>
-    /// <param name="onSilence">Receives the error of each failed poll.</param>
+    /// <param name="onError">Receives the error of each failed poll.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    internal async ValueTask<JobRound> HearAsync(Action<string> onSilence, CancellationToken cancellationToken)
+    internal async ValueTask<JobListing> WaitForListingAsync(Action<string> onError, CancellationToken cancellationToken)
     {
         while (true)
         {
-            JobRound round = await FreshAsync(cancellationToken);
-            if (round.Silence is null)
+            JobListing listing = await FreshAsync(cancellationToken);
+            if (listing.Error is null)
             {
-                return round;
+                return listing;
             }
 
-            onSilence(round.Silence);
+            onError(listing.Error);
         }
     }
 
     /// <summary>The first poll that starts after now, which includes everything submitted so far.</summary>
-    internal async ValueTask<JobRound> FreshAsync(CancellationToken cancellationToken)
+    internal async ValueTask<JobListing> FreshAsync(CancellationToken cancellationToken)
     {
         long now = site.Time.GetTimestamp();
         while (true)
         {
-            JobRound round = await NextAsync().WaitAsync(cancellationToken);
-            if (round.AskedAt >= now)
+            JobListing listing = await NextAsync().WaitAsync(cancellationToken);
+            if (listing.PolledAt >= now)
             {
-                return round;
+                return listing;
             }
         }
     }
 
     /// <summary>The result of the next poll.</summary>
-    internal Task<JobRound> NextAsync()
+    internal Task<JobListing> NextAsync()
     {
         lock (_gate)
         {
             if (_next.IsCompleted)
             {
-                _next = AskAsync();
+                _next = PollAsync();
             }
 
             return _next;
@@ -206,21 +206,21 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
 
     /// <summary>Cancels jobs and waits up to the limit for the batch system to confirm that they have ended.</summary>
     /// <returns>Whether it did.</returns>
-    internal async ValueTask<bool> EndAsync(IReadOnlyCollection<string> ids, TimeSpan limit)
+    internal async ValueTask<bool> CancelAsync(IReadOnlyCollection<string> ids, TimeSpan limit)
     {
         lock (_gate)
         {
-            _condemned.UnionWith(ids);
+            _pendingCancels.UnionWith(ids);
         }
 
-        Hurry();
+        PollSoon();
         long began = site.Time.GetTimestamp();
         while (limit - site.Time.GetElapsedTime(began) is { } left && left > TimeSpan.Zero)
         {
             // The batch system's commands may hang for longer.
-            JobRound round = await TryNextAsync(left);
-            if (round.Silence is null && round.AskedAt >= began
-                && !round.Jobs.Values.Any(job => !job.IsFinal && ids.Contains(job.Id)))
+            JobListing listing = await TryNextAsync(left);
+            if (listing.Error is null && listing.PolledAt >= began
+                && !listing.Jobs.Values.Any(job => !job.IsFinal && ids.Contains(job.Id)))
             {
                 return true;
             }
@@ -228,16 +228,16 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
 
         lock (_gate)
         {
-            if (_endingLeft.IsCompleted)
+            if (_cancelingRemaining.IsCompleted)
             {
-                _endingLeft = EndLeftAsync();
+                _cancelingRemaining = CancelRemainingAsync();
             }
         }
 
         return false;
     }
 
-    private async ValueTask<JobRound> TryNextAsync(TimeSpan limit)
+    private async ValueTask<JobListing> TryNextAsync(TimeSpan limit)
     {
         try
         {
@@ -245,7 +245,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         }
         catch (TimeoutException)
         {
-            return JobRound.None;
+            return JobListing.None;
         }
     }
 
@@ -254,56 +254,56 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
 
     private static string LastLines(ProcessResult result, int count)
     {
-        string said = string.IsNullOrWhiteSpace(result.ErrorTail) ? result.OutputTail : result.ErrorTail;
-        string last = string.Join(" | ", said.Trim().Split('\n', StringSplitOptions.TrimEntries).TakeLast(count));
+        string output = string.IsNullOrWhiteSpace(result.ErrorTail) ? result.OutputTail : result.ErrorTail;
+        string last = string.Join(" | ", output.Trim().Split('\n', StringSplitOptions.TrimEntries).TakeLast(count));
         return result.End == ProcessEnd.TimedOut
             ? "it timed out"
             : last.Length > 0 ? Printable.Of(last, 300) : $"exit code {result.ExitCode}";
     }
 
     // Each poll repeats the pending cancellations and drops the jobs that have ended.
-    private async Task EndLeftAsync()
+    private async Task CancelRemainingAsync()
     {
         await Task.Yield();
-        while (Condemned().Length > 0)
+        while (PendingCancels().Length > 0)
         {
             await NextAsync();
         }
     }
 
-    private async Task<JobRound> AskAsync()
+    private async Task<JobListing> PollAsync()
     {
         await Task.Yield();
         CancellationToken token = _ending.Token;
-        Task hurry = Volatile.Read(ref _hurry).Task;
-        await Task.WhenAny(hurry, Task.Delay(_pause, site.Time, token));
+        Task wakeUp = Volatile.Read(ref _wakeUp).Task;
+        await Task.WhenAny(wakeUp, Task.Delay(_pollInterval, site.Time, token));
         await Task.Delay(s_shortest, site.Time, token);
-        Interlocked.Exchange(ref _hurry, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        Interlocked.Exchange(ref _wakeUp, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
 
         // Snapshot first: a job canceled later may also have been submitted later, so its absence from this listing
         // would prove nothing.
-        string[] condemned = Condemned();
-        JobRound round;
+        string[] pendingCancels = PendingCancels();
+        JobListing listing;
         try
         {
-            round = await ListAsync(condemned, token);
+            listing = await ListAsync(pendingCancels, token);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             // A local disk or descriptor problem; the jobs' states are unknown.
-            round = new JobRound(site.Time.GetTimestamp(), Printable.Of(failure.Message, 300), _last.Jobs);
+            listing = new JobListing(site.Time.GetTimestamp(), Printable.Of(failure.Message, 300), _last.Jobs);
         }
 
-        Learn(round, condemned);
-        return round;
+        Record(listing, pendingCancels);
+        return listing;
     }
 
     // Sends the pending cancellations, then lists all jobs.
-    private async ValueTask<JobRound> ListAsync(string[] condemned, CancellationToken token)
+    private async ValueTask<JobListing> ListAsync(string[] pendingCancels, CancellationToken token)
     {
-        if (condemned.Length > 0)
+        if (pendingCancels.Length > 0)
         {
-            await RunAsync(system.CancelCommand(condemned, _last.Jobs.Values), token);
+            await RunAsync(system.CancelCommand(pendingCancels, _last.Jobs.Values), token);
         }
 
         // A listing of thousands of jobs exceeds the in-memory tail of a program's output.
@@ -314,7 +314,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         if (result.IsOutputCut)
         {
             // Jobs missing from a truncated listing may still be running.
-            return new JobRound(askedAt, CutListing, _last.Jobs);
+            return new JobListing(askedAt, TruncatedListing, _last.Jobs);
         }
 
         IReadOnlyList<JobStatus>? jobs = result.End != ProcessEnd.Exited ? null : system.ReadList(
@@ -323,7 +323,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         {
             bool isUnreadable = result is { End: ProcessEnd.Exited, ExitCode: 0 };
             string why = isUnreadable ? "its job listing is truncated or unreadable: " : "";
-            return new JobRound(askedAt, why + LastLine(result), _last.Jobs);
+            return new JobListing(askedAt, why + LastLine(result), _last.Jobs);
         }
 
         if (jobs.Where(job => job.NeedsCancel).Select(job => job.ElementId ?? job.Id).Take(system.MaxElements).ToArray()
@@ -332,7 +332,7 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
             await RunAsync(system.CancelCommand(stopped, jobs), token);
         }
 
-        return new JobRound(askedAt, null, ById([.. Unconfirmed(), .. jobs]));
+        return new JobListing(askedAt, null, ById([.. Unconfirmed(), .. jobs]));
     }
 
     // The unfinished jobs that were known before this listing, in case it lacks them.
@@ -345,39 +345,39 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
             return
             [
                 .. known.Where(job => !job.IsFinal && job.Absences < ToleratedAbsences)
-                    .Select(job => job with { Absences = job.Absences + 1, IsHopeless = false }),
+                    .Select(job => job with { Absences = job.Absences + 1, IsUnsatisfiable = false }),
             ];
         }
     }
 
-    private string[] Condemned()
+    private string[] PendingCancels()
     {
         lock (_gate)
         {
-            return [.. _condemned];
+            return [.. _pendingCancels];
         }
     }
 
-    private void Learn(JobRound round, string[] condemned)
+    private void Record(JobListing listing, string[] pendingCancels)
     {
-        bool hasChanged = round.Jobs.Count != _last.Jobs.Count
-            || (round.Silence is null && round.Jobs.Values.Any(job => job.Absences > 0))
-            || round.Jobs.Any(job => _last.Jobs.GetValueOrDefault(job.Key)?.State != job.Value.State);
-        _pause = hasChanged ? s_shortest : TimeSpan.FromTicks(Math.Min(s_longest.Ticks, _pause.Ticks * 3 / 2));
-        _last = round;
-        if (round.Silence is null)
+        bool hasChanged = listing.Jobs.Count != _last.Jobs.Count
+            || (listing.Error is null && listing.Jobs.Values.Any(job => job.Absences > 0))
+            || listing.Jobs.Any(job => _last.Jobs.GetValueOrDefault(job.Key)?.State != job.Value.State);
+        _pollInterval = hasChanged ? s_shortest : TimeSpan.FromTicks(Math.Min(s_longest.Ticks, _pollInterval.Ticks * 3 / 2));
+        _last = listing;
+        if (listing.Error is null)
         {
             lock (_gate)
             {
-                _condemned.ExceptWith(condemned.Except(round.Named(_ => true)));
+                _pendingCancels.ExceptWith(pendingCancels.Except(listing.Named(_ => true)));
             }
         }
     }
 
-    private void Hurry()
+    private void PollSoon()
     {
-        _pause = s_shortest;
-        Volatile.Read(ref _hurry).TrySetResult();
+        _pollInterval = s_shortest;
+        Volatile.Read(ref _wakeUp).TrySetResult();
     }
 
     private static Dictionary<(string, int?), JobStatus> ById(IReadOnlyList<JobStatus> jobs)

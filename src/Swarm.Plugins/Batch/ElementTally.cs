@@ -24,7 +24,7 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
         _usage = _usage.Plus(outcome.Usage);
         if (outcome.IsDone)
         {
-            Note(element);
+            RecordSuccess(element);
         }
         else
         {
@@ -36,11 +36,11 @@ internal sealed class ElementTally(ElementJournal journal, int open, IProgress<A
             $"{_ended} of {journal.Count} elements{failures}", (double)_ended / journal.Count));
     }
 
-    private void Note(int element)
+    private void RecordSuccess(int element)
     {
         try
         {
-            journal.Add(new ElementEnd(element, 1, 0, 0, ""));
+            journal.Add(new ElementResult(element, 1, 0, 0, ""));
         }
         catch (IOException)
         {

@@ -22,7 +22,7 @@ internal interface IBatchSystem
     IReadOnlyList<string>? OffersCommand { get; }
 
     /// <summary>The shell expression for an element's 0-based index in its array.</summary>
-    string ElementPlace { get; }
+    string ElementIndex { get; }
 
     /// <summary>The maximum array size. An array that the site rejects as too large is split.</summary>
     int MaxElements => 1000;
@@ -31,13 +31,13 @@ internal interface IBatchSystem
     ArrayLimit LimitIn(string error) => ArrayLimit.None;
 
     /// <summary>Shell lines for the job's script, before the activity's variables are set.</summary>
-    string Prologue(JobNeeds needs, IReadOnlyList<string> launcher) => "";
+    string Prologue(JobRequirements needs, IReadOnlyList<string> launcher) => "";
 
     /// <summary>One sentence for each requested feature that this system does not support.</summary>
-    IReadOnlyList<string> WhyNot(JobNeeds needs);
+    IReadOnlyList<string> Validate(JobRequirements needs);
 
     /// <summary>The same for an array with the given concurrency limit (0 for none).</summary>
-    IReadOnlyList<string> WhyNoArray(JobNeeds needs, int atOnce) => [];
+    IReadOnlyList<string> ValidateArray(JobRequirements needs, int atOnce) => [];
 
     /// <summary>The command that submits a job.</summary>
     IReadOnlyList<string> SubmitCommand(JobSpec job);
@@ -46,12 +46,12 @@ internal interface IBatchSystem
     string? ReadId(JobSpec job, string output);
 
     /// <summary>Whether an error is transient: the controller is unreachable, or the queue is full.</summary>
-    bool IsOfTheMoment(string error);
+    bool IsTransient(string error);
 
     /// <summary>
     /// Whether the rejection is due to the user's job limit. If the user has no jobs, it is permanent.
     /// </summary>
-    bool IsForOwnJobs(string error) => false;
+    bool IsUserJobLimit(string error) => false;
 
     /// <summary>The command that lists all jobs of the agent's user, including recently finished ones.</summary>
     IReadOnlyList<string> ListCommand { get; }

@@ -11,13 +11,13 @@ namespace Swarm.Plugins.Batch;
 internal sealed class JobScript(string folder)
 {
     /// <summary>The script's shell function that runs a program and measures its memory if possible.</summary>
-    internal const string Measured = "run";
+    internal const string RunFunction = "run";
 
     /// <summary>The prefix of the script's own variables, which an activity must not set.</summary>
-    internal const string OwnVariables = "swarm_";
+    internal const string ReservedPrefix = "swarm_";
 
     /// <summary>The script's exit code if its program has already been started or is no longer wanted.</summary>
-    internal const int InVain = 75;
+    internal const int SkippedExitCode = 75;
 
     // The shell measures everything except memory. The usage is written before the exit code, which marks the record as
     // complete. SIGTERM goes to all of a job's processes, and /usr/bin/time must survive it, or the job would end
@@ -31,7 +31,7 @@ internal sealed class JobScript(string folder)
 
         """;
 
-    private const string Note = """
+    private const string RecordExit = """
         code=$?
         [ "$swarm_asked" ] && exit $code
         {
@@ -44,7 +44,7 @@ internal sealed class JobScript(string folder)
         """;
 
     // Assigning to the read-only variables would make the shell exit, and IFS changes how it parses the script.
-    private static readonly string[] s_ofShells =
+    private static readonly string[] s_shellVariables =
         ["BASHOPTS", "BASH_VERSINFO", "EUID", "PPID", "SHELLOPTS", "UID", "IFS"];
 
     /// <summary>The batch system's own lines, which come before the activity's variables.</summary>
@@ -54,7 +54,7 @@ internal sealed class JobScript(string folder)
     internal string Path => Below("script");
 
     /// <summary>The file for the batch system's own output about the job.</summary>
-    internal string WordsPath => Below("words");
+    internal string SystemLogPath => Below("words");
 
     /// <summary>Writes the script of a single job.</summary>
     /// <param name="job">The job's name, exported as <c>SWARM_JOB</c>.</param>
@@ -68,9 +68,9 @@ internal sealed class JobScript(string folder)
     /// <param name="context">Supplies the working directory and environment.</param>
     /// <param name="commands">The shell line for each array index.</param>
     /// <param name="elements">The element number for each array index, exported as <c>SWARM_ELEMENT</c>.</param>
-    /// <param name="place">The shell expression for the 0-based array index.</param>
+    /// <param name="index">The shell expression for the 0-based array index.</param>
     internal void Write(
-        string job, ActivityContext context, IReadOnlyList<string> commands, IReadOnlyList<int> elements, string place)
+        string job, ActivityContext context, IReadOnlyList<string> commands, IReadOnlyList<int> elements, string index)
     {
         // The shell selects the line itself, because spawning a tool for that would cost more than many elements do.
         Directory.CreateDirectory(folder);
@@ -79,7 +79,7 @@ internal sealed class JobScript(string folder)
             Below("commands"),
             ["case $swarm_element in", .. commands.Select((command, i) =>
                 $"{i}) export SWARM_ELEMENT={elements[i]}; {command} ;;"), "esac"]);
-        Write(job, context, $"swarm_element={place}\n", ". \"$swarm_marks/commands\"");
+        Write(job, context, $"swarm_element={index}\n", ". \"$swarm_marks/commands\"");
     }
 
     /// <summary>The element numbers, in the order of their array indices.</summary>
@@ -90,11 +90,11 @@ internal sealed class JobScript(string folder)
     ];
 
     /// <summary>The program's exit record; null if it has not exited by itself.</summary>
-    internal JobEnd? ReadEnd(int? place)
+    internal JobExitRecord? ReadExitRecord(int? index)
     {
         try
         {
-            return File.Exists(Below($"ended{place}")) ? JobEnd.Read(File.ReadAllText(Below($"ended{place}"))) : null;
+            return File.Exists(Below($"ended{index}")) ? JobExitRecord.Read(File.ReadAllText(Below($"ended{index}"))) : null;
         }
         catch (IOException)
         {
@@ -103,7 +103,7 @@ internal sealed class JobScript(string folder)
     }
 
     /// <summary>Whether the program has started.</summary>
-    internal bool HasBegun(int? place) => Directory.Exists(Below($"began{place}"));
+    internal bool HasStarted(int? index) => Directory.Exists(Below($"began{index}"));
 
     /// <summary>Moves the marker folder away, so that a job that starts later exits without running.</summary>
     internal void Close()
@@ -130,7 +130,7 @@ internal sealed class JobScript(string folder)
         script.Append("mkdir \"$began\" || { ");
         script.Append("{ code=$(tail -n 1 \"$swarm_ended\"); [ \"$code\" -ge 0 ]; } 2>/dev/null && exit \"$code\"; ");
         script.Append("echo 'this job began before, or is no longer wanted' >&2; ");
-        script.Append(CultureInfo.InvariantCulture, $"exit {InVain}; }}\n");
+        script.Append(CultureInfo.InvariantCulture, $"exit {SkippedExitCode}; }}\n");
         script.Append(Prologue);
         foreach ((string name, string value) in context.Environment.Where(variable => IsName(variable.Key)))
         {
@@ -138,13 +138,13 @@ internal sealed class JobScript(string folder)
         }
 
         script.Append(CultureInfo.InvariantCulture, $"export SWARM_JOB={Quote(job)}\n");
-        script.Append(CultureInfo.InvariantCulture, $"cd {Quote(context.WorkingDirectory)} || exit {InVain}\n");
+        script.Append(CultureInfo.InvariantCulture, $"cd {Quote(context.WorkingDirectory)} || exit {SkippedExitCode}\n");
 
         // On SIGTERM the script waits for its programs, and writes no exit record because they did not exit by
         // themselves.
         script.Append(Run).Append("swarm_asked=; trap 'swarm_asked=yes' TERM\n");
         script.Append(CultureInfo.InvariantCulture, $"({command}) {RedirectionsOf(context)}\n");
-        script.Append(Note);
+        script.Append(RecordExit);
         Directory.CreateDirectory(folder);
         File.WriteAllText(Path, script.ToString());
         File.SetUnixFileMode(Path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
@@ -175,5 +175,5 @@ internal sealed class JobScript(string folder)
 
     private static bool IsName(string text) =>
         text.Length > 0 && !char.IsAsciiDigit(text[0]) && text.All(c => char.IsAsciiLetterOrDigit(c) || c == '_')
-            && !text.StartsWith(OwnVariables, StringComparison.Ordinal) && !s_ofShells.Contains(text);
+            && !text.StartsWith(ReservedPrefix, StringComparison.Ordinal) && !s_shellVariables.Contains(text);
 }

@@ -11,10 +11,10 @@ internal sealed record JobSpec
     internal required string WorkingDirectory { get; init; }
 
     /// <summary>The file for the batch system's own output about the job.</summary>
-    internal required string WordsPath { get; init; }
+    internal required string SystemLogPath { get; init; }
 
     /// <summary>The requirements of the job, or of each element.</summary>
-    internal required JobNeeds Needs { get; init; }
+    internal required JobRequirements Needs { get; init; }
 
     /// <summary>The number of array elements, indexed from 0; 0 for a single job.</summary>
     internal int Elements { get; init; }

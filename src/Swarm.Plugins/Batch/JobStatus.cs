@@ -24,7 +24,7 @@ internal sealed record JobStatus(string Id, string Name, JobState State)
     internal int ExitCode { get; init; }
 
     /// <summary>Whether the pending reason means that the job can never start.</summary>
-    internal bool IsHopeless { get; init; }
+    internal bool IsUnsatisfiable { get; init; }
 
     /// <summary>Whether it has failed but stays in the queue until it is canceled.</summary>
     internal bool NeedsCancel { get; init; }

@@ -13,19 +13,19 @@ namespace Swarm.Plugins.Dask;
 internal sealed class DaskCluster : IAsyncDisposable
 {
     private const string Loopback = "127.0.0.1";
-    private const int MilliCoresOfOne = 1000;
+    private const int MilliCoresPerCore = 1000;
 
-    private static readonly TimeSpan s_start = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan s_startTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly ActivityContext _context;
-    private readonly PythonHome _python;
+    private readonly PythonEnvironment _python;
     private readonly CancellationTokenSource _stop;
     private readonly string _folder;
     private readonly Task<ProcessResult> _scheduler;
     private Task<ProcessResult>? _workers;
 
-    private DaskCluster(ActivityContext context, PythonHome python, CancellationToken cancellationToken)
+    private DaskCluster(ActivityContext context, PythonEnvironment python, CancellationToken cancellationToken)
     {
         _context = context;
         _python = python;
@@ -48,13 +48,13 @@ internal sealed class DaskCluster : IAsyncDisposable
     /// <summary>Starts a cluster with one worker per requested core.</summary>
     /// <exception cref="SwarmException">It did not start; the message includes its output.</exception>
     internal static async ValueTask<DaskCluster> StartAsync(
-        ActivityContext context, PythonHome python, CancellationToken cancellationToken)
+        ActivityContext context, PythonEnvironment python, CancellationToken cancellationToken)
     {
         DaskCluster cluster = new(context, python, cancellationToken);
         try
         {
-            await cluster.FindAsync(cancellationToken);
-            cluster._workers = cluster.RunAsync(cluster.WorkerWords());
+            await cluster.WaitForSchedulerAsync(cancellationToken);
+            cluster._workers = cluster.RunAsync(cluster.WorkerArguments());
             return cluster;
         }
         catch
@@ -65,11 +65,11 @@ internal sealed class DaskCluster : IAsyncDisposable
     }
 
     /// <summary>Completes with a failure if the scheduler or the workers exit.</summary>
-    internal async Task<PluginOutcome> FailAsync()
+    internal async Task<PluginOutcome> WhenFailedAsync()
     {
         Task<ProcessResult> first = await Task.WhenAny(_scheduler, _workers!);
         string who = first == _scheduler ? "scheduler" : "workers";
-        PluginOutcome end = ProgramEnd.Describe(await first, null);
+        PluginOutcome end = ProcessOutcome.Describe(await first, null);
         return new PluginOutcome(
             end.IsDone ? ErrorCode.ExitCode : end.Code,
             $"the Dask {who} ended before the work did: {(end.IsDone ? "exit code 0" : end.Message)}");
@@ -85,9 +85,9 @@ internal sealed class DaskCluster : IAsyncDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    private string[] WorkerWords()
+    private string[] WorkerArguments()
     {
-        int count = Math.Max(1, _context.Spec.Resources.MilliCores / MilliCoresOfOne);
+        int count = Math.Max(1, _context.Spec.Resources.MilliCores / MilliCoresPerCore);
         long memory = _context.Spec.Resources.MemoryBytes / count;
         return
         [
@@ -97,17 +97,17 @@ internal sealed class DaskCluster : IAsyncDisposable
         ];
     }
 
-    private Task<ProcessResult> RunAsync(params string[] words) => _context.Processes.RunAsync(
-        _python.Run(["-m", "dask", .. words]) with { OutputPath = null, ErrorPath = null }, _stop.Token).AsTask();
+    private Task<ProcessResult> RunAsync(params string[] arguments) => _context.Processes.RunAsync(
+        _python.Run(["-m", "dask", .. arguments]) with { OutputPath = null, ErrorPath = null }, _stop.Token).AsTask();
 
     // The scheduler writes its file once it is listening.
-    private async ValueTask FindAsync(CancellationToken cancellationToken)
+    private async ValueTask WaitForSchedulerAsync(CancellationToken cancellationToken)
     {
-        for (int look = 0; look < s_start / s_look; look++)
+        for (int poll = 0; poll < s_startTimeout / s_pollInterval; poll++)
         {
             if (_scheduler.IsCompleted)
             {
-                PluginOutcome end = ProgramEnd.Describe(await _scheduler, null);
+                PluginOutcome end = ProcessOutcome.Describe(await _scheduler, null);
                 throw new SwarmException(ErrorCode.CannotStart, $"the Dask scheduler did not start: {end.Message}");
             }
 
@@ -116,11 +116,11 @@ internal sealed class DaskCluster : IAsyncDisposable
                 return;
             }
 
-            await Task.Delay(s_look, _context.Time, cancellationToken);
+            await Task.Delay(s_pollInterval, _context.Time, cancellationToken);
         }
 
         throw new SwarmException(
-            ErrorCode.CannotStart, $"the Dask scheduler did not listen within {s_start.TotalSeconds} s");
+            ErrorCode.CannotStart, $"the Dask scheduler did not listen within {s_startTimeout.TotalSeconds} s");
     }
 
     private bool TryRead()

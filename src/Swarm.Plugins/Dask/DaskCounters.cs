@@ -21,12 +21,12 @@ internal sealed class DaskCounters(Uri? address) : IDisposable
     /// Asks a running scheduler for the counters' URL; null on failure, which does not block the work.
     /// </summary>
     internal static async ValueTask<Uri?> FindAsync(
-        IProcessRunner processes, PythonHome python, string scheduler, CancellationToken cancellationToken)
+        IProcessRunner processes, PythonEnvironment python, string scheduler, CancellationToken cancellationToken)
     {
-        ProcessResult said = await processes.RunAsync(
+        ProcessResult result = await processes.RunAsync(
             python.Drive("port", scheduler) with { OutputPath = null, ErrorPath = null, TimeLimit = s_findLimit },
             cancellationToken);
-        return ushort.TryParse(said.OutputTail.TrimEnd().Split('\n')[^1], CultureInfo.InvariantCulture, out ushort port)
+        return ushort.TryParse(result.OutputTail.TrimEnd().Split('\n')[^1], CultureInfo.InvariantCulture, out ushort port)
             && Uri.TryCreate($"http://{scheduler.Split("://")[^1]}", UriKind.Absolute, out Uri? place)
                 ? At(place.Host, port) : null;
     }

@@ -16,14 +16,14 @@ internal sealed class DaskPlugin : IActivityPlugin
     private const string Package = "distributed";
     private const string JobFile = ".dask-map.json";
 
-    private static readonly TimeSpan s_look = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromSeconds(1);
 
     // A separately installed Python often shadows the system one, which has the distribution's packages.
-    private static readonly string[] s_pythons = [PythonHome.Usual, "/usr/bin/python3"];
+    private static readonly string[] s_pythons = [PythonEnvironment.DefaultInterpreter, "/usr/bin/python3"];
 
     private PluginSite? _site;
-    private EarlierElements? _earlier;
-    private string _python = PythonHome.Usual;
+    private MapResumeStore? _earlier;
+    private string _python = PythonEnvironment.DefaultInterpreter;
 
     /// <inheritdoc/>
     public string Name => "dask";
@@ -40,16 +40,16 @@ internal sealed class DaskPlugin : IActivityPlugin
     public void Begin(PluginSite site)
     {
         _site = site;
-        _earlier = new EarlierElements(site);
+        _earlier = new MapResumeStore(site);
     }
 
     /// <inheritdoc/>
     public async ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken)
     {
-        const string Ask = "from importlib.metadata import version; print(version('distributed'))";
+        const string VersionQuery = "from importlib.metadata import version; print(version('distributed'))";
         foreach (string python in s_pythons)
         {
-            if (await ToolLook.AskAsync(_site, python, ["-c", Ask], cancellationToken) is { } version)
+            if (await ToolProbe.RunAsync(_site, python, ["-c", VersionQuery], cancellationToken) is { } version)
             {
                 _python = python;
                 return new PluginReport(true, $"distributed {version}", [$"uses {python}"]);
@@ -67,13 +67,13 @@ internal sealed class DaskPlugin : IActivityPlugin
     {
         if (ElementTable.IsIn(activity))
         {
-            return MapPlugin.CheckMap(activity, [SchedulerOption, .. PythonHome.Options]);
+            return MapPlugin.CheckMap(activity, [SchedulerOption, .. PythonEnvironment.Options]);
         }
 
-        IEnumerable<string> objections = PythonHome.Check(activity, [SchedulerOption, .. MapPlugin.Options]);
+        IEnumerable<string> problems = PythonEnvironment.Check(activity, [SchedulerOption, .. MapPlugin.Options]);
         return
         [
-            .. objections,
+            .. problems,
             .. activity.Arguments.Count == 0 ? ["it names no script; give a script or a list of elements"] : Array.Empty<string>(),
         ];
     }
@@ -89,8 +89,8 @@ internal sealed class DaskPlugin : IActivityPlugin
                 + $"{SchedulerOption} to start a cluster inside, or run it in a container");
         }
 
-        return ElementTable.IsIn(context.Spec) && EarlierElements.CheckInputs(context) is { IsDone: false } refusal
-            ? refusal : await new PythonHome(context, _python).RequireAsync(Package, cancellationToken);
+        return ElementTable.IsIn(context.Spec) && MapResumeStore.CheckInputs(context) is { IsDone: false } refusal
+            ? refusal : await new PythonEnvironment(context, _python).RequireAsync(Package, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -106,7 +106,7 @@ internal sealed class DaskPlugin : IActivityPlugin
     /// <inheritdoc/>
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
-        PythonHome python = new(context, _python);
+        PythonEnvironment python = new(context, _python);
         if (context.Spec.Options.TryGetValue(SchedulerOption, out string? address))
         {
             return await WorkAsync(context, python, address, null, cancellationToken);
@@ -125,7 +125,7 @@ internal sealed class DaskPlugin : IActivityPlugin
 
     private async ValueTask<PluginOutcome> WorkAsync(
         ActivityContext context,
-        PythonHome python,
+        PythonEnvironment python,
         string address,
         DaskCluster? cluster,
         CancellationToken cancellationToken)
@@ -144,11 +144,11 @@ internal sealed class DaskPlugin : IActivityPlugin
             ? await DaskCounters.FindAsync(context.Processes, python, address, cancellationToken) : cluster?.Counters);
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<ProcessResult> work = context.Processes.RunAsync(run, stop.Token).AsTask();
-        Task<PluginOutcome>? failure = cluster?.FailAsync();
+        Task<PluginOutcome>? failure = cluster?.WhenFailedAsync();
         while (!work.IsCompleted && failure is not { IsCompleted: true })
         {
             using CancellationTokenSource rest = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
-            await Task.WhenAny(work, failure ?? (Task)work, Task.Delay(s_look, context.Time, rest.Token));
+            await Task.WhenAny(work, failure ?? (Task)work, Task.Delay(s_pollInterval, context.Time, rest.Token));
             await rest.CancelAsync();
             journal?.Read();
             if ((journal?.Progress ?? await counters.ReadAsync(cancellationToken)) is { } progress)
@@ -165,8 +165,8 @@ internal sealed class DaskPlugin : IActivityPlugin
             return await failure!;
         }
 
-        PluginOutcome outcome = ProgramEnd.Describe(await work, context.Spec.TimeLimit);
+        PluginOutcome outcome = ProcessOutcome.Describe(await work, context.Spec.TimeLimit);
         journal?.Read();
-        return outcome.IsDone && journal is not null ? _earlier!.Close(context, journal.Judge()) : outcome;
+        return outcome.IsDone && journal is not null ? _earlier!.Close(context, journal.GetOutcome()) : outcome;
     }
 }

@@ -10,7 +10,7 @@ namespace Swarm.Plugins.Engines;
 /// </summary>
 internal sealed class EnginePlugin : IActivityPlugin
 {
-    private const int MilliCoresOfOne = 1000;
+    private const int MilliCoresPerCore = 1000;
 
     private readonly Func<string, string, string[]> _command;
     private readonly string _package;
@@ -42,7 +42,7 @@ internal sealed class EnginePlugin : IActivityPlugin
 
     /// <inheritdoc/>
     public ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken) =>
-        ValueTask.FromResult(ToolLook.Find(_site, Name) is not null
+        ValueTask.FromResult(ToolProbe.Find(_site, Name) is not null
             ? new PluginReport(true, "", [])
             : new PluginReport(
                 false, "", [$"there is no {Name} on PATH; install it (Debian: apt-get install {_package})"]));
@@ -63,7 +63,7 @@ internal sealed class EnginePlugin : IActivityPlugin
     /// <inheritdoc/>
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
-        int cores = Math.Max(1, context.Spec.Resources.MilliCores / MilliCoresOfOne);
+        int cores = Math.Max(1, context.Spec.Resources.MilliCores / MilliCoresPerCore);
         string[] command = _command(context.Arguments[0], cores.ToString(CultureInfo.InvariantCulture));
         ProcessResult result = await context.Processes.RunAsync(
             context.WithStreams(new ProcessSpec
@@ -77,6 +77,6 @@ internal sealed class EnginePlugin : IActivityPlugin
                 ErrorPath = context.ErrorLogPath,
             }),
             cancellationToken);
-        return ProgramEnd.Describe(result, context.Spec.TimeLimit);
+        return ProcessOutcome.Describe(result, context.Spec.TimeLimit);
     }
 }

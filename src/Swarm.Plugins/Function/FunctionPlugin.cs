@@ -12,7 +12,7 @@ internal sealed class FunctionPlugin : IActivityPlugin
     /// <summary>The variable that names the method to <see cref="StartupHook"/>.</summary>
     internal const string MethodVariable = "SWARM_FUNCTION";
 
-    private const int FixedWords = 2;
+    private const int FixedArguments = 2;
 
     private PluginSite? _site;
 
@@ -27,14 +27,14 @@ internal sealed class FunctionPlugin : IActivityPlugin
 
     /// <inheritdoc/>
     public ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken) =>
-        ValueTask.FromResult(ToolLook.Find(_site, "dotnet") is not null
+        ValueTask.FromResult(ToolProbe.Find(_site, "dotnet") is not null
             ? new PluginReport(true, "built in", [])
             : new PluginReport(false, "", ["there is no dotnet on PATH; install the .NET runtime"]));
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Check(ActivitySpec activity) =>
     [
-        .. activity.Arguments.Count < FixedWords || !activity.Arguments[1].Contains('.')
+        .. activity.Arguments.Count < FixedArguments || !activity.Arguments[1].Contains('.')
             ? ["it must name a program and a method, such as tool/tool.dll and Tool.Scores.Of"] : Array.Empty<string>(),
         .. activity.Options.Keys.Select(key => $"it has no option '{Printable.Of(key)}'; it takes none"),
     ];
@@ -49,9 +49,9 @@ internal sealed class FunctionPlugin : IActivityPlugin
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
         // The agent's installation folder is not visible in a sandbox or container.
-        string agents = typeof(StartupHook).Assembly.Location;
-        string hook = Path.Combine(context.Folder, Path.GetFileName(agents));
-        File.Copy(agents, hook, overwrite: true);
+        string agentAssembly = typeof(StartupHook).Assembly.Location;
+        string hook = Path.Combine(context.Folder, Path.GetFileName(agentAssembly));
+        File.Copy(agentAssembly, hook, overwrite: true);
         Dictionary<string, string> environment = new(context.Environment, StringComparer.Ordinal)
         {
             ["DOTNET_STARTUP_HOOKS"] = hook,
@@ -61,7 +61,7 @@ internal sealed class FunctionPlugin : IActivityPlugin
             context.WithStreams(new ProcessSpec
             {
                 FileName = "dotnet",
-                Arguments = ["exec", context.Arguments[0], .. context.Arguments.Skip(FixedWords)],
+                Arguments = ["exec", context.Arguments[0], .. context.Arguments.Skip(FixedArguments)],
                 WorkingDirectory = context.WorkingDirectory,
                 Environment = environment,
                 TimeLimit = context.Spec.TimeLimit,
@@ -69,6 +69,6 @@ internal sealed class FunctionPlugin : IActivityPlugin
                 ErrorPath = context.ErrorLogPath,
             }),
             cancellationToken);
-        return ProgramEnd.Describe(result, context.Spec.TimeLimit);
+        return ProcessOutcome.Describe(result, context.Spec.TimeLimit);
     }
 }

@@ -11,7 +11,7 @@ using Swarm.Plugins.Function;
 internal static class StartupHook
 {
     private const string ResultFile = "result.json";
-    private const int Wrong = 2;
+    private const int UsageExitCode = 2;
 
     // The values of tuples are fields.
     private static readonly JsonSerializerOptions s_result = new() { IncludeFields = true };
@@ -23,8 +23,8 @@ internal static class StartupHook
         Environment.SetEnvironmentVariable(FunctionPlugin.MethodVariable, null);
         if (name is not null)
         {
-            string[] words = Environment.GetCommandLineArgs();
-            Environment.Exit(Run(Path.GetFullPath(words[0]), name, words[1..]));
+            string[] commandLine = Environment.GetCommandLineArgs();
+            Environment.Exit(Run(Path.GetFullPath(commandLine[0]), name, commandLine[1..]));
         }
     }
 
@@ -41,7 +41,7 @@ internal static class StartupHook
         {
             Console.Error.WriteLine(
                 $"there are {methods.Length} static methods '{name}' with {arguments.Length} parameters in {program}");
-            return Wrong;
+            return UsageExitCode;
         }
 
         object?[] values =

@@ -19,7 +19,7 @@ internal sealed class ElementJournal : IDisposable
     private const int MaxLength = 200;
 
     private readonly Lock _gate = new();
-    private readonly SortedDictionary<int, ElementEnd> _ends = [];
+    private readonly SortedDictionary<int, ElementResult> _results = [];
     private readonly string _path;
     private readonly Stream _file;
     private readonly int _count;
@@ -27,7 +27,7 @@ internal sealed class ElementJournal : IDisposable
 
     /// <summary>Creates a journal, or continues that of an earlier attempt.</summary>
     internal ElementJournal(string folder, int count)
-        : this(Path.Combine(folder, FileName), OpenOwn(Path.Combine(folder, FileName)), count)
+        : this(Path.Combine(folder, FileName), OpenWithoutLink(Path.Combine(folder, FileName)), count)
     {
     }
 
@@ -49,7 +49,7 @@ internal sealed class ElementJournal : IDisposable
 
     /// <summary>The elements that have not succeeded yet.</summary>
     internal IReadOnlyList<int> Open =>
-        [.. Enumerable.Range(0, _count).Where(index => !(_ends.TryGetValue(index, out ElementEnd end) && end.IsDone))];
+        [.. Enumerable.Range(0, _count).Where(index => !(_results.TryGetValue(index, out ElementResult end) && end.IsDone))];
 
     internal ActivityProgress Progress
     {
@@ -59,7 +59,7 @@ internal sealed class ElementJournal : IDisposable
             {
                 string failures = _failed == 0 ? "" : $", {_failed} failed";
                 return new ActivityProgress(
-                    $"{_ends.Count} of {_count} elements{failures}", (double)_ends.Count / _count);
+                    $"{_results.Count} of {_count} elements{failures}", (double)_results.Count / _count);
             }
         }
     }
@@ -68,16 +68,16 @@ internal sealed class ElementJournal : IDisposable
     public void Dispose() => _file.Dispose();
 
     /// <summary>Records an element's result, unless it has already succeeded.</summary>
-    internal void Add(ElementEnd end)
+    internal void Add(ElementResult end)
     {
         lock (_gate)
         {
-            if (_ends.TryGetValue(end.Index, out ElementEnd old) && old.IsDone)
+            if (_results.TryGetValue(end.Index, out ElementResult old) && old.IsDone)
             {
                 return;
             }
 
-            Take(end);
+            Apply(end);
             Append(string.Create(
                 CultureInfo.InvariantCulture,
                 $"{end.Index}\t{end.Tries}\t{end.ExitCode}\t{end.RunMicros}\t{end.Message}\n"));
@@ -91,15 +91,15 @@ internal sealed class ElementJournal : IDisposable
         {
             // The last line may be half written.
             string[] lines = Text().Split('\n')[..^1];
-            foreach (string[] words in lines.Skip(1).Select(line => line.Split('\t', Fields)))
+            foreach (string[] fields in lines.Skip(1).Select(line => line.Split('\t', Fields)))
             {
-                if (words.Length == Fields
-                    && int.TryParse(words[0], CultureInfo.InvariantCulture, out int index) && index < _count
-                    && int.TryParse(words[1], CultureInfo.InvariantCulture, out int tries)
-                    && int.TryParse(words[2], CultureInfo.InvariantCulture, out int code)
-                    && long.TryParse(words[3], CultureInfo.InvariantCulture, out long micros))
+                if (fields.Length == Fields
+                    && int.TryParse(fields[0], CultureInfo.InvariantCulture, out int index) && index < _count
+                    && int.TryParse(fields[1], CultureInfo.InvariantCulture, out int tries)
+                    && int.TryParse(fields[2], CultureInfo.InvariantCulture, out int code)
+                    && long.TryParse(fields[3], CultureInfo.InvariantCulture, out long micros))
                 {
-                    Take(new ElementEnd(index, tries, code, micros, words[4]));
+                    Apply(new ElementResult(index, tries, code, micros, fields[4]));
                 }
             }
         }
@@ -108,7 +108,7 @@ internal sealed class ElementJournal : IDisposable
     // The elements can write to this folder, and a symlink that one leaves must not lead the agent out of a sandbox. So
     // the file is opened once, and never through a link. It is unbuffered, so a full disk is reported at once and a
     // killed agent loses no entry. A power failure may: see EarlierElements.
-    private static FileStream OpenOwn(string path)
+    private static FileStream OpenWithoutLink(string path)
     {
         bool isThere = new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 };
         if (!isThere)
@@ -133,18 +133,18 @@ internal sealed class ElementJournal : IDisposable
         _file.Write(Encoding.UTF8.GetBytes(text));
     }
 
-    private void Take(ElementEnd end)
+    private void Apply(ElementResult end)
     {
-        _failed += (end.IsDone ? 0 : 1) - (_ends.TryGetValue(end.Index, out ElementEnd old) && !old.IsDone ? 1 : 0);
-        _ends[end.Index] = end;
+        _failed += (end.IsDone ? 0 : 1) - (_results.TryGetValue(end.Index, out ElementResult old) && !old.IsDone ? 1 : 0);
+        _results[end.Index] = end;
     }
 
     /// <summary>The outcome of the whole map.</summary>
-    internal PluginOutcome Judge()
+    internal PluginOutcome GetOutcome()
     {
-        ElementEnd[] failed = [.. _ends.Values.Where(end => !end.IsDone)];
-        int silent = _count - _ends.Count;
-        if (failed.Length + silent == 0)
+        ElementResult[] failed = [.. _results.Values.Where(end => !end.IsDone)];
+        int notRun = _count - _results.Count;
+        if (failed.Length + notRun == 0)
         {
             return PluginOutcome.Done;
         }
@@ -153,7 +153,7 @@ internal sealed class ElementJournal : IDisposable
             $"{end.Index} ({(end.ExitCode < 0 ? $"signal {-end.ExitCode}" : $"exit code {end.ExitCode}")}"
             + $"{(end.Message.Length > 0 ? ": " : "")}{Printable.Of(end.Message, MaxLength)})");
         string more = failed.Length > MaxShown ? ", …" : "";
-        string never = silent > 0 ? $"; {silent} did not run" : "";
+        string never = notRun > 0 ? $"; {notRun} did not run" : "";
         return new PluginOutcome(
             failed.Length > 0 && failed[0].ExitCode < 0 ? ErrorCode.Signal : ErrorCode.ExitCode,
             $"{failed.Length} of {_count} elements failed: {string.Join(", ", shown)}{more}{never}");

@@ -16,10 +16,10 @@ internal sealed class ElementTable
     private const int MaxElements = 1_000_000;
     private const string Number = "index";
 
-    private static readonly Regex s_mention = new(@"\{([^{}\s]+)\}", RegexOptions.Compiled);
+    private static readonly Regex s_placeholder = new(@"\{([^{}\s]+)\}", RegexOptions.Compiled);
 
     // Braces around anything but an identifier belong to the program, like {} for find.
-    private static readonly Regex s_word = new(@"^[A-Za-z_][A-Za-z0-9_-]*$", RegexOptions.Compiled);
+    private static readonly Regex s_identifier = new(@"^[A-Za-z_][A-Za-z0-9_-]*$", RegexOptions.Compiled);
 
     private readonly string[] _columns;
     private readonly string[] _rows;
@@ -43,8 +43,8 @@ internal sealed class ElementTable
 
     /// <summary>Reads the elements of an activity.</summary>
     /// <param name="activity">The activity.</param>
-    /// <param name="objections">Receives one sentence for each problem.</param>
-    internal static ElementTable Read(ActivitySpec activity, List<string> objections)
+    /// <param name="problems">Receives one sentence for each problem.</param>
+    internal static ElementTable Read(ActivitySpec activity, List<string> problems)
     {
         string[] lines = LinesOf(activity.Options.GetValueOrDefault("each", ""));
         string[] columns = lines.Length > 0 ? lines[0].Split('\t') : [];
@@ -53,19 +53,19 @@ internal sealed class ElementTable
         if (activity.Options.TryGetValue("count", out string? text)
             && (lines.Length > 0 || !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out count)))
         {
-            objections.Add("the option count must be a number, and cannot be combined with the option each");
+            problems.Add("the option count must be a number, and cannot be combined with the option each");
             count = 1;
         }
 
         if (count is < 1 or > MaxElements)
         {
-            objections.Add($"it has {count} elements; give it 1 to {MaxElements} with .ForEach(…)");
+            problems.Add($"it has {count} elements; give it 1 to {MaxElements} with .ForEach(…)");
         }
 
-        int crooked = Array.FindIndex(rows, row => row.Count(c => c == '\t') != columns.Length - 1);
-        if (crooked >= 0)
+        int uneven = Array.FindIndex(rows, row => row.Count(c => c == '\t') != columns.Length - 1);
+        if (uneven >= 0)
         {
-            objections.Add($"element {crooked} does not have one value for each of {string.Join(", ", columns)}");
+            problems.Add($"element {uneven} does not have one value for each of {string.Join(", ", columns)}");
         }
 
         string[] names =
@@ -76,13 +76,13 @@ internal sealed class ElementTable
         string[] unknown =
         [
             .. activity.Arguments
-                .SelectMany(word => s_mention.Matches(word).Where(match => !IsInName(word, match, names)))
+                .SelectMany(word => s_placeholder.Matches(word).Where(match => !IsInName(word, match, names)))
                 .Select(match => match.Groups[1].Value)
-                .Where(name => name != Number && !columns.Contains(name) && s_word.IsMatch(name)).Distinct(),
+                .Where(name => name != Number && !columns.Contains(name) && s_identifier.IsMatch(name)).Distinct(),
         ];
         if (unknown.Length > 0)
         {
-            objections.Add(
+            problems.Add(
                 $"its command uses {{{string.Join("}, {", unknown)}}}; its elements have "
                 + $"{{{string.Join("}, {", columns.Append(Number).Distinct())}}}");
         }
@@ -91,12 +91,12 @@ internal sealed class ElementTable
     }
 
     /// <summary>Substitutes an element's values into the arguments.</summary>
-    internal string[] Fill(IReadOnlyList<string> words, int index)
+    internal string[] Fill(IReadOnlyList<string> arguments, int index)
     {
         string[] values = _rows.Length > 0 ? _rows[index].Split('\t') : [];
         return
         [
-            .. words.Select(word => !word.Contains('{') ? word : s_mention.Replace(word, match =>
+            .. arguments.Select(word => !word.Contains('{') ? word : s_placeholder.Replace(word, match =>
                 IsInName(word, match, _names) ? match.Value
                     : Array.IndexOf(_columns, match.Groups[1].Value) is var column and >= 0 ? values[column]
                     : match.Groups[1].Value == Number ? index.ToString(CultureInfo.InvariantCulture)

@@ -16,13 +16,13 @@ internal sealed class MapPlugin : IActivityPlugin
     private const string AtOnce = "at-once";
     private const int MaxAtOnce = 1000;
     private const int MaxTries = 100;
-    private const int MilliCoresOfOne = 1000;
+    private const int MilliCoresPerCore = 1000;
     private const int MaxMessage = 500;
 
     // A limit beyond the range of .NET timers is treated as no limit.
     private static readonly TimeSpan s_longest = TimeSpan.FromDays(49);
 
-    private EarlierElements? _earlier;
+    private MapResumeStore? _earlier;
 
     /// <inheritdoc/>
     public string Name => "map";
@@ -32,7 +32,7 @@ internal sealed class MapPlugin : IActivityPlugin
         "runs one command for each element of a grid; options: each=TABLE or count=N, tries=N, at-once=N";
 
     /// <inheritdoc/>
-    public void Begin(PluginSite site) => _earlier = new EarlierElements(site);
+    public void Begin(PluginSite site) => _earlier = new MapResumeStore(site);
 
     /// <inheritdoc/>
     public ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken) =>
@@ -43,7 +43,7 @@ internal sealed class MapPlugin : IActivityPlugin
 
     /// <inheritdoc/>
     public ValueTask<PluginOutcome> PrepareAsync(ActivityContext context, CancellationToken cancellationToken) =>
-        ValueTask.FromResult(EarlierElements.CheckInputs(context));
+        ValueTask.FromResult(MapResumeStore.CheckInputs(context));
 
     /// <inheritdoc/>
     public StreamFeatures StreamsOf(ActivitySpec activity) => StreamFeatures.Input | StreamFeatures.FailurePatterns;
@@ -77,33 +77,33 @@ internal sealed class MapPlugin : IActivityPlugin
             await Parallel.ForEachAsync(journal.Open, options, async (index, token) =>
             {
                 journal.Add(context.Arguments.Count == 0
-                    ? new ElementEnd(index, 1, 0, 0, "") : await RunAsync(context, table, index, token));
+                    ? new ElementResult(index, 1, 0, 0, "") : await RunAsync(context, table, index, token));
                 context.Progress.Report(journal.Progress);
             });
         }
         catch (OperationCanceledException)
             when (late.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            return ProgramEnd.Describe(new ProcessResult(ProcessEnd.TimedOut, 0, "", ""), limit);
+            return ProcessOutcome.Describe(new ProcessResult(ProcessEnd.TimedOut, 0, "", ""), limit);
         }
 
-        return _earlier.Close(context, journal.Judge());
+        return _earlier.Close(context, journal.GetOutcome());
     }
 
     /// <summary>Validates an activity as a map.</summary>
     internal static List<string> CheckMap(ActivitySpec activity, params string[] others)
     {
-        List<string> objections = [];
+        List<string> problems = [];
         string[] known = [.. Options, .. others];
-        objections.AddRange(activity.Options.Keys.Where(key => !known.Contains(key))
+        problems.AddRange(activity.Options.Keys.Where(key => !known.Contains(key))
             .Select(key => $"it has no option '{Printable.Of(key)}'; the options are {string.Join(", ", known)}"));
         if (NumberOf(activity, "tries", 1) is < 1 or > MaxTries || NumberOf(activity, AtOnce, 1) is < 1 or > MaxAtOnce)
         {
-            objections.Add($"tries must be a number from 1 to {MaxTries}, and {AtOnce} from 1 to {MaxAtOnce}");
+            problems.Add($"tries must be a number from 1 to {MaxTries}, and {AtOnce} from 1 to {MaxAtOnce}");
         }
 
-        ElementTable.Read(activity, objections);
-        return objections;
+        ElementTable.Read(activity, problems);
+        return problems;
     }
 
     /// <summary>Parses a numeric option; -1 if it is invalid.</summary>
@@ -112,9 +112,9 @@ internal sealed class MapPlugin : IActivityPlugin
         : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : -1;
 
     private static int AtOnceOf(ActivitySpec activity) =>
-        NumberOf(activity, AtOnce, Math.Max(1, activity.Resources.MilliCores / MilliCoresOfOne));
+        NumberOf(activity, AtOnce, Math.Max(1, activity.Resources.MilliCores / MilliCoresPerCore));
 
-    private static async ValueTask<ElementEnd> RunAsync(
+    private static async ValueTask<ElementResult> RunAsync(
         ActivityContext context, ElementTable table, int index, CancellationToken cancellationToken)
     {
         string[] command = table.Fill(context.Arguments, index);
@@ -133,13 +133,13 @@ internal sealed class MapPlugin : IActivityPlugin
         for (int attempt = 1; ; attempt++)
         {
             ProcessResult result = await context.Processes.RunAsync(context.WithStreams(process), cancellationToken);
-            PluginOutcome outcome = ProgramEnd.Describe(result, null);
+            PluginOutcome outcome = ProcessOutcome.Describe(result, null);
             if (outcome.IsDone || attempt >= tries)
             {
                 long micros = (long)context.Time.GetElapsedTime(start).TotalMicroseconds;
                 int code = outcome.IsDone ? 0 : CodeOf(result);
-                string message = Printable.Of(ProgramEnd.OneLine(outcome.Message), MaxMessage);
-                return new ElementEnd(index, attempt, code, micros, message);
+                string message = Printable.Of(ProcessOutcome.OneLine(outcome.Message), MaxMessage);
+                return new ElementResult(index, attempt, code, micros, message);
             }
         }
     }

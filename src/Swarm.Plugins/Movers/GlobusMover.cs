@@ -17,7 +17,7 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
         @"^(?<collection>[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12})(?<path>/.+)$",
         RegexOptions.CultureInvariant);
 
-    private readonly GlobusCalls _calls = new(options, transport, tools);
+    private readonly GlobusClient _calls = new(options, transport, tools);
 
     /// <inheritdoc/>
     public string Name => "globus";
@@ -47,7 +47,7 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
     public async ValueTask<IReadOnlyList<RemoteFile>> ListAsync(
         DataRef.Uri remote, CancellationToken cancellationToken)
     {
-        (string collection, string root) = PlaceOf(remote);
+        (string collection, string root) = ParseLocation(remote);
         string at = $"operation/endpoint/{collection}";
         DateTimeOffset now = tools.Time.GetUtcNow();
         JsonNode top = await _calls.CallAsync(
@@ -101,11 +101,11 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
     /// <inheritdoc/>
     public ValueTask FetchAsync(MoveRequest move, CancellationToken cancellationToken)
     {
-        (string collection, string root) = PlaceOf(move.Remote);
+        (string collection, string root) = ParseLocation(move.Remote);
         return MoveAsync(
             move,
             Transfer(collection, options.Collection!),
-            file => Item(RefPath.Join(root, file.Path), Shown(move.PathOf(file)), file.Digest),
+            file => Item(RefPath.Join(root, file.Path), ToCollectionPath(move.PathOf(file)), file.Digest),
             $"{move.LocalPath}.globus",
             cancellationToken);
     }
@@ -113,12 +113,12 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
     /// <inheritdoc/>
     public ValueTask SendAsync(MoveRequest move, CancellationToken cancellationToken)
     {
-        (string collection, string root) = PlaceOf(move.Remote);
+        (string collection, string root) = ParseLocation(move.Remote);
         return MoveAsync(
             move,
             Transfer(options.Collection!, collection),
-            file => Item(Shown(move.PathOf(file)), RefPath.Join(root, file.Path), file.Digest),
-            notePath: null,
+            file => Item(ToCollectionPath(move.PathOf(file)), RefPath.Join(root, file.Path), file.Digest),
+            statePath: null,
             cancellationToken);
     }
 
@@ -165,15 +165,15 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
         MoveRequest move,
         JsonObject transfer,
         Func<RemoteFile, JsonObject> itemOf,
-        string? notePath,
+        string? statePath,
         CancellationToken cancellationToken)
     {
         transfer["DATA"] = new JsonArray([.. move.Files.Select(itemOf)]);
-        GlobusTask task = new(_calls, notePath, tools);
+        GlobusTask task = new(_calls, statePath, tools);
         move.Moved(await task.RunAsync(transfer, cancellationToken));
     }
 
-    private (string Collection, string Path) PlaceOf(DataRef.Uri remote)
+    private (string Collection, string Path) ParseLocation(DataRef.Uri remote)
     {
         if (Missing().ToArray() is { Length: > 0 } missing)
         {
@@ -190,7 +190,7 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
     }
 
     /// <summary>Converts a local path to its path in this machine's collection.</summary>
-    private string Shown(string path)
+    private string ToCollectionPath(string path)
     {
         string root = options.Base.TrimEnd('/');
         return RefPath.IsWithin(path, root)

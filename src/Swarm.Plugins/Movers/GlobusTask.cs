@@ -7,11 +7,11 @@ namespace Swarm.Plugins.Movers;
 /// One Globus transfer, from submission to completion. With a state file, the submission id is stored before
 /// submitting, so retries, even by a later process, refer to the same transfer.
 /// </summary>
-internal sealed class GlobusTask(GlobusCalls calls, string? notePath, MoverTools tools)
+internal sealed class GlobusTask(GlobusClient calls, string? statePath, MoverTools tools)
 {
-    private static readonly TimeSpan s_firstLook = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan s_rarestLook = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan s_firstPoll = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_maxPollInterval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_stallTimeout = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan s_queueLimit = TimeSpan.FromDays(7);
     private static readonly string[] s_counters = ["bytes_transferred", "bytes_checksummed", "subtasks_succeeded"];
 
@@ -24,52 +24,52 @@ internal sealed class GlobusTask(GlobusCalls calls, string? notePath, MoverTools
     /// </exception>
     internal async Task<long> RunAsync(JsonObject transfer, CancellationToken cancellationToken)
     {
-        transfer["submission_id"] = await NumberAsync(cancellationToken);
+        transfer["submission_id"] = await GetSubmissionIdAsync(cancellationToken);
         string? id = null;
         try
         {
             id = await SubmitAsync(transfer, cancellationToken);
             long bytes = await WaitAsync(id, cancellationToken);
-            Forget();
+            DeleteState();
             return bytes;
         }
         catch (Exception failure) when (failure is OperationCanceledException
             || (failure is SwarmException known
-                && (id is not null || (notePath is null && known.Code == ErrorCode.PeerUnreachable))))
+                && (id is not null || (statePath is null && known.Code == ErrorCode.PeerUnreachable))))
         {
             // Keep the state file while the task may still run, so that the next try finds it instead of submitting
             // another.
             if (_hasEnded || await CancelAsync(id, transfer))
             {
-                Forget();
+                DeleteState();
             }
 
             throw;
         }
     }
 
-    private async Task<string> NumberAsync(CancellationToken cancellationToken)
+    private async Task<string> GetSubmissionIdAsync(CancellationToken cancellationToken)
     {
-        if (File.Exists(notePath) && await File.ReadAllTextAsync(notePath, cancellationToken) is { Length: > 0 } noted)
+        if (File.Exists(statePath) && await File.ReadAllTextAsync(statePath, cancellationToken) is { Length: > 0 } stored)
         {
-            return noted;
+            return stored;
         }
 
         JsonNode given = await calls.CallAsync(HttpMethod.Get, "submission_id", null, cancellationToken);
         string number = given.Required("value");
-        if (notePath is not null)
+        if (statePath is not null)
         {
-            await File.WriteAllTextAsync(notePath, number, cancellationToken);
+            await File.WriteAllTextAsync(statePath, number, cancellationToken);
         }
 
         return number;
     }
 
-    private void Forget()
+    private void DeleteState()
     {
-        if (notePath is not null)
+        if (statePath is not null)
         {
-            File.Delete(notePath);
+            File.Delete(statePath);
         }
     }
 
@@ -84,9 +84,9 @@ internal sealed class GlobusTask(GlobusCalls calls, string? notePath, MoverTools
         long lastProgress = time.GetTimestamp();
         long lastActive = lastProgress;
         long lastAnswer = lastProgress;
-        for (TimeSpan pause = s_firstLook; ; pause = pause < s_rarestLook ? pause * 1.5 : s_rarestLook)
+        for (TimeSpan pause = s_firstPoll; ; pause = pause < s_maxPollInterval ? pause * 1.5 : s_maxPollInterval)
         {
-            bool mayFail = time.GetElapsedTime(lastAnswer) < s_patience;
+            bool mayFail = time.GetElapsedTime(lastAnswer) < s_stallTimeout;
             if (await PollAsync(id, mayFail, cancellationToken) is { } task)
             {
                 lastAnswer = time.GetTimestamp();
@@ -110,7 +110,7 @@ internal sealed class GlobusTask(GlobusCalls calls, string? notePath, MoverTools
                 lastProgress = counted > progress ? lastAnswer : lastProgress;
                 lastActive = counted > progress || isWaiting ? lastAnswer : lastActive;
                 progress = Math.Max(progress, counted);
-                if (time.GetElapsedTime(lastActive) > s_patience || time.GetElapsedTime(lastProgress) > s_queueLimit)
+                if (time.GetElapsedTime(lastActive) > s_stallTimeout || time.GetElapsedTime(lastProgress) > s_queueLimit)
                 {
                     throw await ExplainAsync(id, task, cancellationToken);
                 }
@@ -161,9 +161,9 @@ internal sealed class GlobusTask(GlobusCalls calls, string? notePath, MoverTools
         string? fault;
         try
         {
-            JsonNode told = await calls.CallAsync(
+            JsonNode events = await calls.CallAsync(
                 HttpMethod.Get, $"task/{id}/event_list?limit=10", null, cancellationToken);
-            fault = (told["DATA"] as JsonArray)?.Where(one => one.IsTrue("is_error"))
+            fault = (events["DATA"] as JsonArray)?.Where(one => one.IsTrue("is_error"))
                 .Select(one => $"{one.Text("code")}: {one.Text("details")}").FirstOrDefault();
         }
         catch (SwarmException)

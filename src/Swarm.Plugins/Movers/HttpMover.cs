@@ -27,7 +27,7 @@ internal sealed class HttpMover(HttpOptions options, HttpTransport transport, Ht
 
     private IReadOnlyList<HttpCredentialOptions> Credentials { get; init; } = [];
 
-    private HttpCalls Calls => field ??= new(transport, backoff, Credentials, tools);
+    private HttpRequester Calls => field ??= new(transport, backoff, Credentials, tools);
 
     /// <inheritdoc/>
     public IDataMover ForOwner(DataOwner owner) =>
@@ -54,7 +54,7 @@ internal sealed class HttpMover(HttpOptions options, HttpTransport transport, Ht
     public async ValueTask<IReadOnlyList<RemoteFile>> ListAsync(
         DataRef.Uri remote, CancellationToken cancellationToken)
     {
-        using HttpResponseMessage head = await Calls.AskAsync(remote, HttpMethod.Head, AskForDigest, cancellationToken);
+        using HttpResponseMessage head = await Calls.RequestAsync(remote, HttpMethod.Head, RequestDigest, cancellationToken);
         if (head.StatusCode is HttpStatusCode.MethodNotAllowed or HttpStatusCode.NotImplemented)
         {
             return [new RemoteFile("", -1)];
@@ -66,12 +66,12 @@ internal sealed class HttpMover(HttpOptions options, HttpTransport transport, Ht
         }
 
         // A URL that is signed for GET refuses HEAD, so only GET tells whether the file can be read.
-        using HttpResponseMessage probe = await Calls.AskAsync(
+        using HttpResponseMessage probe = await Calls.RequestAsync(
             remote,
             HttpMethod.Get,
             request =>
             {
-                AskForDigest(request);
+                RequestDigest(request);
                 request.Headers.Range = new RangeHeaderValue(0, 0);
             },
             cancellationToken);
@@ -80,7 +80,7 @@ internal sealed class HttpMover(HttpOptions options, HttpTransport transport, Ht
             return [new RemoteFile("", -1)];
         }
 
-        HttpCalls.RequireSuccess(probe, remote);
+        HttpRequester.RequireSuccess(probe, remote);
         return [FileOf(probe)];
     }
 
@@ -99,53 +99,53 @@ internal sealed class HttpMover(HttpOptions options, HttpTransport transport, Ht
             return;
         }
 
-        using HttpResponseMessage answer = await Calls.AskAsync(
-            move.Remote, HttpMethod.Get, request => AskForRest(request, local.Length, file.Version), cancellationToken);
-        if (answer.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
+        using HttpResponseMessage response = await Calls.RequestAsync(
+            move.Remote, HttpMethod.Get, request => RequestRemainder(request, local.Length, file.Version), cancellationToken);
+        if (response.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
         {
             local.SetLength(0);
-            throw HttpCalls.Broken(move.Remote, "the remote file has shrunk; it will be fetched again");
+            throw HttpRequester.TransientFailure(move.Remote, "the remote file has shrunk; it will be fetched again");
         }
 
-        HttpCalls.RequireSuccess(answer, move.Remote);
-        bool goesOn = answer.StatusCode == HttpStatusCode.PartialContent
-            && answer.Content.Headers.ContentRange?.From == local.Length;
-        local.SetLength(goesOn ? local.Length : 0);
-        if (!goesOn && answer.StatusCode is not (HttpStatusCode.OK or HttpStatusCode.NonAuthoritativeInformation))
+        HttpRequester.RequireSuccess(response, move.Remote);
+        bool isResumed = response.StatusCode == HttpStatusCode.PartialContent
+            && response.Content.Headers.ContentRange?.From == local.Length;
+        local.SetLength(isResumed ? local.Length : 0);
+        if (!isResumed && response.StatusCode is not (HttpStatusCode.OK or HttpStatusCode.NonAuthoritativeInformation))
         {
-            throw HttpCalls.Broken(move.Remote, $"the response does not contain the file (HTTP status {(int)answer.StatusCode})");
+            throw HttpRequester.TransientFailure(move.Remote, $"the response does not contain the file (HTTP status {(int)response.StatusCode})");
         }
 
         local.Position = local.Length;
-        await TakeAsync(move, answer, local, cancellationToken);
+        await CopyBodyAsync(move, response, local, cancellationToken);
     }
 
     /// <inheritdoc/>
     public ValueTask SendAsync(MoveRequest move, CancellationToken cancellationToken) =>
         throw new SwarmException(ErrorCode.BadReference, $"'{move.Remote.Redacted}': HTTP supports downloads only");
 
-    private static void AskForDigest(HttpRequestMessage request) =>
+    private static void RequestDigest(HttpRequestMessage request) =>
         request.Headers.Add("Want-Repr-Digest", "sha-256=9");
 
     // Some servers answer HEAD with a length of 0 for content that they generate.
-    private static RemoteFile FileOf(HttpResponseMessage answer)
+    private static RemoteFile FileOf(HttpResponseMessage response)
     {
-        long? length = answer.StatusCode == HttpStatusCode.PartialContent
-            ? answer.Content.Headers.ContentRange?.Length : answer.Content.Headers.ContentLength;
+        long? length = response.StatusCode == HttpStatusCode.PartialContent
+            ? response.Content.Headers.ContentRange?.Length : response.Content.Headers.ContentLength;
         return new RemoteFile("", length is > 0 ? length.Value : -1)
         {
-            Version = VersionOf(answer),
-            Digest = HttpDigest.Of(answer),
+            Version = VersionOf(response),
+            Digest = HttpDigest.Of(response),
         };
     }
 
     // A file that was modified in the second of the answer can change again without a new Last-Modified.
-    private static string VersionOf(HttpResponseMessage answer) =>
-        answer.Headers.ETag is { IsWeak: false } tag ? tag.Tag
-        : answer.Content.Headers.LastModified is { } modified && modified != answer.Headers.Date
+    private static string VersionOf(HttpResponseMessage response) =>
+        response.Headers.ETag is { IsWeak: false } tag ? tag.Tag
+        : response.Content.Headers.LastModified is { } modified && modified != response.Headers.Date
             ? modified.ToString("R") : "";
 
-    private static void AskForRest(HttpRequestMessage request, long haveBytes, string version)
+    private static void RequestRemainder(HttpRequestMessage request, long haveBytes, string version)
     {
         if (haveBytes > 0)
         {
@@ -154,26 +154,26 @@ internal sealed class HttpMover(HttpOptions options, HttpTransport transport, Ht
         }
     }
 
-    private async ValueTask TakeAsync(
-        MoveRequest move, HttpResponseMessage answer, FileStream local, CancellationToken cancellationToken)
+    private async ValueTask CopyBodyAsync(
+        MoveRequest move, HttpResponseMessage response, FileStream local, CancellationToken cancellationToken)
     {
         byte[] chunk = new byte[ChunkSizeBytes];
-        Pace pace = new(move.MaxBytesPerSecond, tools.Time);
-        await using Stream content = await Calls.InTimeAsync(
-            move.Remote, token => answer.Content.ReadAsStreamAsync(token), cancellationToken);
+        RateThrottle throttle = new(move.MaxBytesPerSecond, tools.Time);
+        await using Stream content = await Calls.WithStallTimeoutAsync(
+            move.Remote, token => response.Content.ReadAsStreamAsync(token), cancellationToken);
         int count;
-        while ((count = await Calls.InTimeAsync(
+        while ((count = await Calls.WithStallTimeoutAsync(
             move.Remote, token => content.ReadAsync(chunk, token).AsTask(), cancellationToken)) > 0)
         {
             if (move.Files[0].SizeBytes is >= 0 and var size && local.Position + count > size)
             {
                 local.SetLength(0);
-                throw HttpCalls.Broken(move.Remote, $"the server sends more than the {size} bytes that it announced");
+                throw HttpRequester.TransientFailure(move.Remote, $"the server sends more than the {size} bytes that it announced");
             }
 
             await local.WriteAsync(chunk.AsMemory(0, count), cancellationToken);
             move.Moved(count);
-            await pace.KeepAsync(count, cancellationToken);
+            await throttle.WaitAsync(count, cancellationToken);
         }
     }
 }

@@ -9,12 +9,12 @@ namespace Swarm.Plugins.Movers;
 /// </summary>
 internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
 {
-    private const double UsualCostSeconds = 5;
+    private const double DefaultCostSeconds = 5;
 
     private static readonly TimeSpan s_describeLimit = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan s_look = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromSeconds(0.5);
 
-    private ProgramAnswer? _described;
+    private ProgramResponse? _described;
 
     /// <inheritdoc/>
     public string Name { get; } = Path.GetFileNameWithoutExtension(path).ToLowerInvariant();
@@ -28,21 +28,21 @@ internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
     /// <inheritdoc/>
     public bool CanSend => Described?.Sends == true;
 
-    private ProgramAnswer? Described => Volatile.Read(ref _described);
+    private ProgramResponse? Described => Volatile.Read(ref _described);
 
     /// <inheritdoc/>
     public async ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken)
     {
-        string question = NewFile();
+        string request = NewFile();
         try
         {
-            await File.WriteAllTextAsync(question, ProgramQuestion.Describe, cancellationToken);
+            await File.WriteAllTextAsync(request, ProgramRequest.Describe, cancellationToken);
             ProcessResult result = await tools.Processes.RunAsync(
-                Asking("describe", question) with { TimeLimit = s_describeLimit }, cancellationToken);
-            if (ProgramAnswer.LastIn(result.OutputTail, said => said.Schemes is not null) is not { } answer)
+                ProcessFor("describe", request) with { TimeLimit = s_describeLimit }, cancellationToken);
+            if (ProgramResponse.LastIn(result.OutputTail, output => output.Schemes is not null) is not { } answer)
             {
                 return new PluginReport(
-                    false, "", [$"it did not report its schemes: {ProgramPlugin.WhatItDid(result)}"]);
+                    false, "", [$"it did not report its schemes: {ProgramPlugin.DescribeExit(result)}"]);
             }
 
             Volatile.Write(ref _described, answer);
@@ -54,28 +54,28 @@ internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
         }
         finally
         {
-            File.Delete(question);
+            File.Delete(request);
         }
     }
 
     /// <inheritdoc/>
     public TimeSpan CostOf(int files) =>
-        TimeSpan.FromSeconds(Math.Clamp(Described?.CostSeconds ?? UsualCostSeconds, 0, int.MaxValue));
+        TimeSpan.FromSeconds(Math.Clamp(Described?.CostSeconds ?? DefaultCostSeconds, 0, int.MaxValue));
 
     /// <inheritdoc/>
     public async ValueTask<IReadOnlyList<RemoteFile>> ListAsync(
         DataRef.Uri remote, CancellationToken cancellationToken)
     {
-        IReadOnlyList<ProgramAnswer> answers = await AskAsync(
-            "list", new { contract = ProgramQuestion.Contract, place = remote.ToString() }, null, cancellationToken);
+        IReadOnlyList<ProgramResponse> answers = await InvokeAsync(
+            "list", new { contract = ProgramRequest.Contract, place = remote.ToString() }, null, cancellationToken);
         return
         [
-            .. answers.Where(said => said.File is not null).Select(said => new RemoteFile(
-                said.File!, said.SizeBytes ?? -1)
+            .. answers.Where(output => output.File is not null).Select(output => new RemoteFile(
+                output.File!, output.SizeBytes ?? -1)
             {
-                Version = said.Version ?? "",
-                Digest = Digest.TryParse(said.Sha256 ?? "", out Digest digest) ? digest : null,
-                Executable = said.Executable == true,
+                Version = output.Version ?? "",
+                Digest = Digest.TryParse(output.Sha256 ?? "", out Digest digest) ? digest : null,
+                Executable = output.Executable == true,
             }),
         ];
     }
@@ -88,18 +88,18 @@ internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
     public ValueTask SendAsync(MoveRequest move, CancellationToken cancellationToken) =>
         MoveAsync("send", move, cancellationToken);
 
-    private async ValueTask MoveAsync(string asked, MoveRequest move, CancellationToken cancellationToken)
+    private async ValueTask MoveAsync(string verb, MoveRequest move, CancellationToken cancellationToken)
     {
-        var question = new
+        var request = new
         {
-            contract = ProgramQuestion.Contract,
+            contract = ProgramRequest.Contract,
             place = move.Remote.ToString(),
             here = move.LocalPath,
             files = move.Files.Select(file => new { file = file.Path, path = move.PathOf(file) }),
             maxBytesPerSecond = move.MaxBytesPerSecond,
         };
-        IReadOnlyList<ProgramAnswer> answers = await AskAsync(asked, question, move, cancellationToken);
-        if (!answers.Any(said => said.MovedBytes is not null))
+        IReadOnlyList<ProgramResponse> answers = await InvokeAsync(verb, request, move, cancellationToken);
+        if (!answers.Any(output => output.MovedBytes is not null))
         {
             move.Moved(move.Files.Sum(file => LengthOf(move.PathOf(file))));
         }
@@ -107,55 +107,55 @@ internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
 
     private string NewFile() => Path.Combine(Path.GetTempPath(), $"swarm-{Name}-{Guid.NewGuid():N}");
 
-    private ProcessSpec Asking(string asked, string question) => new()
+    private ProcessSpec ProcessFor(string verb, string request) => new()
     {
         FileName = path,
-        Arguments = [asked],
+        Arguments = [verb],
         WorkingDirectory = "/",
         Environment = ToolSearch.Environment(),
-        InputPath = question,
+        InputPath = request,
     };
 
-    private async ValueTask<IReadOnlyList<ProgramAnswer>> AskAsync(
-        string asked, object question, MoveRequest? move, CancellationToken cancellationToken)
+    private async ValueTask<IReadOnlyList<ProgramResponse>> InvokeAsync(
+        string verb, object request, MoveRequest? move, CancellationToken cancellationToken)
     {
         string file = NewFile();
-        string said = $"{file}.out";
+        string output = $"{file}.out";
         try
         {
-            await File.WriteAllTextAsync(file, ProgramQuestion.Line(question), cancellationToken);
-            List<ProgramAnswer> answers = [];
+            await File.WriteAllTextAsync(file, ProgramRequest.Line(request), cancellationToken);
+            List<ProgramResponse> answers = [];
             ProcessResult result = await FollowAsync(
-                Asking(asked, file) with { OutputPath = said }, answers, move, cancellationToken);
-            ProgramAnswer? end = ProgramAnswer.LastIn(result.OutputTail, answer => answer.IsEnd);
+                ProcessFor(verb, file) with { OutputPath = output }, answers, move, cancellationToken);
+            ProgramResponse? end = ProgramResponse.LastIn(result.OutputTail, answer => answer.IsEnd);
             return end?.Failed is { } why
                 ? throw new SwarmException(
                     end.Code is null ? ErrorCode.TransferFailed : end.ErrorCode, $"{Name}: {Printable.Of(why, 500)}")
                 : end is not null && result is { End: ProcessEnd.Exited, ExitCode: 0 } ? answers
                 : throw new SwarmException(
                     result.End == ProcessEnd.NotStarted ? ErrorCode.CannotStart : ErrorCode.TransferFailed,
-                    $"{Name} did not report that '{asked}' finished: {ProgramPlugin.WhatItDid(result)}");
+                    $"{Name} did not report that '{verb}' finished: {ProgramPlugin.DescribeExit(result)}");
         }
         finally
         {
             File.Delete(file);
-            File.Delete(said);
+            File.Delete(output);
         }
     }
 
     // A program that neither prints a line nor writes a byte within the stall timeout is killed.
     private async ValueTask<ProcessResult> FollowAsync(
-        ProcessSpec process, List<ProgramAnswer> answers, MoveRequest? move, CancellationToken cancellationToken)
+        ProcessSpec process, List<ProgramResponse> answers, MoveRequest? move, CancellationToken cancellationToken)
     {
         using CancellationTokenSource stalled = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task<ProcessResult> run = tools.Processes.RunAsync(process, stalled.Token).AsTask();
-        ProgramLines lines = new(process.OutputPath!);
-        long heard = tools.Time.GetTimestamp();
+        ProgramResponseReader lines = new(process.OutputPath!);
+        long lastProgress = tools.Time.GetTimestamp();
         long hereBytes = 0;
         while (!run.IsCompleted)
         {
-            await Task.WhenAny(run, Task.Delay(s_look, tools.Time, CancellationToken.None));
-            bool isQuiet = !HasNews() && tools.Time.GetElapsedTime(heard) > tools.StallTimeout;
+            await Task.WhenAny(run, Task.Delay(s_pollInterval, tools.Time, CancellationToken.None));
+            bool isQuiet = !ReadNewLines() && tools.Time.GetElapsedTime(lastProgress) > tools.StallTimeout;
             long nowBytes = isQuiet ? BytesAt(move) : hereBytes;
             if (isQuiet && nowBytes == hereBytes)
             {
@@ -163,21 +163,21 @@ internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
             }
             else if (isQuiet)
             {
-                (heard, hereBytes) = (tools.Time.GetTimestamp(), nowBytes);
+                (lastProgress, hereBytes) = (tools.Time.GetTimestamp(), nowBytes);
             }
         }
 
         try
         {
-            HasNews();
+            ReadNewLines();
             ProcessResult result = await run;
             if (result.IsOutputCut)
             {
                 // Transferred files are verified anyway, but a truncated listing cannot be trusted.
-                return move is not null ? result : throw ToolFailure.OfCutList(Name);
+                return move is not null ? result : throw ToolFailure.OfTruncatedListing(Name);
             }
 
-            return !lines.IsUnclear ? result : throw new SwarmException(
+            return !lines.HasMalformedLine ? result : throw new SwarmException(
                 ErrorCode.TransferFailed, $"{Name} printed lines that start like JSON but are invalid");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -186,17 +186,17 @@ internal sealed class ProgramMover(string path, MoverTools tools) : IDataMover
                 ErrorCode.TransferFailed, $"{Name} made no progress for {tools.StallTimeout.TotalSeconds} s");
         }
 
-        bool HasNews()
+        bool ReadNewLines()
         {
-            IReadOnlyList<ProgramAnswer> news = lines.Next();
-            answers.AddRange(news);
-            foreach (long bytes in news.Select(said => said.MovedBytes ?? 0).Where(bytes => bytes > 0))
+            IReadOnlyList<ProgramResponse> newLines = lines.Next();
+            answers.AddRange(newLines);
+            foreach (long bytes in newLines.Select(output => output.MovedBytes ?? 0).Where(bytes => bytes > 0))
             {
                 move?.Moved(bytes);
             }
 
-            heard = news.Count > 0 ? tools.Time.GetTimestamp() : heard;
-            return news.Count > 0;
+            lastProgress = newLines.Count > 0 ? tools.Time.GetTimestamp() : lastProgress;
+            return newLines.Count > 0;
         }
     }
 

@@ -10,9 +10,9 @@ namespace Swarm.Plugins.Movers;
 internal sealed class RsyncMover(IRsyncRoute route, MoverTools tools) : IDataMover
 {
     private static readonly TimeSpan s_fileCost = TimeSpan.FromMicroseconds(100);
-    private static readonly Version s_sends = new(3, 2, 3);
+    private static readonly Version s_minSendVersion = new(3, 2, 3);
     private static readonly Regex s_version = new(@"version (\S+)", RegexOptions.CultureInvariant);
-    private static readonly Regex s_travelled = new(
+    private static readonly Regex s_transferred = new(
         @"^Total bytes (?:received|sent): ([0-9]{1,18})", RegexOptions.Multiline | RegexOptions.CultureInvariant);
 
     private static readonly TimeSpan s_lockWait = TimeSpan.FromMinutes(30);
@@ -42,7 +42,7 @@ internal sealed class RsyncMover(IRsyncRoute route, MoverTools tools) : IDataMov
                 false, "", [.. missing, "rsync is not on PATH (Debian: apt-get install rsync)"]);
         }
 
-        ProcessResult told = await tools.Processes.RunAsync(
+        ProcessResult stdout = await tools.Processes.RunAsync(
             new ProcessSpec
             {
                 FileName = program,
@@ -52,9 +52,9 @@ internal sealed class RsyncMover(IRsyncRoute route, MoverTools tools) : IDataMov
                 TimeLimit = tools.StallTimeout,
             },
             cancellationToken);
-        string version = s_version.Match(told.OutputTail).Groups[1].Value;
-        bool sends = !Version.TryParse(version, out Version? known) || known >= s_sends;
-        string found = sends ? $"uses {program}" : $"uses {program}, which can only fetch: sending needs {s_sends}";
+        string version = s_version.Match(stdout.OutputTail).Groups[1].Value;
+        bool sends = !Version.TryParse(version, out Version? known) || known >= s_minSendVersion;
+        string found = sends ? $"uses {program}" : $"uses {program}, which can only fetch: sending needs {s_minSendVersion}";
         return new PluginReport(missing.Count == 0, version, missing.Count == 0 ? [found] : missing);
     }
 
@@ -66,17 +66,17 @@ internal sealed class RsyncMover(IRsyncRoute route, MoverTools tools) : IDataMov
         DataRef.Uri remote, CancellationToken cancellationToken)
     {
         RemoteHost host = RemoteHost.Of(remote);
-        string said = NewList();
+        string listingPath = NewList();
         DateTimeOffset now = tools.Time.GetUtcNow();
         try
         {
-            List<string> words = ["--list-only", "--recursive", "--no-human-readable", "--8-bit-output"];
-            await RunAsync(remote, [.. words, route.Address(host)], said, cancellationToken);
-            return File.Exists(said) ? RsyncListing.Read(File.ReadLines(said), now) : [];
+            List<string> rsyncArguments = ["--list-only", "--recursive", "--no-human-readable", "--8-bit-output"];
+            await RunAsync(remote, [.. rsyncArguments, route.Address(host)], listingPath, cancellationToken);
+            return File.Exists(listingPath) ? RsyncListing.Read(File.ReadLines(listingPath), now) : [];
         }
         finally
         {
-            File.Delete(said);
+            File.Delete(listingPath);
         }
     }
 
@@ -105,11 +105,11 @@ internal sealed class RsyncMover(IRsyncRoute route, MoverTools tools) : IDataMov
     private async ValueTask MoveAsync(
         MoveRequest move, string[] how, string prefix, string[] ends, CancellationToken cancellationToken)
     {
-        List<string> words = ["--times", "--stats", "--no-human-readable", .. how];
+        List<string> rsyncArguments = ["--times", "--stats", "--no-human-readable", .. how];
         if (move.MaxBytesPerSecond > 0)
         {
             long kibibytes = Math.Max(1, move.MaxBytesPerSecond / 1024);
-            words.Add(string.Create(CultureInfo.InvariantCulture, $"--bwlimit={kibibytes}"));
+            rsyncArguments.Add(string.Create(CultureInfo.InvariantCulture, $"--bwlimit={kibibytes}"));
         }
 
         string list = NewList();
@@ -117,13 +117,13 @@ internal sealed class RsyncMover(IRsyncRoute route, MoverTools tools) : IDataMov
         {
             string names = string.Join('\0', move.Files.Select(file => prefix + file.Path));
             await File.WriteAllTextAsync(list, names, cancellationToken);
-            words.AddRange([$"--files-from={list}", "--from0"]);
+            rsyncArguments.AddRange([$"--files-from={list}", "--from0"]);
         }
 
         try
         {
-            string told = await RunAsync(move.Remote, [.. words, .. ends], null, cancellationToken);
-            move.Moved(s_travelled.Matches(told)
+            string stdout = await RunAsync(move.Remote, [.. rsyncArguments, .. ends], null, cancellationToken);
+            move.Moved(s_transferred.Matches(stdout)
                 .Select(match => long.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture))
                 .DefaultIfEmpty().Max());
         }

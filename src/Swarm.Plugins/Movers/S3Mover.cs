@@ -89,16 +89,16 @@ internal sealed class S3Mover(
     // With a bandwidth limit, files are transferred one at a time, because they share one throttle.
     private Task EachAsync(
         MoveRequest move,
-        Func<MoveRequest, RemoteFile, Pace, CancellationToken, ValueTask> transfer,
+        Func<MoveRequest, RemoteFile, RateThrottle, CancellationToken, ValueTask> transfer,
         CancellationToken cancellationToken)
     {
-        Pace pace = new(move.MaxBytesPerSecond, tools.Time);
+        RateThrottle throttle = new(move.MaxBytesPerSecond, tools.Time);
         ParallelOptions parallel = new()
         {
             CancellationToken = cancellationToken,
             MaxDegreeOfParallelism = move.MaxBytesPerSecond > 0 ? 1 : 4,
         };
-        return Parallel.ForEachAsync(move.Files, parallel, (file, token) => transfer(move, file, pace, token));
+        return Parallel.ForEachAsync(move.Files, parallel, (file, token) => transfer(move, file, throttle, token));
     }
 
     private S3Session Open(DataRef.Uri remote)

@@ -34,7 +34,7 @@ internal sealed class S3Reader(S3Session session, MoverTools tools)
 
     /// <summary>Downloads a file, or the rest of it, provided that its entity tag is still the listed one.</summary>
     internal async ValueTask FetchAsync(
-        MoveRequest move, RemoteFile file, Pace pace, CancellationToken cancellationToken)
+        MoveRequest move, RemoteFile file, RateThrottle throttle, CancellationToken cancellationToken)
     {
         await using FileStream local = new(move.PathOf(file), FileMode.OpenOrCreate, FileAccess.Write, FileShare.Read);
         if (file.Version.Length == 0 || local.Length > file.SizeBytes)
@@ -58,9 +58,9 @@ internal sealed class S3Reader(S3Session session, MoverTools tools)
             request.ByteRange = new ByteRange(local.Length, file.SizeBytes - 1);
         }
 
-        using GetObjectResponse answer =
+        using GetObjectResponse response =
             await session.CallAsync(token => session.Client.GetObjectAsync(request, token), cancellationToken);
-        if (answer.ContentRange?.StartsWith($"bytes {local.Length}-", StringComparison.Ordinal) != true)
+        if (response.ContentRange?.StartsWith($"bytes {local.Length}-", StringComparison.Ordinal) != true)
         {
             local.SetLength(0);
         }
@@ -71,11 +71,11 @@ internal sealed class S3Reader(S3Session session, MoverTools tools)
         {
             int count;
             while (local.Position <= file.SizeBytes && (count = await session.CallAsync(
-                token => answer.ResponseStream.ReadAsync(chunk, token).AsTask(), cancellationToken)) > 0)
+                token => response.ResponseStream.ReadAsync(chunk, token).AsTask(), cancellationToken)) > 0)
             {
                 await local.WriteAsync(chunk.AsMemory(0, count), cancellationToken);
                 move.Moved(count);
-                await pace.KeepAsync(count, cancellationToken);
+                await throttle.WaitAsync(count, cancellationToken);
             }
         }
         catch (SwarmException) when (local.Position == file.SizeBytes)

@@ -13,7 +13,7 @@ internal sealed class S3Writer(S3Session session, S3Uploads uploads)
 
     /// <summary>Uploads a file, in parts if it is large.</summary>
     internal async ValueTask SendAsync(
-        MoveRequest move, RemoteFile file, Pace pace, CancellationToken cancellationToken)
+        MoveRequest move, RemoteFile file, RateThrottle throttle, CancellationToken cancellationToken)
     {
         (string path, string key) = (move.PathOf(file), session.KeyOf(file.Path));
         long size = new FileInfo(path).Length;
@@ -55,7 +55,7 @@ internal sealed class S3Writer(S3Session session, S3Uploads uploads)
         ValueTask CountAsync(long bytes)
         {
             move.Moved(bytes);
-            return pace.KeepAsync(bytes, cancellationToken);
+            return throttle.WaitAsync(bytes, cancellationToken);
         }
     }
 
@@ -68,7 +68,7 @@ internal sealed class S3Writer(S3Session session, S3Uploads uploads)
             FilePath = path,
             UseChunkEncoding = false,
         };
-        PutObjectResponse answer = await session.CallAsync(
+        PutObjectResponse response = await session.CallAsync(
             session.StallTimeout,
             (extend, token) =>
             {
@@ -76,14 +76,14 @@ internal sealed class S3Writer(S3Session session, S3Uploads uploads)
                 return session.Client.PutObjectAsync(request, token);
             },
             cancellationToken);
-        Require(answer.ETag);
+        Require(response.ETag);
     }
 
     private async Task<S3Uploads.Upload> BeginAsync(string key, CancellationToken cancellationToken)
     {
-        InitiateMultipartUploadResponse answer = await session.CallAsync(
+        InitiateMultipartUploadResponse response = await session.CallAsync(
             token => session.Client.InitiateMultipartUploadAsync(session.Bucket, key, token), cancellationToken);
-        return new S3Uploads.Upload(Require(answer.UploadId), []);
+        return new S3Uploads.Upload(Require(response.UploadId), []);
     }
 
     private async Task<string> PutPartAsync(
@@ -100,7 +100,7 @@ internal sealed class S3Writer(S3Session session, S3Uploads uploads)
             PartSize = length,
             UseChunkEncoding = false,
         };
-        UploadPartResponse answer = await session.CallAsync(
+        UploadPartResponse response = await session.CallAsync(
             session.StallTimeout,
             (extend, token) =>
             {
@@ -108,7 +108,7 @@ internal sealed class S3Writer(S3Session session, S3Uploads uploads)
                 return session.Client.UploadPartAsync(request, token);
             },
             cancellationToken);
-        return Require(answer.ETag);
+        return Require(response.ETag);
     }
 
     private async Task CompleteAsync(S3Uploads.Upload upload, string key, CancellationToken cancellationToken)
@@ -120,11 +120,11 @@ internal sealed class S3Writer(S3Session session, S3Uploads uploads)
             UploadId = upload.Id,
             PartETags = [.. upload.Parts.Select((tag, index) => new PartETag(index + 1, tag))],
         };
-        CompleteMultipartUploadResponse answer = await session.CallAsync(
+        CompleteMultipartUploadResponse response = await session.CallAsync(
             CompletionStalls * session.StallTimeout,
             (_, token) => session.Client.CompleteMultipartUploadAsync(request, token),
             cancellationToken);
-        Require(answer.ETag);
+        Require(response.ETag);
     }
 
     private async Task AbortAsync(S3Uploads.Upload upload, string key)

@@ -71,7 +71,7 @@ internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
     public async ValueTask FetchAsync(MoveRequest move, CancellationToken cancellationToken)
     {
         string root = SshRoute.PathOf(RemoteHost.Of(move.Remote));
-        RemoteFile[] open = [.. move.Files.Where(file => !IsHere(move.PathOf(file), file))];
+        RemoteFile[] open = [.. move.Files.Where(file => !IsComplete(move.PathOf(file), file))];
         foreach (RemoteFile file in open.Where(file => file.Version.Length == 0))
         {
             // A symlink may have pointed to another file when this partial download was made.
@@ -79,9 +79,9 @@ internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
         }
 
         long before = open.Sum(file => LengthOf(move.PathOf(file)));
-        IEnumerable<string> orders = open.Select(
+        IEnumerable<string> commands = open.Select(
             file => $"get -a {Quote(RefPath.Join(root, file.Path))} {Quote(move.PathOf(file))}");
-        await RunAsync(move.Remote, orders, move, cancellationToken);
+        await RunAsync(move.Remote, commands, move, cancellationToken);
         move.Moved(open.Sum(file => LengthOf(move.PathOf(file))) - before);
     }
 
@@ -91,7 +91,7 @@ internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
         string root = SshRoute.PathOf(RemoteHost.Of(move.Remote));
         string[] targets = [.. move.Files.Select(file => RefPath.Join(root, file.Path))];
         // A leading '-' lets a command fail, here because the folder may exist.
-        IEnumerable<string> orders = targets.SelectMany(FoldersAbove).Distinct(StringComparer.Ordinal)
+        IEnumerable<string> commands = targets.SelectMany(FoldersAbove).Distinct(StringComparer.Ordinal)
             .Select(folder => $"-mkdir {Quote(folder)}")
             .Concat(move.Files.Zip(targets).SelectMany(pair => new[]
             {
@@ -100,11 +100,11 @@ internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
                 $"put {Quote(move.PathOf(pair.First))} {Quote(pair.Second + ".swarm-partial")}",
                 $"rename {Quote(pair.Second + ".swarm-partial")} {Quote(pair.Second)}",
             }));
-        await RunAsync(move.Remote, orders, move, cancellationToken);
+        await RunAsync(move.Remote, commands, move, cancellationToken);
         move.Moved(move.Files.Sum(file => LengthOf(move.PathOf(file))));
     }
 
-    private static bool IsHere(string path, RemoteFile file) => file.SizeBytes > 0 && LengthOf(path) == file.SizeBytes;
+    private static bool IsComplete(string path, RemoteFile file) => file.SizeBytes > 0 && LengthOf(path) == file.SizeBytes;
 
     private static long LengthOf(string path) => new FileInfo(path) is { Exists: true } file ? file.Length : 0;
 
@@ -149,35 +149,35 @@ internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
 
     // Without a move request this is a listing, and the complete output is returned.
     private async ValueTask<IEnumerable<string>> RunAsync(
-        DataRef.Uri remote, IEnumerable<string> orders, MoveRequest? move, CancellationToken cancellationToken)
+        DataRef.Uri remote, IEnumerable<string> commands, MoveRequest? move, CancellationToken cancellationToken)
     {
         RemoteHost host = RemoteHost.Of(remote);
         string batch = Path.Combine(Path.GetTempPath(), $"swarm-sftp-{Guid.NewGuid():N}");
-        string said = $"{batch}.out";
+        string outputPath = $"{batch}.out";
         try
         {
-            await File.WriteAllLinesAsync(batch, orders, new UTF8Encoding(false), cancellationToken);
-            string[] limit = move is { MaxBytesPerSecond: > 0 and var most }
-                ? ["-l", string.Create(CultureInfo.InvariantCulture, $"{Math.Max(1, most / 125)}")]
+            await File.WriteAllLinesAsync(batch, commands, new UTF8Encoding(false), cancellationToken);
+            string[] limit = move is { MaxBytesPerSecond: > 0 and var rate }
+                ? ["-l", string.Create(CultureInfo.InvariantCulture, $"{Math.Max(1, rate / 125)}")]
                 : [];
             ProcessResult result = await tools.Processes.RunAsync(
                 new ProcessSpec
                 {
                     FileName = "sftp",
-                    Arguments = ["-q", "-b", batch, .. limit, .. login.Words(host), host.Login],
+                    Arguments = ["-q", "-b", batch, .. limit, .. login.Arguments(host), host.Login],
                     WorkingDirectory = "/",
                     Environment = ToolSearch.UtcEnvironment(),
-                    OutputPath = move is null ? said : null,
+                    OutputPath = move is null ? outputPath : null,
                 },
                 cancellationToken);
             return result is not { End: ProcessEnd.Exited, ExitCode: 0, IsOutputCut: false }
                 ? throw ToolFailure.Of(result, Name, remote)
-                : File.Exists(said) ? await File.ReadAllLinesAsync(said, cancellationToken) : [];
+                : File.Exists(outputPath) ? await File.ReadAllLinesAsync(outputPath, cancellationToken) : [];
         }
         finally
         {
             File.Delete(batch);
-            File.Delete(said);
+            File.Delete(outputPath);
         }
     }
 }

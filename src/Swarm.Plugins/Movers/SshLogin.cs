@@ -6,10 +6,10 @@ namespace Swarm.Plugins.Movers;
 internal sealed class SshLogin(SshOptions options, TimeSpan stallTimeout)
 {
     /// <summary>The arguments for ssh and sftp.</summary>
-    internal IReadOnlyList<string> Words(RemoteHost host)
+    internal IReadOnlyList<string> Arguments(RemoteHost host)
     {
         int stallSeconds = Math.Max(1, (int)stallTimeout.TotalSeconds / 2);
-        List<string> words =
+        List<string> arguments =
         [
             "-oBatchMode=yes",
             "-oStrictHostKeyChecking=yes",
@@ -23,20 +23,20 @@ internal sealed class SshLogin(SshOptions options, TimeSpan stallTimeout)
         ];
         if (options.KeyFile is { } key)
         {
-            words.AddRange([$"-oIdentityFile={key}", "-oIdentitiesOnly=yes"]);
+            arguments.AddRange([$"-oIdentityFile={key}", "-oIdentitiesOnly=yes"]);
         }
 
         if (options.KnownHostsFile is { } known)
         {
-            words.AddRange([$"-oUserKnownHostsFile={known}", "-oGlobalKnownHostsFile=/dev/null"]);
+            arguments.AddRange([$"-oUserKnownHostsFile={known}", "-oGlobalKnownHostsFile=/dev/null"]);
         }
 
         if (host.Port > 0)
         {
-            words.Add(string.Create(CultureInfo.InvariantCulture, $"-oPort={host.Port}"));
+            arguments.Add(string.Create(CultureInfo.InvariantCulture, $"-oPort={host.Port}"));
         }
 
-        return words;
+        return arguments;
     }
 
     /// <summary>The prerequisites that are missing on this machine, with remedies.</summary>

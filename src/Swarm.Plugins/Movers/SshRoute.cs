@@ -19,7 +19,7 @@ internal sealed class SshRoute(SshLogin login) : IRsyncRoute
     public IEnumerable<string> Missing() => login.Missing();
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Options(RemoteHost host) => ["-e", $"ssh {string.Join(' ', login.Words(host))}"];
+    public IReadOnlyList<string> Options(RemoteHost host) => ["-e", $"ssh {string.Join(' ', login.Arguments(host))}"];
 
     /// <inheritdoc/>
     public string Address(RemoteHost host) => $"{host.Login}:{PathOf(host)}";

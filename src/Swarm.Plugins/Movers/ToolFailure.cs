@@ -8,11 +8,11 @@ internal static class ToolFailure
     /// <summary>What rrsync prints while another transfer holds its lock.</summary>
     internal const string RrsyncBusy = "Another instance of rrsync is already accessing";
 
-    private const int MaxSaidLength = 240;
+    private const int MaxQuotedLength = 240;
     private const string FullDisk = "the destination disk is full or over quota: free some space there";
 
     // Order matters: a tool prints the cause first, and the lost connection afterwards.
-    private static readonly (string Said, ErrorCode Code, string Remedy)[] s_meanings =
+    private static readonly (string Said, ErrorCode Code, string Remedy)[] s_knownErrors =
     [
         ("Host key verification failed", ErrorCode.PeerRefused,
             "the host's key is unknown or has changed: ask its operator, then correct the agent's "
@@ -53,7 +53,7 @@ internal static class ToolFailure
     private static readonly string[] s_removals = ["remote delete", "Couldn't delete file"];
 
     /// <summary>The error for a truncated listing, which would give an activity only part of its input.</summary>
-    internal static SwarmException OfCutList(string who) => new(
+    internal static SwarmException OfTruncatedListing(string who) => new(
         ErrorCode.TransferFailed,
         $"{who}: the file listing was truncated: free space in '{Path.GetTempPath()}', or raise "
         + "execution.maxLogBytes");
@@ -69,25 +69,25 @@ internal static class ToolFailure
 
         if (result is { End: ProcessEnd.Exited, ExitCode: 0 })
         {
-            return OfCutList($"'{place}'");
+            return OfTruncatedListing($"'{place}'");
         }
 
         // Ignore the error that there was no partial upload to remove; sftp words it in two ways.
         string[] lines =
         [
             .. result.ErrorTail.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-                .Where(line => !s_removals.Any(said => line.StartsWith(said, StringComparison.Ordinal))),
+                .Where(line => !s_removals.Any(pattern => line.StartsWith(pattern, StringComparison.Ordinal))),
         ];
         string how = result.End == ProcessEnd.Exited ? $"exit code {result.ExitCode}" : $"signal {result.ExitCode}";
-        foreach ((string said, ErrorCode code, string remedy) in s_meanings)
+        foreach ((string pattern, ErrorCode code, string remedy) in s_knownErrors)
         {
-            if (Array.Find(lines, line => line.Contains(said, StringComparison.Ordinal)) is { } line)
+            if (Array.Find(lines, line => line.Contains(pattern, StringComparison.Ordinal)) is { } line)
             {
-                return new SwarmException(code, $"'{place}': {remedy} ({tool}: {Printable.Of(line, MaxSaidLength)})");
+                return new SwarmException(code, $"'{place}': {remedy} ({tool}: {Printable.Of(line, MaxQuotedLength)})");
             }
         }
 
-        string last = lines.Length > 0 ? Printable.Of(lines[0], MaxSaidLength) : "no error output";
+        string last = lines.Length > 0 ? Printable.Of(lines[0], MaxQuotedLength) : "no error output";
         return new SwarmException(ErrorCode.TransferFailed, $"'{place}': {tool} ended with {how}: {last}");
     }
 }

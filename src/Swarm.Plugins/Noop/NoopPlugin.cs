@@ -23,7 +23,7 @@ internal sealed class NoopPlugin : IActivityPlugin
         ValueTask.FromResult(new PluginReport(true, "built in", ["works everywhere"]));
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Check(ActivitySpec activity) => NoopWish.Read(activity).Objections;
+    public IReadOnlyList<string> Check(ActivitySpec activity) => NoopSettings.Read(activity).Problems;
 
     /// <inheritdoc/>
     public bool NeedsFolder(ActivitySpec activity) => false;
@@ -31,26 +31,26 @@ internal sealed class NoopPlugin : IActivityPlugin
     /// <inheritdoc/>
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
-        NoopWish wish = NoopWish.Read(context.Spec);
+        NoopSettings settings = NoopSettings.Read(context.Spec);
         TimeSpan limit = context.Spec.TimeLimit ?? TimeSpan.MaxValue;
-        if (wish.Sleep > TimeSpan.Zero)
+        if (settings.Sleep > TimeSpan.Zero)
         {
-            await Task.Delay(wish.Sleep < limit ? wish.Sleep : limit, context.Time, cancellationToken);
+            await Task.Delay(settings.Sleep < limit ? settings.Sleep : limit, context.Time, cancellationToken);
         }
 
-        if (wish.Sleep >= limit)
+        if (settings.Sleep >= limit)
         {
             return new PluginOutcome(ErrorCode.TimedOut, $"ran longer than its limit of {limit.TotalSeconds} s");
         }
 
-        if (wish.FailsAt(context.Attempt))
+        if (settings.FailsAt(context.Attempt))
         {
-            return wish.Failure;
+            return settings.Failure;
         }
 
         for (int i = 0; i < context.OutputPaths.Count; i++)
         {
-            long bytes = i < wish.Bytes.Count ? wish.Bytes[i] : 0;
+            long bytes = i < settings.Bytes.Count ? settings.Bytes[i] : 0;
             await WriteAsync(context.OutputPaths[i], bytes, $"{context.Id.Index}.{i}", cancellationToken);
         }
 
@@ -79,8 +79,8 @@ internal sealed class NoopPlugin : IActivityPlugin
     }
 
     /// <summary>The parsed options.</summary>
-    private sealed record NoopWish(
-        TimeSpan Sleep, int Fail, int FailTimes, IReadOnlyList<long> Bytes, IReadOnlyList<string> Objections)
+    private sealed record NoopSettings(
+        TimeSpan Sleep, int Fail, int FailTimes, IReadOnlyList<long> Bytes, IReadOnlyList<string> Problems)
     {
         private const int FirstErrorCode = 100;
 
@@ -90,13 +90,13 @@ internal sealed class NoopPlugin : IActivityPlugin
 
         internal bool FailsAt(Attempt attempt) => Fail != 0 && attempt.Number <= FailTimes;
 
-        internal static NoopWish Read(ActivitySpec activity)
+        internal static NoopSettings Read(ActivitySpec activity)
         {
             double sleep = 0;
             long fail = 0;
             long failTimes = int.MaxValue;
             IReadOnlyList<long> bytes = [];
-            List<string> objections = [];
+            List<string> problems = [];
             foreach ((string key, string value) in activity.Options)
             {
                 bool valid = key switch
@@ -110,7 +110,7 @@ internal sealed class NoopPlugin : IActivityPlugin
                 };
                 if (!valid)
                 {
-                    objections.Add(
+                    problems.Add(
                         $"the option {Printable.Of(key)}={Printable.Of(value)} is invalid; the options are sleep=SECONDS, "
                         + "fail=CODE, fail-times=N and bytes=N[,N…]");
                 }
@@ -118,9 +118,9 @@ internal sealed class NoopPlugin : IActivityPlugin
 
             // fail-times without fail means exit code 1.
             long code = fail == 0 && activity.Options.ContainsKey("fail-times") ? 1 : fail;
-            return objections.Count > 0
-                ? new NoopWish(TimeSpan.Zero, 0, 0, [], objections)
-                : new NoopWish(TimeSpan.FromSeconds(sleep), (int)code, (int)failTimes, bytes, objections);
+            return problems.Count > 0
+                ? new NoopSettings(TimeSpan.Zero, 0, 0, [], problems)
+                : new NoopSettings(TimeSpan.FromSeconds(sleep), (int)code, (int)failTimes, bytes, problems);
         }
 
         private static bool TryCounts(string text, out IReadOnlyList<long> numbers)

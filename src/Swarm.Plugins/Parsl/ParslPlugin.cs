@@ -21,7 +21,7 @@ internal sealed class ParslPlugin : IActivityPlugin
     private static readonly TimeSpan s_progressInterval = TimeSpan.FromSeconds(1);
 
     private PluginSite? _site;
-    private EarlierElements? _earlier;
+    private MapResumeStore? _earlier;
 
     /// <inheritdoc/>
     public string Name => "parsl";
@@ -35,13 +35,13 @@ internal sealed class ParslPlugin : IActivityPlugin
     public void Begin(PluginSite site)
     {
         _site = site;
-        _earlier = new EarlierElements(site);
+        _earlier = new MapResumeStore(site);
     }
 
     /// <summary>Starts no Python unless Parsl's programs are on PATH, so other agents start without delay.</summary>
     public async ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken)
     {
-        const string Ask = "from importlib.metadata import version; print(version('parsl'))";
+        const string VersionQuery = "from importlib.metadata import version; print(version('parsl'))";
         if (FindPython() is not { } python)
         {
             return new PluginReport(
@@ -50,7 +50,7 @@ internal sealed class ParslPlugin : IActivityPlugin
                 [$"Parsl's {WorkerProgram} is not on PATH; run 'pip install parsl', or add its bin folder to PATH"]);
         }
 
-        return await ToolLook.AskAsync(_site, python, ["-c", Ask], cancellationToken) is { } version
+        return await ToolProbe.RunAsync(_site, python, ["-c", VersionQuery], cancellationToken) is { } version
             ? new PluginReport(true, $"parsl {version}", [$"uses {python}"])
             : new PluginReport(false, "", [$"{python} has no package 'parsl'; install it with 'pip install parsl'"]);
     }
@@ -59,13 +59,13 @@ internal sealed class ParslPlugin : IActivityPlugin
     public IReadOnlyList<string> Check(ActivitySpec activity) =>
     [
         .. ElementTable.IsIn(activity)
-            ? MapPlugin.CheckMap(activity, PythonHome.Options) : PythonHome.Check(activity, MapPlugin.Options),
+            ? MapPlugin.CheckMap(activity, PythonEnvironment.Options) : PythonEnvironment.Check(activity, MapPlugin.Options),
         .. activity.Arguments.Count == 0 ? ["it names no script or command; give one"] : Array.Empty<string>(),
     ];
 
     /// <inheritdoc/>
     public async ValueTask<PluginOutcome> PrepareAsync(ActivityContext context, CancellationToken cancellationToken) =>
-        ElementTable.IsIn(context.Spec) && EarlierElements.CheckInputs(context) is { IsDone: false } refusal
+        ElementTable.IsIn(context.Spec) && MapResumeStore.CheckInputs(context) is { IsDone: false } refusal
             ? refusal : await PythonOf(context).RequireAsync(Package, cancellationToken);
 
     /// <inheritdoc/>
@@ -97,7 +97,7 @@ internal sealed class ParslPlugin : IActivityPlugin
             }
         }
 
-        PluginOutcome outcome = ProgramEnd.Describe(await work, context.Spec.TimeLimit);
+        PluginOutcome outcome = ProcessOutcome.Describe(await work, context.Spec.TimeLimit);
         if (!outcome.IsDone)
         {
             // Parsl's logs stay in the workspace.
@@ -106,7 +106,7 @@ internal sealed class ParslPlugin : IActivityPlugin
 
         folder.Delete();
         journal?.Read();
-        return journal is null ? outcome : _earlier!.Close(context, journal.Judge());
+        return journal is null ? outcome : _earlier!.Close(context, journal.GetOutcome());
     }
 
     private ProcessSpec ProcessOf(ActivityContext context, ParslFolder folder, ElementJournal? journal)
@@ -130,12 +130,12 @@ internal sealed class ParslPlugin : IActivityPlugin
     }
 
     // An image has its own Python.
-    private PythonHome PythonOf(ActivityContext context) => new(
+    private PythonEnvironment PythonOf(ActivityContext context) => new(
         context,
-        (context.Spec.Options.ContainsKey(CommonOptions.Container) ? null : FindPython()) ?? PythonHome.Usual);
+        (context.Spec.Options.ContainsKey(CommonOptions.Container) ? null : FindPython()) ?? PythonEnvironment.DefaultInterpreter);
 
     // Virtual and conda environments have their Python beside Parsl's programs; 'pip install --user' does not.
-    private string? FindPython() => ToolLook.Find(_site, WorkerProgram) is not { } program ? null
-        : Path.Combine(Path.GetDirectoryName(program)!, PythonHome.Usual) is var beside && File.Exists(beside) ? beside
-        : PythonHome.Usual;
+    private string? FindPython() => ToolProbe.Find(_site, WorkerProgram) is not { } program ? null
+        : Path.Combine(Path.GetDirectoryName(program)!, PythonEnvironment.DefaultInterpreter) is var beside && File.Exists(beside) ? beside
+        : PythonEnvironment.DefaultInterpreter;
 }

@@ -9,15 +9,15 @@ namespace Swarm.Plugins.Program;
 /// </summary>
 internal sealed class ProgramPlugin(string path) : IActivityPlugin
 {
-    private const string CheckWord = "check";
-    private const string AttachWord = "attach";
+    private const string CheckVerb = "check";
+    private const string AttachVerb = "attach";
 
-    private static readonly TimeSpan s_answerLimit = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan s_cancelLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_responseTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_cancelTimeout = TimeSpan.FromSeconds(30);
 
     private PluginSite? _site;
-    private ProgramAnswer? _described;
-    private int _asked;
+    private ProgramResponse? _described;
+    private int _requestCount;
 
     /// <inheritdoc/>
     public string Name { get; } = Path.GetFileNameWithoutExtension(path).ToLowerInvariant();
@@ -25,7 +25,7 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
     /// <inheritdoc/>
     public string Description => Described?.Description ?? $"the program {path}";
 
-    private ProgramAnswer? Described => Volatile.Read(ref _described);
+    private ProgramResponse? Described => Volatile.Read(ref _described);
 
     /// <inheritdoc/>
     public void Begin(PluginSite site) => _site = site;
@@ -33,12 +33,12 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
     /// <inheritdoc/>
     public async ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken)
     {
-        ProcessResult result = await AskAsync(
-            "describe", ProgramQuestion.Describe, s_answerLimit, cancellationToken);
-        ProgramAnswer? answer = ProgramAnswer.LastIn(result.OutputTail, said => said.Description is not null);
+        ProcessResult result = await InvokeAsync(
+            "describe", ProgramRequest.Describe, s_responseTimeout, cancellationToken);
+        ProgramResponse? answer = ProgramResponse.LastIn(result.OutputTail, line => line.Description is not null);
         if (answer is null || result is not { End: ProcessEnd.Exited, ExitCode: 0 })
         {
-            return new PluginReport(false, "", [$"it does not describe itself: {WhatItDid(result)}"]);
+            return new PluginReport(false, "", [$"it does not describe itself: {DescribeExit(result)}"]);
         }
 
         Volatile.Write(ref _described, answer);
@@ -54,17 +54,17 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
     /// <inheritdoc/>
     public async ValueTask<PluginOutcome> PrepareAsync(ActivityContext context, CancellationToken cancellationToken)
     {
-        if (!Answers(CheckWord))
+        if (!Supports(CheckVerb))
         {
             return PluginOutcome.Done;
         }
 
-        ProcessResult result = await AskAsync(
-            CheckWord, ProgramQuestion.About(context), s_answerLimit, cancellationToken);
-        ProgramAnswer? answer = ProgramAnswer.LastIn(result.OutputTail, said => said.Refused is not null);
+        ProcessResult result = await InvokeAsync(
+            CheckVerb, ProgramRequest.ForAttempt(context), s_responseTimeout, cancellationToken);
+        ProgramResponse? answer = ProgramResponse.LastIn(result.OutputTail, line => line.Refused is not null);
         return answer is null || result is not { End: ProcessEnd.Exited, ExitCode: 0 }
             ? new PluginOutcome(
-                ErrorCode.PluginFailed, $"the plugin did not report whether it accepts the activity: {WhatItDid(result)}")
+                ErrorCode.PluginFailed, $"the plugin did not report whether it accepts the activity: {DescribeExit(result)}")
             : answer.Refused!.Count > 0 ? answer.Refusal : PluginOutcome.Done;
     }
 
@@ -72,65 +72,65 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
         ProgramJob job = ProgramJob.Of(context);
-        if (Answers(AttachWord))
+        if (Supports(AttachVerb))
         {
             // Store a handle first, so that the work can be found even if the program never reports its own.
             await context.RememberAsync(job.Write(), cancellationToken);
         }
 
-        ProgramRun run = new(path, context, job, Answers(AttachWord));
-        (ProcessResult result, ProgramAnswer? end) = await FollowAsync(run, run.RunAsync, cancellationToken);
-        return await SettleAsync(run, end, Judge(result, end, context.Spec.TimeLimit));
+        ProgramRun run = new(path, context, job, Supports(AttachVerb));
+        (ProcessResult result, ProgramResponse? end) = await FollowAsync(run, run.RunAsync, cancellationToken);
+        return await SettleAsync(run, end, OutcomeOf(result, end, context.Spec.TimeLimit));
     }
 
     /// <inheritdoc/>
     public async ValueTask<PluginOutcome?> AttachAsync(
         ActivityContext context, string handle, CancellationToken cancellationToken)
     {
-        if (!Answers(AttachWord) || ProgramJob.Read(handle) is not { } job)
+        if (!Supports(AttachVerb) || ProgramJob.Read(handle) is not { } job)
         {
             return null;
         }
 
         context.Progress.Report(new ActivityProgress("reattached"));
         ProgramRun run = new(path, context, job, isLasting: true);
-        (ProcessResult result, ProgramAnswer? end) = await FollowAsync(run, run.AttachAsync, cancellationToken);
+        (ProcessResult result, ProgramResponse? end) = await FollowAsync(run, run.AttachAsync, cancellationToken);
         bool isLost = end is null ? result.End != ProcessEnd.TimedOut : end.Gone == true;
-        return isLost ? null : await SettleAsync(run, end, Judge(result, end, context.Spec.TimeLimit));
+        return isLost ? null : await SettleAsync(run, end, OutcomeOf(result, end, context.Spec.TimeLimit));
     }
 
     /// <inheritdoc/>
     public async ValueTask AbandonAsync(string handle, CancellationToken cancellationToken)
     {
         // A program whose describe call failed this time may still have issued the handle.
-        if (ProgramJob.Read(handle) is { } job && (Described is null || Answers(AttachWord)))
+        if (ProgramJob.Read(handle) is { } job && (Described is null || Supports(AttachVerb)))
         {
-            ProcessResult result = await AskAsync(
-                "cancel", ProgramQuestion.Cancel(job), s_cancelLimit, cancellationToken);
+            ProcessResult result = await InvokeAsync(
+                "cancel", ProgramRequest.Cancel(job), s_cancelTimeout, cancellationToken);
             if (result is not { End: ProcessEnd.Exited, ExitCode: 0 })
             {
                 throw new SwarmException(
-                    ErrorCode.PluginFailed, $"it did not cancel its work for '{job.Activity}': {WhatItDid(result)}");
+                    ErrorCode.PluginFailed, $"it did not cancel its work for '{job.Activity}': {DescribeExit(result)}");
             }
         }
     }
 
-    private bool Answers(string question) => Described?.Answers?.Contains(question) == true;
+    private bool Supports(string request) => Described?.Answers?.Contains(request) == true;
 
     // Sends a request that is not part of an attempt's run.
-    private async ValueTask<ProcessResult> AskAsync(
-        string asked, string question, TimeSpan limit, CancellationToken cancellationToken)
+    private async ValueTask<ProcessResult> InvokeAsync(
+        string verb, string request, TimeSpan limit, CancellationToken cancellationToken)
     {
         PluginSite site = _site ?? throw new InvalidOperationException("the plugin was used before Begin was called");
-        string file = Path.Combine(site.Folder, $"{Name}.{asked}.{Interlocked.Increment(ref _asked)}");
-        await File.WriteAllTextAsync(file, question, cancellationToken);
+        string file = Path.Combine(site.Folder, $"{Name}.{verb}.{Interlocked.Increment(ref _requestCount)}");
+        await File.WriteAllTextAsync(file, request, cancellationToken);
         try
         {
             return await site.Processes.RunAsync(
                 new ProcessSpec
                 {
                     FileName = path,
-                    Arguments = [asked],
+                    Arguments = [verb],
                     WorkingDirectory = site.Folder,
                     Environment = site.Environment,
                     InputPath = file,
@@ -145,31 +145,31 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
     }
 
     // A program that was stopped, or died without a result, may have left work running.
-    private async ValueTask<(ProcessResult Result, ProgramAnswer? End)> FollowAsync(
+    private async ValueTask<(ProcessResult Result, ProgramResponse? End)> FollowAsync(
         ProgramRun run,
-        Func<CancellationToken, ValueTask<ProcessResult>> askAsync,
+        Func<CancellationToken, ValueTask<ProcessResult>> invokeAsync,
         CancellationToken cancellationToken)
     {
-        ProgramAnswer? end = null;
+        ProgramResponse? end = null;
         try
         {
-            ProcessResult result = await askAsync(cancellationToken);
+            ProcessResult result = await invokeAsync(cancellationToken);
             end = result.End == ProcessEnd.TimedOut
-                ? null : ProgramAnswer.LastIn(result.OutputTail, said => said.IsEnd);
+                ? null : ProgramResponse.LastIn(result.OutputTail, line => line.IsEnd);
             return (result, end);
         }
         finally
         {
-            if (end is null && Answers(AttachWord))
+            if (end is null && Supports(AttachVerb))
             {
-                await EndAsync(run);
+                await CancelAsync(run);
             }
         }
     }
 
     // A failure that the program reported itself is final, so nothing needs canceling before the next attempt.
     private static async ValueTask<PluginOutcome> SettleAsync(
-        ProgramRun run, ProgramAnswer? end, PluginOutcome outcome)
+        ProgramRun run, ProgramResponse? end, PluginOutcome outcome)
     {
         if (end is not null && !outcome.IsDone)
         {
@@ -179,7 +179,7 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
         return outcome;
     }
 
-    private async ValueTask EndAsync(ProgramRun run)
+    private async ValueTask CancelAsync(ProgramRun run)
     {
         try
         {
@@ -192,7 +192,7 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
         }
     }
 
-    private static PluginOutcome Judge(ProcessResult result, ProgramAnswer? end, TimeSpan? limit)
+    private static PluginOutcome OutcomeOf(ProcessResult result, ProgramResponse? end, TimeSpan? limit)
     {
         if (result.End == ProcessEnd.TimedOut)
         {
@@ -201,7 +201,7 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
 
         if (result.End == ProcessEnd.OutOfMemory)
         {
-            return ProgramEnd.Describe(result, limit);
+            return ProcessOutcome.Describe(result, limit);
         }
 
         if (end?.Refused is not null)
@@ -221,11 +221,11 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
 
         return end is not null && result is { End: ProcessEnd.Exited, ExitCode: 0 }
             ? PluginOutcome.Done
-            : new PluginOutcome(ErrorCode.PluginFailed, $"the plugin did not report a result: {WhatItDid(result)}");
+            : new PluginOutcome(ErrorCode.PluginFailed, $"the plugin did not report a result: {DescribeExit(result)}");
     }
 
     /// <summary>Describes how a program ended that gave no valid response.</summary>
-    internal static string WhatItDid(ProcessResult result)
+    internal static string DescribeExit(ProcessResult result)
     {
         string how = result.End switch
         {
@@ -235,8 +235,8 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
             ProcessEnd.OutOfMemory => "killed for exceeding its memory limit",
             _ => "it did not start",
         };
-        string said = string.IsNullOrWhiteSpace(result.ErrorTail) ? result.OutputTail : result.ErrorTail;
-        string last = said.TrimEnd().Split('\n')[^1];
+        string line = string.IsNullOrWhiteSpace(result.ErrorTail) ? result.OutputTail : result.ErrorTail;
+        string last = line.TrimEnd().Split('\n')[^1];
         return last.Length > 0 ? $"{how}; last output: {Printable.Of(last, 200)}" : how;
     }
 }

@@ -9,9 +9,9 @@ namespace Swarm.Plugins.Program;
 /// <param name="isLasting">Whether the program's work may outlive the agent.</param>
 internal sealed class ProgramRun(string path, ActivityContext context, ProgramJob job, bool isLasting)
 {
-    private static readonly TimeSpan s_look = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromSeconds(0.5);
 
-    private ProgramJob _kept = job;
+    private ProgramJob _stored = job;
 
     /// <summary>The attempt's handle, with the latest value that the program reported.</summary>
     internal ProgramJob Job { get; private set; } = job;
@@ -19,18 +19,18 @@ internal sealed class ProgramRun(string path, ActivityContext context, ProgramJo
     /// <summary>Runs the attempt.</summary>
     /// <exception cref="OperationCanceledException">The run was canceled and the program has exited.</exception>
     internal ValueTask<ProcessResult> RunAsync(CancellationToken cancellationToken) =>
-        AskAsync("run", cancellationToken);
+        InvokeAsync("run", cancellationToken);
 
     /// <summary>Reattaches to work that an earlier process of the program started.</summary>
     /// <exception cref="OperationCanceledException">The run was canceled and the program has exited.</exception>
     internal ValueTask<ProcessResult> AttachAsync(CancellationToken cancellationToken)
     {
         // The last handle that it printed may not have been stored before the restart.
-        Heed(new ProgramLines(context.OutputLogPath).Next());
-        return AskAsync("attach", cancellationToken);
+        Apply(new ProgramResponseReader(context.OutputLogPath).Next());
+        return InvokeAsync("attach", cancellationToken);
     }
 
-    private async ValueTask<ProcessResult> AskAsync(string asked, CancellationToken cancellationToken)
+    private async ValueTask<ProcessResult> InvokeAsync(string verb, CancellationToken cancellationToken)
     {
         // Earlier output must not be mistaken for a response to this request.
         if (File.Exists(context.OutputLogPath))
@@ -38,14 +38,14 @@ internal sealed class ProgramRun(string path, ActivityContext context, ProgramJo
             await File.WriteAllTextAsync(context.OutputLogPath, "", cancellationToken);
         }
 
-        ProgramLines lines = new(context.OutputLogPath);
+        ProgramResponseReader lines = new(context.OutputLogPath);
         string question = Path.Combine(context.Folder, "question.json");
-        await File.WriteAllTextAsync(question, ProgramQuestion.About(context, Job.Handle), cancellationToken);
+        await File.WriteAllTextAsync(question, ProgramRequest.ForAttempt(context, Job.Handle), cancellationToken);
         Task<ProcessResult> run = context.Processes.RunAsync(
             new ProcessSpec
             {
                 FileName = path,
-                Arguments = [asked],
+                Arguments = [verb],
                 WorkingDirectory = context.WorkingDirectory,
                 Environment = context.Environment,
                 InputPath = question,
@@ -56,35 +56,35 @@ internal sealed class ProgramRun(string path, ActivityContext context, ProgramJo
             cancellationToken).AsTask();
         while (!run.IsCompleted)
         {
-            await Task.WhenAny(run, Task.Delay(s_look, context.Time, CancellationToken.None));
-            Heed(lines.Next());
-            await KeepAsync();
+            await Task.WhenAny(run, Task.Delay(s_pollInterval, context.Time, CancellationToken.None));
+            Apply(lines.Next());
+            await StoreHandleAsync();
         }
 
-        Heed(lines.Next());
-        await KeepAsync();
+        Apply(lines.Next());
+        await StoreHandleAsync();
         return await run;
     }
 
     /// <summary>Clears the stored handle.</summary>
     internal ValueTask ForgetAsync() => context.RememberAsync("", CancellationToken.None);
 
-    private void Heed(IReadOnlyList<ProgramAnswer> answers)
+    private void Apply(IReadOnlyList<ProgramResponse> responses)
     {
-        if (answers.LastOrDefault(said => said.Progress is not null) is { } far)
+        if (responses.LastOrDefault(response => response.Progress is not null) is { } progress)
         {
-            context.Progress.Report(new ActivityProgress(far.Progress!, far.Fraction));
+            context.Progress.Report(new ActivityProgress(progress.Progress!, progress.Fraction));
         }
 
-        if (isLasting && answers.LastOrDefault(said => said.Handle is not null) is { } found)
+        if (isLasting && responses.LastOrDefault(response => response.Handle is not null) is { } found)
         {
             Job = Job with { Handle = found.Handle };
         }
     }
 
-    private async ValueTask KeepAsync()
+    private async ValueTask StoreHandleAsync()
     {
-        if (Job == _kept)
+        if (Job == _stored)
         {
             return;
         }
@@ -92,7 +92,7 @@ internal sealed class ProgramRun(string path, ActivityContext context, ProgramJo
         try
         {
             await context.RememberAsync(Job.Write(), CancellationToken.None);
-            _kept = Job;
+            _stored = Job;
         }
         catch (SwarmException)
         {

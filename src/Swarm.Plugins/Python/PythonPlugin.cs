@@ -22,7 +22,7 @@ internal sealed class PythonPlugin : IActivityPlugin
     public ValueTask<PluginReport> ReportAsync(CancellationToken cancellationToken)
     {
         // The symlink's target usually names the version: python3 points to python3.11.
-        string? program = ToolLook.Find(_site, "python3");
+        string? program = ToolProbe.Find(_site, "python3");
         return ValueTask.FromResult(program is not null
             ? new PluginReport(true, Path.GetFileName(File.ResolveLinkTarget(program, true)?.FullName ?? program), [])
             : new PluginReport(
@@ -34,12 +34,12 @@ internal sealed class PythonPlugin : IActivityPlugin
     [
         .. activity.Arguments.Count == 0
             ? ["it names no script; give a script and its arguments"] : Array.Empty<string>(),
-        .. PythonHome.Check(activity),
+        .. PythonEnvironment.Check(activity),
     ];
 
     /// <inheritdoc/>
     public ValueTask<PluginOutcome> PrepareAsync(ActivityContext context, CancellationToken cancellationToken) =>
-        new PythonHome(context).RequireAsync(null, cancellationToken);
+        new PythonEnvironment(context).RequireAsync(null, cancellationToken);
 
     /// <inheritdoc/>
     public StreamFeatures StreamsOf(ActivitySpec activity) => StreamFeatures.All;
@@ -51,7 +51,7 @@ internal sealed class PythonPlugin : IActivityPlugin
     public async ValueTask<PluginOutcome> ExecuteAsync(ActivityContext context, CancellationToken cancellationToken)
     {
         ProcessSpec run = context.WithStreams(
-            new PythonHome(context).Run(context.Arguments) with { TimeLimit = context.Spec.TimeLimit });
-        return ProgramEnd.Describe(await context.Processes.RunAsync(run, cancellationToken), context.Spec.TimeLimit);
+            new PythonEnvironment(context).Run(context.Arguments) with { TimeLimit = context.Spec.TimeLimit });
+        return ProcessOutcome.Describe(await context.Processes.RunAsync(run, cancellationToken), context.Spec.TimeLimit);
     }
 }

@@ -30,28 +30,28 @@ internal sealed class ShellPlugin : IActivityPlugin
     /// <inheritdoc/>
     public IReadOnlyList<string> Check(ActivitySpec activity)
     {
-        List<string> objections = [];
+        List<string> problems = [];
         if (activity.Arguments.Count == 0 || activity.Arguments[0].Length == 0)
         {
-            objections.Add("it names no program; give a program and its arguments");
+            problems.Add("it names no program; give a program and its arguments");
         }
 
         if (activity.Options.TryGetValue(ShellOption, out string? shell))
         {
             if (!shell.StartsWith('/'))
             {
-                objections.Add($"the option shell is '{Printable.Of(shell)}'; write a path such as /bin/bash");
+                problems.Add($"the option shell is '{Printable.Of(shell)}'; write a path such as /bin/bash");
             }
 
             if (activity.Arguments.Count > 1)
             {
-                objections.Add("the option shell takes exactly one argument, the whole command line");
+                problems.Add("the option shell takes exactly one argument, the whole command line");
             }
         }
 
-        objections.AddRange(activity.Options.Keys.Where(key => key != ShellOption)
+        problems.AddRange(activity.Options.Keys.Where(key => key != ShellOption)
             .Select(key => $"it has no option '{Printable.Of(key)}'; its only one is shell"));
-        return objections;
+        return problems;
     }
 
     /// <inheritdoc/>
@@ -76,6 +76,6 @@ internal sealed class ShellPlugin : IActivityPlugin
                 ErrorPath = context.ErrorLogPath,
             }),
             cancellationToken);
-        return ProgramEnd.Describe(result, context.Spec.TimeLimit);
+        return ProcessOutcome.Describe(result, context.Spec.TimeLimit);
     }
 }

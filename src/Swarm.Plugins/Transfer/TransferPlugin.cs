@@ -21,18 +21,18 @@ internal sealed class TransferPlugin : IActivityPlugin
     /// <inheritdoc/>
     public IReadOnlyList<string> Check(ActivitySpec activity)
     {
-        List<string> objections = [];
+        List<string> problems = [];
         if (activity.Inputs.Count == 0)
         {
-            objections.Add("it has no inputs; name the data to transfer with .Reads(...)");
+            problems.Add("it has no inputs; name the data to transfer with .Reads(...)");
         }
 
         if (activity.Outputs.Count != 1)
         {
-            objections.Add($"it writes {activity.Outputs.Count} outputs; a transfer has one, the folder it fills");
+            problems.Add($"it writes {activity.Outputs.Count} outputs; a transfer has one, the folder it fills");
         }
 
-        return objections;
+        return problems;
     }
 
     /// <inheritdoc/>

@@ -18,7 +18,7 @@ internal sealed class ActivityDraft(string name, string plugin)
     /// <summary>
     /// A map value that contains a tab or line break and so cannot be encoded; null if there is none.
     /// </summary>
-    internal string? TornValue { get; set; }
+    internal string? UnencodableValue { get; set; }
 
     /// <summary>Whether <c>ForEach</c> made the option <see cref="ElementGrid.Option"/>.</summary>
     internal bool HasGrid { get; set; }

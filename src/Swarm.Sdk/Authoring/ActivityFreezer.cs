@@ -8,20 +8,20 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
     /// <summary>Builds the spec, omitting invalid values.</summary>
     internal ActivitySpec Freeze()
     {
-        IReadOnlyList<string> arguments = Words();
-        if (_draft.TornValue is { } torn)
+        IReadOnlyList<string> arguments = ParseArguments();
+        if (_draft.UnencodableValue is { } unencodable)
         {
-            Add(
-                $"the value '{Printable.Of(torn, 60)}' of an element has a line break or a tab in it",
+            AddProblem(
+                $"the value '{Printable.Of(unencodable, 60)}' of an element has a line break or a tab in it",
                 "write such values into files, and give the names of the files");
         }
         else if (_draft.HasGrid && ElementGrid.ProblemOf(_draft.Options[ElementGrid.Option]) is var (what, remedy))
         {
-            Add(what, remedy);
+            AddProblem(what, remedy);
         }
         else if (_draft.Plugin == "map" && _draft.Options.GetValueOrDefault("count") is "0" or ['-', ..])
         {
-            Add("it has no elements", "give .ForEach(count) a count of at least 1");
+            AddProblem("it has no elements", "give .ForEach(count) a count of at least 1");
         }
 
         DataRef[] optional = [.. _draft.OptionalOutputs.Select(Reference).OfType<DataRef>()];
@@ -48,27 +48,27 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             Limits = _draft.Limits,
             RetryPolicy = _draft.RetryPolicy,
             Checkpoint = _draft.Checkpoint is { } saved
-                ? saved with { Paths = [.. saved.Paths.Select(Plain).Distinct()] } : null,
+                ? saved with { Paths = [.. saved.Paths.Select(NormalizePath).Distinct()] } : null,
             OptionalOutputs = optional,
-            OutputPatterns = [.. _draft.OutputPatterns.Select(pattern => pattern with { Glob = Plain(pattern.Glob) })],
+            OutputPatterns = [.. _draft.OutputPatterns.Select(pattern => pattern with { Glob = NormalizePath(pattern.Glob) })],
             StandardInput = StandardInput(),
-            StandardOutput = _draft.StandardOutput is { } output ? Plain(output) : null,
-            StandardError = _draft.StandardError is { } error ? Plain(error) : null,
+            StandardOutput = _draft.StandardOutput is { } output ? NormalizePath(output) : null,
+            StandardError = _draft.StandardError is { } error ? NormalizePath(error) : null,
             FailurePatterns = _draft.FailurePatterns,
         };
-        return OutputMentions.Resolve(written, activity.Campaign, Add);
+        return OutputMentions.Resolve(written, activity.Campaign, AddProblem);
     }
 
     // "./state/" means "state". Any other fault of a path is reported by the model's check.
-    private static string Plain(string path) =>
-        path.StartsWith("./", StringComparison.Ordinal) ? Plain(path[2..]) : path.TrimEnd('/');
+    private static string NormalizePath(string path) =>
+        path.StartsWith("./", StringComparison.Ordinal) ? NormalizePath(path[2..]) : path.TrimEnd('/');
 
     private List<DataRef> Outputs(DataRef[] optional)
     {
         List<DataRef> outputs = [.. _draft.Outputs.Select(Reference).OfType<DataRef>(), .. optional];
         foreach (string? stream in (ReadOnlySpan<string?>)[_draft.StandardOutput, _draft.StandardError])
         {
-            if (stream is not null && Plain(stream) is var path && RefPath.IsPlain(path))
+            if (stream is not null && NormalizePath(stream) is var path && RefPath.IsPlain(path))
             {
                 DataRef file = _draft.OutputDirectory is null
                     ? new DataRef.Relative(path) : new DataRef.Folder(NamedFolder.WorkingDir, path);
@@ -89,7 +89,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             ? input.Name ?? ActivityInput.Of(reference).Name : null;
         if (name is "")
         {
-            Add("its standard input is a whole output", "name one file, as in .Stdin(other.Output[\"reads.fq\"])");
+            AddProblem("its standard input is a whole output", "name one file, as in .Stdin(other.Output[\"reads.fq\"])");
             return null;
         }
 
@@ -102,7 +102,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
         return Read(() => _draft.Needs.WithMemory(plain), "write it with a unit, such as \"2 GiB\"") ?? plain;
     }
 
-    private IReadOnlyList<string> Words()
+    private IReadOnlyList<string> ParseArguments()
     {
         if (_draft.Line is not { } line)
         {
@@ -112,7 +112,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
         IReadOnlyList<string>? words = Read(() => ShellWords.Split(line), "correct the command line");
         if (words is { Count: 0 })
         {
-            Add("its command line is empty", "name a program");
+            AddProblem("its command line is empty", "name a program");
         }
 
         return words ?? [];
@@ -131,10 +131,10 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
 
     private List<string> After()
     {
-        foreach (Activity stranger in _draft.After.Where(other => other.Campaign != activity.Campaign))
+        foreach (Activity foreign in _draft.After.Where(other => other.Campaign != activity.Campaign))
         {
-            Add(
-                $"it comes after '{Printable.Of(stranger.Name, 60)}', an activity of another campaign",
+            AddProblem(
+                $"it comes after '{Printable.Of(foreign.Name, 60)}', an activity of another campaign",
                 "an activity can only wait for others of its own campaign");
         }
 
@@ -156,11 +156,11 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
         catch (FormatException bad)
         {
             // The text after a colon or semicolon is already a remedy.
-            bool isTold = bad.Message.Contains(": ") || bad.Message.Contains("; ");
-            Add(bad.Message, isTold ? "" : remedy);
+            bool hasRemedy = bad.Message.Contains(": ") || bad.Message.Contains("; ");
+            AddProblem(bad.Message, hasRemedy ? "" : remedy);
             return null;
         }
     }
 
-    private void Add(string what, string remedy) => problems.Add(new CampaignProblem(_draft.Name, what, remedy));
+    private void AddProblem(string what, string remedy) => problems.Add(new CampaignProblem(_draft.Name, what, remedy));
 }

@@ -28,7 +28,7 @@ internal sealed class CampaignFolder(string root)
 
     /// <summary>Adds a file, or all files below a folder. Graph validation reports missing paths.</summary>
     /// <exception cref="FormatException">A file in the folder has an unsupported name.</exception>
-    internal void Take(DataRef.Relative reference)
+    internal void Add(DataRef.Relative reference)
     {
         string full = Path.Combine(root, reference.Path);
         if (File.Exists(full))
@@ -49,13 +49,13 @@ internal sealed class CampaignFolder(string root)
     /// <exception cref="SwarmException">A file cannot be read.</exception>
     internal async Task<IReadOnlyList<LocalFile>> ReadAsync(CancellationToken cancellationToken)
     {
-        KeyValuePair<string, string>[] taken = [.. _files];
-        LocalFile[] files = new LocalFile[taken.Length];
+        KeyValuePair<string, string>[] entries = [.. _files];
+        LocalFile[] files = new LocalFile[entries.Length];
         ParallelOptions bound = new() { MaxDegreeOfParallelism = MaxReaders, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(
-            Enumerable.Range(0, taken.Length),
+            Enumerable.Range(0, entries.Length),
             bound,
-            async (i, ct) => files[i] = await ReadOneAsync(taken[i].Key, taken[i].Value, ct).ConfigureAwait(false))
+            async (i, ct) => files[i] = await ReadOneAsync(entries[i].Key, entries[i].Value, ct).ConfigureAwait(false))
             .ConfigureAwait(false);
         return files;
     }

@@ -28,7 +28,7 @@ internal sealed class CampaignFreezer(Campaign campaign)
         _problems.AddRange(OutputClashes.In(activities));
         _problems.AddRange(OutputSpelling.In(activities));
         CampaignFolder folder = CampaignFolder.Of(campaign.File);
-        TakeFiles(activities, folder);
+        AddFiles(activities, folder);
         IReadOnlyList<LocalFile> files = await folder.ReadAsync(cancellationToken).ConfigureAwait(false);
         CampaignGraph graph = Check(id, activities, files);
         return new FrozenCampaign(graph, CampaignBytes.Encode(graph), files)
@@ -51,7 +51,7 @@ internal sealed class CampaignFreezer(Campaign campaign)
         }
     }
 
-    private void TakeFiles(ActivitySpec[] activities, CampaignFolder folder)
+    private void AddFiles(ActivitySpec[] activities, CampaignFolder folder)
     {
         foreach (ActivitySpec activity in activities)
         {
@@ -59,7 +59,7 @@ internal sealed class CampaignFreezer(Campaign campaign)
             {
                 try
                 {
-                    folder.Take(relative);
+                    folder.Add(relative);
                 }
                 catch (FormatException bad)
                 {

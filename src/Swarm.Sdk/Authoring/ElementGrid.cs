@@ -49,7 +49,7 @@ internal static class ElementGrid
     }
 
     /// <summary>Whether a value contains a row or column separator.</summary>
-    internal static bool IsTorn(string value) => value.AsSpan().ContainsAny('\n', '\t');
+    internal static bool ContainsSeparator(string value) => value.AsSpan().ContainsAny('\n', '\t');
 
     private static string Columns(string text) =>
         string.Join('\t', text.Split(' ', StringSplitOptions.RemoveEmptyEntries));

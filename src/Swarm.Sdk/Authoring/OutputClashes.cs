@@ -9,11 +9,11 @@ internal static class OutputClashes
     /// <summary>One problem for each activity that has such inputs.</summary>
     internal static IEnumerable<CampaignProblem> In(IReadOnlyList<ActivitySpec> activities)
     {
-        ILookup<string, ActivitySpec> makers = activities.ToLookup(activity => activity.Name, StringComparer.Ordinal);
-        return activities.Select(reader => ClashOf(reader, makers)).OfType<CampaignProblem>();
+        ILookup<string, ActivitySpec> producers = activities.ToLookup(activity => activity.Name, StringComparer.Ordinal);
+        return activities.Select(reader => ClashOf(reader, producers)).OfType<CampaignProblem>();
     }
 
-    private static CampaignProblem? ClashOf(ActivitySpec reader, ILookup<string, ActivitySpec> makers)
+    private static CampaignProblem? ClashOf(ActivitySpec reader, ILookup<string, ActivitySpec> producers)
     {
         Dictionary<string, string> origins = new(StringComparer.Ordinal);
         foreach (ActivityInput named in reader.Inputs.Where(input => input.Name.Length > 0))
@@ -23,7 +23,7 @@ internal static class OutputClashes
 
         IEnumerable<DataRef.Output> whole = reader.Inputs.Where(input => input.Name.Length == 0)
             .Select(input => input.Ref).OfType<DataRef.Output>();
-        foreach ((string file, string origin) in whole.SelectMany(output => FilesOf(output, makers)))
+        foreach ((string file, string origin) in whole.SelectMany(output => FilesOf(output, producers)))
         {
             if (!origins.TryAdd(file, origin))
             {
@@ -40,9 +40,9 @@ internal static class OutputClashes
 
     // A name with an extension is assumed to be a file.
     private static IEnumerable<(string File, string Origin)> FilesOf(
-        DataRef.Output output, ILookup<string, ActivitySpec> makers) => makers[output.Activity]
+        DataRef.Output output, ILookup<string, ActivitySpec> producers) => producers[output.Activity]
         .Take(1)
-        .SelectMany(maker => maker.Outputs)
+        .SelectMany(producer => producer.Outputs)
         .Select(made => made.BaseName)
         .Where(Path.HasExtension)
         .Select(file => (file, output.ToString()));

@@ -9,7 +9,7 @@ namespace Swarm.Sdk.Formats;
 /// <param name="options">Replay options; null replays the workflow as recorded.</param>
 public sealed class WfFormatImporter(WfFormatOptions? options = null) : ICampaignImporter
 {
-    private const int LookedAtBytes = 64 * 1024;
+    private const int SniffBytes = 64 * 1024;
 
     /// <inheritdoc/>
     public string Format => "WfFormat";
@@ -19,13 +19,13 @@ public sealed class WfFormatImporter(WfFormatOptions? options = null) : ICampaig
     /// <exception cref="CampaignInvalidException">
     /// The document is invalid; all problems are listed with their path, line and column.
     /// </exception>
-    public static WfInstance Read(ReadOnlyMemory<byte> document) => Read(document, new DocumentFindings());
+    public static WfInstance Read(ReadOnlyMemory<byte> document) => Read(document, new DocumentDiagnostics());
 
     /// <inheritdoc/>
     public bool Recognizes(ReadOnlyMemory<byte> document)
     {
         ReadOnlySpan<byte> text = document.Span;
-        ReadOnlySpan<byte> head = text[..Math.Min(text.Length, LookedAtBytes)].TrimStart("\uFEFF \t\r\n"u8);
+        ReadOnlySpan<byte> head = text[..Math.Min(text.Length, SniffBytes)].TrimStart("\uFEFF \t\r\n"u8);
         return head.StartsWith("{"u8) && (head.IndexOf("\"schemaVersion\""u8) >= 0
             || text.IndexOf("\"schemaVersion\""u8) >= 0);
     }
@@ -33,22 +33,22 @@ public sealed class WfFormatImporter(WfFormatOptions? options = null) : ICampaig
     /// <inheritdoc/>
     public ImportReport Import(ReadOnlyMemory<byte> document, string file)
     {
-        DocumentFindings findings = new();
-        WfInstance instance = Read(document, findings);
+        DocumentDiagnostics diagnostics = new();
+        WfInstance instance = Read(document, diagnostics);
         (Campaign campaign, IReadOnlyList<string> changes) =
-            new WfCampaign(instance, options ?? new WfFormatOptions()).Make(file);
+            new WfCampaignBuilder(instance, options ?? new WfFormatOptions()).Build(file);
         return new ImportReport(
-            campaign, [.. findings.Notes, .. changes.Select(change => new ImportNote("$", change, 1))]);
+            campaign, [.. diagnostics.Notes, .. changes.Select(change => new ImportNote("$", change, 1))]);
     }
 
-    private static WfInstance Read(ReadOnlyMemory<byte> document, DocumentFindings findings)
+    private static WfInstance Read(ReadOnlyMemory<byte> document, DocumentDiagnostics diagnostics)
     {
-        DocumentNode? root = new DocumentText(document).Read(findings);
+        DocumentNode? root = new DocumentParser(document).Read(diagnostics);
         if (root is null)
         {
-            findings.ThrowIfWrong();
+            diagnostics.ThrowIfInvalid();
         }
 
-        return new WfReader(findings).Read(root!);
+        return new WfReader(diagnostics).Read(root!);
     }
 }

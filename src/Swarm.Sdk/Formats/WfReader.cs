@@ -7,7 +7,7 @@ namespace Swarm.Sdk.Formats;
 /// Reads a WfFormat instance of version 1.4 to 1.6. Version 1.4 has its own layout for tasks and files. Version 1.6
 /// only adds aggregate metrics to 1.5, which are ignored.
 /// </summary>
-internal sealed class WfReader(DocumentFindings findings)
+internal sealed class WfReader(DocumentDiagnostics diagnostics)
 {
     /// <summary>The member that holds the document's version.</summary>
     internal const string VersionKey = "schemaVersion";
@@ -15,9 +15,9 @@ internal sealed class WfReader(DocumentFindings findings)
     /// <exception cref="CampaignInvalidException">The document is invalid; all problems are listed.</exception>
     internal WfInstance Read(DocumentNode root)
     {
-        WfTaskTable tasks = new(findings);
-        WfInstance? instance = DocumentObject.Of(root, findings) is { } top ? ReadTop(top, tasks) : null;
-        findings.ThrowIfWrong();
+        WfTaskTable tasks = new(diagnostics);
+        WfInstance? instance = DocumentObject.Of(root, diagnostics) is { } top ? ReadTop(top, tasks) : null;
+        diagnostics.ThrowIfInvalid();
         return instance!;
     }
 
@@ -38,8 +38,8 @@ internal sealed class WfReader(DocumentFindings findings)
         DocumentObject? workflow = top.RequiredObject("workflow");
         if (version is not (null or "1.4" or "1.5" or "1.6"))
         {
-            findings.Problem(
-                top.Take(VersionKey)!.Place,
+            diagnostics.AddProblem(
+                top.Take(VersionKey)!.Location,
                 $"the version is '{Printable.Of(version, 20)}'",
                 "convert it to 1.4, 1.5 or 1.6, the supported versions");
         }
@@ -50,8 +50,8 @@ internal sealed class WfReader(DocumentFindings findings)
 
         system?.Take("url");
         top.Take("author");
-        system?.Close();
-        top.Close();
+        system?.ReportUnread();
+        top.ReportUnread();
         return instance;
     }
 
@@ -70,11 +70,11 @@ internal sealed class WfReader(DocumentFindings findings)
                 ReadFiles(one, id, tasks, isById);
                 if (one.Text("type") is { } type && type != "compute")
                 {
-                    findings.Note(one.Take("type")!, $"a task of type '{Printable.Of(type, 20)}' is treated as a compute task");
+                    diagnostics.AddNote(one.Take("type")!, $"a task of type '{Printable.Of(type, 20)}' is treated as a compute task");
                 }
             }
 
-            one.Close();
+            one.ReportUnread();
         }
 
         return ReadRun(workflow, tasks.Complete(instance, workflow.Node));
@@ -102,20 +102,20 @@ internal sealed class WfReader(DocumentFindings findings)
                 {
                     tasks.Add(one, new WfTask { Id = id, Name = one.RequiredText("name") ?? id }, alias: null);
                     tasks.AddLinks(one, id);
-                    tasks.AddFiles(id, one.Words("inputFiles"), one.Words("outputFiles"));
+                    tasks.AddFiles(id, one.Strings("inputFiles"), one.Strings("outputFiles"));
                 }
 
-                one.Close();
+                one.ReportUnread();
             }
 
             foreach (DocumentObject file in specification.Objects("files"))
             {
                 tasks.AddFile(file.Node, file.RequiredText("id"), file.Count("sizeInBytes"), once: true);
-                file.Close();
+                file.ReportUnread();
             }
 
             specification.Take("metrics");
-            specification.Close();
+            specification.ReportUnread();
         }
 
         DocumentObject? execution = workflow.Object("execution");
@@ -123,14 +123,14 @@ internal sealed class WfReader(DocumentFindings findings)
         {
             if (one.RequiredText("id") is { } id)
             {
-                tasks.Ran(one, id, task => ReadExecution(one, task));
+                tasks.AddExecution(one, id, task => ReadExecution(one, task));
             }
 
-            one.Close();
+            one.ReportUnread();
         }
 
         instance = tasks.Complete(instance, workflow.Node);
-        workflow.Close();
+        workflow.ReportUnread();
         return execution is null ? instance : ReadRun(execution, instance);
     }
 
@@ -146,7 +146,7 @@ internal sealed class WfReader(DocumentFindings findings)
             string? link = file.RequiredText("link");
             if (link is not (null or "input" or "output"))
             {
-                findings.Problem(file.Take("link")!.Place, $"it is '{Printable.Of(link, 20)}'", "use input or output");
+                diagnostics.AddProblem(file.Take("link")!.Location, $"it is '{Printable.Of(link, 20)}'", "use input or output");
             }
             else if (id is not null)
             {
@@ -154,7 +154,7 @@ internal sealed class WfReader(DocumentFindings findings)
             }
 
             tasks.AddFile(file.Node, id, file.Count("sizeInBytes", "size"), once: false);
-            file.Close();
+            file.ReportUnread();
         }
 
         // Nextflow lists a file once for each channel that emits it, and also when a task passes an input on.
@@ -172,7 +172,7 @@ internal sealed class WfReader(DocumentFindings findings)
             ExecutedAt = TimeOf(one, "executedAt"),
             Program = command?.Text("program"),
             Arguments = command?.Take("arguments") is { Kind: JsonValueKind.String } script
-                ? [script.Text] : [.. command?.Words("arguments").Select(word => word.Text) ?? []],
+                ? [script.Text] : [.. command?.Strings("arguments").Select(word => word.Text) ?? []],
             Cores = one.Number("coreCount", "cores"),
             AverageCpuPercent = one.Number("avgCPU"),
             ReadBytes = one.Count("readBytes", "bytesRead"),
@@ -182,10 +182,10 @@ internal sealed class WfReader(DocumentFindings findings)
             AveragePowerWatts = one.Number("avgPowerInW", "avgPower"),
             Priority = one.Number("priority"),
             Machines =
-                [.. one.Words("machines").Select(word => word.Text), .. machine is null ? [] : new[] { machine }],
+                [.. one.Strings("machines").Select(word => word.Text), .. machine is null ? [] : new[] { machine }],
         };
         one.Take("inputFilesBytes", "outputFilesBytes", "launchDir", "startedAt");
-        command?.Close();
+        command?.ReportUnread();
         return read;
     }
 
@@ -213,8 +213,8 @@ internal sealed class WfReader(DocumentFindings findings)
             }
 
             one.Take("memory");
-            cpu?.Close();
-            one.Close();
+            cpu?.ReportUnread();
+            one.ReportUnread();
         }
 
         instance = instance with
@@ -224,7 +224,7 @@ internal sealed class WfReader(DocumentFindings findings)
             Machines = machines,
         };
         run.Take("repo", "runName", "metrics");
-        run.Close();
+        run.ReportUnread();
         return instance;
     }
 
@@ -238,7 +238,7 @@ internal sealed class WfReader(DocumentFindings findings)
         DateTimeOffset? time = value.Kind == JsonValueKind.String ? WfTimes.Read(value.Text) : null;
         if (time is null)
         {
-            findings.Note(value, "it is not a valid timestamp and is ignored");
+            diagnostics.AddNote(value, "it is not a valid timestamp and is ignored");
         }
 
         return time;

@@ -7,7 +7,7 @@ namespace Swarm.Sdk.Formats;
 public static class WfRecording
 {
     private const int PageSize = 1000;
-    private const int MaxQuestions = 8;
+    private const int MaxConcurrentRequests = 8;
 
     /// <summary>Collects the measurements of a campaign.</summary>
     /// <param name="client">The client to query.</param>
@@ -33,14 +33,14 @@ public static class WfRecording
         }
 
         ConcurrentDictionary<int, ActivityReport> reports = new();
-        ParallelOptions bound = new() { MaxDegreeOfParallelism = MaxQuestions, CancellationToken = cancellationToken };
+        ParallelOptions bound = new() { MaxDegreeOfParallelism = MaxConcurrentRequests, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(
             activities,
             bound,
             async (activity, ct) => reports[activity.Index] =
                 await client.ShowActivityAsync(id, activity.Name, ct).ConfigureAwait(false)).ConfigureAwait(false);
         AgentRoster roster = await client.AgentsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
-        return new WfTranscript([.. reports.OrderBy(one => one.Key).Select(one => one.Value)], roster)
-            .Write(report.Summary);
+        return new WfInstanceBuilder([.. reports.OrderBy(one => one.Key).Select(one => one.Value)], roster)
+            .Build(report.Summary);
     }
 }

@@ -6,7 +6,7 @@ namespace Swarm.Sdk.Formats;
 /// Collects the tasks and files of an instance during parsing, merges their separate sections and checks them for
 /// consistency.
 /// </summary>
-internal sealed class WfTaskTable(DocumentFindings findings)
+internal sealed class WfTaskTable(DocumentDiagnostics diagnostics)
 {
     private readonly OrderedDictionary<string, WfTask> _tasks = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _aliases = new(StringComparer.Ordinal);
@@ -24,7 +24,7 @@ internal sealed class WfTaskTable(DocumentFindings findings)
     {
         if (!_tasks.TryAdd(task.Id, task))
         {
-            findings.Problem(at.Node.Place, $"'{Printable.Of(task.Id, 60)}' is taken by another task", "rename it");
+            diagnostics.AddProblem(at.Node.Location, $"'{Printable.Of(task.Id, 60)}' is taken by another task", "rename it");
         }
         else if (alias is not null)
         {
@@ -38,8 +38,8 @@ internal sealed class WfTaskTable(DocumentFindings findings)
     /// <param name="onlyKnown">Whether unknown names are skipped instead of rejected.</param>
     internal void AddLinks(DocumentObject at, string task, bool onlyKnown = false)
     {
-        _links.AddRange(at.Words("parents").Select(word => (word.At, task, word.Text, true, onlyKnown)));
-        _links.AddRange(at.Words("children").Select(word => (word.At, task, word.Text, false, onlyKnown)));
+        _links.AddRange(at.Strings("parents").Select(word => (word.At, task, word.Text, true, onlyKnown)));
+        _links.AddRange(at.Strings("children").Select(word => (word.At, task, word.Text, false, onlyKnown)));
     }
 
     /// <summary>Adds the files a task reads and writes.</summary>
@@ -53,8 +53,8 @@ internal sealed class WfTaskTable(DocumentFindings findings)
         {
             if (!_producers.TryAdd(file, task))
             {
-                findings.Problem(
-                    at.Place,
+                diagnostics.AddProblem(
+                    at.Location,
                     $"'{Printable.Of(file, 60)}' is written by '{Printable.Of(_producers[file], 60)}' too",
                     "give each file one task that writes it");
             }
@@ -83,7 +83,7 @@ internal sealed class WfTaskTable(DocumentFindings findings)
 
         if (sizeBytes is null)
         {
-            findings.Note(at, "a file without a size is treated as empty");
+            diagnostics.AddNote(at, "a file without a size is treated as empty");
         }
 
         if (_files.TryAdd(id, sizeBytes))
@@ -93,11 +93,11 @@ internal sealed class WfTaskTable(DocumentFindings findings)
 
         if (once)
         {
-            findings.Problem(at.Place, $"'{Printable.Of(id, 60)}' is listed twice", "list it once");
+            diagnostics.AddProblem(at.Location, $"'{Printable.Of(id, 60)}' is listed twice", "list it once");
         }
         else if (sizeBytes is not null && _files[id] is { } known && known != sizeBytes)
         {
-            findings.Note(at, "a file has two sizes; the larger one is used");
+            diagnostics.AddNote(at, "a file has two sizes; the larger one is used");
             _files[id] = Math.Max(known, sizeBytes.Value);
         }
 
@@ -105,16 +105,16 @@ internal sealed class WfTaskTable(DocumentFindings findings)
     }
 
     /// <summary>Adds a task's execution measurements.</summary>
-    internal void Ran(DocumentObject at, string task, Func<WfTask, WfTask> measure)
+    internal void AddExecution(DocumentObject at, string task, Func<WfTask, WfTask> measure)
     {
         if (!_tasks.TryGetValue(task, out WfTask? known))
         {
-            findings.Problem(
-                at.Node.Place, $"'{Printable.Of(task, 60)}' is not a task in the specification", "add it there");
+            diagnostics.AddProblem(
+                at.Node.Location, $"'{Printable.Of(task, 60)}' is not a task in the specification", "add it there");
         }
         else if (!_ran.Add(task))
         {
-            findings.Problem(at.Node.Place, $"'{Printable.Of(task, 60)}' has more than one execution record", "list it once");
+            diagnostics.AddProblem(at.Node.Location, $"'{Printable.Of(task, 60)}' has more than one execution record", "list it once");
         }
 
         // Parse the record even for an unknown task, to report all of its problems.
@@ -133,12 +133,12 @@ internal sealed class WfTaskTable(DocumentFindings findings)
             string? known = _tasks.ContainsKey(other) ? other : _aliases.GetValueOrDefault(other);
             if (known is null && isOptional)
             {
-                findings.Note(
+                diagnostics.AddNote(
                     workflow, "parents and children name processes, not tasks; the files give the dependencies");
             }
             else if (known is null)
             {
-                findings.Problem(at.Place, $"there is no task '{Printable.Of(other, 60)}'", "add the task, or remove the reference");
+                diagnostics.AddProblem(at.Location, $"there is no task '{Printable.Of(other, 60)}'", "add the task, or remove the reference");
             }
             else
             {
@@ -152,10 +152,10 @@ internal sealed class WfTaskTable(DocumentFindings findings)
             _tasks[task.Id] = _tasks[task.Id] with { Parents = [.. ParentsOf(task.Id)] };
         }
 
-        if (WfOrder.FindCycle(_tasks) is { } cycle)
+        if (WfCycleDetector.FindCycle(_tasks) is { } cycle)
         {
-            findings.Problem(
-                workflow.Place,
+            diagnostics.AddProblem(
+                workflow.Location,
                 "tasks depend on each other in a cycle: "
                     + string.Join(" -> ", cycle.Select(id => $"'{Printable.Of(id, 40)}'")),
                 "break it");
@@ -174,7 +174,7 @@ internal sealed class WfTaskTable(DocumentFindings findings)
         {
             if (_files.TryAdd(file, 0))
             {
-                findings.Note(workflow, "tasks name files that are not in the list of files; these are treated as empty");
+                diagnostics.AddNote(workflow, "tasks name files that are not in the list of files; these are treated as empty");
             }
         }
 
@@ -183,7 +183,7 @@ internal sealed class WfTaskTable(DocumentFindings findings)
             string? producer = _producers.GetValueOrDefault(file);
             if (producer == task.Id)
             {
-                findings.Note(workflow, "tasks read files that they write themselves; these are not treated as inputs");
+                diagnostics.AddNote(workflow, "tasks read files that they write themselves; these are not treated as inputs");
                 _tasks[task.Id] = _tasks[task.Id] with
                 {
                     Inputs = [.. task.Inputs.Where(input => _producers.GetValueOrDefault(input) != task.Id)],
@@ -191,7 +191,7 @@ internal sealed class WfTaskTable(DocumentFindings findings)
             }
             else if (producer is not null && ParentsOf(task.Id).Add(producer))
             {
-                findings.Note(
+                diagnostics.AddNote(
                     workflow, "tasks read files of tasks that are not named as their parents; the dependencies were added");
             }
         }

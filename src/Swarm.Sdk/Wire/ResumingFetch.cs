@@ -6,7 +6,7 @@ using ErrorCode = Swarm.Model.ErrorCode;
 namespace Swarm.Sdk.Wire;
 
 /// <summary>Downloads and verifies one file, resuming at the same offset after a lost connection.</summary>
-internal sealed class ResumingFetch(AgentLink link, string reference, Stream destination)
+internal sealed class ResumingFetch(FailoverConnection link, string reference, Stream destination)
 {
     private IAsyncEnumerator<FetchChunk>? _chunks;
     private long _offset;
@@ -26,9 +26,9 @@ internal sealed class ResumingFetch(AgentLink link, string reference, Stream des
             while (await Reconnect.RunAsync(NextAsync, IsTransient, link.Time, cancellationToken).ConfigureAwait(false)
                 is { } chunk)
             {
-                if (chunk.File?.Digest is { } told)
+                if (chunk.File?.Digest is { } reported)
                 {
-                    expected ??= Protocol.ModelCodec.Decode(told);
+                    expected ??= Protocol.ModelCodec.Decode(reported);
                 }
 
                 await destination.WriteAsync(chunk.Content.Memory, cancellationToken).ConfigureAwait(false);
@@ -38,7 +38,7 @@ internal sealed class ResumingFetch(AgentLink link, string reference, Stream des
         }
         catch (RpcException failure)
         {
-            throw Refusals.Of(failure, _failedAgent);
+            throw RpcErrors.Of(failure, _failedAgent);
         }
         finally
         {
@@ -55,7 +55,7 @@ internal sealed class ResumingFetch(AgentLink link, string reference, Stream des
         }
     }
 
-    private static bool IsTransient(Exception failure) => failure is RpcException call && Refusals.IsLost(call);
+    private static bool IsTransient(Exception failure) => failure is RpcException call && RpcErrors.IsUnreachable(call);
 
     // The next chunk, or null at the end. After a failure the next agent is asked for the rest.
     private async Task<FetchChunk?> NextAsync(CancellationToken cancellationToken)
@@ -74,7 +74,7 @@ internal sealed class ResumingFetch(AgentLink link, string reference, Stream des
         catch (RpcException)
         {
             _failedAgent = link.Name;
-            link.MoveOn();
+            link.FailOver();
             await CloseAsync().ConfigureAwait(false);
             throw;
         }

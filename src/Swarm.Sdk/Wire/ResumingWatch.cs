@@ -12,12 +12,12 @@ namespace Swarm.Sdk.Wire;
 /// <param name="link">The connection to the agents.</param>
 /// <param name="campaign">The campaign's id.</param>
 /// <param name="after">Only events with a higher number are returned. No event with this number need exist.</param>
-/// <param name="told">The highest event number received from any agent before.</param>
-internal sealed class ResumingWatch(AgentLink link, string campaign, long after, long told)
+/// <param name="highestSeen">The highest event number received from any agent before.</param>
+internal sealed class ResumingWatch(FailoverConnection link, string campaign, long after, long highestSeen)
 {
     private IAsyncEnumerator<CampaignChange>? _changes;
     private long _last = after;
-    private long _told = told;
+    private long _highestSeen = highestSeen;
     private bool _began = after > 0;
     private string _failedAgent = "";
 
@@ -52,7 +52,7 @@ internal sealed class ResumingWatch(AgentLink link, string campaign, long after,
         }
         catch (RpcException failure)
         {
-            throw Refusals.Of(failure, _failedAgent);
+            throw RpcErrors.Of(failure, _failedAgent);
         }
     }
 
@@ -81,7 +81,7 @@ internal sealed class ResumingWatch(AgentLink link, string campaign, long after,
                 await CloseAsync().ConfigureAwait(false);
 
                 // A retried campaign has more events after an end event.
-                if (change is null && _sawEnd && _last >= _told)
+                if (change is null && _sawEnd && _last >= _highestSeen)
                 {
                     return null;
                 }
@@ -93,8 +93,8 @@ internal sealed class ResumingWatch(AgentLink link, string campaign, long after,
             if (change.Number > _last)
             {
                 _last = change.Number;
-                _told = Math.Max(_told, _last);
-                CampaignEvent next = CampaignViews.Of(change);
+                _highestSeen = Math.Max(_highestSeen, _last);
+                CampaignEvent next = CampaignMapper.Of(change);
                 _sawEnd = next.IsCampaignEnd;
                 return next;
             }
@@ -110,9 +110,9 @@ internal sealed class ResumingWatch(AgentLink link, string campaign, long after,
         catch (RpcException failure)
         {
             _failedAgent = link.Name;
-            if (MayGoOn(failure))
+            if (CanResume(failure))
             {
-                link.MoveOn();
+                link.FailOver();
             }
 
             await CloseAsync().ConfigureAwait(false);
@@ -127,16 +127,16 @@ internal sealed class ResumingWatch(AgentLink link, string campaign, long after,
     }
 
     private bool IsTransient(Exception failure) =>
-        failure is RpcException call ? MayGoOn(call) : failure is SwarmException { Code: ErrorCode.NotReady };
+        failure is RpcException call ? CanResume(call) : failure is SwarmException { Code: ErrorCode.NotReady };
 
     /// <summary>
     /// Whether the failure is transient. An agent that does not know a campaign whose events were already seen is
     /// lagging.
     /// </summary>
-    private bool MayGoOn(RpcException failure) =>
-        Refusals.IsLost(failure)
-        || Refusals.Of(failure, "").Code is ErrorCode.NotReady or ErrorCode.Draining
-        || (_began && Refusals.Of(failure, "").Code == ErrorCode.UnknownCampaign);
+    private bool CanResume(RpcException failure) =>
+        RpcErrors.IsUnreachable(failure)
+        || RpcErrors.Of(failure, "").Code is ErrorCode.NotReady or ErrorCode.Draining
+        || (_began && RpcErrors.Of(failure, "").Code == ErrorCode.UnknownCampaign);
 
     /// <summary>Whether a closed stream had delivered all events.</summary>
     /// <param name="otherwise">The result if no agent can confirm it.</param>
@@ -147,7 +147,7 @@ internal sealed class ResumingWatch(AgentLink link, string campaign, long after,
         try
         {
             ShowCampaignRequest request = new() { Campaign = campaign, Limit = 1, SkipPublished = -1 };
-            summary = (await link.AskAsync((c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken)
+            summary = (await link.CallAsync((c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken)
                 .ConfigureAwait(false)).Summary;
         }
         catch (SwarmException unreachable) when (
@@ -157,17 +157,17 @@ internal sealed class ResumingWatch(AgentLink link, string campaign, long after,
             return otherwise;
         }
 
-        if (summary.LastChange < _told)
+        if (summary.LastChange < _highestSeen)
         {
             // A lagging agent may report an end that preceded a retry.
             string name = link.Name;
-            link.MoveOn();
+            link.FailOver();
             throw new SwarmException(
                 ErrorCode.NotReady,
-                $"{name} has read {summary.LastChange} of {_told} changes of campaign {campaign} and is not catching up. "
-                + "Use another agent, or check this one with 'swarm doctor'.");
+                $"{name} has read {summary.LastChange} of {_highestSeen} changes of campaign {campaign} and is not catching up. "
+                + "Use another agent, or check this one with 'swarm agent doctor'.");
         }
 
-        return CampaignViews.Of(summary.State).IsFinal() && summary.LastChange <= _last;
+        return CampaignMapper.Of(summary.State).IsFinal() && summary.LastChange <= _last;
     }
 }

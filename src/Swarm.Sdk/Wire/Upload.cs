@@ -8,22 +8,22 @@ namespace Swarm.Sdk.Wire;
 /// <summary>Uploads a stream to an agent in chunks.</summary>
 internal static class Upload
 {
-    internal const int PieceBytes = 256 * 1024;
+    internal const int ChunkBytes = 256 * 1024;
 
     /// <summary>Sends all content and returns the agent's reply.</summary>
     /// <exception cref="RpcException">The agent refused, possibly before the upload finished.</exception>
     internal static async Task<PutReply> RunAsync(
         AsyncClientStreamingCall<PutChunk, PutReply> call, Stream content, CancellationToken cancellationToken)
     {
-        byte[] piece = new byte[PieceBytes];
+        byte[] buffer = new byte[ChunkBytes];
         try
         {
             int length;
-            while ((length = await content.ReadAtLeastAsync(piece, PieceBytes, false, cancellationToken)
+            while ((length = await content.ReadAtLeastAsync(buffer, ChunkBytes, false, cancellationToken)
                 .ConfigureAwait(false)) > 0)
             {
                 // The buffer is free again when the write has completed.
-                PutChunk chunk = new() { Content = UnsafeByteOperations.UnsafeWrap(piece.AsMemory(0, length)) };
+                PutChunk chunk = new() { Content = UnsafeByteOperations.UnsafeWrap(buffer.AsMemory(0, length)) };
                 await WriteAsync(call, chunk).ConfigureAwait(false);
             }
 

@@ -71,7 +71,7 @@ internal sealed class UserIdentity
             // Offline: building the chain must not look for issuers on the network.
             Certificate = SslStreamCertificateContext.Create(
                 user._certificate, [.. user._chain.Skip(1)], offline: true),
-            ValidateServer = user.IsOfOwnAuthority,
+            ValidateServer = user.IsIssuedByOwnCa,
         };
 
     /// <summary>Signs a campaign as its owner.</summary>
@@ -122,7 +122,7 @@ internal sealed class UserIdentity
     }
 
     // The host name is not checked: the certificates of a swarm name agents, not hosts.
-    private bool IsOfOwnAuthority(object sender, X509Certificate? server, X509Chain? sent, SslPolicyErrors errors)
+    private bool IsIssuedByOwnCa(object sender, X509Certificate? server, X509Chain? sent, SslPolicyErrors errors)
     {
         using X509Chain chain = new();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;

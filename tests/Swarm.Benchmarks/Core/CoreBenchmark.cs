@@ -2,7 +2,10 @@ using System.Diagnostics;
 using Google.Protobuf;
 using Swarm.Agent.Wire;
 using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.Simulation;
@@ -77,7 +80,7 @@ internal static class CoreBenchmark
             Outbox outbox = new();
             return Timed(() =>
             {
-                foreach (AgentInput.PoolEntry entry in swarm.Log)
+                foreach (AgentInput.LogEntryRead entry in swarm.Log)
                 {
                     outbox.Clear();
                     core.Step(entry, new Instant(0), outbox);
@@ -99,7 +102,7 @@ internal static class CoreBenchmark
             AgentId id = AgentId.Parse("reader");
             Capabilities offer = new(["noop"], [], [], new Resources(2000, 1L << 30, 0), 1000);
             AgentCore core = new(Settings(id, offer), id, 1);
-            AgentInput.PoolEntry entry = new(1, id, 0, new PoolEvent.CampaignSubmitted(graph, Digest.Of(bytes.Span)));
+            AgentInput.LogEntryRead entry = new(1, id, 0, new LogEntry.CampaignSubmitted(graph, Digest.Of(bytes.Span)));
             return Timed(() => core.Step(entry, new Instant(0), new Outbox()));
         });
         List<(double Seconds, double Bytes)> decodes = Repeat(() => Timed(() => CampaignCodec.Decode(bytes)));
@@ -121,16 +124,16 @@ internal static class CoreBenchmark
         const int activities = 256;
         CampaignId campaign = CampaignId.Parse("codec");
         MemberKey author = new(AgentId.Parse("agent-0"), new Incarnation(1));
-        PoolEvent finished = new PoolEvent.Finished(author, [.. Enumerable.Range(0,
+        LogEntry finished = new LogEntry.Finished(author, [.. Enumerable.Range(0,
             activities).Select(index => new RunResult(
             new ActivityId(campaign, index), new Attempt(1), new ActivityOutcome.Succeeded(OutputManifest.Empty,
                 RunFigures.None)))]);
         PeerMessage heartbeat = new PeerMessage.Heartbeat(7, 12_345, 6);
-        byte[] entry = PoolCodec.Encode(finished);
+        byte[] entry = LogEntryCodec.Encode(finished);
         Swarm.Protocol.V1.PeerEnvelope envelope = PeerCodec.Encode(heartbeat);
         figures.Say($"codecs; a Finished entry of {activities} results has {entry.Length:N0} bytes");
-        Rate("core.codec.finished256_encode", 2_000, () => PoolCodec.Encode(finished), figures);
-        Rate("core.codec.finished256_decode", 2_000, () => PoolCodec.Decode(entry), figures);
+        Rate("core.codec.finished256_encode", 2_000, () => LogEntryCodec.Encode(finished), figures);
+        Rate("core.codec.finished256_decode", 2_000, () => LogEntryCodec.Decode(entry), figures);
         Rate("core.codec.heartbeat_encode", 500_000, () => PeerCodec.Encode(heartbeat).ToByteArray(), figures);
         Rate("core.codec.heartbeat_decode", 500_000, () => PeerCodec.Decode(envelope), figures);
     }

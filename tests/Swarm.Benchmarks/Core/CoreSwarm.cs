@@ -1,6 +1,9 @@
 using System.Diagnostics;
 using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Simulation;
 
@@ -17,7 +20,7 @@ internal sealed class CoreSwarm
     private const long TickMicros = 5_000;
 
     private readonly List<Place> _places = [];
-    private readonly List<AgentInput.PoolEntry> _log = [];
+    private readonly List<AgentInput.LogEntryRead> _log = [];
     private long _now;
 
     internal CoreSwarm(int agents)
@@ -38,7 +41,7 @@ internal sealed class CoreSwarm
         }
     }
 
-    internal IReadOnlyList<AgentInput.PoolEntry> Log => _log;
+    internal IReadOnlyList<AgentInput.LogEntryRead> Log => _log;
 
     internal long Steps { get; private set; }
 
@@ -52,20 +55,20 @@ internal sealed class CoreSwarm
     internal double Seconds => (double)_ticks / Stopwatch.Frequency;
 
     /// <summary>Decisions in the log.</summary>
-    internal int Rounds => _log.Count(entry => entry.Event is PoolEvent.Assigned);
+    internal int Rounds => _log.Count(entry => entry.Event is LogEntry.Assigned);
 
     private long _ticks;
 
     /// <summary>Runs until everybody is a member of one view.</summary>
     internal void Form() => Until(() => _places.TrueForAll(place =>
-        place.Core.Reading.View.Members.Count == _places.Count));
+        place.Core.Queries.View.Members.Count == _places.Count));
 
     /// <summary>Runs a campaign of no-ops to its end; counts from here.</summary>
     internal void RunCampaign(CampaignGraph graph)
     {
         Steps = Votes = Messages = Bytes = _ticks = 0;
-        Append(_places[0].Id, new PoolEvent.CampaignSubmitted(graph, Digest.Of([1])));
-        Until(() => _places[0].Core.Reading.Find(graph.Id)?.State.IsFinal() ?? false);
+        Append(_places[0].Id, new LogEntry.CampaignSubmitted(graph, Digest.Of([1])));
+        Until(() => _places[0].Core.Queries.Find(graph.Id)?.State.IsFinal() ?? false);
     }
 
     private void Until(Func<bool> done)
@@ -100,7 +103,7 @@ internal sealed class CoreSwarm
             Step(place, input);
         }
 
-        Step(place, AgentInput.Pause.Instance);
+        Step(place, AgentInput.Idle.Instance);
         _now += 50;
     }
 
@@ -135,7 +138,7 @@ internal sealed class CoreSwarm
                 break;
             case Effect.Append append:
                 ulong sequence = Append(place.Id, append.Event);
-                place.Inputs.Enqueue(new AgentInput.AppendAnswered(append.Number, new AppendOutcome.Stored(sequence)));
+                place.Inputs.Enqueue(new AgentInput.AppendCompleted(append.Number, new AppendOutcome.Stored(sequence)));
                 break;
             case Effect.Run run:
                 place.Inputs.Enqueue(new AgentInput.RunEnded(new RunResult(
@@ -148,9 +151,9 @@ internal sealed class CoreSwarm
         }
     }
 
-    private ulong Append(AgentId author, PoolEvent entry)
+    private ulong Append(AgentId author, LogEntry entry)
     {
-        AgentInput.PoolEntry stored = new((ulong)_log.Count + 1, author, Epoch + _now, entry);
+        AgentInput.LogEntryRead stored = new((ulong)_log.Count + 1, author, Epoch + _now, entry);
         _log.Add(stored);
         _places.ForEach(place => place.Inputs.Enqueue(stored));
         return stored.Sequence;

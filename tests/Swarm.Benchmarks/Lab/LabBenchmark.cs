@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Swarm.Agent.Lab;
+using Swarm.Agent.Configuration;
 using Swarm.Benchmarks.Activities;
-using Swarm.Core.Overlay;
+using Swarm.Core.Topology;
 using Swarm.Model;
 using Swarm.Sdk.Views;
 

@@ -1,5 +1,5 @@
-using Swarm.Core.Overlay;
-using Swarm.Core.Overlay.Learned;
+using Swarm.Core.Topology;
+using Swarm.Overlay.Learned;
 
 namespace Swarm.Benchmarks.Learning;
 

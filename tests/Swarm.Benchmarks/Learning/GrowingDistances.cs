@@ -1,4 +1,4 @@
-using Swarm.Core.Overlay;
+using Swarm.Overlay.Search;
 
 namespace Swarm.Benchmarks.Learning;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Swarm.Benchmarks.Overlay;
-using Swarm.Core;
-using Swarm.Core.Overlay.Learned;
+using Swarm.Core.Primitives;
+using Swarm.Overlay.Learned;
 
 namespace Swarm.Benchmarks.Learning;
 

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
-using Swarm.Core;
-using Swarm.Core.Overlay.Learned;
+using Swarm.Core.Primitives;
+using Swarm.Overlay.Learned;
 
 namespace Swarm.Benchmarks.Learning;
 
@@ -60,7 +60,7 @@ internal sealed class QNetwork
     {
         Embed(batch);
         Compare(batch);
-        ReadOnlySpan<float> worth = Of(Weights, PolicyLayer.Worth);
+        ReadOnlySpan<float> worth = Of(Weights, PolicyLayer.Output);
         for (int choice = 0; choice < batch.Choices.Count; choice++)
         {
             worths[choice] = Table.Dot(_hidden.Row(choice), worth);
@@ -76,8 +76,8 @@ internal sealed class QNetwork
         _gradient.Clear(batch.Choices.Count);
         for (int choice = 0; choice < slopes.Length; choice++)
         {
-            Table.Add(_hidden.Row(choice), slopes[choice], Of(Gradients, PolicyLayer.Worth));
-            Table.Add(Of(Weights, PolicyLayer.Worth), slopes[choice], _gradient.Row(choice));
+            Table.Add(_hidden.Row(choice), slopes[choice], Of(Gradients, PolicyLayer.Output));
+            Table.Add(Of(Weights, PolicyLayer.Output), slopes[choice], _gradient.Row(choice));
         }
 
         _gradient.RectifyLike(_hidden);
@@ -91,7 +91,7 @@ internal sealed class QNetwork
 
         Table.AddGradients(_chosen, _gradient, Of(Gradients, PolicyLayer.Choice));
         Table.AddGradients(_current, _gradient, Of(Gradients, PolicyLayer.Current));
-        Table.AddGradients(_mean, _gradient, Of(Gradients, PolicyLayer.Everybody));
+        Table.AddGradients(_mean, _gradient, Of(Gradients, PolicyLayer.Global));
         LearnSecond(batch);
         LearnFirst(batch);
     }
@@ -165,7 +165,7 @@ internal sealed class QNetwork
             AddProduct([1, rings, ring], Of(Weights, PolicyLayer.Walk), _common.Row(state));
         }
 
-        _common.AddProduct(_mean, Of(Weights, PolicyLayer.Everybody))
+        _common.AddProduct(_mean, Of(Weights, PolicyLayer.Global))
             .AddProduct(_current, Of(Weights, PolicyLayer.Current));
         _chosen.Clear(batch.Choices.Count);
         _hidden.Clear(batch.Choices.Count);
@@ -186,7 +186,7 @@ internal sealed class QNetwork
         _gradientOfInputs.Clear(batch.Nodes.Count);
         _chosen.Clear(batch.Choices.Count).AddProduct(_gradient, Transposed(PolicyLayer.Choice));
         _current.Clear(batch.Choices.Count).AddProduct(_gradient, Transposed(PolicyLayer.Current));
-        _mean.Clear(batch.Choices.Count).AddProduct(_gradient, Transposed(PolicyLayer.Everybody));
+        _mean.Clear(batch.Choices.Count).AddProduct(_gradient, Transposed(PolicyLayer.Global));
         for (int state = 0; state < batch.States.Count; state++)
         {
             (int first, int count, int current, _, _) = batch.States[state];

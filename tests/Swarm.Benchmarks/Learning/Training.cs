@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
-using Swarm.Core;
-using Swarm.Core.Overlay;
-using Swarm.Core.Overlay.Learned;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
+using Swarm.Overlay.Learned;
 
 namespace Swarm.Benchmarks.Learning;
 

@@ -1,6 +1,7 @@
-using Swarm.Agent.Overlay;
-using Swarm.Core;
-using Swarm.Core.Overlay;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
+using Swarm.Overlay.Builders;
+using Swarm.Overlay.Matrices;
 
 namespace Swarm.Benchmarks.Overlay;
 
@@ -44,7 +45,7 @@ internal static class DirectedBaselines
     private static double Diameter(Action<LatencyMatrix, OverlayGraph, Rng> build, ulong seed)
     {
         Rng rng = new(seed);
-        LatencyMatrix latencies = new(Nodes, (_, _) => LatencyDraw.Normal(5 * Unit, Unit, Unit, rng));
+        LatencyMatrix latencies = new(Nodes, (_, _) => LatencySampler.Normal(5 * Unit, Unit, Unit, rng));
         OverlayGraph graph = new(latencies, isDirected: true);
         build(latencies, graph, rng);
         return (double)graph.Diameter().Latency / Unit;

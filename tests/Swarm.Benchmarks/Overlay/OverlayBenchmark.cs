@@ -1,7 +1,11 @@
 using System.Diagnostics;
-using Swarm.Agent.Overlay;
-using Swarm.Core;
-using Swarm.Core.Overlay;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
+using Swarm.Overlay;
+using Swarm.Overlay.Builders;
+using Swarm.Overlay.Evaluation;
+using Swarm.Overlay.Matrices;
+using Swarm.Overlay.Search;
 using Swarm.Simulation.Overlays;
 
 namespace Swarm.Benchmarks.Overlay;
@@ -122,7 +126,7 @@ internal static class OverlayBenchmark
         int survived = 0;
         for (ulong seed = 1; seed <= 5; seed++)
         {
-            LatencyMatrix latencies = LatencyDraw.Resize(sites, 102, new Rng(seed)).Latencies;
+            LatencyMatrix latencies = LatencySampler.Resize(sites, 102, new Rng(seed)).Latencies;
             rows.AddRange(new OverlayChurn(latencies, 4, TimeProvider.System).Run(20_000, seed));
             RingSearch search = SearchBuilder.Begin(latencies, 4, new Rng(seed));
             search.Run(20_000);

@@ -1,4 +1,4 @@
-using Swarm.Core.Overlay;
+using Swarm.Core.Topology;
 
 namespace Swarm.Benchmarks.Overlay;
 

@@ -1,14 +1,14 @@
-using Swarm.Agent.Overlay;
-using Swarm.Core;
-using Swarm.Core.Overlay;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
+using Swarm.Overlay.Matrices;
 
 namespace Swarm.Benchmarks.Overlay;
 
 /// <summary>The instances of the table: those of the DGRO paper, and what measured matrices are at hand.</summary>
 internal static class OverlayInstances
 {
-    private static readonly LatencyReading s_oneWay = new(IsRoundTrip: false, IsMended: true);
-    private static readonly LatencyReading s_roundTrip = new(IsRoundTrip: true, IsMended: true);
+    private static readonly LatencyFileFormat s_oneWay = new(IsRoundTrip: false, AllowsRepair: true);
+    private static readonly LatencyFileFormat s_roundTrip = new(IsRoundTrip: true, AllowsRepair: true);
 
     /// <summary>All instances.</summary>
     /// <param name="folder">Where the measured matrices are; null if there are none.</param>
@@ -39,7 +39,7 @@ internal static class OverlayInstances
 
         OverlayInstance OfSites(int nodes, int rings, IReadOnlyList<(int, double, double)> budgets) =>
             new($"{name}{nodes}_k{rings}", $"{name} N={nodes} K={rings}", rings, 3,
-                seed => LatencyDraw.Resize(sites, nodes, new Rng(seed)).Latencies)
+                seed => LatencySampler.Resize(sites, nodes, new Rng(seed)).Latencies)
             {
                 Budgets = budgets,
             };
@@ -71,7 +71,7 @@ internal static class OverlayInstances
             Budgets = [(2_000, double.NaN, double.NaN), (20_000, double.NaN, double.NaN)],
         };
 
-    private static LatencyTable? Read(string? folder, string file, LatencyReading reading)
+    private static LatencyTable? Read(string? folder, string file, LatencyFileFormat reading)
     {
         if (folder is null || !File.Exists(Path.Combine(folder, file)))
         {

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Swarm.Core.Scheduling.Policies;
+using Swarm.Core.Policies;
 
 namespace Swarm.Benchmarks.Policies;
 

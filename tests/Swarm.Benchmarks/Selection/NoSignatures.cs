@@ -1,11 +1,11 @@
-using Swarm.Core.Signing;
+using Swarm.Core.Verification;
 
 namespace Swarm.Benchmarks.Selection;
 
 /// <summary>Signatures that are as long as real ones, cost nothing and mean nothing, for comparison.</summary>
-internal sealed class NoSignatures : ISignatures
+internal sealed class NoSignatures : ISignatureVerifier
 {
     internal static ReadOnlyMemory<byte> Stamp { get; } = new byte[64];
 
-    public bool Holds(in Claim claim) => true;
+    public bool Verify(in SignatureClaim claim) => true;
 }

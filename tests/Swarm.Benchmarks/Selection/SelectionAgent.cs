@@ -1,12 +1,15 @@
 using System.Diagnostics;
 using System.Threading.Channels;
 using Google.Protobuf;
-using Swarm.Agent.Identity;
 using Swarm.Agent.Peers;
+using Swarm.Agent.Security.Signing;
 using Swarm.Agent.Wire;
 using Swarm.Core;
-using Swarm.Core.Membership;
-using Swarm.Core.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.Verification;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Protocol;
 using PeerEnvelope = Swarm.Protocol.V1.PeerEnvelope;
@@ -22,11 +25,11 @@ internal sealed class SelectionAgent : IDisposable
     private const int MaxBurst = 256;
 
     private readonly SelectionSwarm _swarm;
-    private readonly EntryGate _entries;
-    private readonly PeerGate _gate;
+    private readonly LogEntryVerifier _entries;
+    private readonly PeerMessageFilter _gate;
     private readonly VoteSigner? _signer;
     private readonly AgentKey _key = AgentKey.New();
-    private readonly SignatureBook _book = new();
+    private readonly CachingVerifier _book = new();
     private readonly Outbox _outbox = new();
     private readonly Channel<AgentInput> _inputs = Queue<AgentInput>();
     private readonly Channel<(MemberKey From, byte[] Bytes)> _letters = Queue<(MemberKey, byte[])>();
@@ -49,9 +52,9 @@ internal sealed class SelectionAgent : IDisposable
             Endpoint = $"{id}:1",
             MayFound = founds,
         };
-        ISignatures signatures = one.IsSigned ? _book : new NoSignatures();
-        _entries = new EntryGate(signatures);
-        _gate = new PeerGate(
+        ISignatureVerifier signatures = one.IsSigned ? _book : new NoSignatures();
+        _entries = new LogEntryVerifier(signatures);
+        _gate = new PeerMessageFilter(
             signatures, Post, (from, why, _) => throw new InvalidOperationException($"{from}: {why}"));
         _signer = one.IsSigned ? new VoteSigner(_key, _book, _gate.Count) : null;
         Core = new AgentCore(settings, id, (ulong)id.Text[^1]);
@@ -107,7 +110,7 @@ internal sealed class SelectionAgent : IDisposable
     {
         await foreach ((MemberKey from, byte[] bytes) in _letters.Reader.ReadAllAsync(cancellationToken))
         {
-            _gate.Hear(new AgentInput.Peer(from, PeerCodec.Decode(WireParser.Parse(PeerEnvelope.Parser, bytes))));
+            _gate.Receive(new AgentInput.Peer(from, PeerCodec.Decode(WireParser.Parse(PeerEnvelope.Parser, bytes))));
         }
     }
 
@@ -115,13 +118,13 @@ internal sealed class SelectionAgent : IDisposable
     {
         await foreach ((ulong sequence, AgentId author, object entry) in _log.Reader.ReadAllAsync(cancellationToken))
         {
-            PoolEvent says =
-                entry as PoolEvent ?? ((PoolRead.Complete)PoolCodec.Decode((ReadOnlyMemory<byte>)entry)).Says;
+            LogEntry says =
+                entry as LogEntry ?? ((DecodedEntry.Complete)LogEntryCodec.Decode((ReadOnlyMemory<byte>)entry)).Entry;
             KeyTable before = _entries.Keys;
-            AgentInput.PoolEntry good = _entries.Check(new AgentInput.PoolEntry(sequence, author, 1, says));
+            AgentInput.LogEntryRead good = _entries.Check(new AgentInput.LogEntryRead(sequence, author, 1, says));
             if (_entries.Keys != before)
             {
-                _gate.Use(_entries.Keys);
+                _gate.SetKeys(_entries.Keys);
             }
 
             Post(good);
@@ -143,7 +146,7 @@ internal sealed class SelectionAgent : IDisposable
                 Step(input);
             }
 
-            Step(AgentInput.Pause.Instance);
+            Step(AgentInput.Idle.Instance);
             _swarm.Look(this);
         }
     }
@@ -180,7 +183,7 @@ internal sealed class SelectionAgent : IDisposable
                 break;
             case Effect.Append append:
                 ulong sequence = _swarm.Append(Id, append.Event);
-                Post(new AgentInput.AppendAnswered(append.Number, new AppendOutcome.Stored(sequence)));
+                Post(new AgentInput.AppendCompleted(append.Number, new AppendOutcome.Stored(sequence)));
                 break;
             case Effect.Run run:
                 Post(new AgentInput.RunEnded(new RunResult(

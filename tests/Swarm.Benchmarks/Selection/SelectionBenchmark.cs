@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Security.Signing;
 using Swarm.Benchmarks.Core;
-using Swarm.Core.Consensus;
+using Swarm.Core.Views;
 using Swarm.Model;
 
 namespace Swarm.Benchmarks.Selection;
@@ -152,7 +152,7 @@ internal static class SelectionBenchmark
 
             for (int i = 0; i < checks; i++)
             {
-                if (!verifying.Holds(statement, signature))
+                if (!verifying.Verify(statement, signature))
                 {
                     throw new InvalidOperationException("a signature does not hold");
                 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Swarm.Agent.Wire;
 using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Model;
 
 namespace Swarm.Benchmarks.Selection;
@@ -42,11 +43,11 @@ internal sealed class SelectionSwarm : IDisposable
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task running = Task.WhenAll(Agents.Select(agent => agent.RunAsync(ending.Token)));
         await using Timer ticker = new(_ => TickAll(), null, s_tick, s_tick);
-        await WhenAsync(core => core.Reading.View.Members.Count == _agents.Count, running);
+        await WhenAsync(core => core.Queries.View.Members.Count == _agents.Count, running);
         long before = Decisions;
         long began = Stopwatch.GetTimestamp();
-        Append(Agents.First().Id, new PoolEvent.CampaignSubmitted(graph, Digest.Of([1])));
-        await WhenAsync(core => core.Reading.Find(graph.Id)?.State.IsFinal() ?? false, running);
+        Append(Agents.First().Id, new LogEntry.CampaignSubmitted(graph, Digest.Of([1])));
+        await WhenAsync(core => core.Queries.Find(graph.Id)?.State.IsFinal() ?? false, running);
         TimeSpan taken = Stopwatch.GetElapsedTime(began);
         Decisions -= before;
         await ending.CancelAsync();
@@ -54,13 +55,13 @@ internal sealed class SelectionSwarm : IDisposable
         return taken;
     }
 
-    internal ulong Append(AgentId author, PoolEvent entry)
+    internal ulong Append(AgentId author, LogEntry entry)
     {
-        object stored = entry is PoolEvent.CampaignSubmitted
-            ? entry : (ReadOnlyMemory<byte>)PoolCodec.Encode(entry);
+        object stored = entry is LogEntry.CampaignSubmitted
+            ? entry : (ReadOnlyMemory<byte>)LogEntryCodec.Encode(entry);
         lock (_gate)
         {
-            Decisions += entry is PoolEvent.Assigned ? 1 : 0;
+            Decisions += entry is LogEntry.Assigned ? 1 : 0;
             ulong sequence = ++_sequence;
             foreach (SelectionAgent agent in _agents.Values)
             {

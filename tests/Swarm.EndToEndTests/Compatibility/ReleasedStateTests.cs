@@ -4,7 +4,10 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Security.Ca;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Identity;
+using Swarm.Agent.Security.Trust;
 using Xunit;
 using Xunit.Abstractions;
 
@@ -100,13 +103,13 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
         SignedTrust trust = SignedTrust.Sign(
             released with { Version = released.Version + 1, Roots = [.. released.Roots, root] }, [key]);
         Directory.CreateDirectory(issuerFolder);
-        using EnrolmentDesk issuer = new(
+        using CertificateIssuer issuer = new(
             new CertificateAuthority(released.Swarm, root.CopyWithPrivateKey(key), isRoot: true, time),
-            new DeskBook(issuerFolder, time),
+            new IssuanceStore(issuerFolder, time),
             () => trust.Text,
             NullLogger.Instance,
             time);
         using EnrolmentKeys keys = new(folder, delegates: false, NullLogger.Instance, time);
-        keys.Keep(await issuer.AdmitAsync(keys.Request("alpha"), default), TrustBundle.FingerprintOf(root));
+        keys.Save(await issuer.AdmitAsync(keys.Request("alpha"), default), TrustBundle.FingerprintOf(root));
     }
 }

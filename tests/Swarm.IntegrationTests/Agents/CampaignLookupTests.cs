@@ -1,7 +1,6 @@
 using Grpc.Core;
-using Swarm.Agent;
 using Swarm.Agent.Control;
-using Swarm.Agent.Pool;
+using Swarm.Agent.EventLog;
 using Swarm.Agent.Runtime;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
@@ -19,13 +18,13 @@ public sealed class CampaignLookupTests
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         LiveAgent alpha = swarm["alpha"];
         CampaignGraph graph = Orders.Graph([], Orders.Sh("a", "true"));
-        ulong end = await alpha.Get<NatsJobPool>().EndOfLogAsync(CancellationToken.None);
+        ulong end = await alpha.Get<JetStreamEventLog>().EndOfLogAsync(CancellationToken.None);
         Assert.NotEqual(0UL, end);
 
         // The broker reports entries that this agent has not read: those of the campaign that follows.
         Task caughtUp = new ReadBarrier(alpha.Get<ICoreReader>(), alpha.Get<CampaignWatch>(), new TimeWithoutLimits(), _ => Task.FromResult(end + 3))
             .WaitAsync(graph.Id.Text, CancellationToken.None);
-        await alpha.AskAsync(core => core.Reading.Folded);
+        await alpha.AskAsync(core => core.Queries.AppliedSequence);
         Assert.False(caughtUp.IsCompleted);
         await alpha.RunAsync(graph);
         await alpha.RunAsync(Orders.Graph([], Orders.Sh("b", "true")));

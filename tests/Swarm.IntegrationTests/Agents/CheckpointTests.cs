@@ -1,6 +1,6 @@
-using Swarm.Agent.Fabric;
 using Swarm.Agent.Runtime;
-using Swarm.Core;
+using Swarm.Agent.Storage.Content;
+using Swarm.Core.Queries;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
@@ -33,7 +33,7 @@ public sealed class CheckpointTests
             RetryPolicy = new RetryPolicy(TimePercent: 1000),
         };
 
-        CampaignReading campaign = await swarm["alpha"].RunAsync(Orders.Graph([], spec));
+        CampaignQueries campaign = await swarm["alpha"].RunAsync(Orders.Graph([], spec));
 
         Assert.Equal("first\nsignalled\nmore\n", swarm["alpha"].Read($"campaigns/{campaign.Graph.Id}/long/result"));
     }
@@ -57,11 +57,11 @@ public sealed class CheckpointTests
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
         (CampaignGraph graph, LiveAgent first, LiveAgent other) = await StartAsync(swarm, traps: false);
-        LedgerNeeds needs = new(other.Name, other.Get<ICoreReader>(), TimeProvider.System);
+        LedgerContentNeeds needs = new(other.Name, other.Get<ICoreReader>(), TimeProvider.System);
 
         Assert.True(other.Holds(s_first));
         Assert.Contains(
-            (await needs.AskAsync(CancellationToken.None))!.Manifests,
+            (await needs.GetAsync(CancellationToken.None))!.Manifests,
             manifest => manifest.Files![0].Digest == s_first);
 
         await swarm.LoseAsync(first.Name.Text);
@@ -78,7 +78,7 @@ public sealed class CheckpointTests
             """;
         ActivitySpec grow = Orders.Sh("grow", Grow) with { Resources = new Resources(1000, 100 << 20) };
 
-        CampaignReading campaign = await swarm["alpha"].RunAsync(Orders.Graph(
+        CampaignQueries campaign = await swarm["alpha"].RunAsync(Orders.Graph(
             [],
             grow with { Retries = 1, RetryPolicy = new RetryPolicy(MemoryPercent: 300) },
             grow with { Name = "fixed" }));
@@ -103,12 +103,12 @@ public sealed class CheckpointTests
         foreach (LiveAgent agent in (LiveAgent[])[alpha, beta])
         {
             await Until.HoldsAsync(
-                () => agent.AskAsync(core => core.Reading.Find(graph.Id)?.Checkpoints.Any() == true),
+                () => agent.AskAsync(core => core.Queries.Find(graph.Id)?.Checkpoints.Any() == true),
                 s_limit,
                 "a checkpoint");
         }
 
-        bool isAtAlpha = await alpha.AskAsync(core => core.Reading.Find(graph.Id)!.Activity(0).Agent) == alpha.Name;
+        bool isAtAlpha = await alpha.AskAsync(core => core.Queries.Find(graph.Id)!.Activity(0).Agent) == alpha.Name;
         return isAtAlpha ? (graph, alpha, beta) : (graph, beta, alpha);
     }
 }

@@ -1,5 +1,6 @@
-using Swarm.Agent.Fabric;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Storage.Content;
+using Swarm.Core.Queries;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
@@ -28,9 +29,9 @@ public sealed class ContentNeedsTests
         Digest made = Digest.Of("made\n"u8);
         await swarm["gamma"].SubmitAsync(graph);
         await Until.HoldsAsync(() => swarm["beta"].Holds(made), s_patience, "beta has fetched what alpha made");
-        ulong read = await swarm["beta"].AskAsync(core => core.Reading.Folded);
+        ulong read = await swarm["beta"].AskAsync(core => core.Queries.AppliedSequence);
         await Until.HoldsAsync(
-            async () => await swarm["alpha"].AskAsync(core => core.Reading.Folded) >= read,
+            async () => await swarm["alpha"].AskAsync(core => core.Queries.AppliedSequence) >= read,
             s_patience,
             "alpha has read as far as beta");
 
@@ -112,7 +113,7 @@ public sealed class ContentNeedsTests
                     with { After = i == 0 ? [] : [$"make{i - 1}"] }),
             ]);
 
-        Core.CampaignReading ended = await alpha.RunAsync(graph);
+        CampaignQueries ended = await alpha.RunAsync(graph);
 
         Assert.Equal(ActivityState.Failed, ended.State);
         Assert.Equal(4, ended.RootCause);
@@ -121,8 +122,8 @@ public sealed class ContentNeedsTests
 
     private static async Task<IEnumerable<Digest>> NeedsOf(LiveAgent agent)
     {
-        LedgerNeeds ledger = new(agent.Name, agent.Get<ICoreReader>(), TimeProvider.System);
-        ContentNeeds? needed = await ledger.AskAsync(CancellationToken.None);
+        LedgerContentNeeds ledger = new(agent.Name, agent.Get<ICoreReader>(), TimeProvider.System);
+        ContentNeeds? needed = await ledger.GetAsync(CancellationToken.None);
         Assert.NotNull(needed);
         return needed.Manifests.SelectMany(manifest => manifest.Files!).Select(file => file.Digest);
     }

@@ -9,9 +9,13 @@ using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Health.V1;
-using Swarm.Agent;
-using Swarm.Agent.Identity;
-using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Peers.Enrolment;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Ca;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Identity;
+using Swarm.Agent.Security.Tls;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
@@ -157,7 +161,7 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
         Assert.Equal("100", submit.Trailers.GetValue(WireProtocol.CodeTrailer));
         Assert.Contains("field 99 of swarm.v1.Campaign", submit.Status.Detail, StringComparison.Ordinal);
         Assert.Equal(submit.Status.Detail, plan.Status.Detail);
-        Assert.Null(await Agent.AskAsync(core => core.Reading.Find(graph.Id)));
+        Assert.Null(await Agent.AskAsync(core => core.Queries.Find(graph.Id)));
     }
 
     [RequiresTool("nats-server")]
@@ -245,7 +249,7 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
         SslOptions =
         {
             ClientCertificateContext = certificate,
-            RemoteCertificateValidationCallback = ServerCheck.OfAnybody().Accepts,
+            RemoteCertificateValidationCallback = ServerCertificateValidator.PinFirst().Accepts,
         },
     })
     {
@@ -256,13 +260,13 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
     private async Task<SslStreamCertificateContext> EnrolUserAsync()
     {
         using CancellationTokenSource limit = new(s_limit);
-        string token = await CertificateDesk
+        string token = await EnrolmentAdmin
             .OfAuthority(AuthorityFolder.OfAgent(Agent.Options.State), TimeProvider.System)
             .NewTokenAsync(
-                new TokenOrder(PrincipalKind.User, "ann", s_limit, TimeSpan.FromDays(1), Agent.Options.Endpoint),
+                new TokenRequest(PrincipalKind.User, "ann", s_limit, TimeSpan.FromDays(1), Agent.Options.Endpoint),
                 limit.Token);
         string home = Path.Combine(Agent.Options.State, "ann");
-        await Enrolment.JoinAsync(new EnrolmentOrder(token, "ann", home), TimeProvider.System, limit.Token);
+        await HostEnrolment.JoinAsync(new EnrolmentOrder(token, "ann", home), TimeProvider.System, limit.Token);
         IdentityFolder folder = IdentityFolder.OfUser(home);
         X509Certificate2Collection chain = [];
         chain.ImportFromPemFile(folder.CertificateFile);

@@ -1,10 +1,11 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Broker;
-using Swarm.Agent.Fabric;
-using Swarm.Agent.Identity;
-using Swarm.Agent.Pool;
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
@@ -26,22 +27,22 @@ public sealed class HostileMemberTests
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         LiveAgent alpha = swarm["alpha"];
         BrokerAccess access = new(alpha.Options.Pool.Url!, null, BrokerDurability.LossAccepted("a test"));
-        await using NatsJobPool beta = new(
+        await using JetStreamEventLog beta = new(
             new PoolOptions(),
-            new PoolPlace(access, alpha.Options.Pool.Name, AgentId.Parse("beta")),
+            new LogLocation(access, alpha.Options.Pool.Name, AgentId.Parse("beta")),
             NullLoggerFactory.Instance,
             TimeProvider.System);
         await beta.StartAsync(founding: false, default);
 
         AppendOutcome said = await beta.AppendAsync(
-            new PoolEvent.Joining(
+            new LogEntry.Joining(
                 Digest.Of("new"u8), alpha.Get<AgentKey>().PublicKey, "nowhere at all",
-                alpha.Get<AgentFacts>().Capabilities),
+                alpha.Get<LocalAgentInfo>().Capabilities),
             default);
 
         ulong sequence = Assert.IsType<AppendOutcome.Stored>(said).Sequence;
         await Until.HoldsAsync(
-            async () => await alpha.AskAsync(core => core.Reading.Folded) >= sequence, s_patience, "it has read that");
+            async () => await alpha.AskAsync(core => core.Queries.AppliedSequence) >= sequence, s_patience, "it has read that");
     }
 
     [RequiresTool("nats-server")]
@@ -93,20 +94,20 @@ public sealed class HostileMemberTests
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         LiveAgent alpha = swarm["alpha"];
 
-        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => alpha.AskAsync(core => core.Reading.Campaigns[7]));
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => alpha.AskAsync(core => core.Queries.Campaigns[7]));
 
-        Assert.Equal(1, await alpha.AskAsync(core => core.Reading.View.Members.Count));
+        Assert.Equal(1, await alpha.AskAsync(core => core.Queries.View.Members.Count));
     }
 
     private static async Task FinishAsync(LiveAgent agent, CampaignId campaign, OutputManifest made)
     {
         MemberKey self = await agent.AskAsync(core => core.Self);
         ActivityOutcome.Succeeded outcome = new(made, RunFigures.None);
-        await agent.Get<NatsJobPool>().AppendAsync(
-            new PoolEvent.Finished(self, [new RunResult(new ActivityId(campaign, 0), new Attempt(1), outcome)]),
+        await agent.Get<JetStreamEventLog>().AppendAsync(
+            new LogEntry.Finished(self, [new RunResult(new ActivityId(campaign, 0), new Attempt(1), outcome)]),
             default);
     }
 
     private static Task<ActivityState?> StateAsync(LiveAgent agent, CampaignId campaign) =>
-        agent.AskAsync(core => core.Reading.Find(campaign)?.Activity(0).State);
+        agent.AskAsync(core => core.Queries.Find(campaign)?.Activity(0).State);
 }

@@ -6,12 +6,13 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Swarm.Agent;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Hosting;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Storage.Content;
 using Swarm.Core;
+using Swarm.Core.Queries;
 using Swarm.IntegrationTests.Broker;
 using Swarm.Model;
 using Swarm.Protocol;
@@ -85,7 +86,7 @@ internal sealed class LiveAgent : IAsyncDisposable
 
     /// <summary>Waits until these are the members in its eyes.</summary>
     internal Task SeesAsync(params string[] names) => Until.HoldsAsync(
-        async () => (await AskAsync(core => core.Reading.View.Members.Select(member => member.Agent.Text).ToArray()))
+        async () => (await AskAsync(core => core.Queries.View.Members.Select(member => member.Agent.Text).ToArray()))
             .SequenceEqual(names.Order()),
         s_patience,
         $"{Name} sees {string.Join(", ", names)}");
@@ -159,21 +160,21 @@ internal sealed class LiveAgent : IAsyncDisposable
             new ActivityRequest { Campaign = campaign.Text, Activity = activity })).Reasons;
 
     /// <summary>Runs a campaign to its end.</summary>
-    internal async Task<CampaignReading> RunAsync(CampaignGraph graph)
+    internal async Task<CampaignQueries> RunAsync(CampaignGraph graph)
     {
         await SubmitAsync(graph);
         return await EndOfAsync(graph.Id);
     }
 
     /// <summary>Waits until a campaign has ended, and for what it publishes here.</summary>
-    internal async Task<CampaignReading> EndOfAsync(CampaignId campaign)
+    internal async Task<CampaignQueries> EndOfAsync(CampaignId campaign)
     {
-        CampaignReading? reading = null;
+        CampaignQueries? reading = null;
         await Until.HoldsAsync(
-            async () => (reading = await AskAsync(core => core.Reading.Find(campaign)))?.State.IsFinal() == true,
+            async () => (reading = await AskAsync(core => core.Queries.Find(campaign)))?.State.IsFinal() == true,
             s_patience,
             $"the end of {campaign}");
-        await Until.HoldsAsync(() => Get<ActivityRunner>().Open == 0, s_patience, "what it leaves is published");
+        await Until.HoldsAsync(() => Get<ActivityRunner>().PendingTasks == 0, s_patience, "what it leaves is published");
         return reading!;
     }
 

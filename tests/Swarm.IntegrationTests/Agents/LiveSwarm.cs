@@ -1,8 +1,5 @@
-using Swarm.Agent;
-using Swarm.Agent.Broker;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
-using Swarm.Agent.Pool;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Support;
 

@@ -20,11 +20,11 @@ public sealed class LogsTests
         LiveAgent alpha = swarm["alpha"];
         CampaignGraph graph = Orders.Graph([], Orders.Sh("say", "echo hello") with { Placement = new("beta") });
         await alpha.SubmitAsync(graph, allowUnplaceable: true);
-        CampaignOwner owner = await alpha.AskAsync(core => core.Reading.Find(graph.Id)!.Owner);
+        CampaignOwner owner = await alpha.AskAsync(core => core.Queries.Find(graph.Id)!.Owner);
         using CancellationTokenSource limit = new(s_patience);
         LogsRequest request = new() { Campaign = graph.Id.Text, Activity = "say", Follow = true };
 
-        Task<string> following = TextOf(alpha.Get<ActivityCalls>().LogsAsync(request, owner, limit.Token));
+        Task<string> following = TextOf(alpha.Get<ActivityRequestHandler>().LogsAsync(request, owner, limit.Token));
 
         // Its loop answers in order: the one who follows was heard when this is.
         await alpha.AskAsync(_ => true);

@@ -1,6 +1,6 @@
 using System.Text;
-using Swarm.Agent.Fabric;
-using Swarm.Core;
+using Swarm.Agent.Platform;
+using Swarm.Core.Queries;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Fabric;
@@ -40,12 +40,12 @@ public sealed class ResumeTests : IDisposable
                 new(DataRef.Parse("activity://sim2/v"), "b"),
             ],
         };
-        CampaignReading broken = await alpha.RunAsync(Graph(null, [await PutAsync(alpha, "cta a b/7 > all")], steps));
+        CampaignQueries broken = await alpha.RunAsync(Graph(null, [await PutAsync(alpha, "cta a b/7 > all")], steps));
         Assert.Equal(ActivityState.Failed, broken.State);
         Assert.Equal(["plot", "sim1", "sim2"], TakeRuns());
 
         CarriedFile script = await PutAsync(alpha, "cat a b/7 > all");
-        CampaignReading second = await alpha.RunAsync(Graph(broken, [script], steps));
+        CampaignQueries second = await alpha.RunAsync(Graph(broken, [script], steps));
 
         Assert.Equal(["plot"], TakeRuns());
         Assert.Equal("1\n2\n", alpha.Read($"campaigns/{second.Graph.Id}/plot/all"));
@@ -79,7 +79,7 @@ public sealed class ResumeTests : IDisposable
             Step("kept", "cat same same > x", "x").Reads("alpha://same") with { Placement = new("beta") },
             Step("lost", "echo lost > x", "x") with { Placement = new("alpha") },
         ];
-        CampaignReading first = await alpha.RunAsync(Graph(null, [], steps));
+        CampaignQueries first = await alpha.RunAsync(Graph(null, [], steps));
         TakeRuns();
         DateTime written = File.GetLastWriteTimeUtc($"{root}/edited");
         File.WriteAllText($"{root}/edited", "new");
@@ -88,7 +88,7 @@ public sealed class ResumeTests : IDisposable
         FolderRemoval.Remove(alpha.Store.Folders.Content);
         Directory.CreateDirectory(alpha.Store.Folders.Content);
 
-        CampaignReading second = await alpha.RunAsync(Graph(first, [], steps));
+        CampaignQueries second = await alpha.RunAsync(Graph(first, [], steps));
 
         Assert.Equal(["local", "lost", "remote"], TakeRuns());
         Assert.Equal(
@@ -110,7 +110,7 @@ public sealed class ResumeTests : IDisposable
         await Until.HoldsAsync(
             () => File.Exists(Journal) && File.ReadAllText(Journal) == "busy\n", s_limit, "beta is busy");
 
-        CampaignReading second = await alpha.RunAsync(Graph(null, [], sample, Step("more", "echo 2 > v", "v")));
+        CampaignQueries second = await alpha.RunAsync(Graph(null, [], sample, Step("more", "echo 2 > v", "v")));
 
         Assert.Equal(["busy", "more"], TakeRuns());
         Assert.True(second.Activity(0).IsReused);
@@ -118,7 +118,7 @@ public sealed class ResumeTests : IDisposable
         Assert.Equal(["sample"], TakeRuns());
     }
 
-    private static CampaignGraph Graph(CampaignReading? resumes, CarriedFile[] files, params ActivitySpec[] steps) =>
+    private static CampaignGraph Graph(CampaignQueries? resumes, CarriedFile[] files, params ActivitySpec[] steps) =>
         CampaignGraph.Create(
             CampaignId.New(), "test", steps, files, new CampaignSettings { ResumeFrom = resumes?.Graph.Id });
 

@@ -1,8 +1,7 @@
-using Swarm.Agent;
 using Swarm.Agent.Control;
-using Swarm.Agent.Pool;
-using Swarm.Agent.Ports;
-using Swarm.Core;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.Runtime;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Swarm.Protocol.V1;
@@ -24,18 +23,18 @@ public sealed class RetryTests
         long end = (await alpha.RunAsync(graph)).LastChange;
         RetryCampaignRequest request = new() { Campaign = graph.Id.Text };
 
-        LatePool pool = new(alpha.Get<NatsJobPool>());
+        LatePool pool = new(alpha.Get<JetStreamEventLog>());
 
-        RetryCampaignReply reply = await alpha.Create<CampaignCalls>(alpha.Create<CampaignDoor>(pool)).RetryAsync(
+        RetryCampaignReply reply = await alpha.Create<CampaignRequestHandler>(alpha.Create<SubmissionHandler>(pool)).RetryAsync(
             request, CampaignOwner.Local, CancellationToken.None);
 
         Assert.Equal(1, reply.Reopened);
-        Assert.True(await alpha.AskAsync(core => core.Reading.Find(graph.Id)!.LastChange) > end);
+        Assert.True(await alpha.AskAsync(core => core.Queries.Find(graph.Id)!.LastChange) > end);
         await pool.Appended;
     }
 
     /// <summary>A log whose entries are read a while after they were stored.</summary>
-    private sealed class LatePool(IJobPool pool) : IJobPool
+    private sealed class LatePool(IEventLog pool) : IEventLog
     {
         private static readonly TimeSpan s_late = TimeSpan.FromMilliseconds(500);
 
@@ -47,7 +46,7 @@ public sealed class RetryTests
         public IAsyncEnumerable<AgentInput> ReadAsync(ulong after, CancellationToken cancellationToken) =>
             pool.ReadAsync(after, cancellationToken);
 
-        public ValueTask<AppendOutcome> AppendAsync(PoolEvent entry, CancellationToken cancellationToken)
+        public ValueTask<AppendOutcome> AppendAsync(LogEntry entry, CancellationToken cancellationToken)
         {
             Appended = AppendLateAsync(entry, cancellationToken);
             return ValueTask.FromResult<AppendOutcome>(new AppendOutcome.Stored(1));
@@ -62,7 +61,7 @@ public sealed class RetryTests
         public ValueTask<Stream?> OpenAsync(Digest digest, CancellationToken cancellationToken) =>
             pool.OpenAsync(digest, cancellationToken);
 
-        private async Task AppendLateAsync(PoolEvent entry, CancellationToken cancellationToken)
+        private async Task AppendLateAsync(LogEntry entry, CancellationToken cancellationToken)
         {
             using PeriodicTimer late = new(s_late);
             await late.WaitForNextTickAsync(cancellationToken);

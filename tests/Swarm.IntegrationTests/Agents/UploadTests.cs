@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Storage.Content;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Swarm.Protocol;

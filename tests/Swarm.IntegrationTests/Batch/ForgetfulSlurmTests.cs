@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using Swarm.Agent.Execution;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;

@@ -1,7 +1,5 @@
-using Swarm.Agent.Execution;
-using Swarm.Agent.Execution.Enclosures;
-using Swarm.Agent.Fabric;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;

@@ -4,9 +4,11 @@ using System.Net.Sockets;
 using NATS.Client.Core;
 using NATS.Client.JetStream;
 using NATS.Client.JetStream.Models;
-using Swarm.Agent;
-using Swarm.Agent.Broker;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog.Broker;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Security.Identity;
 using Swarm.IntegrationTests.Support;
 using Swarm.Model;
 using Xunit;
@@ -125,7 +127,7 @@ public sealed class BrokerProcessTests
         int pid = broker.Pid!.Value;
         await Until.FrozenAsync(pid);
 
-        Assert.NotNull(await broker.WhyNotStopAsync(None));
+        Assert.NotNull(await broker.GetStopRefusalAsync(None));
         await broker.StopAsync(evenIfUsed: false, None);
 
         Assert.True(Until.IsAlive(pid));
@@ -286,7 +288,7 @@ public sealed class BrokerProcessTests
         NatsConnection other = await ConnectAsync(access, "hpc");
 
         Assert.Equal(["hpc"], await broker.OtherUsersAsync(None));
-        Assert.Contains("hpc", await broker.WhyNotStopAsync(None), StringComparison.Ordinal);
+        Assert.Contains("hpc", await broker.GetStopRefusalAsync(None), StringComparison.Ordinal);
         await broker.StopAsync(evenIfUsed: false, None);
         Assert.True(Until.IsAlive(pid));
         await other.DisposeAsync();
@@ -373,7 +375,7 @@ public sealed class BrokerProcessTests
         await broker.StartAsync(None);
 
         await state.Swarm.EnrolAsync(StateFolder.Owner.Text, Path.GetDirectoryName(owner.Folder.Folder));
-        owner.Look();
+        owner.Refresh();
 
         string users = new BrokerFiles(state.Path).Users;
         await Until.HoldsAsync(

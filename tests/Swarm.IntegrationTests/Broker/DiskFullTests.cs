@@ -1,7 +1,9 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Broker;
-using Swarm.Agent.Pool;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.EventLog.Broker;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Pool;
 using Swarm.Model;
 using Xunit;
@@ -21,7 +23,7 @@ public sealed class DiskFullTests
         await using StateFolder state = new(disk.Path);
         BrokerProcess broker = await state.BrokerAsync();
         BrokerAccess access = await broker.StartAsync(None);
-        await using NatsJobPool pool = await NewPoolAsync(access);
+        await using JetStreamEventLog pool = await NewPoolAsync(access);
         for (ulong number = 1; number <= 5; number++)
         {
             Assert.IsType<AppendOutcome.Stored>(await AppendAsync(pool, number));
@@ -46,8 +48,8 @@ public sealed class DiskFullTests
         await using LoopDisk disk = await NewDiskAsync();
         await using StateFolder state = new(disk.Path);
         BrokerAccess access = await (await state.BrokerAsync()).StartAsync(None);
-        await using NatsJobPool owner = await NewPoolAsync(access);
-        await using NatsJobPool guest = await NewPoolAsync(access with { StoreFolder = null }, founding: false);
+        await using JetStreamEventLog owner = await NewPoolAsync(access);
+        await using JetStreamEventLog guest = await NewPoolAsync(access with { StoreFolder = null }, founding: false);
         byte[] content = new byte[1 << 20];
 
         string filler = Fill(disk, leaveMiB: 4);
@@ -73,8 +75,8 @@ public sealed class DiskFullTests
         await using StateFolder state = new();
         BrokerProcess broker = await state.BrokerAsync(new BrokerOptions { MaxStoreBytes = 2 << 20 });
         BrokerAccess access = await broker.StartAsync(None);
-        await using NatsJobPool owner = await NewPoolAsync(access);
-        await using NatsJobPool guest = await NewPoolAsync(access with { StoreFolder = null }, founding: false);
+        await using JetStreamEventLog owner = await NewPoolAsync(access);
+        await using JetStreamEventLog guest = await NewPoolAsync(access with { StoreFolder = null }, founding: false);
 
         ulong next = 0;
         AppendOutcome refused;
@@ -95,7 +97,7 @@ public sealed class DiskFullTests
         await using StateFolder state = new(disk.Path);
         BrokerProcess broker = await state.BrokerAsync();
         BrokerAccess access = await broker.StartAsync(None);
-        await using NatsJobPool pool = await NewPoolAsync(access with { StoreFolder = null });
+        await using JetStreamEventLog pool = await NewPoolAsync(access with { StoreFolder = null });
         Fill(disk, leaveMiB: 3);
 
         List<ulong> acknowledged = [];
@@ -127,11 +129,11 @@ public sealed class DiskFullTests
         Assert.Contains("free space", refused.Message, StringComparison.Ordinal);
     }
 
-    private static async Task<NatsJobPool> NewPoolAsync(BrokerAccess access, bool founding = true)
+    private static async Task<JetStreamEventLog> NewPoolAsync(BrokerAccess access, bool founding = true)
     {
-        NatsJobPool pool = new(
+        JetStreamEventLog pool = new(
             new PoolOptions { AppendLimit = TimeSpan.FromSeconds(3) },
-            new PoolPlace(access, "s1", StateFolder.Owner),
+            new LogLocation(access, "s1", StateFolder.Owner),
             NullLoggerFactory.Instance,
             TimeProvider.System);
         await pool.StartAsync(founding, None);
@@ -153,11 +155,11 @@ public sealed class DiskFullTests
     }
 
     // Each entry is large, and says its number in its reason.
-    private static ValueTask<AppendOutcome> AppendAsync(NatsJobPool pool, ulong number) =>
+    private static ValueTask<AppendOutcome> AppendAsync(JetStreamEventLog pool, ulong number) =>
         pool.AppendAsync(
-            new PoolEvent.CampaignCanceled(CampaignId.Parse($"c{number}"), new string('x', 200_000)), None);
+            new LogEntry.CampaignCanceled(CampaignId.Parse($"c{number}"), new string('x', 200_000)), None);
 
-    private static async Task<AppendOutcome> AppendUntilAsync(NatsJobPool pool, Func<AppendOutcome, bool> enough)
+    private static async Task<AppendOutcome> AppendUntilAsync(JetStreamEventLog pool, Func<AppendOutcome, bool> enough)
     {
         long begun = TimeProvider.System.GetTimestamp();
         for (ulong number = 1_000_000; true; number++)
@@ -170,7 +172,7 @@ public sealed class DiskFullTests
         }
     }
 
-    private static async Task<HashSet<ulong>> KeptAsync(NatsJobPool pool)
+    private static async Task<HashSet<ulong>> KeptAsync(JetStreamEventLog pool)
     {
         HashSet<ulong> kept = [];
         await foreach (AgentInput input in pool.ReadAsync(0, None))
@@ -180,7 +182,7 @@ public sealed class DiskFullTests
                 break;
             }
 
-            if (((AgentInput.PoolEntry)input).Event is PoolEvent.CampaignCanceled canceled)
+            if (((AgentInput.LogEntryRead)input).Event is LogEntry.CampaignCanceled canceled)
             {
                 kept.Add(ulong.Parse(canceled.Campaign.Text[1..]));
             }

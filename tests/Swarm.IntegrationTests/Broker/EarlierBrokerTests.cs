@@ -1,8 +1,10 @@
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Broker;
-using Swarm.Agent.Pool;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.EventLog.Broker;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Pool;
 using Xunit;
 
@@ -41,9 +43,9 @@ public sealed class EarlierBrokerTests
 
     private static async Task<ulong> AppendAsync(BrokerAccess access, ulong number)
     {
-        await using NatsJobPool pool = new(
+        await using JetStreamEventLog pool = new(
             new PoolOptions(),
-            new PoolPlace(access, StateFolder.Log, StateFolder.Owner),
+            new LogLocation(access, StateFolder.Log, StateFolder.Owner),
             NullLoggerFactory.Instance,
             TimeProvider.System);
         await pool.StartAsync(founding: true, None);

@@ -1,10 +1,11 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using NATS.Client.Core;
-using Swarm.Agent;
-using Swarm.Agent.Broker;
-using Swarm.Agent.Pool;
-using Swarm.Agent.Pool.Connection;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.EventLog.Broker;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Platform;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Pool;
 using Swarm.IntegrationTests.Support;
 using Swarm.Model;
@@ -115,7 +116,7 @@ public sealed class PowerCutTests
             await LoopDisk.RunAsync("chattr", "-R", "-S", access.StoreFolder!);
         }
 
-        await using NatsJobPool pool = NewPool(access, appendSeconds: 2);
+        await using JetStreamEventLog pool = NewPool(access, appendSeconds: 2);
         await pool.StartAsync(founding: true, None);
         List<ulong> acknowledged = [];
         for (int batch = 0; batch < 20; batch++)
@@ -140,12 +141,12 @@ public sealed class PowerCutTests
         BrokerAccess access = await broker.StartAsync(None);
         int pid = broker.Pid!.Value;
         await broker.DisposeAsync();
-        await using NatsJobPool pool = NewPool(access);
+        await using JetStreamEventLog pool = NewPool(access);
         await pool.StartAsync(founding: true, None);
         await using BrokerConnection connection = await BrokerClients.OpenAsync(access, StateFolder.Owner);
-        PoolPlace place = new(access, "s1", StateFolder.Owner);
-        PoolStreams streams = new(connection, new PoolOptions(), place, new PoolSubjects("s1"), NullLogger.Instance);
-        await streams.SetOpenAsync(true, None);
+        LogLocation place = new(access, "s1", StateFolder.Owner);
+        LogStreams streams = new(connection, new PoolOptions(), place, new LogSubjects("s1"), NullLogger.Instance);
+        await streams.SetWritableAsync(true, None);
         foreach (ulong number in Enumerable.Range(0, 100).Select(i => first + (ulong)i))
         {
             Assert.IsType<AppendOutcome.Stored>(await pool.AppendAsync(PoolEntries.Numbered(number), None));
@@ -154,7 +155,7 @@ public sealed class PowerCutTests
         using CancellationTokenSource stop = new();
         Task changing = ChangeAsync(streams, stop.Token);
         await Until.HoldsAsync(
-            () => new StreamUndo(access.StoreFolder!).Holds("SWARM_LOG_s1"), TimeSpan.FromSeconds(10),
+            () => new StreamUndo(access.StoreFolder!).HasSaved("SWARM_LOG_s1"), TimeSpan.FromSeconds(10),
             "a change began");
         await Until.FrozenAsync(pid);
         disk.CutPower();
@@ -166,13 +167,13 @@ public sealed class PowerCutTests
     }
 
     // Ends with the log open, closed, or half way.
-    private static async Task ChangeAsync(PoolStreams streams, CancellationToken stop)
+    private static async Task ChangeAsync(LogStreams streams, CancellationToken stop)
     {
         try
         {
             for (bool open = false; true; open = !open)
             {
-                await streams.SetOpenAsync(open, stop);
+                await streams.SetWritableAsync(open, stop);
             }
         }
         catch (Exception e) when (e is OperationCanceledException or NatsException or SwarmException)
@@ -180,7 +181,7 @@ public sealed class PowerCutTests
         }
     }
 
-    private static async Task<List<ulong>> WriteAsync(NatsJobPool pool, ulong first)
+    private static async Task<List<ulong>> WriteAsync(JetStreamEventLog pool, ulong first)
     {
         IEnumerable<ulong> numbers = Enumerable.Range(0, 32).Select(i => first + (ulong)i);
         List<ulong> acknowledged = [];
@@ -200,7 +201,7 @@ public sealed class PowerCutTests
     {
         BrokerProcess broker = await state.BrokerAsync();
         BrokerAccess access = await broker.StartAsync(None);
-        await using NatsJobPool pool = NewPool(access);
+        await using JetStreamEventLog pool = NewPool(access);
         HashSet<ulong> kept = [];
         try
         {
@@ -225,10 +226,10 @@ public sealed class PowerCutTests
         return kept;
     }
 
-    private static NatsJobPool NewPool(BrokerAccess access, int appendSeconds = 60)
+    private static JetStreamEventLog NewPool(BrokerAccess access, int appendSeconds = 60)
     {
         PoolOptions options = new() { AppendLimit = TimeSpan.FromSeconds(appendSeconds) };
-        PoolPlace place = new(access with { StoreFolder = null }, "s1", StateFolder.Owner);
-        return new NatsJobPool(options, place, NullLoggerFactory.Instance, TimeProvider.System);
+        LogLocation place = new(access with { StoreFolder = null }, "s1", StateFolder.Owner);
+        return new JetStreamEventLog(options, place, NullLoggerFactory.Instance, TimeProvider.System);
     }
 }

@@ -1,7 +1,10 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Broker;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog.Broker;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Security.Identity;
+using Swarm.Agent.Security.Tls;
 using Swarm.IntegrationTests.Identity;
 using Swarm.Model;
 
@@ -34,7 +37,7 @@ public sealed class StateFolder : IAsyncDisposable
 
     internal async Task<BrokerProcess> BrokerAsync(BrokerOptions? options = null)
     {
-        BrokerDoor door = new(await IdentityAsync(_owner), IPAddress.Loopback, "127.0.0.1", Log);
+        BrokerEndpoint door = new(await IdentityAsync(_owner), IPAddress.Loopback, "127.0.0.1", Log);
         BrokerProcess broker = new(
             options ?? new BrokerOptions(), Path, door, NullLogger<BrokerProcess>.Instance, TimeProvider.System);
         _brokers.Add(broker);

@@ -1,5 +1,4 @@
-using Swarm.Agent;
-using Swarm.Agent.Execution;
+using Swarm.Agent.Platform;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Broker;

@@ -1,6 +1,8 @@
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.PluginCalls;
+using Swarm.Agent.Platform;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Swarm.Plugins;
@@ -47,7 +49,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         Assert.Equal("2\n", _site.Read($"{campaign}/deep/y"));
         Assert.Equal("3\n", _site.Read("shelf/z.txt"));
         Assert.False(Directory.Exists(_site.Folders.Run(order.Activity, order.Attempt)));
-        Assert.False(FileCalls.FactsOf(Path.Combine(_site.Root, campaign, "make/d/x"), false)!.Value.IsWritable);
+        Assert.False(FileCalls.Stat(Path.Combine(_site.Root, campaign, "make/d/x"), false)!.Value.IsWritable);
     }
 
     [Fact]
@@ -67,9 +69,9 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     public async Task What_is_published_a_second_time_replaces_the_first_and_the_same_is_left_alone()
     {
         await _site.Succeed(Orders.Single(Writing("first")));
-        ulong first = FileCalls.FactsOf(Path.Combine(_site.Root, "shelf/x"), false)!.Value.Inode;
+        ulong first = FileCalls.Stat(Path.Combine(_site.Root, "shelf/x"), false)!.Value.Inode;
         await _site.Succeed(Orders.Single(Writing("first")));
-        Assert.Equal(first, FileCalls.FactsOf(Path.Combine(_site.Root, "shelf/x"), false)!.Value.Inode);
+        Assert.Equal(first, FileCalls.Stat(Path.Combine(_site.Root, "shelf/x"), false)!.Value.Inode);
 
         await _site.Succeed(Orders.Single(Writing("second")));
         Assert.Equal("second\n", _site.Read("shelf/x"));

@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Platform;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Swarm.Plugins;
@@ -84,7 +85,7 @@ public sealed class EarlierJobsTests : IAsyncLifetime, IDisposable
 
         Assert.Equal(["attach J1 1", "abandon J1", "execute 2"], _plugin.Calls);
         Assert.True(File.Exists(journal));
-        Assert.False(RememberedRun.IsIn(old));
+        Assert.False(SavedJobHandle.IsIn(old));
     }
 
     [Fact]
@@ -112,7 +113,7 @@ public sealed class EarlierJobsTests : IAsyncLifetime, IDisposable
         await site.Quiet();
 
         Assert.Equal(["abandon J1"], _plugin.Calls);
-        Assert.True(RememberedRun.IsIn(old));
+        Assert.True(SavedJobHandle.IsIn(old));
     }
 
     [Theory]
@@ -129,7 +130,7 @@ public sealed class EarlierJobsTests : IAsyncLifetime, IDisposable
 
         Assert.False(end.IsCompleted);
         Assert.Equal(["execute 1", "abandon J2"], _plugin.Calls);
-        Assert.Equal(isAway, RememberedRun.IsIn(site.Folders.Run(order.Activity, order.Attempt)));
+        Assert.Equal(isAway, SavedJobHandle.IsIn(site.Folders.Run(order.Activity, order.Attempt)));
     }
 
     [Theory]
@@ -148,7 +149,7 @@ public sealed class EarlierJobsTests : IAsyncLifetime, IDisposable
         _plugin.Answer.SetResult();
         await stopped;
         Assert.Equal(["execute 1", "abandon J2"], _plugin.Calls);
-        Assert.Equal(isAway, RememberedRun.IsIn(site.Folders.Run(order.Activity, order.Attempt)));
+        Assert.Equal(isAway, SavedJobHandle.IsIn(site.Folders.Run(order.Activity, order.Attempt)));
     }
 
     [Fact]
@@ -303,7 +304,7 @@ public sealed class EarlierJobsTests : IAsyncLifetime, IDisposable
         AgentFolders folders = new(_folder.Below("root"));
         string folder = folders.Run(order.Activity, order.Attempt);
         Directory.CreateDirectory(Path.Combine(folder, "view/job"));
-        RememberedRun.Write(folder, order, "J1");
+        SavedJobHandle.Write(folder, order, "J1");
         return folder;
     }
 

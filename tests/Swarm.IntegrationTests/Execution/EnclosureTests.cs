@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using System.Net.Sockets;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Execution.Enclosures;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Swarm.Plugins;

@@ -1,7 +1,7 @@
 using Microsoft.Win32.SafeHandles;
-using Swarm.Agent;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Execution.Limits;
+using Swarm.Agent.Execution.Cgroups;
+using Swarm.Agent.Execution.Spawning;
+using Swarm.Agent.Platform;
 using Swarm.Plugins;
 using Xunit;
 
@@ -31,11 +31,11 @@ public sealed class GroupTests : IDisposable
     public void A_program_begins_in_a_group_as_it_does_elsewhere()
     {
         File.WriteAllText(Path.Combine(_folder, "input"), "what it reads\n");
-        string elsewhere = Said(SpawnEnds.OurGroup, Tell, "zero", "one");
+        string elsewhere = Said(SpawnDescriptors.InheritCgroup, Tell, "zero", "one");
         Assert.Contains("leads\n", elsewhere, StringComparison.Ordinal);
         Assert.Contains("what it reads\nerror\nzero one\n", elsewhere, StringComparison.Ordinal);
 
-        using DirectCell cell = new(NewGroup());
+        using MemoryCgroupV2 cell = new(NewGroup());
         Assert.Equal(elsewhere, Said(cell, Tell, "zero", "one"));
         Assert.EndsWith(
             "swarm-test\n",
@@ -48,7 +48,7 @@ public sealed class GroupTests : IDisposable
     {
         string text = Path.Combine(_folder, "text");
         File.WriteAllText(text, "no program");
-        using DirectCell cell = new(NewGroup());
+        using MemoryCgroupV2 cell = new(NewGroup());
 
         Assert.Equal(Libc.NoEntry, cell.Run(group => Start("/nowhere", 1, group, [], out _)));
         Assert.Equal(Libc.AccessDenied, cell.Run(group => Start(text, 1, group, [], out _)));
@@ -58,7 +58,7 @@ public sealed class GroupTests : IDisposable
     [RequiresGroups]
     public void Nobody_leaves_a_group_alive()
     {
-        using DirectCell cell = new(NewGroup());
+        using MemoryCgroupV2 cell = new(NewGroup());
         Assert.Equal("\n", Said(cell, "setsid sh -c 'setsid sleep 300 & exec sleep 300' > /dev/null 2>&1 & echo"));
 
         Assert.True(cell.KillAll());
@@ -68,8 +68,8 @@ public sealed class GroupTests : IDisposable
     [RequiresGroups(OfMemory = true)]
     public void The_kernel_ends_who_holds_too_much_and_counts_them()
     {
-        using MemoryGroups groups = new(isWanted: true);
-        MemoryCell cell = groups.Take(50 << 20)!;
+        using MemoryCgroupPool groups = new(isWanted: true);
+        MemoryCgroup cell = groups.Take(50 << 20)!;
         long before = cell.Kills;
         Assert.Equal("31457280\n", Said(cell, "head -c 30M /dev/zero | tail -c 30M | wc -c"));
         Assert.Equal(before, cell.Kills);
@@ -77,12 +77,12 @@ public sealed class GroupTests : IDisposable
         // The shell says "Killed" before or after.
         Assert.Contains("0\n", Said(cell, "head -c 100M /dev/zero | tail -c 100M | wc -c"), StringComparison.Ordinal);
         Assert.Equal(before + 1, cell.Kills);
-        groups.GiveBack(cell);
+        groups.Return(cell);
     }
 
     private static string NewGroup() => Path.Combine(RequiresGroupsAttribute.Place!, "swarm-test");
 
-    private string Said(MemoryCell cell, string line, params string[] arguments)
+    private string Said(MemoryCgroup cell, string line, params string[] arguments)
     {
         string said = "";
         cell.Run(group =>
@@ -117,6 +117,6 @@ public sealed class GroupTests : IDisposable
             InputPath = File.Exists(Path.Combine(_folder, "input")) ? "input" : null,
             Environment = new Dictionary<string, string> { ["PATH"] = "/usr/bin:/bin", ["a.b"] = "ä" },
         },
-        new SpawnEnds(output, output, group),
+        new SpawnDescriptors(output, output, group),
         out pid);
 }

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Execution;
+using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
 using Swarm.IntegrationTests.Broker;
 using Swarm.Model;
 using Xunit;
@@ -23,12 +25,12 @@ public sealed class LeftoverSweepTests : IDisposable
             new("setsid", ["sh", "-c", "sleep 300 & echo ready; wait"]) { RedirectStandardOutput = true };
         using Process leader = Process.Start(start)!;
         Assert.Equal("ready", await leader.StandardOutput.ReadLineAsync());
-        using (RunRecords earlier = new(_folders))
+        using (PidRegistry earlier = new(_folders))
         {
             earlier.Set(earlier.Reserve(), leader.Id);
         }
 
-        using RunRecords records = new(_folders);
+        using PidRegistry records = new(_folders);
         int ended = await Sweep(records);
 
         Assert.Equal(1, ended);
@@ -41,7 +43,7 @@ public sealed class LeftoverSweepTests : IDisposable
     public async Task A_stranger_who_got_the_same_number_is_left_alone()
     {
         using Process stranger = Process.Start("setsid", ["sleep", "300"]);
-        using (RunRecords earlier = new(_folders))
+        using (PidRegistry earlier = new(_folders))
         {
             earlier.Set(earlier.Reserve(), stranger.Id);
         }
@@ -51,7 +53,7 @@ public sealed class LeftoverSweepTests : IDisposable
         record[8]++;
         await File.WriteAllBytesAsync(file, record);
 
-        using RunRecords records = new(_folders);
+        using PidRegistry records = new(_folders);
         int ended = await Sweep(records);
 
         Assert.Equal(0, ended);
@@ -69,7 +71,7 @@ public sealed class LeftoverSweepTests : IDisposable
         using Process stray = Process.Start(start)!;
         Assert.Equal("ready", await stray.StandardOutput.ReadLineAsync());
 
-        using RunRecords records = new(_folders);
+        using PidRegistry records = new(_folders);
         int ended = await Sweep(records);
 
         Assert.Equal(1, ended);
@@ -81,7 +83,7 @@ public sealed class LeftoverSweepTests : IDisposable
     public async Task What_a_job_that_outlives_its_agent_starts_meanwhile_is_left_alone()
     {
         const int Sweeps = 20;
-        using RunRecords records = new(_folders);
+        using PidRegistry records = new(_folders);
         await using ChildProgram job = ChildProgram.Start(
             ["sh", "-c", "echo begun; while sleep 0.02; do :; done"],
             [new("SWARM_WORKINGDIR", Path.Combine(_folders.Runs, "campaign", "0.1")), new("SWARM_JOB", "job")]);
@@ -95,22 +97,22 @@ public sealed class LeftoverSweepTests : IDisposable
         Assert.False(job.HasExited);
     }
 
-    private ValueTask<int> Sweep(RunRecords records) =>
+    private ValueTask<int> Sweep(PidRegistry records) =>
         new LeftoverSweep(_folders, records, TimeProvider.System, NullLogger.Instance).RunAsync(CancellationToken.None);
 
     [Fact]
     public void Two_processes_never_work_below_one_root()
     {
-        using RunRecords first = new(_folders);
+        using PidRegistry first = new(_folders);
 
-        SwarmException refused = Assert.Throws<SwarmException>(() => new RunRecords(_folders));
+        SwarmException refused = Assert.Throws<SwarmException>(() => new PidRegistry(_folders));
         Assert.Contains("fabric.root", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Slots_are_used_again()
     {
-        using RunRecords records = new(_folders);
+        using PidRegistry records = new(_folders);
         records.Clear();
         for (int i = 0; i < 1000; i++)
         {

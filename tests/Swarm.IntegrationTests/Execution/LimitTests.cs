@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Execution.Limits;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Cgroups;
+using Swarm.Agent.Platform;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Xunit;
@@ -92,7 +93,7 @@ public sealed class LimitTests : IAsyncLifetime
     {
         TestSite site = _net.Add("alpha");
         string file = Path.Combine(site.Root, "keeper");
-        using Keeper keeper = new(file);
+        using ConmonProcess keeper = new(file);
         string line = $"echo $$ > {file}.new; mv {file}.new {file}; head -c 50M /dev/zero | tail -c 50M > /dev/null";
         using Process parent = Process.Start("sh", ["-c", $"setsid sh -c '{line}' &"]);
         await parent.WaitForExitAsync();
@@ -104,7 +105,7 @@ public sealed class LimitTests : IAsyncLifetime
 
         await site.Succeed(Orders.Single(Orders.Sh("other", "true")));
 
-        ProgramUsage usage = await keeper.EndAsync(TimeProvider.System);
+        ProgramUsage usage = await keeper.WaitAsync(TimeProvider.System);
         Assert.InRange(usage.ReadBytes, 100 * MebiByte, 200 * MebiByte);
         Assert.InRange(usage.PeakMemoryBytes, 50 * MebiByte, 500 * MebiByte);
     }

@@ -1,4 +1,4 @@
-using Swarm.Agent.Execution;
+using Swarm.Agent.Configuration;
 
 namespace Swarm.IntegrationTests.Execution;
 

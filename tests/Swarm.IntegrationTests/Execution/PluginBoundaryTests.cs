@@ -1,5 +1,5 @@
 using System.Reflection;
-using Swarm.Agent.Execution;
+using Swarm.Agent.Execution.PluginCalls;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Swarm.Plugins;

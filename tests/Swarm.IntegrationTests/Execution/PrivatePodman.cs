@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Swarm.Agent.Execution;
+using Swarm.Agent.Configuration;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Execution;

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
-using Swarm.Agent.Execution;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -12,12 +14,12 @@ public sealed class ProcessRunnerTests : IDisposable
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
     private readonly TempFolder _folder = new();
-    private readonly RunRecords _records;
+    private readonly PidRegistry _records;
     private readonly ProcessRunner _runner;
 
     public ProcessRunnerTests()
     {
-        _records = new RunRecords(new AgentFolders(_folder.Below("root")));
+        _records = new PidRegistry(new AgentFolders(_folder.Below("root")));
         _runner = Runner(new ExecutionOptions { KillGrace = TimeSpan.FromMilliseconds(300) });
     }
 

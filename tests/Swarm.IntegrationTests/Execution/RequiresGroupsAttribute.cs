@@ -1,6 +1,6 @@
-using Swarm.Agent;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Execution.Limits;
+using Swarm.Agent.Execution.Cgroups;
+using Swarm.Agent.Execution.Spawning;
+using Swarm.Agent.Platform;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Execution;
@@ -22,7 +22,7 @@ public sealed class RequiresGroupsAttribute : FactAttribute
 
     /// <summary>Our own group of version 2, if groups can be made in it.</summary>
     internal static string? Place =>
-        GroupSpawner.IsPossible
-        && GroupMount.Find(GroupVersion2.IsTree, line => line[0] == "0") is { } own
+        CgroupSpawner.IsSupported
+        && CgroupMount.Find(CgroupV2Driver.IsTree, line => line[0] == "0") is { } own
         && Libc.Access(own, Libc.WriteAccess) == 0 ? own : null;
 }

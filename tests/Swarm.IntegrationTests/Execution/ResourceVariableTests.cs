@@ -1,5 +1,6 @@
-using Swarm.Agent.Execution;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Programs;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Xunit;
@@ -42,7 +43,7 @@ public sealed class ResourceVariableTests : IAsyncLifetime
     public async Task A_sandbox_gets_its_devices_too()
     {
         _net.Gpus = Pool(Cuda);
-        TestSite site = _net.Add("alpha", new() { Sandbox = Agent.Execution.Enclosures.SandboxUse.Always });
+        TestSite site = _net.Add("alpha", new() { Sandbox = SandboxUse.Always });
 
         Assert.Equal("2", await ValueAsync(site, Cuda, new Resources(Gpus: 1)));
     }

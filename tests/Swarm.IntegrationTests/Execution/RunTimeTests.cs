@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
-using Swarm.Agent.Execution;
+using Swarm.Agent.Configuration;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Swarm.Plugins;

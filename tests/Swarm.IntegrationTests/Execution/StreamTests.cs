@@ -1,5 +1,5 @@
-using Swarm.Agent.Execution;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Batch;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;

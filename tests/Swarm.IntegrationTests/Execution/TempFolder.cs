@@ -1,4 +1,4 @@
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Platform;
 
 namespace Swarm.IntegrationTests.Execution;
 

@@ -1,4 +1,4 @@
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Platform;
 using Swarm.IntegrationTests.Execution;
 using Swarm.Model;
 using Xunit;
@@ -28,15 +28,15 @@ public sealed class BeneathTests : IDisposable
         File.CreateSymbolicLink(_folder.Below("root", "sly"), "../outside/secret");
         File.CreateSymbolicLink(_folder.Below("root", "loop"), "loop");
 
-        Assert.EndsWith("root/inside/file", Beneath.Find(_root, "good/file"), StringComparison.Ordinal);
+        Assert.EndsWith("root/inside/file", SafePath.Find(_root, "good/file"), StringComparison.Ordinal);
         Assert.Equal(
-            ErrorCode.BadReference, Assert.Throws<SwarmException>(() => Beneath.Find(_root, "bad/secret")).Code);
-        Assert.Throws<SwarmException>(() => Beneath.Find(_root, "sly"));
-        Assert.Throws<SwarmException>(() => Beneath.Prepare(_root, "bad/new"));
-        Assert.Throws<SwarmException>(() => Beneath.Prepare(_root, "loop/new"));
-        Assert.Throws<SwarmException>(() => Beneath.Prepare(_root, "inside/file/new"));
-        Assert.Null(Beneath.Find(_root, "nothing/here"));
-        Assert.EndsWith("root/inside/deeper/new", Beneath.Prepare(_root, "good/deeper/new"), StringComparison.Ordinal);
+            ErrorCode.BadReference, Assert.Throws<SwarmException>(() => SafePath.Find(_root, "bad/secret")).Code);
+        Assert.Throws<SwarmException>(() => SafePath.Find(_root, "sly"));
+        Assert.Throws<SwarmException>(() => SafePath.Prepare(_root, "bad/new"));
+        Assert.Throws<SwarmException>(() => SafePath.Prepare(_root, "loop/new"));
+        Assert.Throws<SwarmException>(() => SafePath.Prepare(_root, "inside/file/new"));
+        Assert.Null(SafePath.Find(_root, "nothing/here"));
+        Assert.EndsWith("root/inside/deeper/new", SafePath.Prepare(_root, "good/deeper/new"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class BeneathTests : IDisposable
                 '/', Enumerable.Range(0, random.Next(1, 6)).Select(_ => pieces[random.Next(pieces.Length)]));
             try
             {
-                string place = Beneath.Prepare(_root, path);
+                string place = SafePath.Prepare(_root, path);
                 string? real = FileCalls.RealPath(Path.GetDirectoryName(place)!);
                 Assert.True(RefPath.IsWithin(real!, _root), path);
                 Assert.Equal(Path.Combine(_root, path), place);

@@ -1,5 +1,6 @@
-using Swarm.Agent.Fabric;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Broker;
 using Swarm.Model;
 using Xunit;
@@ -30,8 +31,8 @@ public sealed class CarriedFilesTests
     }
 
     [Theory]
-    [InlineData(SmallContents.MaxBytes + 1, 2)]
-    [InlineData(SmallContents.MaxBytes, 20)]
+    [InlineData(SmallBlobFetcher.MaxBytes + 1, 2)]
+    [InlineData(SmallBlobFetcher.MaxBytes, 20)]
     public async Task Of_many_carried_files_a_few_come_at_a_time_and_more_of_small_ones(int sizeBytes, int atOnce)
     {
         await using TestNet net = TestNet.Create();

@@ -1,5 +1,9 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Storage.Workspaces;
 using Swarm.IntegrationTests.Execution;
 using Swarm.Model;
 using Xunit;
@@ -61,7 +65,7 @@ public sealed class ContentBudgetTests : IDisposable
     public async Task What_is_in_use_stays_until_the_use_is_over()
     {
         Digest[] kept = await Fill();
-        ContentPins.Use use = _store.Begin();
+        ContentPins.Scope use = _store.BeginPinScope();
         Array.ForEach(kept, use.Pin);
 
         SwarmException full = await Assert.ThrowsAsync<SwarmException>(() => Import(10));

@@ -1,8 +1,9 @@
 using System.Diagnostics;
 using System.IO.Pipelines;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage.Content;
 using Swarm.IntegrationTests.Execution;
 using Swarm.Model;
 using Xunit;
@@ -35,8 +36,8 @@ public sealed class ContentStoreTests : IDisposable
         Assert.Equal(5, _store.SizeOf(digest));
         Assert.Equal("hello", Read(digest));
         string kept = Directory.GetFiles(_folders.Content, "*", SearchOption.AllDirectories).Single();
-        Assert.False(FileCalls.FactsOf(kept, follow: false)!.Value.IsWritable);
-        Assert.Equal(SharesBlocks(kept, path), FileCalls.FactsOf(path, follow: false)!.Value.IsWritable);
+        Assert.False(FileCalls.Stat(kept, follow: false)!.Value.IsWritable);
+        Assert.Equal(SharesBlocks(kept, path), FileCalls.Stat(path, follow: false)!.Value.IsWritable);
         Assert.Equal(new ContentUsage(1, 5), _store.Usage);
     }
 
@@ -137,8 +138,8 @@ public sealed class ContentStoreTests : IDisposable
         await _store.LinkIntoAsync(digest, _folder.Below("x"), executable: true, CancellationToken.None);
         await _store.LinkIntoAsync(digest, _folder.Below("plain"), executable: false, CancellationToken.None);
 
-        Assert.True(FileCalls.FactsOf(_folder.Below("x"), follow: false)!.Value.IsExecutable);
-        Assert.False(FileCalls.FactsOf(_folder.Below("plain"), follow: false)!.Value.IsExecutable);
+        Assert.True(FileCalls.Stat(_folder.Below("x"), follow: false)!.Value.IsExecutable);
+        Assert.False(FileCalls.Stat(_folder.Below("plain"), follow: false)!.Value.IsExecutable);
     }
 
     [Fact]
@@ -271,7 +272,7 @@ public sealed class ContentStoreTests : IDisposable
         Assert.Equal(name != imported, FileCalls.TryLink(theirs, output));
         await _store.ImportAsync(output, CancellationToken.None);
 
-        Assert.True(FileCalls.FactsOf(theirs, follow: false)!.Value.IsWritable);
+        Assert.True(FileCalls.Stat(theirs, follow: false)!.Value.IsWritable);
         await File.WriteAllTextAsync(theirs, "other");
         Assert.Equal("hello", Read(Digest.Of("hello"u8)));
     }
@@ -367,7 +368,7 @@ public sealed class ContentStoreTests : IDisposable
 
     // On btrfs and xfs the two are files of their own; elsewhere they are two names of one.
     private static bool SharesBlocks(string kept, string other) =>
-        FileCalls.FactsOf(kept, follow: false)!.Value.Inode != FileCalls.FactsOf(other, follow: false)!.Value.Inode;
+        FileCalls.Stat(kept, follow: false)!.Value.Inode != FileCalls.Stat(other, follow: false)!.Value.Inode;
 
     private static void EditInPlace(string path, string text)
     {

@@ -1,5 +1,6 @@
-using Swarm.Agent.Fabric;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Xunit;
 
@@ -49,7 +50,7 @@ public sealed class DataFabricTests : IAsyncLifetime
         await _a.Succeed(Orders.Of(graph, "use", 1, ("make", _a.Agent, made)));
 
         Assert.Empty(_net.Opened);
-        Assert.DoesNotContain(_a.Seen, input => input is AgentInput.DataWanted);
+        Assert.DoesNotContain(_a.Seen, input => input is AgentInput.DataRequested);
         Assert.DoesNotContain(
             _a.Seen, input => input is AgentInput.RunAdvanced { Report.State: ActivityState.StagingIn });
     }
@@ -310,13 +311,13 @@ public sealed class DataFabricTests : IAsyncLifetime
         });
         Digest waiting = await _a.Store.ImportAsync(_a.Write("f", "content"), CancellationToken.None);
         Digest silent = await _b.Store.ImportAsync(_b.Write("g", "silence"), CancellationToken.None);
-        TrafficBook.Flow busy = await patient.Fabric.Traffic.BeginAsync("alpha", "", CancellationToken.None);
+        TransferLimiter.Flow busy = await patient.Fabric.Traffic.BeginAsync("alpha", "", CancellationToken.None);
         _net.Hold = new TaskCompletionSource();
-        Task wanted = patient.Fabric.KeepCopyAsync(waiting, 7, CancellationToken.None).AsTask();
+        Task wanted = patient.Fabric.StoreReplicaAsync(waiting, 7, CancellationToken.None).AsTask();
 
         // When this one is given up the other has waited as long.
         await Assert.ThrowsAsync<SwarmException>(
-            () => patient.Fabric.KeepCopyAsync(silent, 7, CancellationToken.None).AsTask());
+            () => patient.Fabric.StoreReplicaAsync(silent, 7, CancellationToken.None).AsTask());
         _net.Hold = null;
         busy.Dispose();
         await wanted;

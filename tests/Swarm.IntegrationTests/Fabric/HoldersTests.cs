@@ -1,4 +1,4 @@
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Configuration;
 using Swarm.Model;
 using Xunit;
 
@@ -30,7 +30,7 @@ public sealed class HoldersTests : IAsyncLifetime
     {
         Digest digest = await HeldByTwo();
 
-        await _c.Fabric.KeepCopyAsync(digest, LongBytes, CancellationToken.None);
+        await _c.Fabric.StoreReplicaAsync(digest, LongBytes, CancellationToken.None);
 
         Assert.Equal(LongBytes, _c.Store.SizeOf(digest));
         Assert.Equal(LongBytes, _c.Fabric.Traffic.Rows.Sum(row => row.Bytes));
@@ -43,7 +43,7 @@ public sealed class HoldersTests : IAsyncLifetime
         Digest digest = await HeldByTwo();
         _net.Breaks = 1;
 
-        await _c.Fabric.KeepCopyAsync(digest, LongBytes, CancellationToken.None);
+        await _c.Fabric.StoreReplicaAsync(digest, LongBytes, CancellationToken.None);
 
         Assert.Equal(LongBytes, _c.Store.SizeOf(digest));
         Assert.InRange(_c.Fabric.Traffic.Rows.Sum(row => row.Bytes), LongBytes, LongBytes + (1 << 20));
@@ -55,7 +55,7 @@ public sealed class HoldersTests : IAsyncLifetime
         Digest digest = await HeldByTwo();
         _net.Liars.Add(_a.Agent);
 
-        await _c.Fabric.KeepCopyAsync(digest, LongBytes, CancellationToken.None);
+        await _c.Fabric.StoreReplicaAsync(digest, LongBytes, CancellationToken.None);
 
         Assert.Equal(LongBytes, _c.Store.SizeOf(digest));
     }

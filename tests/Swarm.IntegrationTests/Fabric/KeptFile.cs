@@ -1,5 +1,4 @@
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Platform;
 using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Fabric;

@@ -1,4 +1,5 @@
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Storage;
 using Swarm.IntegrationTests.Execution;
 using Swarm.Model;
 using Xunit;
@@ -11,7 +12,7 @@ public sealed class OutsideFilesTests : IDisposable
     private const int MaxFiles = 10;
 
     private readonly TempFolder _folder = new();
-    private readonly OutsideFiles _files = new(MaxFiles);
+    private readonly FileDigestCache _files = new(MaxFiles);
 
     public void Dispose() => _folder.Dispose();
 

@@ -1,5 +1,5 @@
-using Swarm.Agent.Fabric;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;

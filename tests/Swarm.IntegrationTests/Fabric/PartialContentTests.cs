@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage.Content;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Movers;
 using Swarm.Model;

@@ -1,7 +1,6 @@
-using Swarm.Agent.Execution;
-using Swarm.Agent.Execution.Enclosures;
-using Swarm.Agent.Fabric;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
 using Swarm.Model;
 using Xunit;
@@ -71,7 +70,7 @@ public sealed class ReadOnlyInputTests : IAsyncLifetime
     public async Task Without_a_mount_an_original_is_linked_if_its_mode_protects_it()
     {
         TestSite alpha = WithData(_net.Add("alpha", new ExecutionOptions { Sandbox = SandboxUse.Never }));
-        FileCalls.SetMode($"{alpha.Root}/raw/m.txt", FileFacts.ReadOnly);
+        FileCalls.SetMode($"{alpha.Root}/raw/m.txt", FileStat.ReadOnly);
 
         ulong seen = await InodeSeenAsync(alpha, Reader("cat m.txt ref/genome.fa > seen; ls -iL m.txt > inode"));
 
@@ -136,7 +135,7 @@ public sealed class ReadOnlyInputTests : IAsyncLifetime
     private static ActivitySpec With(ActivitySpec spec, string option, string value) =>
         spec with { Options = new Dictionary<string, string> { [option] = value } };
 
-    private static ulong InodeOf(string path) => FileCalls.FactsOf(path, follow: false)!.Value.Inode;
+    private static ulong InodeOf(string path) => FileCalls.Stat(path, follow: false)!.Value.Inode;
 
     private static bool HasReflinks(TestSite site) => new DriveInfo(site.Root).DriveFormat is "btrfs" or "xfs" or "zfs";
 

@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;

@@ -1,5 +1,6 @@
-using Swarm.Agent.Fabric;
-using Swarm.Core;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage.Content;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Movers;
 using Swarm.Model;
 using Xunit;

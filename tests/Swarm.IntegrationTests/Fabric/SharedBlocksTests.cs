@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage.Content;
 using Swarm.Model;
 using Xunit;
 
@@ -27,7 +29,7 @@ public sealed class SharedBlocksTests
 
         Assert.All([made, kept, shown], file =>
         {
-            Assert.Equal(1u, FileCalls.FactsOf(file, follow: false)!.Value.Links);
+            Assert.Equal(1u, FileCalls.Stat(file, follow: false)!.Value.Links);
             Assert.Contains("shared", ExtentsOf(file), StringComparison.Ordinal);
         });
     }

@@ -1,5 +1,8 @@
-using Swarm.Agent.Fabric;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Content;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Xunit;
 
@@ -76,7 +79,7 @@ public sealed class SharedFolderTests : IAsyncLifetime
     public async Task What_is_just_being_published_in_a_folder_is_not_read_with_it()
     {
         _a.Write("data/plain", "text");
-        File.WriteAllText(DiskContentStore.NameBeside(Path.Combine(_a.Root, "data/next")), "half");
+        File.WriteAllText(DiskContentStore.TemporarySiblingOf(Path.Combine(_a.Root, "data/next")), "half");
 
         Assert.Equal("plain\n", await NamesIn(_b, "alpha://data"));
     }

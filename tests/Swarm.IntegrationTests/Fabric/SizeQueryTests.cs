@@ -1,9 +1,12 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent;
-using Swarm.Agent.Fabric;
-using Swarm.Core;
-using Swarm.Core.Fabric;
-using Swarm.Core.Membership;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging;
+using Swarm.Agent.Staging.Outputs;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;
 
@@ -28,7 +31,7 @@ public sealed class SizeQueryTests : IAsyncLifetime
         AgentMailbox mailbox = new();
         await using DataFabric fabric = new(
             new FabricOptions { Root = holder.Root },
-            new AgentFacts(holder.Agent, "127.0.0.1:1", new Capabilities([], [], [], Resources.OneCore, 1000)),
+            new LocalAgentInfo(holder.Agent, "127.0.0.1:1", new Capabilities([], [], [], Resources.OneCore, 1000)),
             holder.Store,
             _net.Pool,
             _net,
@@ -37,12 +40,12 @@ public sealed class SizeQueryTests : IAsyncLifetime
             new ManifestFormat(() => ProtocolVersion.Oldest),
             TimeProvider.System,
             NullLogger<DataFabric>.Instance);
-        DataNeed query = new(1, null, (DataRef.At)DataRef.Parse(path), 0) { IsSizeOnly = true };
+        DataRequest query = new(1, null, (DataRef.At)DataRef.Parse(path), 0) { IsSizeOnly = true };
 
-        fabric.Look(new MemberKey(AgentId.Parse("beta"), default), query);
+        fabric.StartLookup(new MemberKey(AgentId.Parse("beta"), default), query);
 
         using CancellationTokenSource limit = new(TimeSpan.FromMinutes(1));
-        DataOffer offer = Assert.IsType<AgentInput.DataLooked>(await mailbox.Reader.ReadAsync(limit.Token)).Offer!;
+        DataOffer offer = Assert.IsType<AgentInput.DataLookupCompleted>(await mailbox.Reader.ReadAsync(limit.Token)).Offer!;
         Assert.Equal((expected, default(Digest)), (offer.SizeBytes, offer.Digest));
     }
 }

@@ -1,4 +1,4 @@
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Storage.Content;
 
 namespace Swarm.IntegrationTests.Fabric;
 
@@ -11,7 +11,7 @@ internal sealed class TestNeeds : IContentNeeds
     /// <summary>How often somebody asked.</summary>
     internal int Asked { get; private set; }
 
-    public ValueTask<ContentNeeds?> AskAsync(CancellationToken cancellationToken)
+    public ValueTask<ContentNeeds?> GetAsync(CancellationToken cancellationToken)
     {
         Asked++;
         return ValueTask.FromResult(Needed);

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
-using Swarm.Agent.Ports;
-using Swarm.Core.Fabric;
-using Swarm.Core.Membership;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Programs;
+using Swarm.Agent.Runtime;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Model;
 using Swarm.Plugins;
 
@@ -84,8 +84,8 @@ internal sealed class TestNet : IBlobSource, IAsyncDisposable
     }
 
     public ValueTask KeepAsync(
-        AgentId keeper, string endpoint, Digest digest, long sizeBytes, CancellationToken cancellationToken) =>
-        Sites[keeper].Fabric.KeepCopyAsync(digest, sizeBytes, cancellationToken);
+        AgentId holder, string endpoint, Digest digest, long sizeBytes, CancellationToken cancellationToken) =>
+        Sites[holder].Fabric.StoreReplicaAsync(digest, sizeBytes, cancellationToken);
 
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> OpenSmallAsync(
         DataOffer offer,

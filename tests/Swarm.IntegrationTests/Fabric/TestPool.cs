@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
-using Swarm.Agent.Ports;
-using Swarm.Core;
+using Swarm.Agent.Runtime;
+using Swarm.Core.Messages;
 using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Fabric;
 
 /// <summary>The pool's content; its log is not needed here.</summary>
-internal sealed class TestPool : IJobPool
+internal sealed class TestPool : IEventLog
 {
     private readonly Lock _gate = new();
     private int _open;
@@ -27,7 +27,7 @@ internal sealed class TestPool : IJobPool
     public IAsyncEnumerable<AgentInput> ReadAsync(ulong after, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
-    public ValueTask<AppendOutcome> AppendAsync(PoolEvent entry, CancellationToken cancellationToken) =>
+    public ValueTask<AppendOutcome> AppendAsync(LogEntry entry, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
     public ValueTask<AppendOutcome> SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken) =>

@@ -1,11 +1,19 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
-using Swarm.Core;
-using Swarm.Core.Fabric;
-using Swarm.Core.Membership;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Execution.PluginCalls;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging;
+using Swarm.Agent.Staging.Outputs;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Agent.Storage.Content;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.IntegrationTests.Execution;
 using Swarm.Model;
 using Swarm.Plugins;
@@ -21,7 +29,7 @@ internal sealed class TestSite : IAsyncDisposable
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
 
     private readonly TempFolder _folder = new();
-    private readonly RunRecords _records;
+    private readonly PidRegistry _records;
     private readonly PluginCatalog _plugins;
     private readonly ProcessRunner _processes;
     private readonly CancellationTokenSource _stop = new();
@@ -40,7 +48,7 @@ internal sealed class TestSite : IAsyncDisposable
         Directory.CreateDirectory(Root);
         fabric = (fabric ?? new FabricOptions { Root = Root }) with { Root = Root };
         Store = new DiskContentStore(fabric, Needs, Time, NullLogger.Instance);
-        _records = new RunRecords(Folders);
+        _records = new PidRegistry(Folders);
         _records.Clear();
         execution ??= new ExecutionOptions { KillGrace = TimeSpan.FromMilliseconds(300) };
         _processes = new ProcessRunner(execution, _records, net.ProgramTime) { Gpus = net.Gpus };
@@ -48,7 +56,7 @@ internal sealed class TestSite : IAsyncDisposable
         Capabilities capabilities = new(["shell", "noop", "transfer"], ["viz"], [name[..1]], new Resources(4000), 1000);
         Fabric = new DataFabric(
             fabric,
-            new AgentFacts(Agent, "127.0.0.1:1", capabilities),
+            new LocalAgentInfo(Agent, "127.0.0.1:1", capabilities),
             Store,
             net.Pool,
             net,
@@ -137,7 +145,7 @@ internal sealed class TestSite : IAsyncDisposable
     /// <summary>Waits until all started work has ended.</summary>
     internal async Task Quiet()
     {
-        while (Runner.Open > 0)
+        while (Runner.PendingTasks > 0)
         {
             await Task.Yield();
         }
@@ -183,20 +191,20 @@ internal sealed class TestSite : IAsyncDisposable
             case AgentInput.RunEnded ended:
                 _ends[(ended.Result.Activity, ended.Result.Attempt)].TrySetResult(ended.Result.Outcome);
                 break;
-            case AgentInput.DataWanted wanted:
+            case AgentInput.DataRequested wanted:
                 TestSite[] others =
                     [.. _net.Sites.Values.Where(site => site != this && !_net.Dead.Contains(site.Agent))];
                 _offers[wanted.Need.Number] = [];
                 _isAtSite[wanted.Need.Number] =
                     others.Any(other => other.Agent.Text == wanted.Need.At?.Place.Agent);
-                Array.ForEach(others, other => other.Fabric.Look(new MemberKey(Agent, default), wanted.Need));
+                Array.ForEach(others, other => other.Fabric.StartLookup(new MemberKey(Agent, default), wanted.Need));
                 if (others.Length == 0 && !_net.Silent)
                 {
                     Fabric.OnFetch(new Effect.Fetch(wanted.Need.Number, []));
                 }
 
                 break;
-            case AgentInput.DataLooked looked:
+            case AgentInput.DataLookupCompleted looked:
                 _net.Sites[looked.Asker.Agent].OnAnswer(looked.Number, looked.Offer);
                 break;
         }

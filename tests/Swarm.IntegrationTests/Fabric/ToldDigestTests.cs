@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Xunit;
 
@@ -45,7 +45,7 @@ public sealed class ToldDigestTests : IAsyncLifetime
         await site.Succeed(Orders.Single(
             Orders.Sh("use", "true").Reads($"beta://in/data.txt#sha256={Digest.Of("data"u8)}")));
 
-        AgentInput.DataWanted wanted = Assert.Single(site.Seen.OfType<AgentInput.DataWanted>());
+        AgentInput.DataRequested wanted = Assert.Single(site.Seen.OfType<AgentInput.DataRequested>());
         Assert.Equal("beta://in/data.txt", wanted.Need.At?.ToString());
     }
 

@@ -1,4 +1,6 @@
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Content;
 using Swarm.IntegrationTests.Execution;
 using Swarm.Model;
 using Xunit;
@@ -34,8 +36,8 @@ public sealed class WriteOrderTests
             await site.Succeed(Orders.Single(Sh("published", Check).Reads($"alpha://campaigns/{graph.Id}/make/d")));
         }
 
-        Assert.All(made.Files!, file => Assert.True(ContentSeal.Holds(
-            FileCalls.FactsOf(sites[0].Store.PathOf(file.Digest, false)!, follow: false)!.Value, file.Digest)));
+        Assert.All(made.Files!, file => Assert.True(ContentSeal.IsIntact(
+            FileCalls.Stat(sites[0].Store.PathOf(file.Digest, false)!, follow: false)!.Value, file.Digest)));
     }
 
     [Fact]
@@ -67,18 +69,18 @@ public sealed class WriteOrderTests
     {
         using TempFolder folder = new();
         OrderedFile[] files = [Stored("data", 2 << 20, 0, daysAgo: 1), Stored("index", 10, 1, daysAgo: 2)];
-        FileFacts[] before = [.. files.Select(file => FactsOf(file.Path))];
+        FileStat[] before = [.. files.Select(file => FactsOf(file.Path))];
 
         await new WriteOrder(new FileSharing()).ApplyAsync(files, WriteWindow.Since(0, TimeProvider.System), default);
 
         Assert.True(FactsOf(files[1].Path).WrittenNanos > FactsOf(files[0].Path).WrittenNanos);
         Assert.Equal(before[0].Inode, FactsOf(files[0].Path).Inode);
         Assert.Equal(isInUse, before[1].Inode != FactsOf(files[1].Path).Inode);
-        Assert.All(files, file => Assert.True(ContentSeal.Holds(FactsOf(file.Path + ".stored"), file.Digest)));
+        Assert.All(files, file => Assert.True(ContentSeal.IsIntact(FactsOf(file.Path + ".stored"), file.Digest)));
         Assert.Equal(isInUse, before.Select(facts => facts.WrittenNanos)
             .SequenceEqual(files.Select(file => FactsOf(file.Path + ".stored").WrittenNanos)));
 
-        static FileFacts FactsOf(string path) => FileCalls.FactsOf(path, follow: false)!.Value;
+        static FileStat FactsOf(string path) => FileCalls.Stat(path, follow: false)!.Value;
 
         OrderedFile Stored(string name, int size, int rank, int daysAgo)
         {

@@ -2,11 +2,14 @@ using System.Text.Json;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
 using NATS.Client.Core;
-using Swarm.Agent.Broker;
-using Swarm.Agent.Identity;
-using Swarm.Agent.Pool;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.EventLog.Broker;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Security.Identity;
+using Swarm.Agent.Security.Tls;
 using Swarm.Agent.Wire;
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Pool;
 using Swarm.IntegrationTests.Support;
@@ -27,10 +30,10 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
     private readonly CancellationTokenSource _limit = new(TimeSpan.FromSeconds(60));
     private readonly List<IAsyncDisposable> _opened = [];
     private readonly Channel<string> _errors = Channel.CreateBounded<string>(100);
-    private readonly PoolSubjects _subjects = new(StateFolder.Log);
+    private readonly LogSubjects _subjects = new(StateFolder.Log);
     private StateFolder _state = null!;
     private BrokerProcess _broker = null!;
-    private NatsJobPool _pool = null!;
+    private JetStreamEventLog _pool = null!;
 
     private CancellationToken Ct => _limit.Token;
 
@@ -66,7 +69,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
     [RequiresTool("nats-server", "setsid")]
     public async Task An_agent_writes_in_its_own_name_and_reads_what_all_wrote()
     {
-        NatsJobPool bob = await PoolAsync(Bob, founding: false);
+        JetStreamEventLog bob = await PoolAsync(Bob, founding: false);
 
         Assert.IsType<AppendOutcome.Stored>(await bob.AppendAsync(PoolEntries.Numbered(1), Ct));
         Assert.IsType<AppendOutcome.Stored>(await bob.SubmitAsync(PoolEntries.Campaign("large", 4_000), Ct));
@@ -82,7 +85,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
         NatsConnection bob = await ConnectAsync("bob");
         (string Subject, string Words)[] forbidden =
         [
-            (_subjects.Of(Alice, new PoolEvent.Leaving(new(1))), "x"),
+            (_subjects.Of(Alice, new LogEntry.Leaving(new(1))), "x"),
             ("_R_.swarm.other.log.bob.leaving", "x"),
             ("swarm.s1.log.bob.leaving", "x"),
             ("$JS.API.STREAM.CREATE.OTHER", """{"name":"OTHER","subjects":["other.>"]}"""),
@@ -118,7 +121,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
     public async Task The_one_who_runs_the_broker_writes_in_no_others_name_either()
     {
         NatsConnection alice = await ConnectAsync("alice");
-        string subject = _subjects.Of(Bob, new PoolEvent.Leaving(new(1)));
+        string subject = _subjects.Of(Bob, new LogEntry.Leaving(new(1)));
 
         await alice.PublishAsync(subject, "x", cancellationToken: Ct);
 
@@ -131,8 +134,8 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
     {
         await _pool.AppendAsync(PoolEntries.Numbered(1), Ct);
         NatsConnection bob = await ConnectAsync("bob");
-        byte[] forged = PoolCodec.Encode(new PoolEvent.Leaving(new(1)));
-        string victim = _subjects.Of(Alice, new PoolEvent.Leaving(new(1)));
+        byte[] forged = LogEntryCodec.Encode(new LogEntry.Leaving(new(1)));
+        string victim = _subjects.Of(Alice, new LogEntry.Leaving(new(1)));
         await AskAsync(bob, "$O.SWARM_BLOBS_s1.C.evil", forged);
         await AskAsync(bob, $"$JS.API.CONSUMER.CREATE.{Content}.c1", Consumer(Content, "c1", null));
         await AskAsync(bob, $"$JS.API.CONSUMER.CREATE.{Log}.c2", Consumer(Log, "c2", null));
@@ -158,7 +161,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
         await bob.PingAsync(Ct);
         await _pool.AppendAsync(PoolEntries.Numbered(2), Ct);
 
-        List<AgentInput.PoolEntry> read = await ReadAsync(_pool, 2);
+        List<AgentInput.LogEntryRead> read = await ReadAsync(_pool, 2);
         Assert.Equal([1UL, 2UL], read.Select(PoolEntries.NumberOf));
         Assert.All(read, entry => Assert.Equal(Alice, entry.Author));
     }
@@ -171,7 +174,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
         await _pool.PutAsync(Digest.Of(content), new MemoryStream(content), Ct);
         await _pool.AppendAsync(PoolEntries.Numbered(1), Ct);
         NatsConnection bob = await ConnectAsync("bob");
-        string own = _subjects.Of(Bob, new PoolEvent.Leaving(new(1)));
+        string own = _subjects.Of(Bob, new LogEntry.Leaving(new(1)));
         const string beside = "$O.SWARM_BLOBS_s1.C.x";
         await bob.PublishAsync(beside, "", new NatsHeaders { { "Nats-Rollup", "all" } }, cancellationToken: Ct);
         foreach (string stream in (string[])[Log, Content])
@@ -268,7 +271,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
             () => bob.ConnectionState != NatsConnectionState.Open, s_patience, "the broker lets bob go");
 
         // It does so in the middle of reading its configuration, and until the end of that it may lose an append.
-        await Until.HoldsAsync(() => _broker.HasToldAll, s_patience, "the broker has taken all the news");
+        await Until.HoldsAsync(() => _broker.IsConfigCurrent, s_patience, "the broker has taken all the news");
 
         await Assert.ThrowsAnyAsync<NatsException>(
             async () => await OpenAsync(await _state.AccessAsync(_broker, "bob"), "bob"));
@@ -288,7 +291,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
         await Assert.ThrowsAsync<SwarmException>(() => _broker.AdmitAsync(carol.Verdict, Ct));
         _state.Swarm.Revoke("bob");
         Assert.True(alice.Trust.TryAdopt(_state.Swarm.Authority.TrustText));
-        await Until.HoldsAsync(() => !_broker.HasToldAll, s_patience, "the broker misses the news");
+        await Until.HoldsAsync(() => !_broker.IsConfigCurrent, s_patience, "the broker misses the news");
         Directory.Delete(draft);
 
         await Until.HoldsAsync(
@@ -314,7 +317,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
         System.Net.Security.SslStreamCertificateContext? context)
     {
         options.ClientCertificateContext = context;
-        options.RemoteCertificateValidationCallback = ServerCheck.OfAnybody().Accepts;
+        options.RemoteCertificateValidationCallback = ServerCertificateValidator.PinFirst().Accepts;
         return ValueTask.CompletedTask;
     }
 
@@ -332,12 +335,12 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
             },
         });
 
-    private async Task<NatsJobPool> PoolAsync(AgentId agent, bool founding)
+    private async Task<JetStreamEventLog> PoolAsync(AgentId agent, bool founding)
     {
         BrokerAccess access = await _state.LetInAsync(_broker, agent.Text);
-        NatsJobPool pool = new(
+        JetStreamEventLog pool = new(
             new PoolOptions(),
-            new PoolPlace(access, StateFolder.Log, agent),
+            new LogLocation(access, StateFolder.Log, agent),
             NullLoggerFactory.Instance,
             TimeProvider.System);
         _opened.Add(pool);
@@ -377,17 +380,17 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
         return await _errors.Reader.ReadAsync(Ct);
     }
 
-    private async Task<List<AgentInput.PoolEntry>> ReadAsync(NatsJobPool pool, int count)
+    private async Task<List<AgentInput.LogEntryRead>> ReadAsync(JetStreamEventLog pool, int count)
     {
-        List<AgentInput.PoolEntry> read = [];
+        List<AgentInput.LogEntryRead> read = [];
         await foreach (AgentInput input in pool.ReadAsync(0, Ct))
         {
-            if (input is AgentInput.PoolEntry entry)
+            if (input is AgentInput.LogEntryRead entry)
             {
                 read.Add(entry);
             }
 
-            if (read.Count == count && input is AgentInput.CaughtUp or AgentInput.PoolEntry && read.Count >= count)
+            if (read.Count == count && input is AgentInput.CaughtUp or AgentInput.LogEntryRead && read.Count >= count)
             {
                 break;
             }

@@ -1,8 +1,14 @@
 using Google.Protobuf;
 using Grpc.Core;
-using Swarm.Agent;
-using Swarm.Agent.Identity;
-using Swarm.Agent.Peers;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Peers.Enrolment;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Ca;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Identity;
+using Swarm.Agent.Security.Tls;
 using Swarm.IntegrationTests.Peers;
 using Swarm.Model;
 using Swarm.Protocol;
@@ -27,7 +33,7 @@ public sealed class EnrolmentWireTests : TestOverTls
         await using PeerNode alice = await IssuerAsync();
         string state = _swarm.NewState();
 
-        EnrolmentReport done = await Enrolment.JoinAsync(
+        EnrolmentReport done = await HostEnrolment.JoinAsync(
             new EnrolmentOrder(await TokenAsync(alice, "bob"), "bob", state), TimeProvider.System, Ct);
 
         using AgentIdentity bob = _swarm.Load("bob", IdentityFolder.OfAgent(state), new());
@@ -43,10 +49,10 @@ public sealed class EnrolmentWireTests : TestOverTls
     {
         await using PeerNode alice = await IssuerAsync();
         string token = await TokenAsync(alice, "bob");
-        await Enrolment.JoinAsync(new EnrolmentOrder(token, "bob", _swarm.NewState()), TimeProvider.System, Ct);
+        await HostEnrolment.JoinAsync(new EnrolmentOrder(token, "bob", _swarm.NewState()), TimeProvider.System, Ct);
         long began = TimeProvider.System.GetTimestamp();
 
-        SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => Enrolment.JoinAsync(
+        SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(
             new EnrolmentOrder(token, "bob", _swarm.NewState()), TimeProvider.System, Ct));
 
         Assert.True(TimeProvider.System.GetElapsedTime(began) > TimeSpan.FromSeconds(0.9));
@@ -66,12 +72,12 @@ public sealed class EnrolmentWireTests : TestOverTls
         string good = await TokenAsync(alice, "bob");
         string led = (EnrolmentToken.Parse(good) with { Place = eve.Endpoint }).Text;
 
-        SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => Enrolment.JoinAsync(
+        SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(
             new EnrolmentOrder(led, "bob", _swarm.NewState()), TimeProvider.System, Ct));
 
         Assert.Contains("not of the authority that the token names", refused.Message, StringComparison.Ordinal);
         Assert.Empty(_log.Of(EnrolmentRefused));
-        await Enrolment.JoinAsync(new EnrolmentOrder(good, "bob", _swarm.NewState()), TimeProvider.System, Ct);
+        await HostEnrolment.JoinAsync(new EnrolmentOrder(good, "bob", _swarm.NewState()), TimeProvider.System, Ct);
     }
 
     [Fact]
@@ -83,7 +89,7 @@ public sealed class EnrolmentWireTests : TestOverTls
         await using LyingServer liar = await LyingServer.StartAsync(eve, _swarm.Authority.TrustText);
         EnrolmentToken token = EnrolmentToken.Parse(await TokenAsync(alice, "bob"));
 
-        SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => Enrolment.JoinAsync(
+        SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(
             new EnrolmentOrder((token with { Place = liar.Endpoint }).Text, "bob", _swarm.NewState()),
             TimeProvider.System, Ct));
 
@@ -95,11 +101,11 @@ public sealed class EnrolmentWireTests : TestOverTls
     public async Task An_agent_without_a_delegation_says_that_it_enrols_nobody()
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
-        string token = await CertificateDesk.OfAuthority(_swarm.Ca, TimeProvider.System).NewTokenAsync(
-            new TokenOrder(
+        string token = await EnrolmentAdmin.OfAuthority(_swarm.Ca, TimeProvider.System).NewTokenAsync(
+            new TokenRequest(
                 PrincipalKind.Agent, "bob", TimeSpan.FromMinutes(1), TimeSpan.FromDays(1), alice.Endpoint), Ct);
 
-        SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => Enrolment.JoinAsync(
+        SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(
             new EnrolmentOrder(token, "bob", _swarm.NewState()), TimeProvider.System, Ct));
 
         Assert.Contains("alice enrols nobody", refused.Message, StringComparison.Ordinal);
@@ -111,11 +117,11 @@ public sealed class EnrolmentWireTests : TestOverTls
         using TestAuthority loose = new(isThrowaway: true);
         await using PeerNode alice = await FounderAsync(loose);
         using EnrolmentKeys keys = new(IdentityFolder.OfAgent(loose.NewState()), true, _log, TimeProvider.System);
-        using EnrolmentCaller caller = new(alice.Endpoint, new PeerOptions(), TimeProvider.System);
+        using EnrolmentClient caller = new(alice.Endpoint, new PeerOptions(), TimeProvider.System);
 
-        Enrolled enrolled = await caller.AskAsync(AgentId.Parse("bob"), loose.Secret, keys.Request("bob"), Ct);
+        EnrolmentResult enrolled = await caller.EnrolAsync(AgentId.Parse("bob"), loose.Secret, keys.Request("bob"), Ct);
 
-        CertificateVerdict bob = keys.Keep(enrolled, EnrolmentCheck.AuthorityOf(enrolled));
+        CertificateVerdict bob = keys.Save(enrolled, EnrolmentValidator.AuthorityOf(enrolled));
         Assert.Equal("agent bob", $"{bob.Who}");
         Assert.NotNull(enrolled.Delegation);
     }
@@ -127,14 +133,14 @@ public sealed class EnrolmentWireTests : TestOverTls
         await using PeerNode alice = await FounderAsync(loose);
         SwarmSecret wrong = new(RandomBytes.New(SwarmSecret.SizeBytes));
         using EnrolmentKeys keys = new(IdentityFolder.OfAgent(loose.NewState()), true, _log, TimeProvider.System);
-        using EnrolmentCaller caller = new(alice.Endpoint, new PeerOptions(), TimeProvider.System);
+        using EnrolmentClient caller = new(alice.Endpoint, new PeerOptions(), TimeProvider.System);
 
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(
-            () => caller.AskAsync(AgentId.Parse("eve"), wrong, keys.Request("eve"), Ct));
+            () => caller.EnrolAsync(AgentId.Parse("eve"), wrong, keys.Request("eve"), Ct));
         Assert.Contains("--secret-file", refused.Message, StringComparison.Ordinal);
 
         // Who ignores that and goes on all the same.
-        using AgentChannel channel = Open(alice, out ServerCheck _);
+        using AgentChannel channel = Open(alice, out ServerCertificateValidator _);
         HelloReply hello = await channel.Peer().HelloAsync(NewHello("eve"), cancellationToken: Ct);
         EnrolRequest request = EnrolmentWire.Write(keys.Request("eve"));
         request.NonceB = hello.NonceB;
@@ -153,13 +159,13 @@ public sealed class EnrolmentWireTests : TestOverTls
         using TestAuthority loose = new(isThrowaway: true);
         await using PeerNode alice = await FounderAsync(loose);
         using EnrolmentKeys keys = new(IdentityFolder.OfAgent(loose.NewState()), true, _log, TimeProvider.System);
-        using AgentChannel channel = Open(alice, out ServerCheck check);
+        using AgentChannel channel = Open(alice, out ServerCertificateValidator check);
 
         async Task<StatusCode> EnrolAsync(string name, Digest certificate, bool reflect, bool again)
         {
             HelloRequest request = NewHello("bob");
             HelloReply hello = await channel.Peer().HelloAsync(request, cancellationToken: Ct);
-            Introduction meeting = new(
+            SecretHandshake meeting = new(
                 new Digest(request.NonceA.Span), new Digest(hello.NonceB.Span), certificate, AgentId.Parse("bob"),
                 alice.Name);
             EnrolRequest enrol = EnrolmentWire.Write(keys.Request(name));
@@ -200,10 +206,10 @@ public sealed class EnrolmentWireTests : TestOverTls
     {
         await using PeerNode alice = await IssuerAsync();
         using EnrolmentKeys keys = new(IdentityFolder.OfAgent(_swarm.NewState()), true, _log, TimeProvider.System);
-        using EnrolmentCaller caller = new(alice.Endpoint, new PeerOptions(), TimeProvider.System);
+        using EnrolmentClient caller = new(alice.Endpoint, new PeerOptions(), TimeProvider.System);
 
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(
-            () => caller.AskAsync(AgentId.Parse("bob"), _swarm.Secret, keys.Request("bob"), Ct));
+            () => caller.EnrolAsync(AgentId.Parse("bob"), _swarm.Secret, keys.Request("bob"), Ct));
 
         Assert.Contains("swarm ca join", refused.Message, StringComparison.Ordinal);
     }
@@ -216,9 +222,9 @@ public sealed class EnrolmentWireTests : TestOverTls
         Protocol = PeerVersion.Protocol,
     };
 
-    private static AgentChannel Open(PeerNode node, out ServerCheck check)
+    private static AgentChannel Open(PeerNode node, out ServerCertificateValidator check)
     {
-        check = ServerCheck.OfAnybody();
+        check = ServerCertificateValidator.PinFirst();
         return new AgentChannel(
             new Uri($"https://{node.Endpoint}"),
             new AgentChannelOptions { ValidateServer = check.Accepts });
@@ -230,15 +236,15 @@ public sealed class EnrolmentWireTests : TestOverTls
     private async Task<PeerNode> FounderAsync(TestAuthority loose)
     {
         PeerIdentity alice = await loose.PeerAsync("alice", new() { Secret = loose.Secret });
-        alice.Credentials.Use(loose.Authority.OpenDesk());
+        alice.Credentials.UseAuthority(loose.Authority.OpenIssuer());
         return await PeerNode.StartAsync(alice, log: _log);
     }
 
     private Task<string> TokenAsync(PeerNode issuer, string name)
     {
         string state = Path.GetDirectoryName(issuer.Identity.Credentials.Folder.Folder)!;
-        return CertificateDesk.OfAgent(state, TimeProvider.System)!.NewTokenAsync(
-            new TokenOrder(
+        return EnrolmentAdmin.OfAgent(state, TimeProvider.System)!.NewTokenAsync(
+            new TokenRequest(
                 PrincipalKind.Agent, name, TimeSpan.FromMinutes(1), TimeSpan.FromDays(1), issuer.Endpoint), Ct);
     }
 }

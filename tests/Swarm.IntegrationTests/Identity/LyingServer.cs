@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Identity;
-using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Security.Tls;
 using Swarm.Protocol.V1;
 
 namespace Swarm.IntegrationTests.Identity;
@@ -34,7 +34,7 @@ internal sealed class LyingServer : Peer.PeerBase, IAsyncDisposable
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen =>
         {
             listen.Protocols = HttpProtocols.Http2;
-            TlsDoor.Secure(listen, () => identity.Credentials, NullLogger.Instance);
+            TlsMiddleware.Secure(listen, () => identity.Credentials, NullLogger.Instance);
         }));
         LyingServer server = new(trust);
         builder.Services.AddSingleton(server).AddGrpc();

@@ -3,9 +3,12 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
-using Swarm.Agent.Identity;
-using Swarm.Agent.Peers;
-using Swarm.Core;
+using Swarm.Agent.Peers.Blobs;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Identity;
+using Swarm.Agent.Security.Tls;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Peers;
 using Swarm.Model;
@@ -36,7 +39,7 @@ public sealed class PeerTlsTests : TestOverTls
         await using PeerNode alice = await AliceAsync();
         using AgentChannel channel = new(
             new Uri($"https://{alice.Endpoint}"),
-            new AgentChannelOptions { ValidateServer = ServerCheck.OfAnybody().Accepts });
+            new AgentChannelOptions { ValidateServer = ServerCertificateValidator.PinFirst().Accepts });
 
         RpcException[] refused =
         [
@@ -50,7 +53,7 @@ public sealed class PeerTlsTests : TestOverTls
         Assert.All(refused, one => Assert.Contains("swarm ca join", one.Status.Detail, StringComparison.Ordinal));
         using HttpClient web = new(new SocketsHttpHandler
         {
-            SslOptions = new() { RemoteCertificateValidationCallback = ServerCheck.OfAnybody().Accepts },
+            SslOptions = new() { RemoteCertificateValidationCallback = ServerCertificateValidator.PinFirst().Accepts },
         });
         using HttpResponseMessage content = await web.GetAsync(
             new Uri($"https://{alice.Endpoint}{BlobService.PathOf(Digest.Of("x"u8))}"), Ct);
@@ -91,7 +94,7 @@ public sealed class PeerTlsTests : TestOverTls
         await using PeerNode alice = await AliceAsync();
         using AgentChannel channel = new(
             new Uri($"https://{alice.Endpoint}"),
-            new AgentChannelOptions { ValidateServer = ServerCheck.OfAnybody().Accepts });
+            new AgentChannelOptions { ValidateServer = ServerCertificateValidator.PinFirst().Accepts });
         await channel.Peer().TrustAsync(new TrustList(), cancellationToken: Ct);
 
         StatusCode[] answers = await Task.WhenAll(Enumerable.Range(0, 500).Select(async _ =>
@@ -198,7 +201,7 @@ public sealed class PeerTlsTests : TestOverTls
 
         _swarm.Revoke("bob");
         Assert.True(alice.Identity.Credentials.Trust.TryAdopt(_swarm.Authority.TrustText));
-        alice.Identity.Credentials.Callers.Look();
+        alice.Identity.Credentials.Callers.CancelInvalid();
 
         await Until.HoldsAsync(() => !alice.Transport.IsLinked(bob.Name), s_limit, "alice lets go of bob");
         await Until.HoldsAsync(() => !bob.Transport.IsLinked(alice.Name), s_limit, "bob is let go of");
@@ -210,7 +213,7 @@ public sealed class PeerTlsTests : TestOverTls
         long now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
         await Until.HoldsAsync(() => TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() > now, s_limit, "a second");
         await _swarm.EnrolAsync("bob", state);
-        credentials.Look();
+        credentials.Refresh();
 
         await Until.HoldsAsync(() => alice.Transport.IsLinked(bob.Name), s_limit, "alice links to bob again");
         await Until.HoldsAsync(() => bob.Transport.IsLinked(alice.Name), s_limit, "bob links to alice again");
@@ -228,7 +231,7 @@ public sealed class PeerTlsTests : TestOverTls
         await SpeaksAsync(bob, alice, 1);
 
         clock.By = TimeSpan.FromHours(2);
-        alice.Identity.Credentials.Callers.Look();
+        alice.Identity.Credentials.Callers.CancelInvalid();
 
         await Until.HoldsAsync(() => !bob.Transport.IsLinked(alice.Name), s_limit, "bob is let go of");
         Assert.Contains("expired", await SaysAsync(_log, LinkEnded), StringComparison.Ordinal);
@@ -266,7 +269,7 @@ public sealed class PeerTlsTests : TestOverTls
         using AgentChannel channel = new(new Uri($"https://{alice.Endpoint}"), new AgentChannelOptions
         {
             Certificate = SslStreamCertificateContext.Create(user, chain, offline: true),
-            ValidateServer = ServerCheck.OfAnybody().Accepts,
+            ValidateServer = ServerCertificateValidator.PinFirst().Accepts,
         });
 
         RpcException refused = await Assert.ThrowsAsync<RpcException>(
@@ -301,15 +304,15 @@ public sealed class PeerTlsTests : TestOverTls
 
     private static void Link(PeerNode from, PeerNode to)
     {
-        from.Transport.Become(from.Key);
+        from.Transport.SetIncarnation(from.Key);
         from.Transport.Link([to.AsMember]);
     }
 
     private async Task SpeaksAsync(PeerNode from, PeerNode to, int number)
     {
-        from.Transport.Send(to.Name, new PeerMessage.Offered(number, null));
+        from.Transport.Send(to.Name, new PeerMessage.DataReply(number, null));
         AgentInput.Peer said = await to.NextAsync(Ct);
-        Assert.Equal((from.Key, new PeerMessage.Offered(number, null)), (said.From, said.Message));
+        Assert.Equal((from.Key, new PeerMessage.DataReply(number, null)), (said.From, said.Message));
     }
 
     private async Task EnterBelievingAsync(PeerNode to, AgentIdentity identity)
@@ -319,7 +322,7 @@ public sealed class PeerTlsTests : TestOverTls
             new AgentChannelOptions
             {
                 Certificate = identity.Context,
-                ValidateServer = ServerCheck.OfAnybody().Accepts,
+                ValidateServer = ServerCertificateValidator.PinFirst().Accepts,
             });
         await channel.Peer().EnterAsync(new EnterRequest(), cancellationToken: Ct);
     }

@@ -1,6 +1,11 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Identity;
-using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Ca;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Identity;
+using Swarm.Agent.Security.Trust;
 using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Identity;
@@ -35,8 +40,8 @@ internal sealed class TestAuthority : IDisposable
     {
         IdentityFolder folder = IdentityFolder.OfAgent(state ?? NewState());
         Enrolling settled = how ?? new Enrolling();
-        string text = await CertificateDesk.OfAuthority(Ca, TimeProvider.System).NewTokenAsync(
-            new TokenOrder(
+        string text = await EnrolmentAdmin.OfAuthority(Ca, TimeProvider.System).NewTokenAsync(
+            new TokenRequest(
                 settled.Delegates ? PrincipalKind.Issuer : settled.Kind,
                 name,
                 TimeSpan.FromMinutes(5),
@@ -45,8 +50,8 @@ internal sealed class TestAuthority : IDisposable
             default);
         EnrolmentToken token = EnrolmentToken.Parse(text);
         using EnrolmentKeys keys = new(folder, settled.Delegates, NullLogger.Instance, TimeProvider.System);
-        using EnrolmentDesk desk = Authority.OpenDesk();
-        keys.Keep(await desk.EnrolAsync(token.Secret, keys.Request(name), default), token.Authority);
+        using CertificateIssuer desk = Authority.OpenIssuer();
+        keys.Save(await desk.EnrolAsync(token.Secret, keys.Request(name), default), token.Authority);
         return Load(name, folder, settled);
     }
 

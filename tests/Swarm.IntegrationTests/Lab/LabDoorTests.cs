@@ -1,7 +1,10 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Lab;
 using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Links;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Identity;
 using Swarm.IntegrationTests.Peers;
 using Swarm.Protocol.V1;
@@ -23,22 +26,22 @@ public sealed class LabDoorTests : TestOverTls
         LabNetwork lab = new(new LabOptions { Latencies = sites }, "alice", NullLogger.Instance, TimeProvider.System);
         File.Delete(sites);
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
-        alice.Link = LabDoor.Lengthen(alice.Link, () => lab, TimeProvider.System);
-        using PeerDoor door = new(
+        alice.Link = LatencyInjector.Wrap(alice.Link, () => lab, TimeProvider.System);
+        using PeerConnection door = new(
             alice.Endpoint, alice.Name, await _swarm.PeerAsync("bob"), new PeerOptions(), TimeProvider.System);
         await using LinkConnection link = await door.LinkAsync(Ct);
         PeerEnvelope seventh = new() { Heartbeat = new() { Number = 7 } };
         PeerFrame beat = new() { Incarnation = 5, Messages = { seventh } };
 
         long began = Stopwatch.GetTimestamp();
-        link.Signal(beat);
-        Core.AgentInput.Peer said = await alice.NextAsync(Ct);
+        link.SendDatagram(beat);
+        AgentInput.Peer said = await alice.NextAsync(Ct);
         TimeSpan took = Stopwatch.GetElapsedTime(began);
         await link.WriteAsync(new PeerFrame { Asks = true }, Ct);
         LinkReply answer = await link.ReadAsync(Ct);
 
-        Assert.Equal(new Core.PeerMessage.Heartbeat(7, 0, 0), said.Message);
+        Assert.Equal(new PeerMessage.Heartbeat(7, 0, 0), said.Message);
         Assert.InRange(took, s_least, s_limit);
-        Assert.True(link.IsSignHeard(answer));
+        Assert.True(link.IsNewDatagramAcknowledged(answer));
     }
 }

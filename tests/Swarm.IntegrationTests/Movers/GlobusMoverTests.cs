@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Swarm.Plugins;

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Swarm.Plugins;
@@ -152,7 +152,7 @@ public sealed class HttpAccessTests : TestWithPrograms
         Assert.Equal(ErrorCode.NotAllowed, (await beta.Fail(Use(pinned).By("bob"))).Code);
         Assert.Equal(
             ErrorCode.NotAllowed,
-            (await alpha.Fail(Use(url) with { Owner = new("ann", []) { Doubt = "revoked" } })).Code);
+            (await alpha.Fail(Use(url) with { Owner = new("ann", []) { VerificationError = "revoked" } })).Code);
     }
 
     [Fact]

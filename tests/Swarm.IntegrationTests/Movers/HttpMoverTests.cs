@@ -2,8 +2,9 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
-using Swarm.Agent.Fabric;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Swarm.Plugins;
@@ -94,7 +95,7 @@ public sealed class HttpMoverTests
         // As the store does with what it takes.
         string kept = Path.Combine(site.Root, "kept");
         Assert.True(FileCalls.TryLink(left, kept));
-        FileCalls.SetMode(kept, FileFacts.ReadOnly);
+        FileCalls.SetMode(kept, FileStat.ReadOnly);
         long keptBytes = new FileInfo(kept).Length;
         isBroken = false;
         await site.Succeed(Use($"http://127.0.0.1:{web.Port}/big"));

@@ -1,8 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Swarm.Plugins;

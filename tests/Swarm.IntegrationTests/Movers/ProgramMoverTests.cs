@@ -1,4 +1,6 @@
-using Swarm.Agent.Execution;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Plugins;
 using Swarm.Model;
@@ -13,13 +15,13 @@ public sealed class ProgramMoverTests : IDisposable
     private static readonly DataRef.Uri s_place = new("s3", "bucket/run");
 
     private readonly TempFolder _files = new();
-    private readonly RunRecords _records;
+    private readonly PidRegistry _records;
     private readonly ProcessRunner _runner;
     private TimeSpan _stallTimeout = TimeSpan.FromSeconds(60);
 
     public ProgramMoverTests()
     {
-        _records = new RunRecords(new AgentFolders(_files.Below("root")));
+        _records = new PidRegistry(new AgentFolders(_files.Below("root")));
         _runner = new ProcessRunner(
             new ExecutionOptions { KillGrace = TimeSpan.FromMilliseconds(300) }, _records, TimeProvider.System);
     }

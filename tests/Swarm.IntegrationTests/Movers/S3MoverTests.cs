@@ -3,6 +3,7 @@ using System.Runtime.Loader;
 using Amazon.Runtime;
 using Amazon.S3;
 using Microsoft.AspNetCore.Http;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
 using Swarm.Plugins;
@@ -148,7 +149,7 @@ public sealed class S3MoverTests : TestWithPrograms
         Assert.DoesNotContain("AWSSDK", context.Asked, StringComparison.Ordinal);
     }
 
-    private static Core.RunOrder Use(string reference, string line) =>
+    private static RunOrder Use(string reference, string line) =>
         Orders.Single(Orders.Sh("use", line).Reads(reference));
 
     private IDataMover MoverAt(int port) =>

@@ -1,4 +1,4 @@
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Platform;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;

@@ -1,4 +1,6 @@
-using Swarm.Agent.Execution;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
 using Swarm.IntegrationTests.Execution;
 
 namespace Swarm.IntegrationTests.Movers;
@@ -8,11 +10,11 @@ public abstract class TestWithPrograms : IDisposable
 {
     private protected readonly TempFolder _files = new();
     private protected readonly ProcessRunner _runner;
-    private readonly RunRecords _records;
+    private readonly PidRegistry _records;
 
     private protected TestWithPrograms()
     {
-        _records = new RunRecords(new AgentFolders(_files.Below("root")));
+        _records = new PidRegistry(new AgentFolders(_files.Below("root")));
         _runner = new ProcessRunner(new ExecutionOptions(), _records, TimeProvider.System);
     }
 

@@ -1,8 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Security.Identity;
 using Swarm.IntegrationTests.Identity;
 using Swarm.Model;
 using Xunit;
@@ -22,19 +24,19 @@ public sealed class BlobDoorsTests : TestOverTls
             OpenBlob = (_, offset) => new MemoryStream(content, writable: false) { Position = offset },
         });
         PeerIdentity bob = await _swarm.PeerAsync("bob");
-        using BlobDoors doors = new(
-            (agent, endpoint) => new PeerDoor(endpoint, agent, bob, new PeerOptions(), TimeProvider.System));
-        using BlobDoors.Use use = doors.At(alice.Name, alice.Endpoint);
+        using PeerConnectionPool doors = new(
+            (agent, endpoint) => new PeerConnection(endpoint, agent, bob, new PeerOptions(), TimeProvider.System));
+        using PeerConnectionPool.Lease use = doors.Acquire(alice.Name, alice.Endpoint);
 
-        for (int i = 0; i < BlobDoors.Capacity; i++)
+        for (int i = 0; i < PeerConnectionPool.Capacity; i++)
         {
-            doors.At(AgentId.Parse($"other-{i}"), alice.Endpoint).Dispose();
+            doors.Acquire(AgentId.Parse($"other-{i}"), alice.Endpoint).Dispose();
         }
 
-        await using Stream opened = await use.Door.OpenBlobAsync(digest, 0, 0, Ct);
+        await using Stream opened = await use.Connection.OpenBlobAsync(digest, 0, 0, Ct);
         use.Dispose();
 
-        await Assert.ThrowsAsync<ObjectDisposedException>(() => use.Door.EnterAsync(Ct));
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => use.Connection.EnterAsync(Ct));
         using MemoryStream read = new();
         await opened.CopyToAsync(read, Ct);
         Assert.Equal(content.Length, read.Length);
@@ -49,10 +51,10 @@ public sealed class BlobDoorsTests : TestOverTls
         silent.Start();
         KnownPeer peer = new(new(AgentId.Parse("alice"), new(1)), silent.LocalEndpoint.ToString()!);
         TaskCompletionSource looked = new();
-        IdentityUpkeep upkeep = new(
+        IdentityMaintenance upkeep = new(
             credentials, bob.Transport, () => [peer], NullLogger.Instance, TimeProvider.System)
         {
-            AfterLook = _ =>
+            AfterCheck = _ =>
             {
                 looked.TrySetResult();
                 return Task.CompletedTask;

@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Identity;
-using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Security.Tls;
 using Swarm.IntegrationTests.Identity;
 using Swarm.Model;
 using Xunit;
@@ -101,7 +101,7 @@ public sealed class HostileFrameTests : TestOverTls
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen =>
         {
             listen.Protocols = HttpProtocols.Http2;
-            TlsDoor.Secure(listen, () => evil.Credentials, NullLogger.Instance);
+            TlsMiddleware.Secure(listen, () => evil.Credentials, NullLogger.Instance);
         }));
         WebApplication app = builder.Build();
         app.MapPost("/swarm.v1.Peer/Enter", async call =>

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
-using Swarm.Agent.Identity;
 using Swarm.Agent.Lab;
-using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Links;
+using Swarm.Agent.Security.Tls;
 using Swarm.Protocol.V1;
 using Xunit;
 
@@ -15,7 +15,7 @@ public sealed class LinkDatagramsTests : IDisposable
     private static readonly IPEndPoint s_here = new(IPAddress.Loopback, 0);
 
     private readonly CancellationTokenSource _limit = new(TimeSpan.FromSeconds(30));
-    private readonly byte[] _key = RandomNumberGenerator.GetBytes(DatagramSeal.KeyBytes);
+    private readonly byte[] _key = RandomNumberGenerator.GetBytes(DatagramCipher.KeyBytes);
 
     public void Dispose() => _limit.Dispose();
 
@@ -47,7 +47,7 @@ public sealed class LinkDatagramsTests : IDisposable
         peer.Bind(s_here);
         hears.Connect(IPAddress.Loopback, ((IPEndPoint)peer.LocalEndPoint!).Port);
         IPEndPoint there = new(IPAddress.Loopback, hears.Port);
-        using DatagramSeal seal = new(_key);
+        using DatagramCipher seal = new(_key);
         byte[] word = seal.Seal([8, 9]);
 
         await stranger.SendToAsync(word, there, _limit.Token);
@@ -74,7 +74,7 @@ public sealed class LinkDatagramsTests : IDisposable
             return heard.Count <= 2 ? 1 : 0;
         }
 
-        hears.Way = new LabWay(TimeSpan.Zero, 0, LoseTwo, TimeProvider.System).CarryAsync;
+        hears.Filter = new EmulatedPath(TimeSpan.Zero, 0, LoseTwo, TimeProvider.System).ForwardAsync;
         foreach (ulong word in (ulong[])[1, 2, 3])
         {
             says.Send(new PeerFrame { Incarnation = word });

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
-using Swarm.Agent.Identity;
-using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Links;
+using Swarm.Agent.Security.Tls;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Peers;
@@ -17,7 +17,7 @@ public sealed class NoDescriptorsTests
     [Fact]
     public void Where_the_system_gives_no_socket_a_link_carries_everything()
     {
-        byte[] key = RandomNumberGenerator.GetBytes(DatagramSeal.KeyBytes);
+        byte[] key = RandomNumberGenerator.GetBytes(DatagramCipher.KeyBytes);
 
         // An address of nobody: what a failure needs is loaded by this one, while files can be opened.
         Assert.Null(LinkDatagrams.TryOpen(new IPEndPoint(IPAddress.Parse("192.0.2.1"), 0), key));

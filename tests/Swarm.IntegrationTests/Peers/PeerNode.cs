@@ -5,12 +5,17 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Peers.Relay;
 using Swarm.Agent.Rpc;
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Signing;
+using Swarm.Agent.Security.Tls;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.IntegrationTests.Identity;
 using Swarm.Model;
 
@@ -42,7 +47,7 @@ internal sealed class PeerNode : IAsyncDisposable
 
     public required PeerService Service { get; init; }
 
-    public required RelayDesk Relay { get; init; }
+    public required RelayServer Relay { get; init; }
 
     /// <summary>Serves links; a test may put something in front of it.</summary>
     public required ConnectionDelegate Link { get; set; }
@@ -57,13 +62,13 @@ internal sealed class PeerNode : IAsyncDisposable
         new(Key, _key.PublicKey, Endpoint, new Capabilities([], [], [], Resources.OneCore, 1000));
 
     public static async Task<PeerNode> StartAsync(
-        string name, TestAuthority swarm, int port = 0, Func<PeerServing, PeerServing>? change = null) =>
+        string name, TestAuthority swarm, int port = 0, Func<PeerHandlers, PeerHandlers>? change = null) =>
         await StartAsync(await swarm.PeerAsync(name), port, change);
 
     public static async Task<PeerNode> StartAsync(
         PeerIdentity identity,
         int port = 0,
-        Func<PeerServing, PeerServing>? change = null,
+        Func<PeerHandlers, PeerHandlers>? change = null,
         Said? log = null,
         PeerOptions? options = null,
         params RelayedAgent[] relayed)
@@ -71,13 +76,13 @@ internal sealed class PeerNode : IAsyncDisposable
         AgentId agent = identity.Self;
         ILoggerFactory loggers = log ?? (ILoggerFactory)NullLoggerFactory.Instance;
         AgentMailbox mailbox = new();
-        PeerServing serving = new()
+        PeerHandlers serving = new()
         {
-            Hear = mailbox.PostOrDrop,
+            Receive = mailbox.PostOrDrop,
             Welcome = () => new PeerWelcome(agent, Digest.Of("swarm"u8), "nats://127.0.0.1:1", "t0ken", "main", []),
             OpenBlob = (_, _) => null,
             OpenSmall = _ => [],
-            KeepBlob = (_, _, _) => ValueTask.CompletedTask,
+            StoreReplica = (_, _, _) => ValueTask.CompletedTask,
             OpenLogs = (_, _) => null,
         };
         PeerService service = new(
@@ -86,18 +91,18 @@ internal sealed class PeerNode : IAsyncDisposable
             loggers.CreateLogger<PeerService>(),
             TimeProvider.System);
         ILogger logger = loggers.CreateLogger<PeerNode>();
-        RelayDesk relay = new(
-            IPAddress.Loopback, relayed, new CallerCheck(identity.Credentials, logger), logger, TimeProvider.System);
+        RelayServer relay = new(
+            IPAddress.Loopback, relayed, new CallerAuthenticator(identity.Credentials, logger), logger, TimeProvider.System);
         PeerNode? node = null;
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseKestrelHttpsConfiguration();
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, port, listen => TlsDoor.Secure(
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, port, listen => TlsMiddleware.Secure(
             listen,
             () => identity.Credentials,
             logger,
-            (TlsDoor.Link, connection => node!.Link(connection)),
-            (TlsDoor.Relay, relay.ServeAsync))));
+            (TlsMiddleware.Link, connection => node!.Link(connection)),
+            (TlsMiddleware.Relay, relay.ServeAsync))));
         builder.Services.AddSingleton(service).AddGuardedGrpc();
         WebApplication app = builder.Build();
         service.Map(app);

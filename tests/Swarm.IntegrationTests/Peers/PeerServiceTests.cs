@@ -9,9 +9,13 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Peers;
-using Swarm.Core.Fabric;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Peers.Links;
+using Swarm.Agent.Security.Tls;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.IntegrationTests.Identity;
 using Swarm.Model;
 using Swarm.Protocol.V1;
@@ -54,7 +58,7 @@ public sealed class PeerServiceTests : TestOverTls
     public async Task An_old_caller_is_refused_with_both_versions_named()
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
-        using PeerDoor door = await DoorAsync("bob", alice);
+        using PeerConnection door = await DoorAsync("bob", alice);
         EnterRequest old = new() { Protocol = 0, Version = "0.0.9" };
 
         RpcException refused = await Assert.ThrowsAsync<RpcException>(
@@ -134,7 +138,7 @@ public sealed class PeerServiceTests : TestOverTls
     public async Task A_message_that_cannot_be_read_is_counted_and_skipped_and_bytes_that_are_none_end_the_link()
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
-        using PeerDoor door = await DoorAsync("mallory", alice);
+        using PeerConnection door = await DoorAsync("mallory", alice);
         await using LinkConnection link = await door.LinkAsync(Ct);
         PeerFrame frame = new() { Incarnation = 5, Asks = true };
         frame.Messages.Add(new PeerEnvelope());
@@ -142,12 +146,12 @@ public sealed class PeerServiceTests : TestOverTls
         frame.Messages.Add(new PeerEnvelope { Heartbeat = new() { Number = 2 } });
 
         await link.WriteAsync(frame, Ct);
-        Core.AgentInput.Peer said = await alice.NextAsync(Ct);
+        AgentInput.Peer said = await alice.NextAsync(Ct);
         LinkReply answer = await link.ReadAsync(Ct);
         await link.WriteAsync(new EnterReply { Swarm = new() { Sha256 = ByteString.CopyFrom(0xff) } }, Ct);
         RpcException ended = await Assert.ThrowsAsync<RpcException>(async () => await link.ReadAsync(Ct));
 
-        Assert.Equal(new Core.PeerMessage.Heartbeat(2, 0, 0), said.Message);
+        Assert.Equal(new PeerMessage.Heartbeat(2, 0, 0), said.Message);
         Assert.Equal("mallory@5", said.From.ToString());
         Assert.Equal(2, alice.Service.Malformed);
         Assert.Equal(new LinkReply(), answer);
@@ -158,19 +162,19 @@ public sealed class PeerServiceTests : TestOverTls
     public async Task Signs_of_life_travel_beside_a_link_and_who_sends_them_learns_that_they_arrive()
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
-        using PeerDoor door = await DoorAsync("bob", alice);
+        using PeerConnection door = await DoorAsync("bob", alice);
         await using LinkConnection link = await door.LinkAsync(Ct);
         PeerEnvelope seventh = new() { Heartbeat = new() { Number = 7 } };
         PeerFrame beat = new() { Incarnation = 5, Messages = { seventh } };
 
-        link.Signal(beat);
-        Core.AgentInput.Peer said = await alice.NextAsync(Ct);
+        link.SendDatagram(beat);
+        AgentInput.Peer said = await alice.NextAsync(Ct);
         await link.WriteAsync(new PeerFrame { Asks = true }, Ct);
         LinkReply answer = await link.ReadAsync(Ct);
 
-        Assert.Equal(("bob@5", new Core.PeerMessage.Heartbeat(7, 0, 0)), (said.From.ToString(), said.Message));
-        Assert.True(link.IsSignHeard(answer));
-        Assert.False(link.IsSignHeard(answer));
+        Assert.Equal(("bob@5", new PeerMessage.Heartbeat(7, 0, 0)), (said.From.ToString(), said.Message));
+        Assert.True(link.IsNewDatagramAcknowledged(answer));
+        Assert.False(link.IsNewDatagramAcknowledged(answer));
     }
 
     [Fact]
@@ -254,7 +258,7 @@ public sealed class PeerServiceTests : TestOverTls
         PeerLogQuery query = new(new ActivityId(CampaignId.Parse("c"), 4), new Attempt(2), Follow: true, TailLines: 9);
 
         List<string> said = [];
-        await foreach (LogPiece piece in bob.Transport.LogsAsync(alice.Name, alice.Endpoint, query, Ct))
+        await foreach (TaskOutputChunk piece in bob.Transport.LogsAsync(alice.Name, alice.Endpoint, query, Ct))
         {
             said.Add($"{piece.IsError}:{System.Text.Encoding.UTF8.GetString(piece.Content.Span)}");
         }
@@ -262,7 +266,7 @@ public sealed class PeerServiceTests : TestOverTls
         PeerLogQuery unknown = query with { Activity = query.Activity with { Index = 5 } };
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(async () =>
         {
-            await foreach (LogPiece _ in bob.Transport.LogsAsync(alice.Name, alice.Endpoint, unknown, Ct))
+            await foreach (TaskOutputChunk _ in bob.Transport.LogsAsync(alice.Name, alice.Endpoint, unknown, Ct))
             {
             }
         });
@@ -278,7 +282,7 @@ public sealed class PeerServiceTests : TestOverTls
         List<(Digest, long)> asked = [];
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm, change: serving => serving with
         {
-            KeepBlob = (digest, sizeBytes, _) =>
+            StoreReplica = (digest, sizeBytes, _) =>
             {
                 asked.Add((digest, sizeBytes));
                 return asked.Count == 1
@@ -315,10 +319,10 @@ public sealed class PeerServiceTests : TestOverTls
         Assert.Contains("not carol", other.Message, StringComparison.Ordinal);
     }
 
-    private async Task<PeerDoor> DoorAsync(string from, PeerNode to) =>
+    private async Task<PeerConnection> DoorAsync(string from, PeerNode to) =>
         new(to.Endpoint, to.Name, await _swarm.PeerAsync(from), new PeerOptions(), TimeProvider.System);
 
-    private static Func<PeerServing, PeerServing> Serve(byte[] content) => serving => serving with
+    private static Func<PeerHandlers, PeerHandlers> Serve(byte[] content) => serving => serving with
     {
         OpenBlob = (digest, offset) => digest == Digest.Of(content)
             ? new MemoryStream(content, writable: false) { Position = offset }
@@ -335,11 +339,11 @@ public sealed class PeerServiceTests : TestOverTls
         return bytes.ToArray();
     }
 
-    private static async IAsyncEnumerable<LogPiece> TwoPiecesAsync([EnumeratorCancellation] CancellationToken ct)
+    private static async IAsyncEnumerable<TaskOutputChunk> TwoPiecesAsync([EnumeratorCancellation] CancellationToken ct)
     {
-        yield return new LogPiece("one"u8.ToArray(), IsError: false);
+        yield return new TaskOutputChunk("one"u8.ToArray(), IsError: false);
         await Task.CompletedTask.WaitAsync(ct);
-        yield return new LogPiece("two"u8.ToArray(), IsError: true);
+        yield return new TaskOutputChunk("two"u8.ToArray(), IsError: true);
     }
 
     private async Task<WebApplication> StartNewerAsync()
@@ -351,7 +355,7 @@ public sealed class PeerServiceTests : TestOverTls
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen =>
         {
             listen.Protocols = HttpProtocols.Http2;
-            TlsDoor.Secure(listen, () => newer.Credentials, NullLogger.Instance);
+            TlsMiddleware.Secure(listen, () => newer.Credentials, NullLogger.Instance);
         }));
         builder.Services.AddGrpc();
         WebApplication app = builder.Build();
@@ -363,7 +367,7 @@ public sealed class PeerServiceTests : TestOverTls
     private sealed class NewerPeer : Peer.PeerBase
     {
         public override Task<EnterReply> Enter(EnterRequest request, ServerCallContext context) =>
-            Task.FromResult(new EnterReply { Version = "9.9.9", Protocol = Swarm.Core.Membership.ProtocolVersion.Latest + 1 });
+            Task.FromResult(new EnterReply { Version = "9.9.9", Protocol = ProtocolVersion.Latest + 1 });
     }
 
     /// <summary>Content that tells when nobody reads it any more.</summary>

@@ -1,10 +1,11 @@
 using Microsoft.AspNetCore.Connections;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Lab;
 using Swarm.Agent.Peers;
-using Swarm.Core;
-using Swarm.Core.Fabric;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling;
+using Swarm.Agent.Peers.Links;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Grpc;
 using Swarm.IntegrationTests.Identity;
@@ -39,18 +40,18 @@ public sealed class PeerTransportTests : TestOverTls
         int port = bob.Port;
         await bob.DisposeAsync();
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
-        alice.Transport.Become(alice.Key);
+        alice.Transport.SetIncarnation(alice.Key);
         alice.Transport.Link([gone]);
 
         for (int i = 1; i <= 5_000; i++)
         {
-            alice.Transport.Send(gone.Agent, new PeerMessage.Offered(i, null));
+            alice.Transport.Send(gone.Agent, new PeerMessage.DataReply(i, null));
         }
 
         Assert.Equal(5_000 - PeerLink.Capacity, alice.Transport.Dropped);
         await using PeerNode back = await PeerNode.StartAsync("bob", _swarm, port);
         AgentInput.Peer first = await back.NextAsync(Ct);
-        Assert.Equal(5_000 - PeerLink.Capacity + 1, ((PeerMessage.Offered)first.Message).Number);
+        Assert.Equal(5_000 - PeerLink.Capacity + 1, ((PeerMessage.DataReply)first.Message).Number);
     }
 
     [Fact]
@@ -76,7 +77,7 @@ public sealed class PeerTransportTests : TestOverTls
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
         await using FreezableProxy proxy = new(new Uri($"http://{bob.Endpoint}"));
         Member behind = bob.AsMember with { Endpoint = proxy.Address.Authority };
-        alice.Transport.Become(alice.Key);
+        alice.Transport.SetIncarnation(alice.Key);
         alice.Transport.Link([behind]);
         await SendAllAsync(alice, bob, 10);
 
@@ -96,8 +97,8 @@ public sealed class PeerTransportTests : TestOverTls
         ConnectionDelegate link = bob.Link;
         bob.Link = connection =>
         {
-            LabWay blocked = new(TimeSpan.Zero, 0, () => Interlocked.Increment(ref lost), TimeProvider.System);
-            connection.Features.Set<DatagramWay>(blocked.CarryAsync);
+            EmulatedPath blocked = new(TimeSpan.Zero, 0, () => Interlocked.Increment(ref lost), TimeProvider.System);
+            connection.Features.Set<DatagramFilter>(blocked.ForwardAsync);
             return link(connection);
         };
         Join(alice, bob);
@@ -121,8 +122,8 @@ public sealed class PeerTransportTests : TestOverTls
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
         Join(alice, bob);
         long said = 0;
-        void Bid() => alice.Transport.Send(bob.Name, new PeerMessage.BidMade(new Bid(1, 0, ++said, 0, 0, [], [])));
-        async Task<long> HearAsync() => ((PeerMessage.BidMade)(await bob.NextAsync(Ct)).Message).Bid.Number;
+        void Bid() => alice.Transport.Send(bob.Name, new PeerMessage.BidSubmitted(new Bid(1, 0, ++said, 0, 0, [], [])));
+        async Task<long> HearAsync() => ((PeerMessage.BidSubmitted)(await bob.NextAsync(Ct)).Message).Bid.Number;
         while (said < 20)
         {
             Bid();
@@ -147,10 +148,10 @@ public sealed class PeerTransportTests : TestOverTls
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
         alice.Transport.Link([bob.AsMember]);
-        alice.Transport.Send(bob.Name, new PeerMessage.Offered(1, null));
+        alice.Transport.Send(bob.Name, new PeerMessage.DataReply(1, null));
         Assert.Equal(0, bob.Mailbox.Depth);
 
-        alice.Transport.Become(alice.Key);
+        alice.Transport.SetIncarnation(alice.Key);
 
         AgentInput.Peer said = await bob.NextAsync(Ct);
         Assert.Equal(alice.Key, said.From);
@@ -165,10 +166,10 @@ public sealed class PeerTransportTests : TestOverTls
         AgentId[] many = [.. Enumerable.Range(0, 1_000_000).Select(i => AgentId.Parse($"agent-number-{i}"))];
 
         alice.Transport.Send(bob.Name, new PeerMessage.Suspected(1, many));
-        alice.Transport.Send(bob.Name, new PeerMessage.Offered(7, null));
+        alice.Transport.Send(bob.Name, new PeerMessage.DataReply(7, null));
         AgentInput.Peer said = await bob.NextAsync(Ct);
 
-        Assert.Equal(new PeerMessage.Offered(7, null), said.Message);
+        Assert.Equal(new PeerMessage.DataReply(7, null), said.Message);
         Assert.Equal(1, alice.Transport.Dropped);
     }
 
@@ -177,13 +178,13 @@ public sealed class PeerTransportTests : TestOverTls
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
-        alice.Transport.Become(alice.Key);
+        alice.Transport.SetIncarnation(alice.Key);
         alice.Transport.Link([alice.AsMember, bob.AsMember]);
         await SendAllAsync(alice, bob, 1);
-        alice.Transport.Send(alice.Name, new PeerMessage.Offered(1, null));
+        alice.Transport.Send(alice.Name, new PeerMessage.DataReply(1, null));
 
         alice.Transport.Link([alice.AsMember]);
-        alice.Transport.Send(bob.Name, new PeerMessage.Offered(2, null));
+        alice.Transport.Send(bob.Name, new PeerMessage.DataReply(2, null));
 
         Assert.False(alice.Transport.IsLinked(bob.Name));
         Assert.Equal(0, alice.Mailbox.Depth);
@@ -196,10 +197,10 @@ public sealed class PeerTransportTests : TestOverTls
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
         await using PeerNode eve = await PeerNode.StartAsync("eve", _swarm);
         AgentId bob = AgentId.Parse("bob");
-        alice.Transport.Become(alice.Key);
+        alice.Transport.SetIncarnation(alice.Key);
         alice.Transport.Link([eve.AsMember with { Key = new MemberKey(bob, new Incarnation(1)) }]);
 
-        alice.Transport.Send(bob, new PeerMessage.Offered(1, null));
+        alice.Transport.Send(bob, new PeerMessage.DataReply(1, null));
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(
             async () => await alice.Transport.OpenAsync(
                 new DataOffer(bob, eve.Endpoint, 0, Digest.Of("x"u8), 0), 0, 0, Ct));
@@ -211,7 +212,7 @@ public sealed class PeerTransportTests : TestOverTls
 
     private static void Join(PeerNode from, PeerNode to)
     {
-        from.Transport.Become(from.Key);
+        from.Transport.SetIncarnation(from.Key);
         from.Transport.Link([to.AsMember]);
     }
 
@@ -223,14 +224,14 @@ public sealed class PeerTransportTests : TestOverTls
             int lot = Math.Min(1_000, count - sent);
             for (int i = 1; i <= lot; i++)
             {
-                from.Transport.Send(to.Name, new PeerMessage.Offered(sent + i, null));
+                from.Transport.Send(to.Name, new PeerMessage.DataReply(sent + i, null));
             }
 
             for (int i = 1; i <= lot; i++)
             {
                 AgentInput.Peer said = await to.NextAsync(Ct);
                 Assert.Equal(from.Key, said.From);
-                Assert.Equal(sent + i, ((PeerMessage.Offered)said.Message).Number);
+                Assert.Equal(sent + i, ((PeerMessage.DataReply)said.Message).Number);
             }
 
             sent += lot;

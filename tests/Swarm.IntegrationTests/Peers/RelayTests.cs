@@ -1,8 +1,8 @@
 using System.Net;
 using System.Security.Cryptography;
-using Swarm.Agent.Peers;
-using Swarm.Core;
-using Swarm.Core.Fabric;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Peers.Relay;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Identity;
 using Swarm.Model;
@@ -31,8 +31,8 @@ public sealed class RelayTests : TestOverTls
             OpenBlob = (_, offset) => new MemoryStream(content, writable: false) { Position = offset },
         });
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
-        await using RelayLines lines = Lines(alice, hub);
-        bob.Transport.Become(bob.Key);
+        await using RelayClient lines = Lines(alice, hub);
+        bob.Transport.SetIncarnation(bob.Key);
         bob.Transport.Link([alice.AsMember with { Endpoint = Kept }]);
         bob.Transport.Send(alice.Name, new PeerMessage.Heartbeat(7, 0, 0));
 
@@ -53,7 +53,7 @@ public sealed class RelayTests : TestOverTls
         int port = hub.Port;
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
-        await using RelayLines lines = Lines(alice, hub);
+        await using RelayClient lines = Lines(alice, hub);
         Assert.Equal(alice.Name, (await bob.Transport.JoinAsync(Kept, Ct)).Host);
 
         await hub.DisposeAsync();
@@ -68,7 +68,7 @@ public sealed class RelayTests : TestOverTls
     {
         await using PeerNode hub = await HubAsync("alice");
         await using PeerNode eve = await PeerNode.StartAsync("eve", _swarm);
-        await using RelayLines lines = Lines(eve, hub);
+        await using RelayClient lines = Lines(eve, hub);
 
         await Until.HoldsAsync(() => _log.Of(RelaySilent).Count > 0, s_limit, "eve says that she is not reached");
 
@@ -79,7 +79,7 @@ public sealed class RelayTests : TestOverTls
     private async Task<PeerNode> HubAsync(string relayed, int port = 0) => await PeerNode.StartAsync(
         await _swarm.PeerAsync("hub"), port, log: _log, relayed: new RelayedAgent(AgentId.Parse(relayed), _port));
 
-    private RelayLines Lines(PeerNode of, PeerNode hub) => new(
+    private RelayClient Lines(PeerNode of, PeerNode hub) => new(
         hub.Endpoint,
         new IPEndPoint(IPAddress.Loopback, of.Port),
         of.Identity.Credentials,

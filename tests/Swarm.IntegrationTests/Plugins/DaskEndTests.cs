@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
-using Swarm.Agent.Execution;
-using Swarm.Core;
+using Swarm.Agent.Platform;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;

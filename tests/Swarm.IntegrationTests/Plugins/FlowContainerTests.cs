@@ -1,5 +1,6 @@
-using Swarm.Agent.Execution;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Fabric;

@@ -1,5 +1,6 @@
-using Swarm.Agent.Execution;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Fabric;
@@ -202,7 +203,7 @@ public sealed class ParslPluginTests : IAsyncLifetime
             });
     }
 
-    private static string RealPrefix() => Swarm.Agent.Fabric.FileCalls.RealPath(Path.GetDirectoryName(s_bin)!)!;
+    private static string RealPrefix() => FileCalls.RealPath(Path.GetDirectoryName(s_bin)!)!;
 
     private static IEnumerable<int> ProgramsOf(RunOrder order) =>
         ProcessTable.WithVariable($"SWARM_CAMPAIGN={order.Activity.Campaign}");

@@ -1,6 +1,7 @@
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Attempts;
+using Swarm.Agent.Platform;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.Model;
@@ -182,7 +183,7 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
         folders.Prepare(_graph.Id);
         string folder = folders.Run(First.Activity, First.Attempt);
         Directory.CreateDirectory(Path.Combine(folder, "view/job"));
-        RememberedRun.Write(folder, First, Kept);
+        SavedJobHandle.Write(folder, First, Kept);
         return folder;
     }
 }

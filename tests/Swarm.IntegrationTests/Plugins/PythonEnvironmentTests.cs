@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Fabric;
 using Swarm.IntegrationTests.Movers;
 using Swarm.Model;

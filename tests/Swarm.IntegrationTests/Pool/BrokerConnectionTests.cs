@@ -1,11 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Time.Testing;
-using Swarm.Agent.Broker;
-using Swarm.Agent.Identity;
-using Swarm.Agent.Pool;
-using Swarm.Agent.Pool.Connection;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.EventLog.Broker;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Security.Identity;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Support;
 using Swarm.Model;
@@ -27,7 +28,7 @@ public sealed class BrokerConnectionTests : GivenServerTest
     public async Task An_append_in_flight_is_unknown_as_soon_as_the_connection_is_lost()
     {
         NatsServer server = await ServerAsync();
-        NatsJobPool pool = await PoolAsync(server.Url, s_patient);
+        JetStreamEventLog pool = await PoolAsync(server.Url, s_patient);
         server.Pause();
         Task<AppendOutcome> append = pool.AppendAsync(PoolEntries.Numbered(1), Ct).AsTask();
 
@@ -41,7 +42,7 @@ public sealed class BrokerConnectionTests : GivenServerTest
     {
         FakeTimeProvider time = new(TimeProvider.System.GetUtcNow());
         NatsServer server = await ServerAsync();
-        NatsJobPool pool = await PoolAsync(server.Url, s_patient, time);
+        JetStreamEventLog pool = await PoolAsync(server.Url, s_patient, time);
         await KillAsync(server);
 
         Task<AppendOutcome> append = pool.AppendAsync(PoolEntries.Numbered(1), Ct).AsTask();
@@ -55,7 +56,7 @@ public sealed class BrokerConnectionTests : GivenServerTest
     public async Task Appends_made_while_disconnected_are_stored_in_their_order()
     {
         NatsServer server = await ServerAsync();
-        NatsJobPool pool = await PoolAsync(server.Url, s_patient);
+        JetStreamEventLog pool = await PoolAsync(server.Url, s_patient);
         await KillAsync(server);
         ulong[] numbers = [.. Enumerable.Range(1, 200).Select(i => (ulong)i)];
 
@@ -71,7 +72,7 @@ public sealed class BrokerConnectionTests : GivenServerTest
     public async Task An_append_that_no_stream_acknowledges_is_unknown()
     {
         NatsServer server = await ServerAsync();
-        NatsJobPool pool = await PoolAsync(server.Url, s_patient);
+        JetStreamEventLog pool = await PoolAsync(server.Url, s_patient);
         await JetStreamOf(server).DeleteStreamAsync(LogStream, Ct);
 
         Assert.IsType<AppendOutcome.Unknown>(await pool.AppendAsync(PoolEntries.Numbered(1), Ct));
@@ -88,7 +89,7 @@ public sealed class BrokerConnectionTests : GivenServerTest
         static void Allow(string folder, string token) =>
             File.WriteAllText(Path.Combine(folder, "auth.conf"), $$"""authorization { token: "{{token}}" }""");
         NatsServer server = await ServerAsync("include auth.conf", folder => Allow(folder, "mine"));
-        NatsJobPool pool = await PoolAsync(server.Url.Replace("//", "//mine@", StringComparison.Ordinal), s_patient);
+        JetStreamEventLog pool = await PoolAsync(server.Url.Replace("//", "//mine@", StringComparison.Ordinal), s_patient);
 
         Allow(server.Folder, "other");
         await server.KillAsync();
@@ -111,7 +112,7 @@ public sealed class BrokerConnectionTests : GivenServerTest
         using TcpListener other = new(IPAddress.Loopback, 0);
         other.Start();
 
-        Task<NatsJobPool> opening = PoolAsync($"nats://{other.LocalEndpoint},{server.Url}");
+        Task<JetStreamEventLog> opening = PoolAsync($"nats://{other.LocalEndpoint},{server.Url}");
         (await other.AcceptSocketAsync(Ct)).Dispose();
 
         await AppendAsync(await opening, 1);
@@ -154,7 +155,7 @@ public sealed class BrokerConnectionTests : GivenServerTest
             bob.Agent));
 
         await state.Swarm.EnrolAsync("bob", Path.GetDirectoryName(bob.Folder.Folder));
-        bob.Look();
+        bob.Refresh();
         await broker.AdmitAsync(bob.Verdict, Ct);
         Socket first = connection.Socket!;
         first.Dispose();

@@ -1,7 +1,8 @@
 using NATS.Client.Core;
 using NATS.Client.JetStream;
-using Swarm.Agent.Pool;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Identity;
 using Swarm.IntegrationTests.Support;
 using Swarm.Model;
@@ -74,22 +75,22 @@ public abstract class GivenServerTest : IAsyncLifetime, IDisposable
         }
     }
 
-    private protected async Task<NatsJobPool> PoolAsync(
+    private protected async Task<JetStreamEventLog> PoolAsync(
         string url, PoolOptions? options = null, TimeProvider? time = null, AgentId? agent = null, bool founding = true)
     {
-        PoolPlace place = new(BrokerClients.AccessTo(url), "main", agent ?? Alice);
-        NatsJobPool pool =
-            Keep(new NatsJobPool(options ?? new PoolOptions(), place, Said, time ?? TimeProvider.System));
+        LogLocation place = new(BrokerClients.AccessTo(url), "main", agent ?? Alice);
+        JetStreamEventLog pool =
+            Keep(new JetStreamEventLog(options ?? new PoolOptions(), place, Said, time ?? TimeProvider.System));
         await pool.StartAsync(founding, Ct);
         return pool;
     }
 
     /// <summary>Reads what the log holds now.</summary>
-    private protected async Task<List<AgentInput.PoolEntry>> ReadAllAsync(NatsJobPool pool) =>
+    private protected async Task<List<AgentInput.LogEntryRead>> ReadAllAsync(JetStreamEventLog pool) =>
         await pool.ReadAsync(0, Ct).TakeWhile(input => input is not AgentInput.CaughtUp)
-            .Cast<AgentInput.PoolEntry>().ToListAsync(Ct);
+            .Cast<AgentInput.LogEntryRead>().ToListAsync(Ct);
 
-    private protected async Task AppendAsync(NatsJobPool pool, params ulong[] numbers)
+    private protected async Task AppendAsync(JetStreamEventLog pool, params ulong[] numbers)
     {
         foreach (ulong number in numbers)
         {

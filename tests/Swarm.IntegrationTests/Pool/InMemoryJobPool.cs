@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
-using Swarm.Agent.Ports;
-using Swarm.Core;
+using Swarm.Agent.Runtime;
+using Swarm.Core.Messages;
 using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Pool;
@@ -9,7 +9,7 @@ namespace Swarm.IntegrationTests.Pool;
 public sealed class InMemoryLog
 {
     private readonly Lock _gate = new();
-    private readonly List<AgentInput.PoolEntry> _entries = [];
+    private readonly List<AgentInput.LogEntryRead> _entries = [];
     private readonly Dictionary<Digest, byte[]> _blobs = [];
     private readonly Dictionary<string, ulong> _submissions = [];
     private TaskCompletionSource _grown = New();
@@ -25,20 +25,20 @@ public sealed class InMemoryLog
         }
     }
 
-    internal ulong Append(AgentId author, PoolEvent entry)
+    internal ulong Append(AgentId author, LogEntry entry)
     {
         lock (_gate)
         {
             long micros = (TimeProvider.System.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks
                 / TimeSpan.TicksPerMicrosecond;
-            _entries.Add(new AgentInput.PoolEntry((ulong)_entries.Count + 1, author, micros, entry));
+            _entries.Add(new AgentInput.LogEntryRead((ulong)_entries.Count + 1, author, micros, entry));
             _grown.TrySetResult();
             _grown = New();
             return (ulong)_entries.Count;
         }
     }
 
-    internal ulong AppendOnce(string id, AgentId author, PoolEvent entry)
+    internal ulong AppendOnce(string id, AgentId author, LogEntry entry)
     {
         lock (_gate)
         {
@@ -48,7 +48,7 @@ public sealed class InMemoryLog
         }
     }
 
-    internal (AgentInput.PoolEntry? Entry, Task Grown) At(ulong sequence)
+    internal (AgentInput.LogEntryRead? Entry, Task Grown) At(ulong sequence)
     {
         lock (_gate)
         {
@@ -76,7 +76,7 @@ public sealed class InMemoryLog
 }
 
 /// <summary>One agent's view of a log in memory.</summary>
-internal sealed class InMemoryJobPool(InMemoryLog log, AgentId self) : IJobPool
+internal sealed class InMemoryJobPool(InMemoryLog log, AgentId self) : IEventLog
 {
     public bool IsConnected => true;
 
@@ -93,7 +93,7 @@ internal sealed class InMemoryJobPool(InMemoryLog log, AgentId self) : IJobPool
                 yield return new AgentInput.CaughtUp();
             }
 
-            (AgentInput.PoolEntry? entry, Task grown) = log.At(next);
+            (AgentInput.LogEntryRead? entry, Task grown) = log.At(next);
             while (entry is null)
             {
                 await grown.WaitAsync(cancellationToken);
@@ -104,14 +104,14 @@ internal sealed class InMemoryJobPool(InMemoryLog log, AgentId self) : IJobPool
         }
     }
 
-    public ValueTask<AppendOutcome> AppendAsync(PoolEvent entry, CancellationToken cancellationToken) =>
+    public ValueTask<AppendOutcome> AppendAsync(LogEntry entry, CancellationToken cancellationToken) =>
         new(new AppendOutcome.Stored(log.Append(self, entry)));
 
     public ValueTask<AppendOutcome> SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken) =>
         new(new AppendOutcome.Stored(log.AppendOnce(
             $"{campaign.Graph.Id}:{campaign.Digest}",
             self,
-            new PoolEvent.CampaignSubmitted(campaign.Graph, campaign.Digest) { Owner = campaign.Owner })));
+            new LogEntry.CampaignSubmitted(campaign.Graph, campaign.Digest) { Owner = campaign.Owner })));
 
     public async ValueTask PutAsync(Digest digest, Stream content, CancellationToken cancellationToken)
     {

@@ -1,4 +1,4 @@
-using Swarm.Agent.Ports;
+using Swarm.Agent.Runtime;
 using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Pool;
@@ -10,6 +10,6 @@ public sealed class InMemoryJobPoolTests : JobPoolContract
 
     public override Task InitializeAsync() => Task.CompletedTask;
 
-    internal override Task<IJobPool> PoolOfAsync(AgentId agent) =>
-        Task.FromResult<IJobPool>(new InMemoryJobPool(_log, agent));
+    internal override Task<IEventLog> PoolOfAsync(AgentId agent) =>
+        Task.FromResult<IEventLog>(new InMemoryJobPool(_log, agent));
 }

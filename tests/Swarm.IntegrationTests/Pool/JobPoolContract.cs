@@ -1,5 +1,5 @@
-using Swarm.Agent.Ports;
-using Swarm.Core;
+using Swarm.Agent.Runtime;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Xunit;
 
@@ -18,7 +18,7 @@ public abstract class JobPoolContract : IAsyncLifetime, IDisposable
     protected CancellationToken Ct => _limit.Token;
 
     /// <summary>The pool as one agent sees it; all agents of a test see one log.</summary>
-    internal abstract Task<IJobPool> PoolOfAsync(AgentId agent);
+    internal abstract Task<IEventLog> PoolOfAsync(AgentId agent);
 
     public abstract Task InitializeAsync();
 
@@ -33,7 +33,7 @@ public abstract class JobPoolContract : IAsyncLifetime, IDisposable
     [SkippableFact]
     public async Task An_empty_log_is_caught_up_at_once()
     {
-        IJobPool pool = await PoolOfAsync(Alice);
+        IEventLog pool = await PoolOfAsync(Alice);
 
         Assert.IsType<AgentInput.CaughtUp>((await TakeAsync(pool, 0, 1)).Single());
     }
@@ -41,8 +41,8 @@ public abstract class JobPoolContract : IAsyncLifetime, IDisposable
     [SkippableFact]
     public async Task Entries_are_read_in_order_with_their_author_and_time()
     {
-        IJobPool alice = await PoolOfAsync(Alice);
-        IJobPool bob = await PoolOfAsync(Bob);
+        IEventLog alice = await PoolOfAsync(Alice);
+        IEventLog bob = await PoolOfAsync(Bob);
         DateTimeOffset before = TimeProvider.System.GetUtcNow().AddSeconds(-1);
 
         AppendOutcome one = await alice.AppendAsync(PoolEntries.Numbered(10), Ct);
@@ -51,8 +51,8 @@ public abstract class JobPoolContract : IAsyncLifetime, IDisposable
 
         Assert.Equal(new AppendOutcome.Stored(1), one);
         Assert.Equal(new AppendOutcome.Stored(2), two);
-        AgentInput.PoolEntry first = Assert.IsType<AgentInput.PoolEntry>(read[0]);
-        AgentInput.PoolEntry second = Assert.IsType<AgentInput.PoolEntry>(read[1]);
+        AgentInput.LogEntryRead first = Assert.IsType<AgentInput.LogEntryRead>(read[0]);
+        AgentInput.LogEntryRead second = Assert.IsType<AgentInput.LogEntryRead>(read[1]);
         Assert.IsType<AgentInput.CaughtUp>(read[2]);
         Assert.Equal((1UL, Alice), (first.Sequence, first.Author));
         Assert.Equal((2UL, Bob), (second.Sequence, second.Author));
@@ -65,7 +65,7 @@ public abstract class JobPoolContract : IAsyncLifetime, IDisposable
     [SkippableFact]
     public async Task Reading_begins_after_a_sequence_and_goes_on_with_what_is_appended_later()
     {
-        IJobPool pool = await PoolOfAsync(Alice);
+        IEventLog pool = await PoolOfAsync(Alice);
         for (ulong i = 1; i <= 5; i++)
         {
             await pool.AppendAsync(PoolEntries.Numbered(i), Ct);
@@ -94,7 +94,7 @@ public abstract class JobPoolContract : IAsyncLifetime, IDisposable
     [SkippableFact]
     public async Task Being_caught_up_is_said_once()
     {
-        IJobPool pool = await PoolOfAsync(Alice);
+        IEventLog pool = await PoolOfAsync(Alice);
         await pool.AppendAsync(PoolEntries.Numbered(1), Ct);
         List<AgentInput> read = [];
         await foreach (AgentInput input in pool.ReadAsync(0, Ct))
@@ -117,7 +117,7 @@ public abstract class JobPoolContract : IAsyncLifetime, IDisposable
     [SkippableFact]
     public async Task Appends_that_overlap_are_all_stored_once()
     {
-        IJobPool pool = await PoolOfAsync(Alice);
+        IEventLog pool = await PoolOfAsync(Alice);
         Task<AppendOutcome>[] appends =
             [.. Enumerable.Range(1, 500).Select(i => pool.AppendAsync(PoolEntries.Numbered((ulong)i), Ct).AsTask())];
 
@@ -128,7 +128,7 @@ public abstract class JobPoolContract : IAsyncLifetime, IDisposable
         Assert.Equal(Enumerable.Range(1, 500).Select(i => (ulong)i), sequences);
         Assert.Equal(
             Enumerable.Range(1, 500).Select(i => (ulong)i),
-            read.OfType<AgentInput.PoolEntry>().Select(PoolEntries.NumberOf).Order());
+            read.OfType<AgentInput.LogEntryRead>().Select(PoolEntries.NumberOf).Order());
     }
 
     [SkippableTheory]
@@ -136,7 +136,7 @@ public abstract class JobPoolContract : IAsyncLifetime, IDisposable
     [InlineData(4_000)]
     public async Task A_campaign_small_or_large_is_read_as_it_was_submitted(int activities)
     {
-        IJobPool pool = await PoolOfAsync(Alice);
+        IEventLog pool = await PoolOfAsync(Alice);
         CampaignDocument campaign = PoolEntries.Campaign("c1", activities);
 
         AppendOutcome stored = await pool.SubmitAsync(campaign, Ct);
@@ -144,10 +144,10 @@ public abstract class JobPoolContract : IAsyncLifetime, IDisposable
         await pool.AppendAsync(PoolEntries.Numbered(7), Ct);
         List<AgentInput> read = await TakeAsync(pool, 0, 3);
 
-        AgentInput.PoolEntry entry = Assert.IsType<AgentInput.PoolEntry>(read[0]);
+        AgentInput.LogEntryRead entry = Assert.IsType<AgentInput.LogEntryRead>(read[0]);
         Assert.Equal(new AppendOutcome.Stored(entry.Sequence), stored);
         Assert.Equal(stored, again);
-        var submitted = Assert.IsType<PoolEvent.CampaignSubmitted>(entry.Event);
+        var submitted = Assert.IsType<LogEntry.CampaignSubmitted>(entry.Event);
         Assert.Equal(campaign.Digest, submitted.Body);
         Assert.Equal(activities, submitted.Graph.Activities.Count);
         Assert.Equal(("ann", "lab"), (submitted.Owner.Name, Assert.Single(submitted.Owner.Groups)));
@@ -159,8 +159,8 @@ public abstract class JobPoolContract : IAsyncLifetime, IDisposable
     [SkippableFact]
     public async Task Content_is_kept_under_its_digest_and_keeping_it_twice_is_keeping_it_once()
     {
-        IJobPool alice = await PoolOfAsync(Alice);
-        IJobPool bob = await PoolOfAsync(Bob);
+        IEventLog alice = await PoolOfAsync(Alice);
+        IEventLog bob = await PoolOfAsync(Bob);
         byte[] content = new byte[300_000];
         Random.Shared.NextBytes(content);
         Digest digest = Digest.Of(content);
@@ -178,7 +178,7 @@ public abstract class JobPoolContract : IAsyncLifetime, IDisposable
     [SkippableFact]
     public async Task Content_that_is_not_there_is_null_and_other_content_is_refused()
     {
-        IJobPool pool = await PoolOfAsync(Alice);
+        IEventLog pool = await PoolOfAsync(Alice);
         Digest digest = Digest.Of("one"u8);
 
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(
@@ -190,7 +190,7 @@ public abstract class JobPoolContract : IAsyncLifetime, IDisposable
 
     protected virtual void Dispose(bool disposing) => _limit.Dispose();
 
-    private protected async Task<List<AgentInput>> TakeAsync(IJobPool pool, ulong after, int count)
+    private protected async Task<List<AgentInput>> TakeAsync(IEventLog pool, ulong after, int count)
     {
         List<AgentInput> read = [];
         await foreach (AgentInput input in pool.ReadAsync(after, Ct))

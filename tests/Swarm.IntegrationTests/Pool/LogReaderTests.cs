@@ -2,11 +2,12 @@ using System.Net.Sockets;
 using System.Text;
 using NATS.Client.JetStream;
 using NATS.Client.JetStream.Models;
-using Swarm.Agent.Pool;
-using Swarm.Agent.Pool.Connection;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Wire;
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Views;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Support;
 using Swarm.Model;
@@ -23,7 +24,7 @@ public sealed class LogReaderTests : GivenServerTest
     [RequiresTool("nats-server")]
     public async Task A_gap_stops_the_reader_before_the_entry_after_it_and_names_the_remedy()
     {
-        (NatsServer server, NatsJobPool pool, Func<ulong, Task> lose) = await LossyLogAsync();
+        (NatsServer server, JetStreamEventLog pool, Func<ulong, Task> lose) = await LossyLogAsync();
         await AppendAsync(pool, 1, 2, 3, 4, 5, 6);
         await lose(2);
         await lose(3);
@@ -32,9 +33,9 @@ public sealed class LogReaderTests : GivenServerTest
         await using IAsyncEnumerator<AgentInput> read = pool.ReadAsync(0, Ct).GetAsyncEnumerator(Ct);
         Assert.True(await read.MoveNextAsync());
         SwarmException first = await Assert.ThrowsAsync<SwarmException>(async () => await read.MoveNextAsync());
-        NatsJobPool some = await PoolAsync(server.Url, new PoolOptions { AcceptGapsUpTo = 3 }, founding: false);
+        JetStreamEventLog some = await PoolAsync(server.Url, new PoolOptions { AcceptGapsUpTo = 3 }, founding: false);
         SwarmException second = await Assert.ThrowsAsync<SwarmException>(() => ReadAllAsync(some));
-        NatsJobPool all = await PoolAsync(server.Url, new PoolOptions { AcceptGapsUpTo = 5 }, founding: false);
+        JetStreamEventLog all = await PoolAsync(server.Url, new PoolOptions { AcceptGapsUpTo = 5 }, founding: false);
 
         Assert.Equal(ErrorCode.BrokerRefused, first.Code);
         Assert.Contains("entries 2 to 3 are missing", first.Message, StringComparison.Ordinal);
@@ -47,7 +48,7 @@ public sealed class LogReaderTests : GivenServerTest
     [RequiresTool("nats-server")]
     public async Task A_log_without_its_first_entries_is_not_caught_up_with()
     {
-        (_, NatsJobPool pool, Func<ulong, Task> lose) = await LossyLogAsync();
+        (_, JetStreamEventLog pool, Func<ulong, Task> lose) = await LossyLogAsync();
         await AppendAsync(pool, 1, 2);
         await lose(1);
 
@@ -59,7 +60,7 @@ public sealed class LogReaderTests : GivenServerTest
     [RequiresTool("nats-server")]
     public async Task A_swarm_founded_in_a_stream_that_was_emptied_before_opens()
     {
-        (_, NatsJobPool pool, Func<ulong, Task> lose) = await LossyLogAsync();
+        (_, JetStreamEventLog pool, Func<ulong, Task> lose) = await LossyLogAsync();
         await AppendAsync(pool, 1);
         await lose(1);
         await using IAsyncEnumerator<AgentInput> founder = pool.ReadAsync(0, Ct).GetAsyncEnumerator(Ct);
@@ -68,19 +69,19 @@ public sealed class LogReaderTests : GivenServerTest
 
         Capabilities offer = new([], [], [], Resources.OneCore, 1000);
         await pool.AppendAsync(
-            new PoolEvent.Founded(Digest.Of([1]), SwarmRules.Default, PoolEntries.Key, "a:1", offer), Ct);
+            new LogEntry.Founded(Digest.Of([1]), SwarmRules.Default, PoolEntries.Key, "a:1", offer), Ct);
         await AppendAsync(pool, 3);
 
         Assert.True(await founder.MoveNextAsync());
-        Assert.Equal(2UL, Assert.IsType<AgentInput.PoolEntry>(founder.Current).Sequence);
+        Assert.Equal(2UL, Assert.IsType<AgentInput.LogEntryRead>(founder.Current).Sequence);
         Assert.Equal([2UL, 3UL], (await ReadAllAsync(pool)).Select(entry => entry.Sequence));
     }
 
     [RequiresTool("nats-server")]
     public async Task Refused_and_duplicate_appends_and_the_parts_of_a_campaign_leave_no_gap()
     {
-        NatsJobPool pool = await PoolAsync((await ServerAsync()).Url, new PoolOptions { MaxBytes = 1_200_000 });
-        PoolEvent tooMuch = new PoolEvent.CampaignCanceled(CampaignId.Parse("c"), new string('x', 900_000));
+        JetStreamEventLog pool = await PoolAsync((await ServerAsync()).Url, new PoolOptions { MaxBytes = 1_200_000 });
+        LogEntry tooMuch = new LogEntry.CampaignCanceled(CampaignId.Parse("c"), new string('x', 900_000));
 
         await AppendAsync(pool, 1);
         AppendOutcome stored = await pool.SubmitAsync(PoolEntries.Campaign("large", 4_000), Ct);
@@ -98,7 +99,7 @@ public sealed class LogReaderTests : GivenServerTest
     public async Task A_log_that_comes_back_shorter_stops_a_running_reader()
     {
         NatsServer server = await ServerAsync();
-        NatsJobPool pool = await PoolAsync(server.Url);
+        JetStreamEventLog pool = await PoolAsync(server.Url);
         await AppendAsync(pool, 1, 2);
         await using IAsyncEnumerator<AgentInput> read = pool.ReadAsync(0, Ct).GetAsyncEnumerator(Ct);
         while (await read.MoveNextAsync() && read.Current is not AgentInput.CaughtUp)
@@ -119,14 +120,14 @@ public sealed class LogReaderTests : GivenServerTest
     public async Task An_entry_carries_the_brokers_time_to_the_microsecond()
     {
         NatsServer server = await ServerAsync();
-        NatsJobPool pool = await PoolAsync(server.Url);
+        JetStreamEventLog pool = await PoolAsync(server.Url);
         await AppendAsync(pool, 1, 2, 3);
         INatsJSStream stream = await JetStreamOf(server).GetStreamAsync(LogStream, cancellationToken: Ct);
 
-        List<AgentInput.PoolEntry> read = await ReadAllAsync(pool);
+        List<AgentInput.LogEntryRead> read = await ReadAllAsync(pool);
 
         Assert.Equal(3, read.Count);
-        foreach (AgentInput.PoolEntry entry in read)
+        foreach (AgentInput.LogEntryRead entry in read)
         {
             DateTimeOffset stored = (await stream.GetAsync(new() { Seq = entry.Sequence }, Ct)).Message.Time;
             Assert.Equal((stored - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond, entry.BrokerMicros);
@@ -137,21 +138,21 @@ public sealed class LogReaderTests : GivenServerTest
     public async Task An_entry_is_read_whatever_its_headers_say()
     {
         NatsServer server = await ServerAsync();
-        NatsJobPool pool = await PoolAsync(server.Url);
+        JetStreamEventLog pool = await PoolAsync(server.Url);
         string[] headers = ["NATS/1.0 409 Consumer Deleted\r\n\r\n", "NATS/1.0\r\nno colon\r\n\r\n"];
         using TcpClient raw = new();
         await raw.ConnectAsync("127.0.0.1", server.Port, Ct);
         await raw.GetStream().WriteAsync("CONNECT {\"headers\":true}\r\n"u8.ToArray(), Ct);
         foreach (string header in headers)
         {
-            byte[] entry = PoolCodec.Encode(PoolEntries.Numbered(7));
+            byte[] entry = LogEntryCodec.Encode(PoolEntries.Numbered(7));
             byte[] start =
                 Encoding.ASCII.GetBytes($"HPUB {Subject} {header.Length} {header.Length + entry.Length}\r\n{header}");
             await raw.GetStream().WriteAsync((byte[])[.. start, .. entry, .. "\r\n"u8], Ct);
         }
 
-        List<AgentInput.PoolEntry> read =
-            await pool.ReadAsync(0, Ct).OfType<AgentInput.PoolEntry>().Take(2).ToListAsync(Ct);
+        List<AgentInput.LogEntryRead> read =
+            await pool.ReadAsync(0, Ct).OfType<AgentInput.LogEntryRead>().Take(2).ToListAsync(Ct);
 
         Assert.Equal([7UL, 7UL], read.Select(PoolEntries.NumberOf));
     }
@@ -173,11 +174,11 @@ public sealed class LogReaderTests : GivenServerTest
     public async Task A_consumer_that_is_deleted_under_the_reader_is_replaced()
     {
         NatsServer server = await ServerAsync();
-        NatsJobPool pool = await PoolAsync(server.Url);
+        JetStreamEventLog pool = await PoolAsync(server.Url);
         NatsJSContext admin = JetStreamOf(server);
         await AppendAsync(pool, 1);
-        await using IAsyncEnumerator<AgentInput.PoolEntry> read =
-            pool.ReadAsync(0, Ct).OfType<AgentInput.PoolEntry>().GetAsyncEnumerator(Ct);
+        await using IAsyncEnumerator<AgentInput.LogEntryRead> read =
+            pool.ReadAsync(0, Ct).OfType<AgentInput.LogEntryRead>().GetAsyncEnumerator(Ct);
         Assert.True(await read.MoveNextAsync());
 
         await admin.DeleteConsumerAsync(
@@ -196,7 +197,7 @@ public sealed class LogReaderTests : GivenServerTest
         BrokerConnection broker = Keep(await BrokerClients.OpenAsync(BrokerClients.AccessTo(server.Url), Alice));
         byte[] payload = new byte[sizeBytes];
         await Task.WhenAll(Enumerable.Range(0, count)
-            .Select(_ => broker.PublishAsync("s", payload, id: null, BrokerConnection.ApiLimit, Ct).AsTask()));
+            .Select(_ => broker.PublishAsync("s", payload, id: null, BrokerConnection.ApiTimeout, Ct).AsTask()));
         await using OrderedReader reader = new(broker, "S", "test", after: 0);
         await reader.OpenAsync(Ct);
 
@@ -217,7 +218,7 @@ public sealed class LogReaderTests : GivenServerTest
     }
 
     // A log whose stream allows deletion, which stands in for a damaged store.
-    private async Task<(NatsServer Server, NatsJobPool Pool, Func<ulong, Task> Lose)> LossyLogAsync()
+    private async Task<(NatsServer Server, JetStreamEventLog Pool, Func<ulong, Task> Lose)> LossyLogAsync()
     {
         NatsServer server = await ServerAsync();
         NatsJSContext admin = JetStreamOf(server);

@@ -4,14 +4,15 @@ using Microsoft.Extensions.Logging.Abstractions;
 using NATS.Client.Core;
 using NATS.Client.JetStream;
 using NATS.Client.JetStream.Models;
-using Swarm.Agent;
-using Swarm.Agent.Broker;
-using Swarm.Agent.Identity;
-using Swarm.Agent.Pool;
-using Swarm.Agent.Pool.Connection;
-using Swarm.Agent.Ports;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.EventLog.Broker;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Wire;
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Identity;
 using Swarm.IntegrationTests.Support;
@@ -28,7 +29,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
     private const int BrokerAnswers = 1110;
     private const int Stalled = 1111;
 
-    private readonly List<NatsJobPool> _pools = [];
+    private readonly List<JetStreamEventLog> _pools = [];
     private readonly Said _said = new();
     private StateFolder? _state;
     private BrokerProcess? _broker;
@@ -43,7 +44,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
 
     public override async Task DisposeAsync()
     {
-        foreach (NatsJobPool pool in _pools)
+        foreach (JetStreamEventLog pool in _pools)
         {
             await pool.DisposeAsync();
         }
@@ -57,16 +58,16 @@ public sealed class NatsJobPoolTests : JobPoolContract
     }
 
     // The last of many appends that overlap waits until the disk has taken each of the others.
-    internal override async Task<IJobPool> PoolOfAsync(AgentId agent) =>
+    internal override async Task<IEventLog> PoolOfAsync(AgentId agent) =>
         await OpenAsync(agent, new PoolOptions { AppendLimit = TimeSpan.FromSeconds(30) });
 
     [SkippableFact]
     public async Task Killing_the_broker_under_load_loses_nothing_acknowledged_and_the_reader_sees_each_entry_once()
     {
-        NatsJobPool pool = await OpenAsync(Alice, new PoolOptions { AppendLimit = TimeSpan.FromSeconds(2) });
+        JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions { AppendLimit = TimeSpan.FromSeconds(2) });
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(Ct);
         Task<List<ulong>> writing = WriteAsync(pool, stop.Token);
-        Task<List<AgentInput.PoolEntry>> reading = ReadAllAsync(pool, stop.Token);
+        Task<List<AgentInput.LogEntryRead>> reading = ReadAllAsync(pool, stop.Token);
 
         for (int i = 1; i <= 3; i++)
         {
@@ -82,10 +83,10 @@ public sealed class NatsJobPoolTests : JobPoolContract
         await WaitForEntryAsync(pool, await LastAsync() + 100);
         await stop.CancelAsync();
         List<ulong> acknowledged = await writing;
-        List<AgentInput.PoolEntry> read = await reading;
+        List<AgentInput.LogEntryRead> read = await reading;
 
         List<AgentInput> all = await TakeAsync(pool, 0, (int)await LastAsync());
-        HashSet<ulong> kept = [.. all.OfType<AgentInput.PoolEntry>().Select(PoolEntries.NumberOf)];
+        HashSet<ulong> kept = [.. all.OfType<AgentInput.LogEntryRead>().Select(PoolEntries.NumberOf)];
         Assert.DoesNotContain(acknowledged, number => !kept.Contains(number));
         Assert.Equal(Enumerable.Range(1, read.Count).Select(i => (ulong)i), read.Select(entry => entry.Sequence));
         Assert.True(acknowledged.Count > 500, $"only {acknowledged.Count} were acknowledged");
@@ -94,7 +95,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
     [SkippableFact]
     public async Task While_the_broker_is_away_an_append_is_unknown_reading_waits_and_the_log_says_so_once()
     {
-        NatsJobPool pool = await OpenAsync(Alice, new PoolOptions());
+        JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
         await pool.AppendAsync(PoolEntries.Numbered(1), Ct);
         await _broker!.StopAsync(evenIfUsed: true, Ct);
 
@@ -117,7 +118,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
     [RequiresTool("nats-server", "iptables", "ss", AsRoot = true)]
     public async Task A_connection_whose_packets_are_lost_is_left_for_a_new_one_and_reading_goes_on()
     {
-        NatsJobPool pool = await OpenFromAfarAsync(new PoolOptions());
+        JetStreamEventLog pool = await OpenFromAfarAsync(new PoolOptions());
         await pool.AppendAsync(PoolEntries.Numbered(1), Ct);
         await using Deafness lost =
             await Deafness.TotalAsync(Environment.ProcessId, new Uri(_broker!.Access!.Url).Port);
@@ -131,7 +132,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
     [SkippableFact]
     public async Task A_broker_that_only_stands_still_keeps_its_connection()
     {
-        NatsJobPool pool = await OpenFromAfarAsync(new PoolOptions { AppendLimit = TimeSpan.FromSeconds(6) });
+        JetStreamEventLog pool = await OpenFromAfarAsync(new PoolOptions { AppendLimit = TimeSpan.FromSeconds(6) });
         int pid = _broker!.Pid!.Value;
         Signals.Stop(pid);
         try
@@ -153,7 +154,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
     [SkippableFact]
     public async Task A_full_log_refuses_and_says_so()
     {
-        NatsJobPool pool = await OpenAsync(Alice, new PoolOptions { MaxBytes = 20_000 });
+        JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions { MaxBytes = 20_000 });
         AppendOutcome? refused = null;
         for (ulong i = 1; refused is null or AppendOutcome.Stored; i++)
         {
@@ -169,8 +170,8 @@ public sealed class NatsJobPoolTests : JobPoolContract
     [SkippableFact]
     public async Task An_entry_above_the_largest_message_is_refused_and_the_pool_goes_on()
     {
-        NatsJobPool pool = await OpenAsync(Alice, new PoolOptions());
-        PoolEvent large = new PoolEvent.CampaignCanceled(CampaignId.Parse("c"), new string('x', 9 << 20));
+        JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
+        LogEntry large = new LogEntry.CampaignCanceled(CampaignId.Parse("c"), new string('x', 9 << 20));
 
         AppendOutcome refused = await pool.AppendAsync(large, Ct);
 
@@ -181,7 +182,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
     [SkippableFact]
     public async Task Entries_that_nobody_can_read_are_skipped_and_counted()
     {
-        NatsJobPool pool = await OpenAsync(Alice, new PoolOptions());
+        JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
         await using NatsConnection mallory = await ConnectAsync("mallory");
         NatsJSContext context = new(mallory);
 
@@ -191,7 +192,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
         await pool.AppendAsync(PoolEntries.Numbered(4), Ct);
         List<AgentInput> read = await TakeAsync(pool, 0, 2);
 
-        Assert.Equal(4UL, Assert.IsType<AgentInput.PoolEntry>(read[0]).Sequence);
+        Assert.Equal(4UL, Assert.IsType<AgentInput.LogEntryRead>(read[0]).Sequence);
         Assert.IsType<AgentInput.CaughtUp>(read[1]);
         Assert.Equal(3, pool.Malformed);
     }
@@ -199,7 +200,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
     [SkippableFact]
     public async Task A_large_campaign_is_read_whatever_others_put_beside_the_log()
     {
-        NatsJobPool pool = await OpenAsync(Alice, new PoolOptions());
+        JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
         CampaignDocument campaign = PoolEntries.Campaign("large", 4_000);
         await pool.SubmitAsync(campaign, Ct);
         await using NatsConnection bob = await ConnectAsync("bob");
@@ -207,14 +208,14 @@ public sealed class NatsJobPoolTests : JobPoolContract
         await OverwriteAsync(bob, campaign.Digest);
         List<AgentInput> read = await TakeAsync(pool, 0, 1);
 
-        AgentInput.PoolEntry entry = Assert.IsType<AgentInput.PoolEntry>(read[0]);
-        Assert.Equal(campaign.Digest, Assert.IsType<PoolEvent.CampaignSubmitted>(entry.Event).Body);
+        AgentInput.LogEntryRead entry = Assert.IsType<AgentInput.LogEntryRead>(read[0]);
+        Assert.Equal(campaign.Digest, Assert.IsType<LogEntry.CampaignSubmitted>(entry.Event).Body);
     }
 
     [SkippableFact]
     public async Task Content_that_another_agent_has_replaced_is_refused_and_can_be_put_again()
     {
-        NatsJobPool pool = await OpenAsync(Alice, new PoolOptions());
+        JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
         byte[] content = "mine"u8.ToArray();
         Digest digest = Digest.Of(content);
         await pool.PutAsync(digest, new MemoryStream(content), Ct);
@@ -234,7 +235,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
     [SkippableFact]
     public async Task Content_that_is_only_said_to_be_there_is_put_all_the_same()
     {
-        NatsJobPool pool = await OpenAsync(Alice, new PoolOptions());
+        JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
         byte[] content = "mine"u8.ToArray();
         Digest digest = Digest.Of(content);
         await using NatsConnection bob = await ConnectAsync("bob");
@@ -249,29 +250,29 @@ public sealed class NatsJobPoolTests : JobPoolContract
     [SkippableFact]
     public async Task A_campaign_whose_parts_do_not_stand_before_it_is_none_to_anybody_even_when_they_come()
     {
-        NatsJobPool pool = await OpenAsync(Alice, new PoolOptions());
+        JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
         CampaignDocument campaign = PoolEntries.Campaign("late", 3);
         await using NatsConnection bob = await ConnectAsync("bob");
         NatsJSContext context = new(bob);
 
         await StoreAsync(context, "_R_.swarm.s1.log.bob.campaign", Submission(2));
-        await StoreAsync(context, "_R_.swarm.s1.log.bob.part", PoolCodec.EncodePart(campaign.Bytes));
+        await StoreAsync(context, "_R_.swarm.s1.log.bob.part", LogEntryCodec.EncodePart(campaign.Bytes));
         await StoreAsync(context, "_R_.swarm.s1.log.bob.campaign", Submission(1));
         await StoreAsync(context, "_R_.swarm.s1.log.bob.campaign", Submission(2));
         List<AgentInput> read = await TakeAsync(pool, 0, 2);
 
-        Assert.Equal(4UL, Assert.IsType<AgentInput.PoolEntry>(read[0]).Sequence);
+        Assert.Equal(4UL, Assert.IsType<AgentInput.LogEntryRead>(read[0]).Sequence);
         Assert.IsType<AgentInput.CaughtUp>(read[1]);
         Assert.Equal(2, pool.Malformed);
 
-        byte[] Submission(ulong part) => PoolCodec.EncodeInParts(
-            new PoolRead.InParts(campaign.Digest, campaign.Bytes.Length, [part], campaign.Owner));
+        byte[] Submission(ulong part) => LogEntryCodec.EncodeInParts(
+            new DecodedEntry.InParts(campaign.Digest, campaign.Bytes.Length, [part], campaign.Owner));
     }
 
     [SkippableFact]
     public async Task A_log_that_is_shorter_than_what_was_read_is_not_read_on()
     {
-        NatsJobPool pool = await OpenAsync(Alice, new PoolOptions());
+        JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
         await pool.AppendAsync(PoolEntries.Numbered(1), Ct);
 
         SwarmException lost = await Assert.ThrowsAsync<SwarmException>(() => TakeAsync(pool, 5, 1));
@@ -283,8 +284,8 @@ public sealed class NatsJobPoolTests : JobPoolContract
     public async Task Two_swarms_with_different_names_share_a_broker_and_see_nothing_of_each_other()
     {
         await using NatsServer given = await NatsServer.StartAsync();
-        NatsJobPool one = At(given, "s1", Alice, mark: "one");
-        NatsJobPool two = At(given, "s2", Bob, mark: "two");
+        JetStreamEventLog one = At(given, "s1", Alice, mark: "one");
+        JetStreamEventLog two = At(given, "s2", Bob, mark: "two");
         await one.StartAsync(founding: true, Ct);
         await two.StartAsync(founding: true, Ct);
         CampaignDocument campaign = PoolEntries.Campaign("same", 3);
@@ -296,7 +297,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
 
         Assert.Equal(new AppendOutcome.Stored(2), ofOne);
         Assert.Equal(new AppendOutcome.Stored(1), ofTwo);
-        AgentInput.PoolEntry only = Assert.IsType<AgentInput.PoolEntry>((await TakeAsync(two, 0, 2))[0]);
+        AgentInput.LogEntryRead only = Assert.IsType<AgentInput.LogEntryRead>((await TakeAsync(two, 0, 2))[0]);
         Assert.Equal(Bob, only.Author);
         Assert.Null(await two.OpenAsync(Digest.Of("one"u8), Ct));
     }
@@ -306,7 +307,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
     {
         await using NatsServer given = await NatsServer.StartAsync();
         await At(given, "shared", Alice, "swarm of alice").StartAsync(founding: true, Ct);
-        NatsJobPool other = At(given, "shared", Bob, "swarm of bob");
+        JetStreamEventLog other = At(given, "shared", Bob, "swarm of bob");
 
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => other.StartAsync(true, Ct));
         await At(given, "shared", Bob, "swarm of alice").StartAsync(founding: true, Ct);
@@ -321,15 +322,15 @@ public sealed class NatsJobPoolTests : JobPoolContract
     [SkippableFact]
     public async Task At_its_own_broker_a_swarm_may_get_another_authority()
     {
-        NatsJobPool first = await AtOwnAsync("one");
+        JetStreamEventLog first = await AtOwnAsync("one");
         await first.StartAsync(founding: true, Ct);
         await first.AppendAsync(PoolEntries.Numbered(1), Ct);
 
-        NatsJobPool second = await AtOwnAsync("two");
+        JetStreamEventLog second = await AtOwnAsync("two");
         await second.StartAsync(founding: true, Ct);
 
         Assert.Equal(1UL, PoolEntries.NumberOf((await TakeAsync(second, 0, 1))[0]));
-        NatsJobPool other = await AtOwnAsync("one", isOwn: false);
+        JetStreamEventLog other = await AtOwnAsync("one", isOwn: false);
         await Assert.ThrowsAsync<SwarmException>(() => other.StartAsync(true, Ct));
     }
 
@@ -348,7 +349,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
     [SkippableFact]
     public async Task The_founder_closes_streams_that_were_made_so_that_they_can_be_emptied_and_keeps_what_they_hold()
     {
-        NatsJobPool before = await OpenAsync(Alice, new PoolOptions());
+        JetStreamEventLog before = await OpenAsync(Alice, new PoolOptions());
         await using NatsConnection connection = await ConnectAsync("alice");
         NatsJSContext context = new(connection);
         string[] streams = [LogStream, "OBJ_SWARM_BLOBS_s1"];
@@ -365,7 +366,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
         await before.AppendAsync(PoolEntries.Numbered(1), Ct);
         await before.PutAsync(Digest.Of(contents[0]), new MemoryStream(contents[0]), Ct);
 
-        NatsJobPool pool = await OpenAsync(Alice, new PoolOptions());
+        JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
         await pool.PutAsync(Digest.Of(contents[1]), new MemoryStream(contents[1]), Ct);
 
         foreach (string name in streams)
@@ -386,11 +387,11 @@ public sealed class NatsJobPoolTests : JobPoolContract
     [SkippableFact]
     public async Task A_broker_that_dies_while_a_stream_is_changed_comes_back_with_all_of_it()
     {
-        NatsJobPool pool = await AtOwnAsync(mark: null, isOwn: false);
+        JetStreamEventLog pool = await AtOwnAsync(mark: null, isOwn: false);
         await pool.StartAsync(founding: true, Ct);
         await pool.AppendAsync(PoolEntries.Numbered(1), Ct);
         StreamUndo undo = new(_broker!.Access!.StoreFolder!);
-        undo.Keep(LogStream);
+        undo.Save(LogStream);
 
         // As nats-server leaves it when it dies after it has emptied the file that it is about to write.
         string definition = Definitions().Single(path => path.Contains($"/{LogStream}/", StringComparison.Ordinal));
@@ -398,7 +399,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
         Assert.Equal(0, Libc.Kill(_broker.Pid!.Value, Libc.SignalKill));
         await Until.HoldsAsync(() => _broker.Restarts == 1, TimeSpan.FromSeconds(15), "the broker is back");
 
-        Assert.False(undo.Holds(LogStream));
+        Assert.False(undo.HasSaved(LogStream));
         List<AgentInput> read = await TakeAsync(pool, 0, 1);
         Assert.Equal(1UL, PoolEntries.NumberOf(read[0]));
     }
@@ -406,28 +407,28 @@ public sealed class NatsJobPoolTests : JobPoolContract
     [SkippableFact]
     public async Task The_founder_may_start_again_with_other_limits_and_no_entry_is_lost_by_it()
     {
-        NatsJobPool first = await OpenAsync(Alice, new PoolOptions { MaxBytes = 10 << 20 });
+        JetStreamEventLog first = await OpenAsync(Alice, new PoolOptions { MaxBytes = 10 << 20 });
         for (ulong i = 1; i <= 100; i++)
         {
             await first.AppendAsync(PoolEntries.Numbered(i), Ct);
         }
 
-        NatsJobPool lower = await OpenAsync(Alice, new PoolOptions { MaxBytes = 1_000 });
-        NatsJobPool higher = await OpenAsync(Alice, new PoolOptions { MaxBytes = 20 << 20 });
-        NatsJobPool unlimited = await OpenAsync(Alice, new PoolOptions());
+        JetStreamEventLog lower = await OpenAsync(Alice, new PoolOptions { MaxBytes = 1_000 });
+        JetStreamEventLog higher = await OpenAsync(Alice, new PoolOptions { MaxBytes = 20 << 20 });
+        JetStreamEventLog unlimited = await OpenAsync(Alice, new PoolOptions());
         await lower.AppendAsync(PoolEntries.Numbered(101), Ct);
         await higher.AppendAsync(PoolEntries.Numbered(102), Ct);
         List<AgentInput> read = await TakeAsync(unlimited, 0, 103);
 
         Assert.Equal(
             Enumerable.Range(1, 102).Select(i => (ulong)i),
-            read.OfType<AgentInput.PoolEntry>().Select(PoolEntries.NumberOf));
+            read.OfType<AgentInput.LogEntryRead>().Select(PoolEntries.NumberOf));
     }
 
     [SkippableFact]
     public async Task Who_joins_finds_no_pool_where_nobody_founded_one()
     {
-        NatsJobPool pool = await NewAsync(Bob, "s1", new PoolOptions());
+        JetStreamEventLog pool = await NewAsync(Bob, "s1", new PoolOptions());
 
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => pool.StartAsync(false, Ct));
 
@@ -437,7 +438,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
     [SkippableFact]
     public async Task The_brokers_clock_is_compared_with_this_hosts_and_leaves_nothing_behind()
     {
-        NatsJobPool pool = await OpenAsync(Alice, new PoolOptions());
+        JetStreamEventLog pool = await OpenAsync(Alice, new PoolOptions());
         await using BrokerConnection connection =
             await BrokerClients.OpenAsync(await _state!.AccessAsync(_broker!, "alice"), Alice);
         TimeSpan late = TimeSpan.FromHours(1);
@@ -447,8 +448,8 @@ public sealed class NatsJobPoolTests : JobPoolContract
         TimeSpan ahead = await BrokerClock.AheadAsync(connection, LogStream, new ShiftedTime(-late), Ct);
         INatsJSStream log = await connection.JetStream.GetStreamAsync(LogStream, cancellationToken: Ct);
 
-        Assert.False(BrokerClock.IsApart(same!.Value));
-        Assert.True(BrokerClock.IsApart(behind));
+        Assert.False(BrokerClock.IsSkewed(same!.Value));
+        Assert.True(BrokerClock.IsSkewed(behind));
         Assert.InRange(behind + late, -TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(5));
         Assert.InRange(ahead - late, -TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(5));
         Assert.Equal(0, log.Info.State.ConsumerCount);
@@ -474,7 +475,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
         await server.KillAsync();
 
         Assert.Null(before);
-        Assert.False(BrokerClock.IsApart(after!.Value));
+        Assert.False(BrokerClock.IsSkewed(after!.Value));
         SwarmException away = await Assert.ThrowsAsync<SwarmException>(
             () => BrokerClock.AheadAsync(given, TimeProvider.System, Ct));
         Assert.Equal(ErrorCode.BrokerUnavailable, away.Code);
@@ -487,17 +488,17 @@ public sealed class NatsJobPoolTests : JobPoolContract
             await NatsServer.StartAsync("authorization { user: ann, password: \"s3cret\" }");
         string url = server.Url.Replace("//", "//ann:s3cret@", StringComparison.Ordinal);
         Said said = new();
-        NatsJobPool Pool(string name)
+        JetStreamEventLog Pool(string name)
         {
-            BrokerAccess access = new(url, Token: null, BrokerDurability.OfGiven(url, true, false));
-            NatsJobPool pool = new(
-                new PoolOptions(), new PoolPlace(access, name, Bob) { Mark = name }, said, TimeProvider.System);
+            BrokerAccess access = new(url, Token: null, BrokerDurability.OfExternal(url, true, false));
+            JetStreamEventLog pool = new(
+                new PoolOptions(), new LogLocation(access, name, Bob) { SwarmMarker = name }, said, TimeProvider.System);
             _pools.Add(pool);
             return pool;
         }
 
         await Pool("s3").StartAsync(founding: true, Ct);
-        SwarmException unsaid = Assert.Throws<SwarmException>(() => BrokerDurability.OfGiven(url, false, false));
+        SwarmException unsaid = Assert.Throws<SwarmException>(() => BrokerDurability.OfExternal(url, false, false));
         await server.KillAsync();
         SwarmException away = await Assert.ThrowsAsync<SwarmException>(() => Pool("s4").StartAsync(true, Ct));
 
@@ -518,37 +519,37 @@ public sealed class NatsJobPoolTests : JobPoolContract
         TimeSpan? ahead = await BrokerClock.AheadAsync(here, new ShiftedTime(TimeSpan.FromSeconds(-3)), Ct);
         await _broker.StopAsync(evenIfUsed: true, Ct);
 
-        Assert.False(BrokerClock.IsApart(same!.Value));
-        Assert.True(BrokerClock.IsApart(ahead!.Value));
+        Assert.False(BrokerClock.IsSkewed(same!.Value));
+        Assert.True(BrokerClock.IsSkewed(ahead!.Value));
         Assert.Null(await BrokerClock.AheadAsync(here, TimeProvider.System, Ct));
     }
 
-    private async Task<NatsJobPool> NewAsync(AgentId agent, string swarm, PoolOptions options)
+    private async Task<JetStreamEventLog> NewAsync(AgentId agent, string swarm, PoolOptions options)
     {
         BrokerAccess access = await _state!.LetInAsync(_broker!, agent.Text);
-        NatsJobPool pool = new(
-            options, new PoolPlace(access, swarm, agent), _said, TimeProvider.System);
+        JetStreamEventLog pool = new(
+            options, new LogLocation(access, swarm, agent), _said, TimeProvider.System);
         _pools.Add(pool);
         return pool;
     }
 
     // At a broker that others run, and that gives no permissions.
-    private NatsJobPool At(NatsServer server, string swarm, AgentId agent, string? mark, string? token = null)
+    private JetStreamEventLog At(NatsServer server, string swarm, AgentId agent, string? mark, string? token = null)
     {
-        BrokerDurability durability = BrokerDurability.OfGiven(server.Url, asserted: true, acceptDataLoss: false);
-        return Keep(new PoolPlace(new BrokerAccess(server.Url, token, durability), swarm, agent) { Mark = mark });
+        BrokerDurability durability = BrokerDurability.OfExternal(server.Url, asserted: true, acceptDataLoss: false);
+        return Keep(new LogLocation(new BrokerAccess(server.Url, token, durability), swarm, agent) { SwarmMarker = mark });
     }
 
     // At the broker that alice runs. Nobody looks after its disk where it counts as another's.
-    private async Task<NatsJobPool> AtOwnAsync(string? mark, bool isOwn = true)
+    private async Task<JetStreamEventLog> AtOwnAsync(string? mark, bool isOwn = true)
     {
         BrokerAccess access = await _state!.AccessAsync(_broker!, Alice.Text);
-        return Keep(new PoolPlace(isOwn ? access : access with { StoreFolder = null }, "s1", Alice) { Mark = mark });
+        return Keep(new LogLocation(isOwn ? access : access with { StoreFolder = null }, "s1", Alice) { SwarmMarker = mark });
     }
 
-    private NatsJobPool Keep(PoolPlace place)
+    private JetStreamEventLog Keep(LogLocation place)
     {
-        NatsJobPool pool = new(new PoolOptions(), place, NullLoggerFactory.Instance, TimeProvider.System);
+        JetStreamEventLog pool = new(new PoolOptions(), place, NullLoggerFactory.Instance, TimeProvider.System);
         _pools.Add(pool);
         return pool;
     }
@@ -560,23 +561,23 @@ public sealed class NatsJobPoolTests : JobPoolContract
         [.. Definitions().Order(StringComparer.Ordinal).Select(File.GetLastWriteTimeUtc)];
 
     // Who runs the broker founds: the others may not make the log.
-    private async Task<NatsJobPool> OpenAsync(AgentId agent, PoolOptions options)
+    private async Task<JetStreamEventLog> OpenAsync(AgentId agent, PoolOptions options)
     {
         if (agent != Alice && _pools.Count == 0)
         {
             await OpenAsync(Alice, options);
         }
 
-        NatsJobPool pool = await NewAsync(agent, "s1", options);
+        JetStreamEventLog pool = await NewAsync(agent, "s1", options);
         await pool.StartAsync(founding: agent == Alice, Ct);
         return pool;
     }
 
     // As an agent that does not run the broker.
-    private async Task<NatsJobPool> OpenFromAfarAsync(PoolOptions options)
+    private async Task<JetStreamEventLog> OpenFromAfarAsync(PoolOptions options)
     {
         BrokerAccess access = await _state!.AccessAsync(_broker!, Alice.Text) with { StoreFolder = null };
-        NatsJobPool pool = new(options, new PoolPlace(access, "s1", Alice), _said, TimeProvider.System);
+        JetStreamEventLog pool = new(options, new LogLocation(access, "s1", Alice), _said, TimeProvider.System);
         _pools.Add(pool);
         await pool.StartAsync(founding: true, Ct);
         return pool;
@@ -608,7 +609,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
         return connection;
     }
 
-    private static async Task<List<ulong>> WriteAsync(NatsJobPool pool, CancellationToken stop)
+    private static async Task<List<ulong>> WriteAsync(JetStreamEventLog pool, CancellationToken stop)
     {
         List<ulong> acknowledged = [];
         ulong next = 0;
@@ -631,14 +632,14 @@ public sealed class NatsJobPoolTests : JobPoolContract
         return acknowledged;
     }
 
-    private static async Task<List<AgentInput.PoolEntry>> ReadAllAsync(NatsJobPool pool, CancellationToken stop)
+    private static async Task<List<AgentInput.LogEntryRead>> ReadAllAsync(JetStreamEventLog pool, CancellationToken stop)
     {
-        List<AgentInput.PoolEntry> read = [];
+        List<AgentInput.LogEntryRead> read = [];
         try
         {
             await foreach (AgentInput input in pool.ReadAsync(0, stop))
             {
-                if (input is AgentInput.PoolEntry entry)
+                if (input is AgentInput.LogEntryRead entry)
                 {
                     read.Add(entry);
                 }
@@ -664,11 +665,11 @@ public sealed class NatsJobPoolTests : JobPoolContract
         return (await context.GetStreamAsync(LogStream, cancellationToken: Ct)).Info.State.LastSeq;
     }
 
-    private async Task WaitForEntryAsync(NatsJobPool pool, ulong last)
+    private async Task WaitForEntryAsync(JetStreamEventLog pool, ulong last)
     {
         await foreach (AgentInput input in pool.ReadAsync(0, Ct))
         {
-            if (input is AgentInput.PoolEntry entry && entry.Sequence >= last)
+            if (input is AgentInput.LogEntryRead entry && entry.Sequence >= last)
             {
                 return;
             }

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using NATS.Client.JetStream;
-using Swarm.Agent.Pool;
+using Swarm.Agent.EventLog;
 using Swarm.IntegrationTests.Support;
 using Swarm.Model;
 using Xunit;
@@ -18,7 +18,7 @@ public sealed class PoolBlobsTests : GivenServerTest
     [RequiresTool("nats-server")]
     public async Task Blobs_of_any_size_come_back_each_with_its_own_bytes()
     {
-        NatsJobPool pool = await PoolAsync((await ServerAsync()).Url);
+        JetStreamEventLog pool = await PoolAsync((await ServerAsync()).Url);
         byte[][] blobs = [.. new[] { 0, 1, 128 << 10, (128 << 10) + 1, 10 << 20 }.Select(size => new byte[size])];
         foreach (byte[] blob in blobs)
         {
@@ -36,7 +36,7 @@ public sealed class PoolBlobsTests : GivenServerTest
     public async Task A_blob_is_written_and_read_in_the_released_format()
     {
         NatsServer server = await ServerAsync();
-        NatsJobPool pool = await PoolAsync(server.Url);
+        JetStreamEventLog pool = await PoolAsync(server.Url);
         NatsJSContext admin = JetStreamOf(server);
         INatsJSStream stream = await admin.GetStreamAsync(BlobStream, cancellationToken: Ct);
 
@@ -57,7 +57,7 @@ public sealed class PoolBlobsTests : GivenServerTest
     public async Task A_damaged_blob_is_refused_and_can_be_put_again()
     {
         NatsServer server = await ServerAsync();
-        NatsJobPool pool = await PoolAsync(server.Url);
+        JetStreamEventLog pool = await PoolAsync(server.Url);
         NatsJSContext admin = JetStreamOf(server);
         (string Metadata, (string, string)[] Chunks, string Error)[] cases =
         [
@@ -101,7 +101,7 @@ public sealed class PoolBlobsTests : GivenServerTest
         (await admin.PublishAsync(MetadataSubject, metadata, cancellationToken: Ct)).EnsureSuccess();
     }
 
-    private async Task<byte[]> ReadAsync(NatsJobPool pool, Digest digest)
+    private async Task<byte[]> ReadAsync(JetStreamEventLog pool, Digest digest)
     {
         await using Stream? opened = await pool.OpenAsync(digest, Ct);
         using MemoryStream bytes = new();

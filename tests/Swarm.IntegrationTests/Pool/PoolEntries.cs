@@ -1,7 +1,7 @@
-using Swarm.Agent.Ports;
-using Swarm.Core;
+using Swarm.Agent.Runtime;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Model;
 using Swarm.Protocol;
 
@@ -14,11 +14,11 @@ internal static class PoolEntries
     public static PublicKey Key { get; } = new([4, .. new byte[64]]);
 
     /// <summary>An entry that carries a number.</summary>
-    public static PoolEvent Numbered(ulong number) => new PoolEvent.Leaving(new Incarnation(number));
+    public static LogEntry Numbered(ulong number) => new LogEntry.Leaving(new Incarnation(number));
 
     /// <summary>The number that an entry carries.</summary>
     public static ulong NumberOf(AgentInput input) =>
-        ((PoolEvent.Leaving)((AgentInput.PoolEntry)input).Event).Incarnation.Sequence;
+        ((LogEntry.Leaving)((AgentInput.LogEntryRead)input).Event).Incarnation.Sequence;
 
     /// <summary>A campaign of some activities; long names make it large.</summary>
     public static CampaignDocument Campaign(string id, int activities)

@@ -1,10 +1,10 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using NATS.Client.JetStream.Models;
-using Swarm.Agent;
-using Swarm.Agent.Broker;
-using Swarm.Agent.Pool;
-using Swarm.Agent.Pool.Connection;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Platform;
 using Swarm.IntegrationTests.Support;
 using Swarm.Model;
 using Xunit;
@@ -22,11 +22,11 @@ public sealed class PoolStreamsTests : GivenServerTest
     {
         NatsServer server = await ServerAsync("include accounts.conf", folder => WriteAccounts(folder, ""));
         BrokerAccess access = BrokerClients.AccessTo(server.Url.Replace("//", "//agent:p@", StringComparison.Ordinal));
-        PoolStreams streams = new(
+        LogStreams streams = new(
             Keep(await BrokerClients.OpenAsync(access, Alice)),
             new PoolOptions(),
-            new PoolPlace(access, "s1", Alice),
-            new PoolSubjects("s1"),
+            new LogLocation(access, "s1", Alice),
+            new LogSubjects("s1"),
             NullLogger.Instance);
 
         Task finding = streams.FindAsync(Ct);

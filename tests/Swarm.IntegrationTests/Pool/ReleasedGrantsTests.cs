@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using Swarm.Agent.Pool;
-using Swarm.Core;
+using Swarm.Agent.EventLog;
+using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Support;
 using Swarm.Model;
 using Xunit;
@@ -59,10 +59,10 @@ public sealed class ReleasedGrantsTests : GivenServerTest
               }
             }
             """);
-        NatsJobPool founder = await PoolAsync($"nats://alice:p@127.0.0.1:{server.Port}");
-        NatsJobPool hpc = await PoolAsync($"nats://hpc:p@127.0.0.1:{server.Port}", agent: AgentId.Parse("hpc"));
+        JetStreamEventLog founder = await PoolAsync($"nats://alice:p@127.0.0.1:{server.Port}");
+        JetStreamEventLog hpc = await PoolAsync($"nats://hpc:p@127.0.0.1:{server.Port}", agent: AgentId.Parse("hpc"));
 
-        foreach (NatsJobPool pool in (NatsJobPool[])[founder, hpc])
+        foreach (JetStreamEventLog pool in (JetStreamEventLog[])[founder, hpc])
         {
             byte[] blob = new byte[3 << 20];
             Random.Shared.NextBytes(blob);
@@ -76,7 +76,7 @@ public sealed class ReleasedGrantsTests : GivenServerTest
 
         await using IAsyncEnumerator<AgentInput> log = hpc.ReadAsync(0, Ct).GetAsyncEnumerator(Ct);
         List<string> authors = [];
-        while (await log.MoveNextAsync() && log.Current is AgentInput.PoolEntry entry)
+        while (await log.MoveNextAsync() && log.Current is AgentInput.LogEntryRead entry)
         {
             authors.Add(entry.Author.Text);
         }

@@ -1,8 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using NATS.Client.Core;
-using Swarm.Agent.Broker;
-using Swarm.Agent.Pool;
-using Swarm.Agent.Pool.Connection;
+using Swarm.Agent.EventLog.Connection;
 using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Support;
@@ -18,7 +16,7 @@ internal static class BrokerClients
     {
         Url = access.Url,
         Name = name ?? agent,
-        InboxPrefix = PoolGrants.InboxOf(AgentId.Parse(agent)),
+        InboxPrefix = BrokerPermissions.InboxOf(AgentId.Parse(agent)),
         TlsOpts = new NatsTlsOpts { ConfigureClientAuthentication = access.Secure },
         ConnectTimeout = TimeSpan.FromSeconds(10),
         RequestTimeout = TimeSpan.FromSeconds(20),

@@ -1,7 +1,7 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Core.Views;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
@@ -57,9 +57,9 @@ internal sealed class AgreementChecker(AgreementMode mode)
     }
 
     /// <summary>Looks at an entry that stands.</summary>
-    internal string? OnLogged(PoolEvent entry)
+    internal string? OnLogged(LogEntry entry)
     {
-        if (entry is not PoolEvent.Assigned assigned || mode == AgreementMode.SingleVote)
+        if (entry is not LogEntry.Assigned assigned || mode == AgreementMode.SingleVote)
         {
             return null;
         }
@@ -104,7 +104,7 @@ internal sealed class AgreementChecker(AgreementMode mode)
             return known;
         }
 
-        CoreReading reading = from.Core.Reading;
+        CoreQueries reading = from.Core.Queries;
         return reading.View.Epoch != slot.Epoch ? null
             : _committees[(slot.Epoch, slot.Bucket)] =
                 Committee.Of(reading.Swarm, reading.View, slot.Bucket, seats);

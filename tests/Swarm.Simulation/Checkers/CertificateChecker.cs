@@ -1,6 +1,5 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
@@ -21,27 +20,27 @@ internal sealed class CertificateChecker
         {
             _commits.Add((vote.Slot, vote.Ballot, vote.Batch, vote.Voter));
         }
-        else if (draft is PeerMessage.CutProposed proposed)
+        else if (draft is PeerMessage.ViewProposed proposed)
         {
             _cuts.Add((proposed.Vote.View, proposed.Vote.Voter));
         }
     }
 
     /// <summary>Looks at an entry that stands, as a process took it in.</summary>
-    internal string? Check(AgentInput.PoolEntry entry, SimWorld world)
+    internal string? Check(AgentInput.LogEntryRead entry, SimWorld world)
     {
         switch (entry.Event)
         {
-            case PoolEvent.Assigned assigned:
+            case LogEntry.Assigned assigned:
                 SignedVote? made = assigned.Certificate.Commits.FirstOrDefault(vote =>
                     !_commits.Contains((vote.Slot, vote.Ballot, vote.Batch, vote.Voter))
                     && IsHonest(vote.Voter, world));
                 return made is null ? null : $"{made.Voter} never voted for what stands in slot {assigned.Slot}";
-            case PoolEvent.ViewInstalled installed:
-                CutVote? cut = installed.Evidence.FirstOrDefault(vote =>
+            case LogEntry.ViewInstalled installed:
+                ViewVote? cut = installed.Evidence.FirstOrDefault(vote =>
                     !_cuts.Contains((vote.View, vote.Voter)) && IsHonest(vote.Voter, world));
                 return cut is null ? null : $"{cut.Voter} never voted for the view of epoch {installed.View.Epoch}";
-            case PoolEvent.MemberBarred barred:
+            case LogEntry.MemberBanned barred:
                 MemberKey liar = barred.Proof.First.Voter;
                 return IsHonest(liar, world) ? $"{liar} is barred, who is honest: {barred.Proof}" : null;
             default:

@@ -1,5 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Core.Views;
 
 namespace Swarm.Simulation.Checkers;
 
@@ -8,9 +9,9 @@ namespace Swarm.Simulation.Checkers;
 /// </summary>
 internal static class FoldDigest
 {
-    internal static ulong Of(CoreReading reading)
+    internal static ulong Of(CoreQueries reading)
     {
-        ulong digest = Mix(reading.Folded, (ulong)reading.View.Epoch);
+        ulong digest = Mix(reading.AppliedSequence, (ulong)reading.View.Epoch);
         foreach (Member member in reading.Candidates)
         {
             digest = Mix(digest, member.Key.Incarnation.Sequence);
@@ -23,11 +24,11 @@ internal static class FoldDigest
 
         foreach (CampaignId id in reading.Campaigns)
         {
-            CampaignReading campaign = reading.Find(id)!;
+            CampaignQueries campaign = reading.Find(id)!;
             digest = Mix(digest, (ulong)campaign.LastChange * 16 + (ulong)campaign.State);
             for (int i = 0; i < campaign.Graph.Activities.Count; i++)
             {
-                ActivityReading activity = campaign.Activity(i);
+                ActivitySnapshot activity = campaign.Activity(i);
                 digest = Mix(digest, (ulong)activity.Attempt.Number * 16 + (ulong)activity.State);
                 digest = Mix(digest, activity.Agent is { } agent ? agent.Text[^1] : 0UL);
                 digest = Mix(digest, (ulong)(activity.ReadyMicros ^ activity.BeganMicros));

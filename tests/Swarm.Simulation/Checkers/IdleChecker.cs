@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Queries;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
@@ -19,17 +19,17 @@ internal sealed class IdleChecker(SimWorld world)
     private Dictionary<(AgentId, ActivityId), long> _idleSince = [];
 
     /// <summary>Samples the state of the log. It must be called several times a second.</summary>
-    internal string? Check(CoreReading reading)
+    internal string? Check(CoreQueries reading)
     {
         List<(ActivityId Id, ActivitySpec Spec)> waiting = [];
         Dictionary<AgentId, Resources> free =
             world.Agents.ToDictionary(one => one.Id, one => one.Capabilities.Resources);
-        foreach (CampaignReading campaign in reading.Campaigns.Select(id => reading.Find(id)!))
+        foreach (CampaignQueries campaign in reading.Campaigns.Select(id => reading.Find(id)!))
         {
             for (int i = 0; i < campaign.Graph.Activities.Count; i++)
             {
                 (ActivityId id, ActivitySpec spec) = (new(campaign.Graph.Id, i), campaign.Graph.Activities[i]);
-                ActivityReading activity = campaign.Activity(i);
+                ActivitySnapshot activity = campaign.Activity(i);
                 if (activity.State.IsOpen())
                 {
                     free[activity.Agent!.Value] = free[activity.Agent.Value].Minus(spec.Resources);

@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
@@ -46,7 +46,7 @@ internal sealed class LedgerChecker
             return null;
         }
 
-        ulong digest = FoldDigest.Of(process.Core.Reading);
+        ulong digest = FoldDigest.Of(process.Core.Queries);
         return _digests.TryAdd(sequence, digest) || _digests[sequence] == digest
             ? null : $"after entry {sequence} {process.Agent.Id} believes something else than others did";
     }

@@ -1,5 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
 
 namespace Swarm.Simulation.Checkers;
 
@@ -7,7 +8,7 @@ namespace Swarm.Simulation.Checkers;
 internal sealed class LimitChecker
 {
     private readonly Dictionary<ActivityId, (string Owner, ActivitySpec Spec)> _open = [];
-    private CoreReading? _reading;
+    private CoreQueries? _reading;
 
     /// <summary>Whether the replicated rule holds an activity back after the last entry.</summary>
     internal bool IsHeldBack(ActivityId activity) =>
@@ -16,14 +17,14 @@ internal sealed class LimitChecker
         && FullLimit(campaign.Owner.Name, campaign.Graph.Activities[activity.Index]) is not null;
 
     /// <summary>Checks the changes of one entry.</summary>
-    internal string? Check(IEnumerable<AgentEvent> news, CoreReading reading)
+    internal string? Check(IEnumerable<AgentEvent> news, CoreQueries reading)
     {
         _reading = reading;
         foreach (CampaignChange change in news.OfType<AgentEvent.CampaignChanged>().Select(seen => seen.Change)
             .Where(change => change.Activity >= 0))
         {
             ActivityId id = new(change.Campaign, change.Activity);
-            CampaignReading campaign = reading.Find(change.Campaign)!;
+            CampaignQueries campaign = reading.Find(change.Campaign)!;
             ActivitySpec spec = campaign.Graph.Activities[change.Activity];
             if (!change.State.IsOpen())
             {

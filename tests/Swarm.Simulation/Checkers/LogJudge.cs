@@ -1,8 +1,8 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling;
-using Swarm.Core.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Core.Verification;
+using Swarm.Core.Views;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
@@ -42,16 +42,16 @@ internal sealed class LogJudge(ISeals seals, SwarmRules rules, LimitChecker limi
         new(_views.View.Epoch, bucket, _nextSlots.GetValueOrDefault(bucket));
 
     /// <summary>Judges an entry by what it changed where it was folded first.</summary>
-    internal string? Judge(AgentInput.PoolEntry entry, List<AgentEvent> news, CoreReading reading)
+    internal string? Judge(AgentInput.LogEntryRead entry, List<AgentEvent> news, CoreQueries reading)
     {
         bool stands = !news.Any(seen => seen is AgentEvent.EntryIgnored);
-        if (entry.Event is PoolEvent.ProtocolActivated)
+        if (entry.Event is LogEntry.ProtocolActivated)
         {
             return _protocol.Judge(entry, stands, reading);
         }
 
-        string? wrong = entry.Event is PoolEvent.Assigned assigned ? JudgeDecision(assigned, stands, reading) : null;
-        wrong ??= entry.Event is PoolEvent.RingsInstalled rings
+        string? wrong = entry.Event is LogEntry.Assigned assigned ? JudgeDecision(assigned, stands, reading) : null;
+        wrong ??= entry.Event is LogEntry.RingsInstalled rings
             ? _rings.Judge(rings, stands, _views.View, reading.Swarm) : null;
         wrong ??= _stories.Judge(entry, news, stands, _views.View);
         MemberView before = _views.View;
@@ -71,7 +71,7 @@ internal sealed class LogJudge(ISeals seals, SwarmRules rules, LimitChecker limi
         _stories.WinnerOf(order.Activity, order.Attempt) is { } winner && winner == self
             ? null : $"{self} runs attempt {order.Attempt} of {order.Activity}, which nothing gave to it";
 
-    private string? JudgeDecision(PoolEvent.Assigned assigned, bool stands, CoreReading reading)
+    private string? JudgeDecision(LogEntry.Assigned assigned, bool stands, CoreQueries reading)
     {
         bool should = ShouldStand(assigned, reading.Swarm);
         if (should)
@@ -85,7 +85,7 @@ internal sealed class LogJudge(ISeals seals, SwarmRules rules, LimitChecker limi
             : $"the decision of slot {assigned.Slot} should stand and does not";
     }
 
-    private bool ShouldStand(PoolEvent.Assigned assigned, Digest swarm)
+    private bool ShouldStand(LogEntry.Assigned assigned, Digest swarm)
     {
         Slot slot = assigned.Slot;
         MemberView view = _views.View;
@@ -103,8 +103,8 @@ internal sealed class LogJudge(ISeals seals, SwarmRules rules, LimitChecker limi
         int votes = assigned.Certificate.Commits.Take(quorum)
             .Where(vote => vote.Phase == VotePhase.Commit && vote.Slot == slot && vote.Batch == batch
                 && vote.Ballot == assigned.Certificate.Ballot)
-            .Where(vote => seals.Holds(
-                new Claim(seals.KeyOf(vote.Voter.Agent), Statement.Of(vote, swarm), vote.Signature)))
+            .Where(vote => seals.Verify(
+                new SignatureClaim(seals.KeyOf(vote.Voter.Agent), Statement.Of(vote, swarm), vote.Signature)))
             .Select(vote => vote.Voter).Distinct().Count(committee.Members.Contains);
         return votes >= quorum && assigned.Certificate.Slot == slot && assigned.Certificate.Batch == batch;
     }

@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
@@ -10,9 +10,9 @@ namespace Swarm.Simulation.Checkers;
 internal static class NoFalseClaim
 {
     /// <summary>Looks at an entry that stands.</summary>
-    internal static string? Check(AgentInput.PoolEntry entry, SimWorld world)
+    internal static string? Check(AgentInput.LogEntryRead entry, SimWorld world)
     {
-        if (entry.Event is not PoolEvent.LossClaimed claimed)
+        if (entry.Event is not LogEntry.LossClaimed claimed)
         {
             return null;
         }

@@ -1,4 +1,4 @@
-using Swarm.Core.Membership;
+using Swarm.Core.Primitives;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;

@@ -1,6 +1,6 @@
 using Swarm.Agent.Wire;
-using Swarm.Core;
-using Swarm.Core.Overlay;
+using Swarm.Core.Messages;
+using Swarm.Core.State.Overlay;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
@@ -45,10 +45,10 @@ internal sealed class OverlayChecker
     {
         switch (effect)
         {
-            case Effect.Arrange { Task: { Proposal: null } search }:
+            case Effect.ComputeRings { Task: { Proposal: null } search }:
                 SearchedAt.TryAdd(search.Epoch, now);
                 break;
-            case Effect.Look:
+            case Effect.LookUpData:
                 Heard.TryAdd(process.Agent.Id, now);
                 break;
             case Effect.Observe { Event: AgentEvent.RingsInstalled { Rings: var rings } }:
@@ -56,7 +56,7 @@ internal sealed class OverlayChecker
                 break;
             case Effect.Send
             {
-                Message: PeerMessage.Heartbeat or PeerMessage.LatenciesTold
+                Message: PeerMessage.Heartbeat or PeerMessage.LatencyReport
                 or PeerMessage.RingsProposed or PeerMessage.RingsVoted
             } send when CountsBytes:
                 bool isBeat = send.Message is PeerMessage.Heartbeat;
@@ -71,7 +71,7 @@ internal sealed class OverlayChecker
 
     internal string? OnObserved(SimProcess process, AgentEvent seen, SimWorld world)
     {
-        if (seen is AgentEvent.OverlayDoubted doubted)
+        if (seen is AgentEvent.OverlayDataRejected doubted)
         {
             Doubts.Add((doubted.Member.Agent.Text, doubted.Why));
             if (!world.Agents.Any(agent => agent.Id == doubted.Member.Agent && agent.IsLiar))
@@ -85,7 +85,7 @@ internal sealed class OverlayChecker
             return null;
         }
 
-        RingMap rings = process.Core.Reading.Rings;
+        RingMap rings = process.Core.Queries.Rings;
         (long, long) key = (installed.Rings.Epoch, installed.Rings.Generation);
         Digest used = rings.Rings.Fingerprint();
         return rings.Generation != installed.Rings.Generation || rings.View.Epoch != installed.Rings.Epoch

@@ -1,5 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
+using Swarm.Core.Views;
 
 namespace Swarm.Simulation.Checkers;
 
@@ -12,19 +13,19 @@ internal sealed class ProtocolJudge
     internal int Active { get; private set; }
 
     /// <summary>Checks the state after an entry; returns the violation, or null.</summary>
-    internal string? Judge(AgentInput.PoolEntry entry, bool stands, CoreReading reading)
+    internal string? Judge(AgentInput.LogEntryRead entry, bool stands, CoreQueries reading)
     {
         switch (stands ? entry.Event : null)
         {
-            case PoolEvent.Founded founded:
+            case LogEntry.Founded founded:
                 Active = _supported[entry.Author] = founded.Protocol;
                 break;
-            case PoolEvent.Joining joining:
+            case LogEntry.Joining joining:
                 _supported[entry.Author] = joining.Protocol;
                 break;
-            case PoolEvent.ProtocolActivated activated when activated.Protocol <= Active:
+            case LogEntry.ProtocolActivated activated when activated.Protocol <= Active:
                 return $"protocol {activated.Protocol} is activated after {Active}";
-            case PoolEvent.ProtocolActivated activated:
+            case LogEntry.ProtocolActivated activated:
                 Active = activated.Protocol;
                 break;
             default:

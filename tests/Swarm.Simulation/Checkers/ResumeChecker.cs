@@ -1,5 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
@@ -21,7 +22,7 @@ internal sealed class ResumeChecker
     internal int Reused { get; private set; }
 
     /// <summary>Checks the changes of one entry.</summary>
-    internal string? Check(AgentInput.PoolEntry entry, List<AgentEvent> news, CoreReading reading)
+    internal string? Check(AgentInput.LogEntryRead entry, List<AgentEvent> news, CoreQueries reading)
     {
         if (reading.Protocol >= ProtocolVersion.CampaignControls)
         {
@@ -35,7 +36,7 @@ internal sealed class ResumeChecker
                 ? Follow(entry, change, reading.Find(change.Campaign)!) : null;
         }
 
-        return wrong ?? (entry.Event is PoolEvent.ActivitiesCanceled canceled
+        return wrong ?? (entry.Event is LogEntry.ActivitiesCanceled canceled
             && reading.Find(canceled.Campaign) is { } campaign ? CheckCanceled(canceled, campaign, news) : null);
     }
 
@@ -55,7 +56,7 @@ internal sealed class ResumeChecker
     }
 
     private static string? CheckCanceled(
-        PoolEvent.ActivitiesCanceled canceled, CampaignReading campaign, List<AgentEvent> news)
+        LogEntry.ActivitiesCanceled canceled, CampaignQueries campaign, List<AgentEvent> news)
     {
         IEnumerable<int> ended = news.OfType<AgentEvent.CampaignChanged>()
             .Select(seen => seen.Change.Activity).Where(index => index >= 0);
@@ -65,13 +66,13 @@ internal sealed class ResumeChecker
             .FirstOrDefault();
     }
 
-    private string? Follow(AgentInput.PoolEntry entry, CampaignChange change, CampaignReading campaign)
+    private string? Follow(AgentInput.LogEntryRead entry, CampaignChange change, CampaignQueries campaign)
     {
         ActivityId id = new(change.Campaign, change.Activity);
         ActivitySpec spec = campaign.Graph.Activities[change.Activity];
         Next next = _next.GetValueOrDefault(id) ?? new Next(spec.Resources.MemoryBytes, spec.TimeLimit!.Value, null);
         if (change.State is ActivityState.Created or ActivityState.Failed
-            && entry.Event is PoolEvent.Finished finished && finished.Author.Agent == change.Agent
+            && entry.Event is LogEntry.Finished finished && finished.Author.Agent == change.Agent
             && finished.Runs.FirstOrDefault(run => (run.Activity, run.Attempt) == (id, change.Attempt)) is
             { Checkpoint: { } checkpoint })
         {

@@ -1,7 +1,8 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
-using Swarm.Core.Overlay;
-using Swarm.Core.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Overlay;
+using Swarm.Core.Verification;
+using Swarm.Core.Views;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
@@ -11,7 +12,7 @@ internal sealed class RingJudge(ISeals seals)
 {
     private (long Epoch, long Generation) _last;
 
-    internal string? Judge(PoolEvent.RingsInstalled installed, bool stands, MemberView view, Digest swarm)
+    internal string? Judge(LogEntry.RingsInstalled installed, bool stands, MemberView view, Digest swarm)
     {
         bool should = ShouldStand(installed, view, swarm);
         if (should)
@@ -24,7 +25,7 @@ internal sealed class RingJudge(ISeals seals)
                 + "which is wrong";
     }
 
-    private bool ShouldStand(PoolEvent.RingsInstalled installed, MemberView view, Digest swarm)
+    private bool ShouldStand(LogEntry.RingsInstalled installed, MemberView view, Digest swarm)
     {
         RingProposal rings = installed.Rings;
         int nodes = view.Members.Count;
@@ -35,14 +36,14 @@ internal sealed class RingJudge(ISeals seals)
             && rings.Rings.All(ring => ring.Order().SequenceEqual(Enumerable.Range(0, nodes)))
             && rings.Latencies.Count == wanted
             && rings.Latencies.All(links => links.Count == nodes && links.All(link => link > 0 || nodes == 1));
-        MemberKey[] committee = [.. RingLog.CommitteeOf(swarm, view).Members];
+        MemberKey[] committee = [.. RingState.CommitteeOf(swarm, view).Members];
         Digest digest = rings.DigestIn(swarm);
         int votes = installed.Evidence
             .Where(vote => vote.Epoch == view.Epoch && vote.Rings == digest && committee.Contains(vote.Voter))
-            .Where(vote => seals.Holds(
-                new Claim(seals.KeyOf(vote.Voter.Agent), Statement.Of(vote, swarm), vote.Signature)))
+            .Where(vote => seals.Verify(
+                new SignatureClaim(seals.KeyOf(vote.Voter.Agent), Statement.Of(vote, swarm), vote.Signature)))
             .Select(vote => vote.Voter).Distinct().Count();
-        return isWhole && committee.Length == Math.Min(7, view.Seated.Count())
+        return isWhole && committee.Length == Math.Min(7, view.CommitteeCandidates.Count())
             && votes >= AgreementChecker.QuorumOf(committee.Length);
     }
 }

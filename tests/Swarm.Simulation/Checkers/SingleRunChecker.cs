@@ -1,4 +1,4 @@
-using Swarm.Core.Membership;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation.Checkers;
 

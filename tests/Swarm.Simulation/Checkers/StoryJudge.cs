@@ -1,6 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
@@ -41,7 +41,7 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         _winners.TryGetValue((activity, attempt), out MemberKey winner) ? winner : null;
 
     /// <summary>Judges an entry in the view in force before it.</summary>
-    internal string? Judge(AgentInput.PoolEntry entry, List<AgentEvent> news, bool stands, MemberView view)
+    internal string? Judge(AgentInput.LogEntryRead entry, List<AgentEvent> news, bool stands, MemberView view)
     {
         _view = view;
         _workMicros += _micros == 0 ? 0 : Math.Clamp(entry.BrokerMicros - _micros, 0, SimWorld.MaxSilenceMicros);
@@ -53,7 +53,7 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
 
         FollowLeaving(entry, stands);
         HashSet<ActivityId> due = [.. Due(entry, stands)];
-        if (stands && entry.Event is PoolEvent.CampaignRetried retried)
+        if (stands && entry.Event is LogEntry.CampaignRetried retried)
         {
             Forgive(retried.Campaign);
         }
@@ -79,7 +79,7 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         }
 
         Hear(entry);
-        due.RemoveWhere(activity => entry.Event is PoolEvent.Assigned && isLimited(activity));
+        due.RemoveWhere(activity => entry.Event is LogEntry.Assigned && isLimited(activity));
         return due.Count == 0 ? null
             : $"entry {entry.Sequence} ({entry.Event.GetType().Name}) should have changed {due.First()}";
     }
@@ -99,9 +99,9 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
     }
 
     // Whoever holds a run has to be heard of in time.
-    private void Hear(AgentInput.PoolEntry entry)
+    private void Hear(AgentInput.LogEntryRead entry)
     {
-        if (entry.Event is not PoolEvent.Running running)
+        if (entry.Event is not LogEntry.Running running)
         {
             return;
         }
@@ -115,18 +115,18 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         }
     }
 
-    private void FollowLeaving(AgentInput.PoolEntry entry, bool stands)
+    private void FollowLeaving(AgentInput.LogEntryRead entry, bool stands)
     {
-        if (stands && entry.Event is PoolEvent.Leaving)
+        if (stands && entry.Event is LogEntry.Leaving)
         {
             _left.Add(entry.Author);
         }
-        else if (stands && entry.Event is PoolEvent.Joining joining)
+        else if (stands && entry.Event is LogEntry.Joining joining)
         {
             _left.Remove(entry.Author);
             foreach (Story story in _stories.Values)
             {
-                story.LostWith.Remove(new MemberKey(entry.Author, joining.Before));
+                story.LostWith.Remove(new MemberKey(entry.Author, joining.Previous));
             }
         }
     }
@@ -154,15 +154,15 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
     }
 
     // What an entry must change: lines of a decision that are ready at just that attempt, results of who holds them.
-    private IEnumerable<ActivityId> Due(AgentInput.PoolEntry entry, bool stands) => entry.Event switch
+    private IEnumerable<ActivityId> Due(AgentInput.LogEntryRead entry, bool stands) => entry.Event switch
     {
-        PoolEvent.Assigned assigned when stands => assigned.Batch.Items
+        LogEntry.Assigned assigned when stands => assigned.Batch.Items
             .Where(item => !item.IsRevocation && _view.Has(item.Winner)
                 && _stories.TryGetValue(item.Activity, out Story? story)
                 && story.State == ActivityState.Queued && story.Attempt == item.Attempt
                 && story.AgentsLost < Suspicious && !story.HandedBackBy.Contains(item.Winner.Agent))
             .Select(item => item.Activity),
-        PoolEvent.Finished finished when finished.Author.Agent == entry.Author => finished.Runs
+        LogEntry.Finished finished when finished.Author.Agent == entry.Author => finished.Runs
             .Where(run => IsHeld(run.Activity, run.Attempt, finished.Author)).Select(run => run.Activity),
         _ => [],
     };
@@ -171,12 +171,12 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         _stories.TryGetValue(activity, out Story? story) && story.State.IsOpen()
             && story.Attempt == attempt && story.Holder == holder;
 
-    private string? Follow(AgentInput.PoolEntry entry, ActivityId activity, CampaignChange change)
+    private string? Follow(AgentInput.LogEntryRead entry, ActivityId activity, CampaignChange change)
     {
         Story story = _stories[activity];
         story.BeganMicros = change.State == ActivityState.Running ? _workMicros : story.BeganMicros;
         if (change.State == ActivityState.Completed
-            || (entry.Event is PoolEvent.CampaignRetried && story.State.IsFinal()))
+            || (entry.Event is LogEntry.CampaignRetried && story.State.IsFinal()))
         {
             story.LostWith.Clear();
         }
@@ -215,17 +215,17 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
     }
 
     // The log assigns a reuse check by itself, without a decision.
-    private bool IsCheck(AgentInput.PoolEntry entry, ActivityId activity, Story story, CampaignChange change) =>
+    private bool IsCheck(AgentInput.LogEntryRead entry, ActivityId activity, Story story, CampaignChange change) =>
         MayReuse(activity) && story.State == ActivityState.Queued && story.ReadyMicros == _micros
-        && !(entry.Event is PoolEvent.Assigned assigned
+        && !(entry.Event is LogEntry.Assigned assigned
             && assigned.Batch.Items.Any(item => item.Activity == activity && item.Attempt == change.Attempt));
 
     private bool MayReuse(ActivityId activity) => _graphs[activity.Campaign] is var graph
         && (graph.Settings.ResumeFrom is not null || graph.Activities[activity.Index].IsRepeatable);
 
-    private string? OnCheck(AgentInput.PoolEntry entry, ActivityId activity, Story story, CampaignChange change)
+    private string? OnCheck(AgentInput.LogEntryRead entry, ActivityId activity, Story story, CampaignChange change)
     {
-        MemberView view = entry.Event is PoolEvent.ViewInstalled installed ? installed.View : _view;
+        MemberView view = entry.Event is LogEntry.ViewInstalled installed ? installed.View : _view;
         if (view.Find(change.Agent!.Value) is not { } checker)
         {
             return "its reuse check is assigned to an agent that is no member";
@@ -236,9 +236,9 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         return _winners.TryAdd((activity, change.Attempt), checker.Key) ? null : "an attempt is given away twice";
     }
 
-    private string? OnCheckClosed(AgentInput.PoolEntry entry, ActivityId activity, Story story)
+    private string? OnCheckClosed(AgentInput.LogEntryRead entry, ActivityId activity, Story story)
     {
-        if (entry.Event is PoolEvent.Assigned && IsOverdue(activity, story))
+        if (entry.Event is LogEntry.Assigned && IsOverdue(activity, story))
         {
             _silentUntil[story.Holder.Agent] = long.MaxValue;
             story.HandedBackBy.Add(story.Holder.Agent);
@@ -246,7 +246,7 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         }
 
         return ResultOf(entry, activity, story.Attempt) is not null
-            || (entry.Event is PoolEvent.ViewInstalled installed && !installed.View.Has(story.Holder))
+            || (entry.Event is LogEntry.ViewInstalled installed && !installed.View.Has(story.Holder))
                 ? null : $"its reuse check is closed, although {story.Holder} has not answered";
     }
 
@@ -260,10 +260,10 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
             || (story.State == ActivityState.Queued && graph.Parents(activity.Index).ToArray().Any(IsUnverified));
     }
 
-    private string? OnAssigned(AgentInput.PoolEntry entry, ActivityId activity, Story story, CampaignChange change)
+    private string? OnAssigned(AgentInput.LogEntryRead entry, ActivityId activity, Story story, CampaignChange change)
     {
         if (story.State != ActivityState.Queued || story.Attempt != change.Attempt
-            || entry.Event is not PoolEvent.Assigned assigned)
+            || entry.Event is not LogEntry.Assigned assigned)
         {
             return "what is not ready is given away";
         }
@@ -299,12 +299,12 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         return holdsAnother ? $"it is given to {winner} beside something else with which agents were lost" : null;
     }
 
-    private string? OnRunning(AgentInput.PoolEntry entry, ActivityId activity, CampaignChange change) =>
-        entry.Event is PoolEvent.Running running && running.Author.Agent == entry.Author
+    private string? OnRunning(AgentInput.LogEntryRead entry, ActivityId activity, CampaignChange change) =>
+        entry.Event is LogEntry.Running running && running.Author.Agent == entry.Author
             && IsHeld(activity, change.Attempt, running.Author)
                 ? null : "somebody reports it who does not hold it";
 
-    private string? OnCompleted(AgentInput.PoolEntry entry, ActivityId activity, CampaignChange change)
+    private string? OnCompleted(AgentInput.LogEntryRead entry, ActivityId activity, CampaignChange change)
     {
         Results++;
         return ResultOf(entry, activity, change.Attempt) is ActivityOutcome.Succeeded
@@ -312,18 +312,18 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
     }
 
     // Handed back, failed, taken back, lost with its holder, or reopened because its output is gone or a user wants it.
-    private string? OnClosed(AgentInput.PoolEntry entry, ActivityId activity, Story story, CampaignChange change)
+    private string? OnClosed(AgentInput.LogEntryRead entry, ActivityId activity, Story story, CampaignChange change)
     {
-        if (entry.Event is PoolEvent.CampaignRetried && story.State.IsFinal() && change.State == ActivityState.Created)
+        if (entry.Event is LogEntry.CampaignRetried && story.State.IsFinal() && change.State == ActivityState.Created)
         {
             return null;
         }
 
         if (!story.State.IsOpen())
         {
-            bool isReopened = entry.Event is PoolEvent.Finished && change.State == ActivityState.Created
+            bool isReopened = entry.Event is LogEntry.Finished && change.State == ActivityState.Created
                 && story.State is ActivityState.Completed or ActivityState.Queued;
-            bool isGivenUp = entry.Event is PoolEvent.Finished && story.State == ActivityState.Completed;
+            bool isGivenUp = entry.Event is LogEntry.Finished && story.State == ActivityState.Completed;
             return isReopened || isGivenUp || IsDemanded(activity, story) ? null
                 : $"it was {story.State} and is closed";
         }
@@ -334,13 +334,13 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
             story.HandedBackBy.Add(story.Holder.Agent);
         }
 
-        if (result is null && entry.Event is PoolEvent.Assigned)
+        if (result is null && entry.Event is LogEntry.Assigned)
         {
             _silentUntil[story.Holder.Agent] = long.MaxValue;
             story.HandedBackBy.Add(story.Holder.Agent);
         }
 
-        if (entry.Event is PoolEvent.ViewInstalled && !_left.Contains(story.Holder.Agent))
+        if (entry.Event is LogEntry.ViewInstalled && !_left.Contains(story.Holder.Agent))
         {
             story.LostWith.Add(story.Holder);
             if (story.LostWith.Count > 1)
@@ -351,11 +351,11 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
 
         bool isAllowed = entry.Event switch
         {
-            PoolEvent.Finished => result is ActivityOutcome.Failed or ActivityOutcome.Released,
-            PoolEvent.Assigned assigned => assigned.Batch.Items.Any(item =>
+            LogEntry.Finished => result is ActivityOutcome.Failed or ActivityOutcome.Released,
+            LogEntry.Assigned assigned => assigned.Batch.Items.Any(item =>
                 item.IsRevocation && item.Activity == activity && item.Attempt == change.Attempt)
                 && IsOverdue(activity, story),
-            PoolEvent.ViewInstalled installed => installed.View.Members.All(member => member.Key != story.Holder)
+            LogEntry.ViewInstalled installed => installed.View.Members.All(member => member.Key != story.Holder)
                 && story.AgentsLost > Suspicious == (change.Code == ErrorCode.Quarantined),
             _ => false,
         };
@@ -374,8 +374,8 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         return _workMicros > story.Due || (story.State == ActivityState.Running && _workMicros > end);
     }
 
-    private ActivityOutcome? ResultOf(AgentInput.PoolEntry entry, ActivityId activity, Attempt attempt) =>
-        entry.Event is PoolEvent.Finished finished && finished.Author.Agent == entry.Author
+    private ActivityOutcome? ResultOf(AgentInput.LogEntryRead entry, ActivityId activity, Attempt attempt) =>
+        entry.Event is LogEntry.Finished finished && finished.Author.Agent == entry.Author
             && IsHeld(activity, attempt, finished.Author)
                 ? finished.Runs.FirstOrDefault(run => run.Activity == activity && run.Attempt == attempt)?.Outcome
                 : null;

@@ -1,5 +1,5 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation.Checkers;
 
@@ -26,7 +26,7 @@ internal sealed class Times
         Cuts.AddRange(cuts.Select(cut => (cut.Member.Agent, storedAt)));
         foreach (AgentEvent seen in news)
         {
-            if (seen is AgentEvent.MemberBarred barred)
+            if (seen is AgentEvent.MemberBanned barred)
             {
                 Barred.Add((barred.Proof.First.Voter.Agent, storedAt));
             }

@@ -1,6 +1,8 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
-using Swarm.Core.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Core.Verification;
+using Swarm.Core.Views;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
@@ -26,7 +28,7 @@ internal sealed class ViewJudge(ISeals seals)
     internal IReadOnlyList<(MemberKey Member, int Members)> LastCut { get; private set; } = [];
 
     /// <summary>Judges an entry, if it is about members.</summary>
-    internal string? Judge(AgentInput.PoolEntry entry, bool stands, CoreReading reading)
+    internal string? Judge(AgentInput.LogEntryRead entry, bool stands, CoreQueries reading)
     {
         _brokerMicros = Math.Max(_brokerMicros, entry.BrokerMicros);
         LastCut = [];
@@ -37,40 +39,40 @@ internal sealed class ViewJudge(ISeals seals)
 
         switch (entry.Event)
         {
-            case PoolEvent.Founded:
+            case LogEntry.Founded:
                 _newest[entry.Author] = new MemberKey(entry.Author, new Incarnation(entry.Sequence));
                 View = reading.View;
                 return entry.Sequence == 1 ? null : "a swarm is founded twice";
-            case PoolEvent.Joining:
+            case LogEntry.Joining:
                 _newest[entry.Author] = new MemberKey(entry.Author, new Incarnation(entry.Sequence));
                 return null;
-            case PoolEvent.Leaving leaving:
+            case LogEntry.Leaving leaving:
                 _leaving.Add(new MemberKey(entry.Author, leaving.Incarnation));
                 return null;
-            case PoolEvent.LossClaimed claimed:
+            case LogEntry.LossClaimed claimed:
                 _claims[entry.Sequence] = (_brokerMicros, [.. claimed.Absent.Where(agent => agent != entry.Author)]);
                 return null;
-            case PoolEvent.Present:
+            case LogEntry.LossRefuted:
                 foreach ((_, HashSet<AgentId> absent) in _claims.Values)
                 {
                     absent.Remove(entry.Author);
                 }
 
                 return null;
-            case PoolEvent.MemberBarred barred:
+            case LogEntry.MemberBanned barred:
                 _barred.Add(barred.Proof.First.Voter.Agent);
                 return null;
-            case PoolEvent.MemberCleared cleared:
+            case LogEntry.MemberCleared cleared:
                 _barred.Remove(cleared.Agent);
                 return null;
-            case PoolEvent.ViewInstalled installed:
+            case LogEntry.ViewInstalled installed:
                 return JudgeView(installed, reading);
             default:
                 return null;
         }
     }
 
-    private string? JudgeView(PoolEvent.ViewInstalled installed, CoreReading reading)
+    private string? JudgeView(LogEntry.ViewInstalled installed, CoreQueries reading)
     {
         MemberView before = View;
         HashSet<AgentId> absent = [];
@@ -93,8 +95,8 @@ internal sealed class ViewJudge(ISeals seals)
         Digest view = reading.View.DigestIn(reading.Swarm);
         int votes = installed.Evidence
             .DistinctBy(vote => vote.Voter.Agent)
-            .Where(vote => vote.View == view && vote.Epoch == reading.View.Epoch && seals.Holds(
-                new Claim(seals.KeyOf(vote.Voter.Agent), Statement.Of(vote, reading.Swarm), vote.Signature)))
+            .Where(vote => vote.View == view && vote.Epoch == reading.View.Epoch && seals.Verify(
+                new SignatureClaim(seals.KeyOf(vote.Voter.Agent), Statement.Of(vote, reading.Swarm), vote.Signature)))
             .Where(vote => before.Find(vote.Voter.Agent) is not null && !absent.Contains(vote.Voter.Agent)
                 && _newest.GetValueOrDefault(vote.Voter.Agent) == vote.Voter)
             .Select(vote => vote.Voter.Agent).Distinct().Count();

@@ -1,5 +1,5 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
@@ -74,10 +74,10 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
     internal void Tell(string what) => transcript?.Tell(_world.Clock.Now, what);
 
     /// <summary>An entry is in the log.</summary>
-    internal void OnStored(AgentInput.PoolEntry entry) => transcript?.Stored(_world.Clock.Now, entry);
+    internal void OnStored(AgentInput.LogEntryRead entry) => transcript?.Stored(_world.Clock.Now, entry);
 
     /// <summary>A process has folded an entry and says what it changed.</summary>
-    internal void OnFolded(SimProcess process, AgentInput.PoolEntry entry, IReadOnlyList<Effect> effects)
+    internal void OnFolded(SimProcess process, AgentInput.LogEntryRead entry, IReadOnlyList<Effect> effects)
     {
         _seen.Clear();
         _seen.AddRange(effects.OfType<Effect.Observe>().Select(observe => observe.Event).Where(IsOfTheLog));
@@ -86,10 +86,10 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
         {
             // What the first says is kept, to be compared with what the others say.
             news = [.. _seen];
-            AgentInput.PoolEntry stored = _world.Pool.Entries[(int)entry.Sequence - 1];
-            Demand(Limits.Check(news, process.Core.Reading));
-            Demand(_judge.Judge(stored, news, process.Core.Reading));
-            Demand(Resume?.Check(stored, news, process.Core.Reading));
+            AgentInput.LogEntryRead stored = _world.Pool.Entries[(int)entry.Sequence - 1];
+            Demand(Limits.Check(news, process.Core.Queries));
+            Demand(_judge.Judge(stored, news, process.Core.Queries));
+            Demand(Resume?.Check(stored, news, process.Core.Queries));
             Demand(NoFalseKill.Check(_judge.LastCut, _world));
             Demand(NoLostResult.Check(news, _world));
             Times.OnNews(SimPool.TimeOf(stored), news, _judge.LastCut);
@@ -101,7 +101,7 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
             }
         }
 
-        bool isSucceeded = entry.Event is PoolEvent.Joining && entry.Author == process.Agent.Id
+        bool isSucceeded = entry.Event is LogEntry.Joining && entry.Author == process.Agent.Id
             && process.Self != default && entry.Sequence > process.Self.Incarnation.Sequence
             && !news.Any(seen => seen is AgentEvent.EntryIgnored);
         Demand(!isSucceeded || effects.Any(effect => effect is Effect.Stop)
@@ -181,13 +181,13 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
         foreach (SimProcess process in _world.Agents.Where(agent => agent.IsUp && transcript is not null)
             .Select(agent => agent.Process!))
         {
-            CoreReading reading = process.Core.Reading;
+            CoreQueries reading = process.Core.Queries;
             foreach (CampaignId id in reading.Campaigns.Where(id => !reading.Find(id)!.State.IsFinal()))
             {
-                CampaignReading campaign = reading.Find(id)!;
+                CampaignQueries campaign = reading.Find(id)!;
                 for (int i = 0; i < campaign.Graph.Activities.Count; i++)
                 {
-                    ActivityReading activity = campaign.Activity(i);
+                    ActivitySnapshot activity = campaign.Activity(i);
                     if (!activity.State.IsFinal())
                     {
                         Tell($"{process.Agent.Id}: {id}/{i} attempt {activity.Attempt} is {activity.State}: "
@@ -202,7 +202,7 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
     internal SimulationException Wrong(string what) => new(seed, words, what);
 
     private static bool IsOfTheLog(AgentEvent seen) =>
-        seen is AgentEvent.EntryIgnored or AgentEvent.ViewChanged or AgentEvent.MemberBarred or AgentEvent.MemberJoining
+        seen is AgentEvent.EntryIgnored or AgentEvent.ViewChanged or AgentEvent.MemberBanned or AgentEvent.MemberJoining
             or AgentEvent.CampaignAccepted or AgentEvent.CampaignChanged or AgentEvent.ResultRefused;
 
     private void Demand(string? wrong)

@@ -1,5 +1,4 @@
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Views;
 using Swarm.Simulation.Faults;
 
 namespace Swarm.Simulation.Disasters;

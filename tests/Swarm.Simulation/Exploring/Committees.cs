@@ -1,8 +1,9 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Ledger;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.State;
+using Swarm.Core.State.Ledger;
+using Swarm.Core.Views;
 
 namespace Swarm.Simulation.Exploring;
 
@@ -20,14 +21,14 @@ internal sealed class Committees
             PublicKey = StandInSignatures.KeyOf(AgentId.Parse("agent-0")),
             Endpoint = "e:1",
         };
-        Fold = new LogFold(Settings);
+        Fold = new ReplicatedState(Settings);
         FoundAndJoin(SwarmRules.Default with { Mode = mode });
         CampaignGraph graph = CampaignGraph.Create(
             CampaignId.Parse("c"),
             "c",
             [.. Enumerable.Range(0, Members).Select(i => new ActivitySpec { Name = $"a{i}", Plugin = "noop" })],
             []);
-        Apply(new PoolEvent.CampaignSubmitted(graph, default));
+        Apply(new LogEntry.CampaignSubmitted(graph, default));
         Slot = Fold.NextSlot(0);
         Committee = Fold.CommitteeOf(0);
         Batches =
@@ -40,7 +41,7 @@ internal sealed class Committees
 
     internal CoreSettings Settings { get; }
 
-    internal LogFold Fold { get; }
+    internal ReplicatedState Fold { get; }
 
     internal Slot Slot { get; }
 
@@ -61,23 +62,23 @@ internal sealed class Committees
     {
         Capabilities offered = Settings.Capabilities;
         PublicKey key = Settings.PublicKey;
-        Apply(new PoolEvent.Founded(Digest.Of([1]), rules, key, "e:1", offered));
+        Apply(new LogEntry.Founded(Digest.Of([1]), rules, key, "e:1", offered));
         for (byte i = 1; i < Members; i++)
         {
-            Apply(new PoolEvent.Joining(Digest.Of([1, i]), key, "e:1", offered), i);
+            Apply(new LogEntry.Joining(Digest.Of([1, i]), key, "e:1", offered), i);
         }
 
         MemberView view = MemberView.Of(2, Fold.Views.Roster.Candidates, []);
-        CutVote vote = new(2, view.DigestIn(Fold.Views.Swarm), Fold.View.Members[0].Key, Vocabulary.Signature);
-        Apply(new PoolEvent.ViewInstalled(view, [vote], 0));
+        ViewVote vote = new(2, view.DigestIn(Fold.Views.Swarm), Fold.View.Members[0].Key, Vocabulary.Signature);
+        Apply(new LogEntry.ViewInstalled(view, [vote], 0));
         Invariant.That(Fold.View.Members.Count == Members, "four are in");
     }
 
-    private void Apply(PoolEvent entry, int author = 0)
+    private void Apply(LogEntry entry, int author = 0)
     {
-        FoldNews news = new();
+        ApplyResult news = new();
         AgentId agent = AgentId.Parse($"agent-{author}");
-        Fold.Apply(new AgentInput.PoolEntry(Fold.Folded + 1, agent, (long)Fold.Folded, entry), news);
-        Invariant.That(news.Ignored is null, $"what sets the scene stands: {news.Ignored}");
+        Fold.Apply(new AgentInput.LogEntryRead(Fold.AppliedSequence + 1, agent, (long)Fold.AppliedSequence, entry), news);
+        Invariant.That(news.IgnoreReason is null, $"what sets the scene stands: {news.IgnoreReason}");
     }
 }

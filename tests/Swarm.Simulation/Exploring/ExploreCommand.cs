@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Swarm.Core.Consensus;
+using Swarm.Core.Views;
 using Swarm.Simulation.Runs;
 
 namespace Swarm.Simulation.Exploring;

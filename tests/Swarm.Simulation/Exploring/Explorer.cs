@@ -1,6 +1,5 @@
 using System.Diagnostics;
-using Swarm.Core;
-using Swarm.Core.Consensus;
+using Swarm.Core.Messages;
 
 namespace Swarm.Simulation.Exploring;
 

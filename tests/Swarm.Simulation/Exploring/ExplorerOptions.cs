@@ -1,4 +1,4 @@
-using Swarm.Core.Consensus;
+using Swarm.Core.Views;
 
 namespace Swarm.Simulation.Exploring;
 

@@ -1,6 +1,10 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Local.Appends;
+using Swarm.Core.Local.Consensus;
+using Swarm.Core.Local.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.Views;
 
 namespace Swarm.Simulation.Exploring;
 
@@ -73,17 +77,17 @@ internal sealed class Replica
         CoreSettings settings = _committees.Settings;
         ConsensusReplica replica = new(
             _committees.Fold,
-            new Patience(settings, new FailureDetector(settings)),
-            new ProofBook(settings, _committees.Fold, new AppendTable(settings)));
+            new BallotTimeout(settings, new FailureDetector(settings)),
+            new EvidencePool(settings, _committees.Fold, new AppendTracker(settings)));
         replica.Reset(self);
-        replica.Next(_committees.Slot.Bucket)?.Expect(default);
+        replica.Next(_committees.Slot.Bucket)?.StartTimer(default);
         return replica;
     }
 
     private void Hear(Word word, Instant now, Outbox outbox)
     {
         MemberKey from = _committees.At(word.From);
-        _replica.OnHeard(from, word.Message, now, outbox);
+        _replica.OnMessage(from, word.Message, now, outbox);
     }
 
     // What it wants signed is signed at once. A collector tells nobody its own votes, and they count all the same.

@@ -2,9 +2,11 @@ using System.Collections;
 using System.Collections.Concurrent;
 using System.Reflection;
 using System.Text;
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Local.Consensus;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.State;
+using Swarm.Core.Views;
 
 namespace Swarm.Simulation.Exploring;
 
@@ -20,8 +22,8 @@ internal sealed class StateText(Func<AgentId, string> name)
     // The same for all, or told to those who watch alone.
     private static readonly Type[] s_constant =
     [
-        typeof(CoreSettings), typeof(LogFold), typeof(Committee), typeof(RoundSeat), typeof(Patience),
-        typeof(ProofBook),
+        typeof(CoreSettings), typeof(ReplicatedState), typeof(Committee), typeof(RoundContext), typeof(BallotTimeout),
+        typeof(EvidencePool),
     ];
     private static readonly string[] s_watched = ["TimedOut", "DecidedCount", "Began", "DecidedAt", "IsNoted"];
 

@@ -1,6 +1,5 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation.Exploring;
 

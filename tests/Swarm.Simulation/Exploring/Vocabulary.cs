@@ -1,5 +1,4 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
+using Swarm.Core.Messages;
 
 namespace Swarm.Simulation.Exploring;
 

@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Primitives;
 using Swarm.Simulation.Lies;
 using Swarm.Simulation.Rooms;
 

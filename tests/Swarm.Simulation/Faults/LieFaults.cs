@@ -1,7 +1,7 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Core.Views;
 using Swarm.Simulation.Lies;
 using Swarm.Simulation.Rooms;
 
@@ -70,7 +70,7 @@ public static class LieFaults
         {
             if (world.Clock.Now < EndMicros && world.Agents[Agent].Process is { IsUp: true } liar)
             {
-                MemberView view = liar.Core.Reading.View;
+                MemberView view = liar.Core.Queries.View;
                 AgentId[] silent =
                     [.. new ObserverRings(view).SubjectsOf(liar.Agent.Id).Where((_, place) => place % 2 == half)];
                 foreach (Member member in view.Members.Where(member => member.Agent != liar.Agent.Id))
@@ -88,7 +88,7 @@ public static class LieFaults
     {
         internal override void Begin(SimWorld world)
         {
-            CoreReading reading = world.Agents[0].Process!.Core.Reading;
+            CoreQueries reading = world.Agents[0].Process!.Core.Queries;
             MemberKey first = Committee.Of(reading.Swarm, reading.View, 0, world.Rules.Seats).Proposer(0);
             SimAgent liar = world.Agents.First(agent => agent.Id == first.Agent);
             liar.IsLiar = true;
@@ -120,12 +120,12 @@ public static class LieFaults
 
         private static Batch Stale(SimProcess liar, Batch batch)
         {
-            CoreReading reading = liar.Core.Reading;
-            foreach (CampaignReading campaign in reading.Campaigns.Select(id => reading.Find(id)!))
+            CoreQueries reading = liar.Core.Queries;
+            foreach (CampaignQueries campaign in reading.Campaigns.Select(id => reading.Find(id)!))
             {
                 for (int index = 0; index < campaign.Graph.Activities.Count; index++)
                 {
-                    ActivityReading done = campaign.Activity(index);
+                    ActivitySnapshot done = campaign.Activity(index);
                     if (done.State == ActivityState.Completed)
                     {
                         return new Batch([new BatchItem(new(campaign.Graph.Id, index), done.Attempt, liar.Self)]);

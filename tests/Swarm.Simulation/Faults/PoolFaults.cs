@@ -1,4 +1,5 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Simulation.Lies;
 using Swarm.Simulation.Rooms;
 
@@ -118,9 +119,9 @@ public static class PoolFaults
 
             if (agent.IsUp && world.Pool.Entries.Count > 0)
             {
-                PoolEvent entry = world.Pool.Entries[(int)rng.Below(world.Pool.Entries.Count)].Event;
-                bool isHarmless = entry is not (PoolEvent.Joining or PoolEvent.CampaignCanceled
-                    or PoolEvent.CampaignRetried or PoolEvent.LossClaimed or PoolEvent.Leaving);
+                LogEntry entry = world.Pool.Entries[(int)rng.Below(world.Pool.Entries.Count)].Event;
+                bool isHarmless = entry is not (LogEntry.Joining or LogEntry.CampaignCanceled
+                    or LogEntry.CampaignRetried or LogEntry.LossClaimed or LogEntry.Leaving);
                 if (isHarmless)
                 {
                     world.Pool.Append(agent, entry, _ => { });

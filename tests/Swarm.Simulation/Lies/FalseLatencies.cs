@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
@@ -9,7 +9,7 @@ internal sealed class FalseLatencies : ILie
     /// <inheritdoc/>
     public IEnumerable<Effect.Send> Tell(SimProcess liar, Effect.Send word)
     {
-        yield return word.Message is PeerMessage.LatenciesTold told
+        yield return word.Message is PeerMessage.LatencyReport told
             ? word with { Message = told with { Micros = [.. told.Micros.Select(_ => 50)] } }
             : word;
     }

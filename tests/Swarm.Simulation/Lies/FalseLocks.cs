@@ -1,5 +1,4 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
+using Swarm.Core.Messages;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
@@ -37,7 +36,7 @@ internal sealed class FalseLocks(bool claims, Pen pen) : ILie
             batch = new Batch([]);
         }
 
-        BallotMark mark = new(batch.DigestIn(liar.Core.Reading.Swarm, change.Slot), change.Ballot - 1);
+        BallotMark mark = new(batch.DigestIn(liar.Core.Queries.Swarm, change.Slot), change.Ballot - 1);
         return new PeerMessage.BallotChanged(pen.Sign(liar, change with { Lock = mark, Seen = [mark] }), batch);
     }
 }

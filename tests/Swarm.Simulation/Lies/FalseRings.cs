@@ -1,5 +1,4 @@
-using Swarm.Core;
-using Swarm.Core.Overlay;
+using Swarm.Core.Messages;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;

@@ -1,7 +1,7 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Core.Views;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
@@ -15,9 +15,9 @@ internal sealed class Forger(SimWorld world, Rng rng)
     private readonly Pen _pen = new(world);
 
     /// <summary>The next forged entry of an agent; null when there is nothing to forge.</summary>
-    internal PoolEvent? Make(SimProcess liar)
+    internal LogEntry? Make(SimProcess liar)
     {
-        CoreReading reading = liar.Core.Reading;
+        CoreQueries reading = liar.Core.Queries;
         return !reading.View.Has(liar.Self) ? null
             : rng.Below(4) switch
             {
@@ -27,7 +27,7 @@ internal sealed class Forger(SimWorld world, Rng rng)
             };
     }
 
-    private PoolEvent.Assigned? MakeDecision(SimProcess liar, CoreReading reading)
+    private LogEntry.Assigned? MakeDecision(SimProcess liar, CoreQueries reading)
     {
         (ActivityId activity, Attempt attempt)? ready = Find(reading, state => state == ActivityState.Queued);
         if (ready is not { } wanted)
@@ -50,12 +50,12 @@ internal sealed class Forger(SimWorld world, Rng rng)
         SignedVote right = new(slot, 0, VotePhase.Commit, digest, liar.Self, default);
         SignedVote[] votes = [.. Votes(trick, right, reading, Committee.Of(
             reading.Swarm, reading.View, bucket, world.Rules.Seats), liar)];
-        return new PoolEvent.Assigned(slot, batch, new Certificate(slot, 0, digest, votes));
+        return new LogEntry.Assigned(slot, batch, new Certificate(slot, 0, digest, votes));
     }
 
     // Whoever signs, one thing is wrong with each: even with everybody's key it must not stand.
     private IEnumerable<SignedVote> Votes(
-        int trick, SignedVote right, CoreReading reading, Committee committee, SimProcess liar)
+        int trick, SignedVote right, CoreQueries reading, Committee committee, SimProcess liar)
     {
         MemberKey[] members = [.. reading.View.Members.Select(member => member.Key)];
         SignedVote Stolen(SignedVote vote) => _pen.SignAs(vote.Voter.Agent, liar, vote);
@@ -82,7 +82,7 @@ internal sealed class Forger(SimWorld world, Rng rng)
         member with { Incarnation = new Incarnation(member.Incarnation.Sequence + 1_000_000) };
 
     // The next view without somebody, by one vote given many times, or by votes of processes that are no more.
-    private PoolEvent.ViewInstalled? MakeView(SimProcess liar, CoreReading reading)
+    private LogEntry.ViewInstalled? MakeView(SimProcess liar, CoreQueries reading)
     {
         IReadOnlyList<Member> members = reading.View.Members;
         Member victim = members[(int)rng.Below(members.Count)];
@@ -93,9 +93,9 @@ internal sealed class Forger(SimWorld world, Rng rng)
 
         MemberView view = MemberView.Of(
             reading.View.Epoch + 1, members.Where(member => member != victim), reading.View.Barred);
-        CutVote own = new(view.Epoch, view.DigestIn(reading.Swarm), liar.Self, default);
-        CutVote Stolen(CutVote vote) => _pen.SignAs(vote.Voter.Agent, liar, vote);
-        IEnumerable<CutVote> votes = rng.Below(4) switch
+        ViewVote own = new(view.Epoch, view.DigestIn(reading.Swarm), liar.Self, default);
+        ViewVote Stolen(ViewVote vote) => _pen.SignAs(vote.Voter.Agent, liar, vote);
+        IEnumerable<ViewVote> votes = rng.Below(4) switch
         {
             0 => members.Select(_ => Stolen(own)),
             1 => members.Select(member => Stolen(own with { Voter = Stranger(member.Key) })),
@@ -103,11 +103,11 @@ internal sealed class Forger(SimWorld world, Rng rng)
                 own with { Voter = member.Key, View = reading.View.DigestIn(reading.Swarm) })),
             _ => members.Select(member => _pen.SignAs(liar.Agent.Id, liar, own with { Voter = member.Key })),
         };
-        return new PoolEvent.ViewInstalled(view, [.. votes], 0);
+        return new LogEntry.ViewInstalled(view, [.. votes], 0);
     }
 
     // A result of what somebody else runs, or of an attempt that is no more.
-    private PoolEvent.Finished? MakeResult(SimProcess liar, CoreReading reading)
+    private LogEntry.Finished? MakeResult(SimProcess liar, CoreQueries reading)
     {
         (ActivityId activity, Attempt attempt)? open = Find(reading, state => state.IsOpen());
         if (open is not { } other)
@@ -115,19 +115,19 @@ internal sealed class Forger(SimWorld world, Rng rng)
             return null;
         }
 
-        ActivityReading now = reading.Find(other.activity.Campaign)!.Activity(other.activity.Index);
+        ActivitySnapshot now = reading.Find(other.activity.Campaign)!.Activity(other.activity.Index);
         bool isOwn = now.Agent == liar.Agent.Id;
         Attempt attempt = isOwn ? new Attempt(Math.Max(0, other.attempt.Number - 1)) : other.attempt;
         MemberKey author = isOwn || rng.Below(2) == 0 ? liar.Self : reading.View.Find(now.Agent!.Value)!.Key;
-        return new PoolEvent.Finished(author, [new RunResult(
+        return new LogEntry.Finished(author, [new RunResult(
             other.activity, attempt, new ActivityOutcome.Succeeded(OutputManifest.Empty, RunFigures.None))]);
     }
 
-    private (ActivityId, Attempt)? Find(CoreReading reading, Func<ActivityState, bool> fits)
+    private (ActivityId, Attempt)? Find(CoreQueries reading, Func<ActivityState, bool> fits)
     {
         foreach (CampaignId id in reading.Campaigns)
         {
-            CampaignReading campaign = reading.Find(id)!;
+            CampaignQueries campaign = reading.Find(id)!;
             int[] found = [.. Enumerable.Range(0, campaign.Graph.Activities.Count)
                 .Where(index => fits(campaign.Activity(index).State))];
             if (found.Length > 0)

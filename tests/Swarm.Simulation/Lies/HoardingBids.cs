@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
@@ -9,7 +9,7 @@ internal sealed class HoardingBids : ILie
     /// <inheritdoc/>
     public IEnumerable<Effect.Send> Tell(SimProcess liar, Effect.Send word)
     {
-        yield return word.Message is PeerMessage.BidMade made
+        yield return word.Message is PeerMessage.BidSubmitted made
             ? word with
             {
                 Message = made with

@@ -1,7 +1,5 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
-using Swarm.Core.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Views;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
@@ -10,11 +8,11 @@ namespace Swarm.Simulation.Lies;
 internal sealed class Pen(SimWorld world)
 {
     /// <summary>Has a liar write to the log.</summary>
-    internal void Write(SimProcess liar, PoolEvent entry) => world.Pool.Append(liar.Agent, entry, _ => { });
+    internal void Write(SimProcess liar, LogEntry entry) => world.Pool.Append(liar.Agent, entry, _ => { });
 
     /// <summary>How many votes decide something in a liar's view.</summary>
     internal int QuorumSeenBy(SimProcess liar) =>
-        new Quorum(Math.Min(world.Rules.Seats, liar.Core.Reading.View.Members.Count)).Size;
+        new Quorum(Math.Min(world.Rules.Seats, liar.Core.Queries.View.Members.Count)).Size;
 
     /// <summary>A vote with the liar's signature.</summary>
     internal SignedVote Sign(SimProcess liar, SignedVote vote) => SignAs(liar.Agent.Id, liar, vote);
@@ -32,10 +30,10 @@ internal sealed class Pen(SimWorld world)
     };
 
     /// <summary>A vote for a view signed by anybody's key.</summary>
-    internal CutVote SignAs(AgentId signer, SimProcess liar, CutVote vote) => vote with
+    internal ViewVote SignAs(AgentId signer, SimProcess liar, ViewVote vote) => vote with
     {
         Signature = world.Seals.Sign(signer, Statement.Of(vote, SwarmOf(liar))),
     };
 
-    private static Digest SwarmOf(SimProcess liar) => liar.Core.Reading.Swarm;
+    private static Digest SwarmOf(SimProcess liar) => liar.Core.Queries.Swarm;
 }

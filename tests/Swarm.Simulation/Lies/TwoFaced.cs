@@ -1,6 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
@@ -42,7 +42,7 @@ internal sealed class TwoFaced(
             if (story.Commits.TryAdd(vote.Voter, vote) && story.Commits.Count == pen.QuorumSeenBy(liar))
             {
                 Certificate proof = new(vote.Slot, vote.Ballot, vote.Batch, [.. story.Commits.Values]);
-                pen.Write(liar, new PoolEvent.Assigned(vote.Slot, story.Other, proof));
+                pen.Write(liar, new LogEntry.Assigned(vote.Slot, story.Other, proof));
             }
         }
     }
@@ -53,7 +53,7 @@ internal sealed class TwoFaced(
         if (!_stories.TryGetValue((proposal.Slot, proposal.Ballot), out Story? story))
         {
             Batch other = (twist ?? Twist)(liar, proposal.Batch);
-            Digest digest = other.DigestIn(liar.Core.Reading.Swarm, proposal.Slot);
+            Digest digest = other.DigestIn(liar.Core.Queries.Swarm, proposal.Slot);
             _stories[(proposal.Slot, proposal.Ballot)] = story = new Story(proposal.Vote.Batch, other, digest);
         }
 
@@ -109,7 +109,7 @@ internal sealed class TwoFaced(
             return batch;
         }
 
-        IReadOnlyList<Member> members = liar.Core.Reading.View.Members;
+        IReadOnlyList<Member> members = liar.Core.Queries.View.Members;
         BatchItem first = batch.Items[0];
         MemberKey winner = members[(int)((uint)first.Activity.Index % (uint)members.Count)].Key;
         if (first.Activity.Index % 4 == 3)

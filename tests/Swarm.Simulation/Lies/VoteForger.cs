@@ -1,6 +1,5 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Views;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
@@ -17,7 +16,7 @@ internal sealed class VoteForger(Pen pen) : ILie
             yield break;
         }
 
-        foreach (Member member in liar.Core.Reading.View.Members)
+        foreach (Member member in liar.Core.Queries.View.Members)
         {
             SignedVote vote = pen.Sign(liar, cast.Vote with { Voter = member.Key, Phase = VotePhase.Commit });
             yield return word with { Message = new PeerMessage.VoteCast(vote, default) };

@@ -1,5 +1,5 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Memberships;
@@ -23,7 +23,7 @@ public sealed class MembershipStory(ulong seed, int agents)
     public long SpreadMicros { get; private set; }
 
     /// <summary>How many entries ask for somebody to be let in.</summary>
-    public int Asked => World.Pool.Entries.Count(entry => entry.Event is PoolEvent.Joining);
+    public int Asked => World.Pool.Entries.Count(entry => entry.Event is LogEntry.Joining);
 
     private SimWorld World => _swarm.World;
 
@@ -125,8 +125,8 @@ public sealed class MembershipStory(ulong seed, int agents)
         long began = World.Clock.Now;
         _swarm.Until($"has {_present.Count} members by the word of each", IsAgreed);
         TookMicros = World.Clock.Now - began;
-        AgentInput.PoolEntry? installed = World.Pool.Entries.LastOrDefault(
-            entry => entry.Event is PoolEvent.ViewInstalled);
+        AgentInput.LogEntryRead? installed = World.Pool.Entries.LastOrDefault(
+            entry => entry.Event is LogEntry.ViewInstalled);
         SpreadMicros = installed is null ? 0 : World.Clock.Now - SimPool.TimeOf(installed);
         (int before, _views) = (_views, _swarm.Views.Count);
         return _views - before;
@@ -135,7 +135,7 @@ public sealed class MembershipStory(ulong seed, int agents)
     private bool IsAgreed()
     {
         MemberKey[] here = [.. _present.Values.Select(agent => agent.Process!.Self)];
-        return _present.Values.All(agent => agent.IsUp && agent.Process!.Core.Reading.View.Members is var members
+        return _present.Values.All(agent => agent.IsUp && agent.Process!.Core.Queries.View.Members is var members
             && members.Count == here.Length && members.Select(member => member.Key).SequenceEqual(here));
     }
 

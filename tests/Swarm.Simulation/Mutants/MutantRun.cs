@@ -23,6 +23,7 @@ internal sealed class MutantRun(string root, Mutant mutant, TimeSpan limit)
             <OutDir>../bin/</OutDir>
           </PropertyGroup>
           <ItemGroup>
+            <InternalsVisibleTo Include="Swarm.Overlay" />
             <InternalsVisibleTo Include="Swarm.Simulation" />
             <Reference Include="Swarm.Model" HintPath="MODEL" />
             <Using Include="Swarm.Model" />

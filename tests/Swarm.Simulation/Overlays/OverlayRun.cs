@@ -1,6 +1,8 @@
-using Swarm.Core;
-using Swarm.Core.Fabric;
-using Swarm.Core.Overlay;
+using Swarm.Core.Local.Overlay;
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
+using Swarm.Core.State.Overlay;
+using Swarm.Core.Topology;
 using Swarm.Simulation.Checkers;
 using Swarm.Simulation.Lies;
 using Swarm.Simulation.Rooms;
@@ -79,7 +81,7 @@ public sealed class OverlayRun(ulong seed, int agents)
         }
 
         _swarm.Rest(Math.Max(0, completeAt + MinuteMicros - World.Clock.Now));
-        RingMap rings = Living.First().Core.Reading.Rings;
+        RingMap rings = Living.First().Core.Queries.Rings;
         bool isQuiet = DeadProposers == 0 && Spoils.Length == 0;
         return figures with
         {
@@ -93,7 +95,7 @@ public sealed class OverlayRun(ulong seed, int agents)
     // False latencies are reported only once they have persisted.
     private (string Member, string Why)[] ConfirmedDoubts()
     {
-        _swarm.Rest(Liar >= 0 ? RingCouncil.ConfirmMicros : 0);
+        _swarm.Rest(Liar >= 0 ? OverlayAgreement.ConfirmMicros : 0);
         return [.. Checker.Doubts];
     }
 
@@ -102,11 +104,11 @@ public sealed class OverlayRun(ulong seed, int agents)
 
     private OverlayFigures Agree(long epoch, long completeAt)
     {
-        CoreReading reading = Living.First().Core.Reading;
+        CoreQueries reading = Living.First().Core.Queries;
         int carried = Measure(reading.Rings);
         SimAgent[] proposers =
         [
-            .. RingLog.CommitteeOf(reading.Swarm, reading.View).Members.Take(3)
+            .. RingState.CommitteeOf(reading.Swarm, reading.View).Members.Take(3)
                 .Select(member => World.Agents.Single(agent => agent.Id == member.Agent)),
         ];
         if (Spoils.Length > 0)
@@ -117,8 +119,8 @@ public sealed class OverlayRun(ulong seed, int agents)
         _swarm.Until("looks for rings", () => Checker.SearchedAt.ContainsKey(epoch));
         _swarm.TakeDown(proposers.Take(DeadProposers));
         _swarm.Until("agrees on rings", () => Living.All(process =>
-            process.Core.Reading.Rings is { Generation: > 0, View: var view } && view.Epoch >= epoch));
-        RingMap rings = Living.First().Core.Reading.Rings;
+            process.Core.Queries.Rings is { Generation: > 0, View: var view } && view.Epoch >= epoch));
+        RingMap rings = Living.First().Core.Queries.Rings;
         long searchedAt = Checker.SearchedAt[epoch];
         return new OverlayFigures(
             agents,
@@ -157,14 +159,14 @@ public sealed class OverlayRun(ulong seed, int agents)
         SimProcess process = World.Agents[origin].Process!;
         Checker.Heard.Clear();
         long began = World.Clock.Now;
-        process.Post(new AgentInput.DataWanted(new DataNeed(1_000 + origin, Digest.Of([7]), null, 0)));
+        process.Post(new AgentInput.DataRequested(new DataRequest(1_000 + origin, Digest.Of([7]), null, 0)));
         _swarm.Rest(NewsMicros);
         if (Checker.Heard.Count != agents - 1)
         {
             throw World.Watch.Wrong($"{Checker.Heard.Count} of {agents - 1} heard what {process.Agent.Id} needs");
         }
 
-        int[] distances = rings.ToGraph().DistancesFrom(rings.View.PlaceOf(process.Agent.Id));
+        int[] distances = rings.ToGraph().DistancesFrom(rings.View.IndexOf(process.Agent.Id));
         return (Checker.Heard.Values.Max() - began, distances.Max());
     }
 }

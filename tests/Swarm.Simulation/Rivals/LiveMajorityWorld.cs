@@ -1,6 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling.Policies;
+using Swarm.Core.Messages;
+using Swarm.Core.Policies;
+using Swarm.Core.Primitives;
 using Swarm.Simulation.Faults;
 using Swarm.Simulation.Rooms;
 
@@ -125,10 +125,10 @@ internal sealed class LiveMajorityWorld
     {
         SimAgent one = _world.Agents[agent];
         Resources offered = one.Capabilities.Resources;
-        LaneBoard lanes = new(offered.MilliCores);
+        LaneSchedule lanes = new(offered.MilliCores);
         MemberKey member = new(one.Id, new Incarnation(1));
         return new Candidate(
-            new Seat(member, offered, 1000, offered.MilliCores - (load * 1000L), lanes), 0, JobMicros);
+            new WorkerCapacity(member, offered, 1000, offered.MilliCores - (load * 1000L), lanes), 0, JobMicros);
     }
 
     /// <summary>How long an agent waits by <c>pbft</c> before it proposes itself: 150 to 300 ms.</summary>
@@ -136,7 +136,7 @@ internal sealed class LiveMajorityWorld
 
     /// <summary>Whether the policy chooses an agent for a job.</summary>
     internal bool IsBest(int agent, int job, IReadOnlyList<Candidate> candidates) =>
-        candidates[_policy.Choose(new ReadyWork(_graph, job % Jobs, 0), candidates)].Seat.Agent
+        candidates[_policy.Choose(new ReadyWork(_graph, job % Jobs, 0), candidates)].Worker.Agent
             == _world.Agents[agent].Id;
 
     /// <summary>Draws a group.</summary>

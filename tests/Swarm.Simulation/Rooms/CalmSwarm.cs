@@ -1,4 +1,4 @@
-using Swarm.Core.Membership;
+using Swarm.Core.Views;
 using Swarm.Simulation.Faults;
 
 namespace Swarm.Simulation.Rooms;
@@ -41,7 +41,7 @@ internal sealed class CalmSwarm
         for (long end = World.Clock.Now + micros; World.Clock.Now < end;)
         {
             _simulator.Rest(Math.Min(StepMicros, end - World.Clock.Now));
-            if (World.Agents[0].Process?.Core.Reading.View is { } view
+            if (World.Agents[0].Process?.Core.Queries.View is { } view
                 && view.Epoch != Views.LastOrDefault().View?.Epoch)
             {
                 Views.Add((World.Clock.Now, view));
@@ -68,8 +68,8 @@ internal sealed class CalmSwarm
     internal long Gather(int members)
     {
         Until($"has {members} members", () => Living.Count(
-            process => process.Core.Reading.View.Members.Count == members) == members);
-        return Living.First().Core.Reading.View.Epoch;
+            process => process.Core.Queries.View.Members.Count == members) == members);
+        return Living.First().Core.Queries.View.Epoch;
     }
 
     /// <summary>Takes agents down for good.</summary>

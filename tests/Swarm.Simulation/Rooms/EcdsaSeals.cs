@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
-using Swarm.Agent.Identity;
-using Swarm.Core.Membership;
-using Swarm.Core.Signing;
+using Swarm.Agent.Security.Signing;
+using Swarm.Core.Primitives;
+using Swarm.Core.Verification;
 
 namespace Swarm.Simulation.Rooms;
 
@@ -31,14 +31,14 @@ internal sealed class EcdsaSeals : ISeals
     }
 
     /// <inheritdoc/>
-    public bool Holds(in Claim claim)
+    public bool Verify(in SignatureClaim claim)
     {
         if (!_known.TryGetValue(claim.Key, out VerifyingKey? key))
         {
             _known[claim.Key] = key = new VerifyingKey(claim.Key);
         }
 
-        return key.Holds(claim.Statement, claim.Signature.Span);
+        return key.Verify(claim.Statement, claim.Signature.Span);
     }
 
     private static (ECDsa, PublicKey) Make(AgentId agent)

@@ -1,10 +1,10 @@
-using Swarm.Core.Membership;
-using Swarm.Core.Signing;
+using Swarm.Core.Primitives;
+using Swarm.Core.Verification;
 
 namespace Swarm.Simulation.Rooms;
 
 /// <summary>The keys of all agents, and how what they sign is checked.</summary>
-internal interface ISeals : ISignatures
+internal interface ISeals : ISignatureVerifier
 {
     /// <summary>What an agent's signatures are checked by.</summary>
     PublicKey KeyOf(AgentId agent);

@@ -1,4 +1,5 @@
-using Swarm.Core.Membership;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Simulation.Lies;
 
 namespace Swarm.Simulation.Rooms;

@@ -1,5 +1,4 @@
-using Swarm.Core;
-using Swarm.Core.Fabric;
+using Swarm.Core.Messages;
 
 namespace Swarm.Simulation.Rooms;
 
@@ -48,7 +47,7 @@ internal sealed class SimFiles
 
     private IEnumerable<DataRef.At> Missing(SimAgent agent, ActivitySpec spec) =>
         spec.Inputs.Select(input => input.Ref).OfType<DataRef.At>().Where(
-            file => !agent.Capabilities.IsAt(agent.Id, file.Place) && !_cached.Contains((agent.Id, file)));
+            file => !agent.Capabilities.MatchesPlacement(agent.Id, file.Place) && !_cached.Contains((agent.Id, file)));
 
     private long SizeOf(DataRef.At file) => Sizes.GetValueOrDefault(file.Path, DefaultBytes);
 

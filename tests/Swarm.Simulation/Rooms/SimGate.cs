@@ -1,5 +1,5 @@
-using Swarm.Core;
-using Swarm.Core.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Verification;
 
 namespace Swarm.Simulation.Rooms;
 
@@ -9,15 +9,15 @@ internal sealed class SimGate(SimGuard guard)
     private const int MaxEarly = 1_024;
 
     private readonly Queue<AgentInput.Peer> _early = new();
-    private PeerCheck _peers = guard.AtFirst;
+    private PeerMessageVerifier _peers = guard.AtFirst;
 
     /// <summary>Reads the next entry of the log.</summary>
     /// <param name="entry">The entry as it was stored.</param>
     /// <param name="waited">What peers said about a view that is installed now.</param>
     /// <returns>The entry without the signatures that do not hold.</returns>
-    internal AgentInput.PoolEntry Read(AgentInput.PoolEntry entry, out IReadOnlyList<AgentInput.Peer> waited)
+    internal AgentInput.LogEntryRead Read(AgentInput.LogEntryRead entry, out IReadOnlyList<AgentInput.Peer> waited)
     {
-        (AgentInput.PoolEntry good, PeerCheck peers) = guard.Read(entry);
+        (AgentInput.LogEntryRead good, PeerMessageVerifier peers) = guard.Read(entry);
         waited = [];
         if (peers != _peers)
         {

@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation.Rooms;
 

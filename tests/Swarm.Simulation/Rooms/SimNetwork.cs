@@ -1,4 +1,5 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation.Rooms;
 
@@ -53,7 +54,7 @@ internal sealed class SimNetwork
     internal void Send(int from, int to, PeerMessage message, Action arrive)
     {
         Messages++;
-        AgreementMessages += message is PeerMessage.BidMade or PeerMessage.Proposal or PeerMessage.VoteCast
+        AgreementMessages += message is PeerMessage.BidSubmitted or PeerMessage.Proposal or PeerMessage.VoteCast
             or PeerMessage.PreparesCollected or PeerMessage.BallotChanged ? 1 : 0;
         SimLink link = _links[from, to];
         int loss = Math.Min(MostLossPermille, LossPermille + link.LossPermille);

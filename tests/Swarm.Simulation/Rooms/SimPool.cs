@@ -1,4 +1,5 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation.Rooms;
 
@@ -10,14 +11,14 @@ internal sealed class SimPool(SimClock clock, SimMap map, Rng rng)
     private const long Epoch = 1_700_000_000_000_000;
     private const long PatienceMicros = 2_000_000;
 
-    private readonly List<AgentInput.PoolEntry> _entries = [];
+    private readonly List<AgentInput.LogEntryRead> _entries = [];
 
     /// <summary>When an entry was stored, in microseconds since the run began, if the broker's clock was right.
     /// </summary>
-    internal static long TimeOf(AgentInput.PoolEntry entry) => entry.BrokerMicros - Epoch;
+    internal static long TimeOf(AgentInput.LogEntryRead entry) => entry.BrokerMicros - Epoch;
 
     /// <summary>Everything that was appended.</summary>
-    internal IReadOnlyList<AgentInput.PoolEntry> Entries => _entries;
+    internal IReadOnlyList<AgentInput.LogEntryRead> Entries => _entries;
 
     /// <summary>What keeps the broker from storing, or from saying that it did.</summary>
     internal SimTrouble Trouble { get; } = new();
@@ -35,10 +36,10 @@ internal sealed class SimPool(SimClock clock, SimMap map, Rng rng)
     internal long ClockLagMicros { get; set; }
 
     /// <summary>Hears of each entry that is stored.</summary>
-    internal Action<AgentInput.PoolEntry> OnStored { get; set; } = _ => { };
+    internal Action<AgentInput.LogEntryRead> OnStored { get; set; } = _ => { };
 
     /// <summary>Appends for an agent. It may be stored without an answer, or answered without being stored.</summary>
-    internal void Append(SimAgent agent, PoolEvent entry, Action<AppendOutcome> answer)
+    internal void Append(SimAgent agent, LogEntry entry, Action<AppendOutcome> answer)
     {
         long way = map.BrokerMicros(agent.Index, rng);
         clock.After(way + SlowMicros, () => Arrive(agent, entry, answer));
@@ -63,7 +64,7 @@ internal sealed class SimPool(SimClock clock, SimMap map, Rng rng)
             return;
         }
 
-        AgentInput.PoolEntry entry = _entries[(int)process.NextEntry - 1];
+        AgentInput.LogEntryRead entry = _entries[(int)process.NextEntry - 1];
         long arrives = entry.BrokerMicros - Epoch + map.BrokerMicros(process.Agent.Index, rng)
             + process.Agent.ReadLagMicros;
         process.IsReading = true;
@@ -74,7 +75,7 @@ internal sealed class SimPool(SimClock clock, SimMap map, Rng rng)
 
     private bool IsReached(SimAgent agent) => Outages == 0 && agent.BrokerCuts == 0;
 
-    private void Deliver(SimProcess process, AgentInput.PoolEntry entry)
+    private void Deliver(SimProcess process, AgentInput.LogEntryRead entry)
     {
         process.IsReading = false;
         if (process.IsUp && IsReached(process.Agent))
@@ -85,7 +86,7 @@ internal sealed class SimPool(SimClock clock, SimMap map, Rng rng)
         }
     }
 
-    private void Arrive(SimAgent agent, PoolEvent entry, Action<AppendOutcome> answer)
+    private void Arrive(SimAgent agent, LogEntry entry, Action<AppendOutcome> answer)
     {
         bool fails = !IsHeard(agent) || rng.Below(1000) < UnknownPermille;
         if (!fails)
@@ -110,7 +111,7 @@ internal sealed class SimPool(SimClock clock, SimMap map, Rng rng)
     }
 
     // It waits in a buffer on the way, for longer than anybody waits for the answer.
-    private void StoreLater(SimAgent agent, PoolEvent entry) =>
+    private void StoreLater(SimAgent agent, LogEntry entry) =>
         clock.After(PatienceMicros + rng.Below(4_000_000), () =>
         {
             if (IsHeard(agent))
@@ -119,10 +120,10 @@ internal sealed class SimPool(SimClock clock, SimMap map, Rng rng)
             }
         });
 
-    private ulong Store(AgentId author, PoolEvent entry)
+    private ulong Store(AgentId author, LogEntry entry)
     {
         long lag = ClockLagMicros > 0 ? rng.Below(ClockLagMicros) : 0;
-        AgentInput.PoolEntry stored = new((ulong)_entries.Count + 1, author, Epoch + clock.Now - lag, entry);
+        AgentInput.LogEntryRead stored = new((ulong)_entries.Count + 1, author, Epoch + clock.Now - lag, entry);
         _entries.Add(stored);
         OnStored(stored);
         return stored.Sequence;

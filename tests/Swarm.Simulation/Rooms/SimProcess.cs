@@ -1,6 +1,7 @@
 using Swarm.Core;
-using Swarm.Core.Membership;
-using Swarm.Core.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Verification;
 
 namespace Swarm.Simulation.Rooms;
 
@@ -100,7 +101,7 @@ internal sealed class SimProcess
     }
 
     /// <summary>Reads the next entry of the log.</summary>
-    internal void Read(AgentInput.PoolEntry entry)
+    internal void Read(AgentInput.LogEntryRead entry)
     {
         Post(Gate.Read(entry, out IReadOnlyList<AgentInput.Peer> waited));
         foreach (AgentInput.Peer word in waited)
@@ -176,7 +177,7 @@ internal sealed class SimProcess
 
         if (IsUp)
         {
-            _step(this, AgentInput.Pause.Instance);
+            _step(this, AgentInput.Idle.Instance);
         }
 
         if (_mailbox.Count > 0)

@@ -1,6 +1,6 @@
 using System.Text;
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation.Rooms;
 
@@ -35,7 +35,7 @@ internal sealed class SimResume(SimWorld world, Rng rng)
             CampaignGraph graph = CampaignGraph.Create(
                 CampaignId.Parse(prefix + drawn.Id.Text), drawn.Name, specs, [], settings);
             world.User.Plan(
-                new PoolEvent.CampaignSubmitted(graph, Digest.Of(Encoding.UTF8.GetBytes(graph.Id.Text))), atMicros);
+                new LogEntry.CampaignSubmitted(graph, Digest.Of(Encoding.UTF8.GetBytes(graph.Id.Text))), atMicros);
             if (rng.Below(3) == 0)
             {
                 int[] chosen = [(int)rng.Below(specs.Length), (int)rng.Below(specs.Length)];
@@ -98,7 +98,7 @@ internal sealed class SimResume(SimWorld world, Rng rng)
         if (world.Watch.Protocol >= ProtocolVersion.CampaignControls
             && world.Agents.FirstOrDefault(agent => agent.IsUp && agent.Process!.Self != default) is { } through)
         {
-            world.Pool.Append(through, new PoolEvent.ActivitiesCanceled(campaign, activities, "not needed"), _ => { });
+            world.Pool.Append(through, new LogEntry.ActivitiesCanceled(campaign, activities, "not needed"), _ => { });
         }
     }
 }

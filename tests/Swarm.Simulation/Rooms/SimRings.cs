@@ -1,4 +1,5 @@
-using Swarm.Core.Overlay;
+using Swarm.Core.Messages;
+using Swarm.Overlay;
 
 namespace Swarm.Simulation.Rooms;
 
@@ -10,11 +11,11 @@ internal sealed class SimRings
 {
     private const int Kept = 3;
 
-    private readonly Queue<(RingTask Task, RingFinding Finding)> _weighed = [];
+    private readonly Queue<(RingTask Task, RingTaskResult Finding)> _weighed = [];
 
-    internal RingFinding Finish(RingTask task)
+    internal RingTaskResult Finish(RingTask task)
     {
-        foreach ((RingTask other, RingFinding known) in _weighed)
+        foreach ((RingTask other, RingTaskResult known) in _weighed)
         {
             if (IsSame(task, other))
             {
@@ -22,7 +23,7 @@ internal sealed class SimRings
             }
         }
 
-        RingFinding finding = RingSolver.Solve(task);
+        RingTaskResult finding = RingSolver.Solve(task);
         if (task.Proposal is not null)
         {
             _weighed.Enqueue((task, finding));
@@ -37,8 +38,8 @@ internal sealed class SimRings
 
     // The rings in use follow from the view and their number.
     private static bool IsSame(RingTask one, RingTask other) =>
-        one with { Rows = other.Rows, Present = other.Present } == other
-        && (one.Present is null) == (other.Present is null)
+        one with { Rows = other.Rows, Current = other.Current } == other
+        && (one.Current is null) == (other.Current is null)
         && one.Rows.Count == other.Rows.Count
         && Enumerable.Range(0, one.Rows.Count).All(member => IsSame(one.Rows.Row(member), other.Rows.Row(member)));
 

@@ -1,5 +1,5 @@
-using Swarm.Core;
-using Swarm.Core.Fabric;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation.Rooms;
 
@@ -74,8 +74,8 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
             long number = ++_needs;
             process.Needs[number] = (staging, producer);
             ActivityId made = order.Activity with { Index = producer };
-            process.Post(new AgentInput.DataWanted(
-                new DataNeed(number, Name(made), null, OutputBytes) { MadeBy = made }));
+            process.Post(new AgentInput.DataRequested(
+                new DataRequest(number, Name(made), null, OutputBytes) { Producer = made }));
         }
 
         if (staging.Missing.Count == 0)
@@ -85,11 +85,11 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     }
 
     /// <summary>Looks whether an agent holds what a peer needs.</summary>
-    internal void Look(SimProcess process, Effect.Look look)
+    internal void Look(SimProcess process, Effect.LookUpData look)
     {
         if (look.Need is { IsSizeOnly: true, At: { } file })
         {
-            process.Post(new AgentInput.DataLooked(look.Peer, look.Need.Number, Files.Offer(process.Agent, file)));
+            process.Post(new AgentInput.DataLookupCompleted(look.Peer, look.Need.Number, Files.Offer(process.Agent, file)));
             return;
         }
 
@@ -98,7 +98,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         DataOffer? offer = holds
             ? new DataOffer(process.Agent.Id, $"{process.Agent.Id}:1", OutputBytes, look.Need.Digest!.Value, 0)
             : null;
-        process.Post(new AgentInput.DataLooked(look.Peer, look.Need.Number, offer));
+        process.Post(new AgentInput.DataLookupCompleted(look.Peer, look.Need.Number, offer));
     }
 
     /// <summary>Fetches from the first holder that can be reached.</summary>

@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 
 namespace Swarm.Simulation.Rooms;
 

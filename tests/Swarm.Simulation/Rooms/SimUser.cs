@@ -1,4 +1,5 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation.Rooms;
 
@@ -32,7 +33,7 @@ internal sealed class SimUser(SimWorld world, Rng rng, bool isSteady)
     internal bool IsContent => _wishes == 0;
 
     /// <summary>Plans a campaign.</summary>
-    internal void Plan(PoolEvent.CampaignSubmitted campaign, long atMicros)
+    internal void Plan(LogEntry.CampaignSubmitted campaign, long atMicros)
     {
         CampaignId id = campaign.Graph.Id;
         Wish(atMicros, campaign, () => _states.ContainsKey(id));
@@ -40,7 +41,7 @@ internal sealed class SimUser(SimWorld world, Rng rng, bool isSteady)
         {
             Wish(
                 atMicros + 1_000_000 + rng.Below(5_000_000),
-                new PoolEvent.CampaignCanceled(id, "no longer wanted"),
+                new LogEntry.CampaignCanceled(id, "no longer wanted"),
                 () => _ended.Contains(id));
         }
     }
@@ -63,18 +64,18 @@ internal sealed class SimUser(SimWorld world, Rng rng, bool isSteady)
         if (state != ActivityState.Completed && !isSteady && rng.Below(2) == 0 && _retried.Add(campaign))
         {
             Wish(
-                rng.Below(3_000_000), new PoolEvent.CampaignRetried(campaign, []), () => _reopened.Contains(campaign));
+                rng.Below(3_000_000), new LogEntry.CampaignRetried(campaign, []), () => _reopened.Contains(campaign));
         }
     }
 
     // Asked for again until it is so: an answer may have been lost, and the agent asked may be gone.
-    private void Wish(long inMicros, PoolEvent wish, Func<bool> isMet)
+    private void Wish(long inMicros, LogEntry wish, Func<bool> isMet)
     {
         _wishes++;
         world.Clock.After(inMicros, () => Ask(wish, isMet));
     }
 
-    private void Ask(PoolEvent wish, Func<bool> isMet)
+    private void Ask(LogEntry wish, Func<bool> isMet)
     {
         if (isMet())
         {

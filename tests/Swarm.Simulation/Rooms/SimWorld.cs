@@ -1,8 +1,9 @@
 using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
-using Swarm.Core.Overlay;
-using Swarm.Core.Scheduling.Policies;
+using Swarm.Core.Messages;
+using Swarm.Core.Policies;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.Views;
 using Swarm.Simulation.Checkers;
 using Swarm.Simulation.Lies;
 
@@ -232,7 +233,7 @@ internal sealed class SimWorld
             int share = i == Campaigns - 1 ? activities - Activities : activities / Campaigns;
             share = Math.Max(1, share);
             Activities += share;
-            PoolEvent.CampaignSubmitted campaign = Workload.Draw(rng, i, share);
+            LogEntry.CampaignSubmitted campaign = Workload.Draw(rng, i, share);
             if (Runs.Resume is { } resume)
             {
                 resumed += resume.Plan(campaign.Graph, 100_000 + rng.Below(10_000_000)) - 1;
@@ -246,7 +247,7 @@ internal sealed class SimWorld
         Campaigns += resumed;
     }
 
-    private void OnStored(AgentInput.PoolEntry entry)
+    private void OnStored(AgentInput.LogEntryRead entry)
     {
         Watch.OnStored(entry);
         ReadOn();
@@ -254,10 +255,10 @@ internal sealed class SimWorld
 
     private void Step(SimProcess process, AgentInput input)
     {
-        Steps += input is AgentInput.Pause ? 0 : 1;
+        Steps += input is AgentInput.Idle ? 0 : 1;
         _outbox.Clear();
         process.Core.Step(input, process.LocalNow, _outbox);
-        if (input is AgentInput.PoolEntry entry)
+        if (input is AgentInput.LogEntryRead entry)
         {
             Watch.OnFolded(process, entry, _outbox.Effects);
         }
@@ -302,13 +303,13 @@ internal sealed class SimWorld
             case Effect.Stop stop:
                 Stop(process, stop.Reason);
                 break;
-            case Effect.Look look:
+            case Effect.LookUpData look:
                 Runs.Look(process, look);
                 break;
             case Effect.Fetch fetch:
                 Runs.Fetch(process, fetch);
                 break;
-            case Effect.Arrange arrange:
+            case Effect.ComputeRings arrange:
                 Arrange(process, arrange.Task);
                 break;
             case Effect.Discard:
@@ -363,14 +364,14 @@ internal sealed class SimWorld
     // As long as it takes on one core of a small machine.
     private void Arrange(SimProcess process, RingTask task)
     {
-        AgentInput.RingsArranged arranged = new(_rings.Finish(task));
+        AgentInput.RingsComputed arranged = new(_rings.Finish(task));
         long micros = 500 + (task.Rows.Count * (task.Proposal is null ? task.Steps / 5 : 100));
         Clock.After(micros, () => process.Post(arranged));
     }
 
     private void MuteFirst(SimProcess process)
     {
-        if (MutesFirstRunner && process.Core.Reading.View.Members.Count == Agents.Count)
+        if (MutesFirstRunner && process.Core.Queries.View.Members.Count == Agents.Count)
         {
             MutesFirstRunner = false;
             process.Agent.Mutes++;
@@ -381,12 +382,12 @@ internal sealed class SimWorld
     // No liar brings the proof against itself.
     private void Append(SimProcess process, Effect.Append append)
     {
-        if (append.Event is not PoolEvent.MemberBarred barred || barred.Proof.First.Voter.Agent != process.Agent.Id)
+        if (append.Event is not LogEntry.MemberBanned barred || barred.Proof.First.Voter.Agent != process.Agent.Id)
         {
             Pool.Append(
                 process.Agent,
                 append.Event,
-                outcome => process.Post(new AgentInput.AppendAnswered(append.Number, outcome)));
+                outcome => process.Post(new AgentInput.AppendCompleted(append.Number, outcome)));
         }
     }
 

@@ -1,5 +1,5 @@
-using Swarm.Core.Membership;
-using Swarm.Core.Signing;
+using Swarm.Core.Primitives;
+using Swarm.Core.Verification;
 
 namespace Swarm.Simulation.Rooms;
 
@@ -32,7 +32,7 @@ internal sealed class StandInSeals : ISeals
     }
 
     /// <inheritdoc/>
-    public bool Holds(in Claim claim)
+    public bool Verify(in SignatureClaim claim)
     {
         Span<byte> statement = stackalloc byte[Digest.SizeBytes];
         claim.Statement.CopyTo(statement);

@@ -1,4 +1,4 @@
-using Swarm.Core.Scheduling.Policies;
+using Swarm.Core.Policies;
 
 namespace Swarm.Simulation.Runs;
 

@@ -1,5 +1,5 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Views;
 using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Scenarios;
@@ -11,7 +11,7 @@ namespace Swarm.Simulation.Scenarios;
 internal sealed record Scenario(
     string Name,
     IReadOnlyList<Capabilities> Agents,
-    IReadOnlyList<(double AtSeconds, PoolEvent.CampaignSubmitted Entry)> Campaigns)
+    IReadOnlyList<(double AtSeconds, LogEntry.CampaignSubmitted Entry)> Campaigns)
 {
     /// <summary>When the swarm has formed.</summary>
     internal const long StartMicros = 6_000_000;
@@ -30,7 +30,7 @@ internal sealed record Scenario(
     internal void SetUp(SimWorld world)
     {
         Files(world.Runs.Files);
-        foreach ((double atSeconds, PoolEvent.CampaignSubmitted entry) in Campaigns)
+        foreach ((double atSeconds, LogEntry.CampaignSubmitted entry) in Campaigns)
         {
             world.User.Plan(entry, StartMicros + (long)(atSeconds * 1e6));
         }

@@ -1,6 +1,6 @@
-using Swarm.Core;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Views;
 using RunTimes = System.Collections.Generic.IReadOnlyDictionary<string, Swarm.Simulation.Scenarios.ScenarioRun.Times>;
 
 namespace Swarm.Simulation.Scenarios;
@@ -246,7 +246,7 @@ internal static class ScenarioList
     private static ActivitySpec[] Many(int count, ActivitySpec spec) =>
         [.. Enumerable.Range(0, count).Select(i => spec with { Name = $"{spec.Name}{i}" })];
 
-    private static PoolEvent.CampaignSubmitted Campaign(
+    private static LogEntry.CampaignSubmitted Campaign(
         string id, ActivitySpec[] activities, string owner = "", int priority = 0) => new(
             CampaignGraph.Create(CampaignId.Parse(id), id, activities, [], new() { Priority = priority }),
             Digest.Of([1]))

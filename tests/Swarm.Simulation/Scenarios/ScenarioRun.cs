@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Queries;
 using Swarm.Simulation.Checkers;
 using Swarm.Simulation.Faults;
 using Swarm.Simulation.Rooms;
@@ -33,7 +33,7 @@ public static class ScenarioRun
         IdleChecker idle = new(world);
         world.Begin();
         simulator.Rest(Scenario.StartMicros);
-        CoreReading reading = world.Agents[0].Process!.Core.Reading;
+        CoreQueries reading = world.Agents[0].Process!.Core.Queries;
         while (world.User.Completed < world.Campaigns)
         {
             simulator.Rest(SampleMicros);
@@ -51,7 +51,7 @@ public static class ScenarioRun
         }
     }
 
-    private static Dictionary<string, Times> RunsOf(CoreReading reading, SimWorld world)
+    private static Dictionary<string, Times> RunsOf(CoreQueries reading, SimWorld world)
     {
         long epoch = world.Pool.Entries[0].BrokerMicros - SimPool.TimeOf(world.Pool.Entries[0]);
         static double Seconds(long micros) => (micros - Scenario.StartMicros) / 1e6;

@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Primitives;
 using Swarm.Sdk.Formats;
 
 namespace Swarm.Simulation.Scheduling;

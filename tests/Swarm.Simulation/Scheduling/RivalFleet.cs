@@ -1,6 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling.Policies;
+using Swarm.Core.Policies;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 
 namespace Swarm.Simulation.Scheduling;
 
@@ -15,7 +15,7 @@ public sealed class RivalFleet
     private readonly FleetTiming _timing;
     private readonly FleetFloor _floor;
     private readonly ISchedulingPolicy _policy;
-    private readonly Dealer _dealer;
+    private readonly Assigner _dealer;
     private readonly PriorityQueue<Action, (long Micros, long Number)> _queue = new();
     private readonly SortedSet<(long Urgency, ulong Sequence, int Index)> _ready = [];
     private readonly long[] _readyMicros;
@@ -42,11 +42,11 @@ public sealed class RivalFleet
         _floor = new FleetFloor(fleet, work);
         Member[] members = [.. fleet.Agents.Select(
             agent => new Member(KeyOf(agent), StandInSignatures.KeyOf(agent.Id), "", Offer(agent)))];
-        _policy = SchedulingPolicies.Of(policy, new Rng(seed), new PlanFacts(
+        _policy = SchedulingPolicies.Of(policy, new Rng(seed), new PlanningInputs(
             () => members,
             (_, maker, reader) => work.DataBytes(maker, reader),
             (from, to) => fleet.BytesPerSecond(fleet.IndexOf(from), fleet.IndexOf(to))));
-        _dealer = new Dealer(_policy);
+        _dealer = new Assigner(_policy);
         int activities = work.Graph.Activities.Count;
         _readyMicros = new long[activities];
         _openParents = [.. Enumerable.Range(0, activities).Select(index => work.Graph.Parents(index).Length)];
@@ -111,7 +111,7 @@ public sealed class RivalFleet
 
     private void Deal()
     {
-        Seat[] seats = [.. _fleet.Agents.Select((_, i) => SeatOf(i))];
+        WorkerCapacity[] seats = [.. _fleet.Agents.Select((_, i) => SeatOf(i))];
         int given = 0;
         foreach ((long urgency, ulong sequence, int index) in _ready.ToArray())
         {
@@ -121,7 +121,7 @@ public sealed class RivalFleet
             }
 
             Candidate[] candidates = [.. seats.Select((seat, i) => CandidateAt(index, seat, i))];
-            if (_dealer.Deal(WorkOf(index), candidates) is { } seat)
+            if (_dealer.Assign(WorkOf(index), candidates) is { } seat)
             {
                 given++;
                 _ready.Remove((urgency, sequence, index));
@@ -142,7 +142,7 @@ public sealed class RivalFleet
         }
     }
 
-    private Candidate CandidateAt(int index, Seat seat, int agent)
+    private Candidate CandidateAt(int index, WorkerCapacity seat, int agent)
     {
         long move = _floor.Moves(index, agent).Sum(one => one.Micros);
         return new Candidate(seat, move, _floor.ExpectedMicros(index, agent))
@@ -151,10 +151,10 @@ public sealed class RivalFleet
         };
     }
 
-    private Seat SeatOf(int agent)
+    private WorkerCapacity SeatOf(int agent)
     {
         FleetAgent one = _fleet.Agents[agent];
-        LaneBoard lanes = new(one.Cores * 1000);
+        LaneSchedule lanes = new(one.Cores * 1000);
         foreach (Attempt run in _runs[agent])
         {
             lanes.Take(1000, Math.Max(run.ExpectedEndMicros - _now, (_now - run.BeganMicros) / 4));
@@ -166,7 +166,7 @@ public sealed class RivalFleet
         }
 
         long room = (one.Cores - _runs[agent].Count - _waiting[agent].Count) * 1000L;
-        return new Seat(KeyOf(one), Offer(one).Resources, one.SpeedPermille, room, lanes);
+        return new WorkerCapacity(KeyOf(one), Offer(one).Resources, one.SpeedPermille, room, lanes);
     }
 
     private void BeginWhatFits(int agent)

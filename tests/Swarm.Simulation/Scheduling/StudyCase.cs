@@ -1,4 +1,4 @@
-using Swarm.Core.Scheduling.Policies;
+using Swarm.Core.Policies;
 using Swarm.Sdk.Formats;
 
 namespace Swarm.Simulation.Scheduling;

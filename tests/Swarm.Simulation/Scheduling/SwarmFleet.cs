@@ -1,5 +1,8 @@
 using Swarm.Core;
-using Swarm.Core.Scheduling.Policies;
+using Swarm.Core.Messages;
+using Swarm.Core.Policies;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
 
 namespace Swarm.Simulation.Scheduling;
 
@@ -20,7 +23,7 @@ public sealed class SwarmFleet
     private readonly FleetWork _work;
     private readonly FleetFloor _floor;
     private readonly Place[] _places;
-    private readonly List<AgentInput.PoolEntry> _log = [];
+    private readonly List<AgentInput.LogEntryRead> _log = [];
     private readonly PriorityQueue<Action, (long Micros, long Number)> _queue = new();
     private readonly long[] _readyMicros;
     private long _now;
@@ -78,15 +81,15 @@ public sealed class SwarmFleet
             Tick(place);
         }
 
-        Until(() => Array.TrueForAll(_places, place => place.Core.Reading.View.Members.Count == _places.Length));
+        Until(() => Array.TrueForAll(_places, place => place.Core.Queries.View.Members.Count == _places.Length));
         Messages = 0;
         RoundTimeouts = 0;
         int before = _log.Count;
         long begin = _now;
-        Append(_places[0].Id, new PoolEvent.CampaignSubmitted(_work.Graph, Digest.Of([1])));
-        Until(() => _places[0].Core.Reading.Find(_work.Graph.Id)?.State.IsFinal() ?? false);
+        Append(_places[0].Id, new LogEntry.CampaignSubmitted(_work.Graph, Digest.Of([1])));
+        Until(() => _places[0].Core.Queries.Find(_work.Graph.Id)?.State.IsFinal() ?? false);
         Entries = _log.Count - before;
-        ActivityState end = _places[0].Core.Reading.Find(_work.Graph.Id)!.State;
+        ActivityState end = _places[0].Core.Queries.Find(_work.Graph.Id)!.State;
         return end == ActivityState.Completed
             ? _floor.Result((_now - begin) / 1e6) : throw new InvalidOperationException($"the work ended {end}");
     }
@@ -130,7 +133,7 @@ public sealed class SwarmFleet
     {
         place.Outbox.Clear();
         place.Core.Step(input, new Instant(_now), place.Outbox);
-        place.Core.Step(AgentInput.Pause.Instance, new Instant(_now), place.Outbox);
+        place.Core.Step(AgentInput.Idle.Instance, new Instant(_now), place.Outbox);
         foreach (Effect effect in place.Outbox.Effects.ToArray())
         {
             Do(place, effect);
@@ -155,7 +158,7 @@ public sealed class SwarmFleet
                 At(AppendMicros, () =>
                 {
                     ulong sequence = Append(place.Id, append.Event);
-                    AgentInput answer = new AgentInput.AppendAnswered(
+                    AgentInput answer = new AgentInput.AppendCompleted(
                         append.Number, new AppendOutcome.Stored(sequence));
                     At(DeliveryMicros, () => Step(place, answer));
                 });
@@ -178,9 +181,9 @@ public sealed class SwarmFleet
         }
     }
 
-    private ulong Append(AgentId author, PoolEvent entry)
+    private ulong Append(AgentId author, LogEntry entry)
     {
-        AgentInput.PoolEntry stored = new((ulong)_log.Count + 1, author, Epoch + _now, entry);
+        AgentInput.LogEntryRead stored = new((ulong)_log.Count + 1, author, Epoch + _now, entry);
         _log.Add(stored);
         foreach (Place place in _places)
         {

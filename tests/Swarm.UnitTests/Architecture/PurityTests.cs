@@ -1,5 +1,5 @@
 using System.Reflection;
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Xunit;
 
 namespace Swarm.UnitTests.Architecture;

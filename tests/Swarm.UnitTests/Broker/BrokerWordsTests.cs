@@ -1,6 +1,7 @@
 using System.Net;
-using Swarm.Agent.Broker;
-using Swarm.Agent.Pool;
+using Swarm.Agent.EventLog.Broker;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Platform;
 using Swarm.Model;
 using Swarm.UnitTests.Architecture;
 using Swarm.UnitTests.Identity;
@@ -24,7 +25,7 @@ public sealed class BrokerWordsTests : IDisposable
         Version? read = BrokerExecutable.ReadVersion(said);
 
         Assert.Equal(Version.Parse(version), read);
-        Assert.Equal(always, new BrokerExecutable("nats-server", read!).KnowsSyncAlways);
+        Assert.Equal(always, new BrokerExecutable("nats-server", read!).SupportsSyncAlways);
     }
 
     [Theory]
@@ -36,7 +37,7 @@ public sealed class BrokerWordsTests : IDisposable
     [Fact]
     public async Task The_configuration_names_its_users_and_quotes_paths()
     {
-        BrokerDoor door = await DoorAsync();
+        BrokerEndpoint door = await DoorAsync();
         BrokerUser user = BrokerUser.Of((await _swarm.EnrolAsync("hpc")).Verdict);
         BrokerFiles files = new("/state/a \"b\" \\c");
         string text = new BrokerConfig(door, 20_001, SyncAlways: true, MaxStoreBytes: 7, [user]).Render(files);
@@ -54,7 +55,7 @@ public sealed class BrokerWordsTests : IDisposable
     [Fact]
     public async Task An_old_server_is_not_told_what_it_does_not_know()
     {
-        BrokerDoor door = await DoorAsync();
+        BrokerEndpoint door = await DoorAsync();
         string text = new BrokerConfig(door, 20_001, SyncAlways: false, MaxStoreBytes: null, [])
             .Render(new BrokerFiles("/state"));
 
@@ -62,7 +63,7 @@ public sealed class BrokerWordsTests : IDisposable
         Assert.DoesNotContain("max_file", text, StringComparison.Ordinal);
     }
 
-    private async Task<BrokerDoor> DoorAsync() =>
+    private async Task<BrokerEndpoint> DoorAsync() =>
         new(await _swarm.EnrolAsync("owner"), IPAddress.Loopback, "127.0.0.1", "s1");
 
     [Fact]
@@ -72,8 +73,8 @@ public sealed class BrokerWordsTests : IDisposable
         string page = File.ReadAllText(Path.Combine(SourceTree.Root, "docs", "operations.md"));
 
         Assert.All(
-            PoolGrants.Publish(new PoolSubjects("main"), hpc)
-                .Concat(PoolGrants.Subscribe(hpc)).Concat(PoolGrants.Services(new PoolSubjects("main"))),
+            BrokerPermissions.Publish(new LogSubjects("main"), hpc)
+                .Concat(BrokerPermissions.Subscribe(hpc)).Concat(BrokerPermissions.Services(new LogSubjects("main"))),
             word => Assert.Contains($"\"{word}\"", page, StringComparison.Ordinal));
     }
 
@@ -91,7 +92,7 @@ public sealed class BrokerWordsTests : IDisposable
     [InlineData(0x12345, "0x12345")]
     public void Only_the_ext_family_proves_anything(long kind, string? word)
     {
-        string? reason = DurableFolder.WhyNotHere(kind);
+        string? reason = DurableFolder.GetUnsupportedReason(kind);
 
         Assert.Equal(word is null, reason is null);
         Assert.Contains(word ?? "", reason ?? "", StringComparison.Ordinal);
@@ -101,11 +102,11 @@ public sealed class BrokerWordsTests : IDisposable
     public void A_given_broker_is_durable_only_when_somebody_says_so()
     {
         SwarmException refused = Assert.Throws<SwarmException>(
-            () => BrokerDurability.OfGiven("nats://host:4222", asserted: false, acceptDataLoss: false));
+            () => BrokerDurability.OfExternal("nats://host:4222", asserted: false, acceptDataLoss: false));
 
         Assert.Equal(ErrorCode.NotDurable, refused.Code);
         Assert.Contains("pool.durable", refused.Message, StringComparison.Ordinal);
-        Assert.Equal(BrokerDurabilityKind.Asserted, BrokerDurability.OfGiven("u", true, false).Kind);
-        Assert.Equal(BrokerDurabilityKind.LossAccepted, BrokerDurability.OfGiven("u", false, true).Kind);
+        Assert.Equal(BrokerDurabilityKind.Asserted, BrokerDurability.OfExternal("u", true, false).Kind);
+        Assert.Equal(BrokerDurabilityKind.LossAccepted, BrokerDurability.OfExternal("u", false, true).Kind);
     }
 }

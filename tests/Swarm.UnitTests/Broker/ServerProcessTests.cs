@@ -1,4 +1,4 @@
-using Swarm.Agent.Broker;
+using Swarm.Agent.EventLog.Broker;
 using Swarm.UnitTests.Support;
 using Xunit;
 
@@ -10,7 +10,7 @@ public sealed class ServerProcessTests
     public async Task What_never_ends_is_not_waited_for_for_ever()
     {
         ObservedTimeProvider time = new();
-        Task<bool> waiting = ServerProcess.IsGoneAsync(() => false, TimeSpan.FromSeconds(10), time, default);
+        Task<bool> waiting = ServerProcess.WaitForExitAsync(() => false, TimeSpan.FromSeconds(10), time, default);
         for (int i = 0; i < 1_000 && !waiting.IsCompleted; i++)
         {
             await Task.WhenAny(waiting, time.WaitForTimerAsync(default));

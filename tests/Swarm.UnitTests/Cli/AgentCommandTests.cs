@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Swarm.Agent.Execution;
+using Swarm.Agent.Platform;
 using Swarm.Cli.Agent;
 using Swarm.UnitTests.Sdk;
 using Xunit;

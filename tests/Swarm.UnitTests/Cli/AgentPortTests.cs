@@ -13,5 +13,5 @@ public sealed class AgentPortTests : IDisposable
 
     [Fact]
     public void It_is_below_the_ports_of_outgoing_connections_and_of_the_broker() =>
-        Assert.InRange(AgentHost.KeepFreePort(_state.FullName, IPAddress.Loopback), 12_000, 19_999);
+        Assert.InRange(AgentHost.ChooseAndSavePort(_state.FullName, IPAddress.Loopback), 12_000, 19_999);
 }

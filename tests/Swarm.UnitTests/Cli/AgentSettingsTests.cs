@@ -1,4 +1,4 @@
-using Swarm.Agent;
+using Swarm.Agent.Configuration;
 using Swarm.Cli;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Configuration;
@@ -67,7 +67,7 @@ public sealed class AgentSettingsTests : IDisposable
         string file = Path.Combine(_folder.FullName, "agent.yaml");
         File.WriteAllText(file, "allow:\n  - owners: [ann]\n    executable: [python3]\n");
 
-        HostUnfitException refused = Assert.Throws<HostUnfitException>(
+        HostConfigurationException refused = Assert.Throws<HostConfigurationException>(
             () => AgentSettings.Read(AgentHost.Options, file, [], []));
 
         Assert.Contains("agent.yaml:3", refused.Message, StringComparison.Ordinal);
@@ -109,7 +109,7 @@ public sealed class AgentSettingsTests : IDisposable
     [Fact]
     public void Unknown_keys_are_all_named_with_their_line_and_the_nearest_known_one()
     {
-        HostUnfitException wrong = Assert.Throws<HostUnfitException>(() => Read(
+        HostConfigurationException wrong = Assert.Throws<HostConfigurationException>(() => Read(
             "name: x\npool:\n  urll: y\ncompletely: different\n",
             [],
             [new Setting("pool:killgrce", "1", SettingSource.Flag, "--set pool.killgrce")]));
@@ -126,7 +126,7 @@ public sealed class AgentSettingsTests : IDisposable
     [Fact]
     public void A_value_of_the_wrong_kind_is_named_with_its_place()
     {
-        HostUnfitException wrong = Assert.Throws<HostUnfitException>(() => Read(
+        HostConfigurationException wrong = Assert.Throws<HostConfigurationException>(() => Read(
             "pool:\n  killGrace: soon\n", [], [new Setting("Port", "many", SettingSource.Flag, "--port")]));
 
         Assert.Equal(
@@ -163,7 +163,7 @@ public sealed class AgentSettingsTests : IDisposable
     [InlineData("-5s")]
     public void A_time_without_a_clear_unit_is_refused(string written)
     {
-        HostUnfitException wrong = Assert.Throws<HostUnfitException>(
+        HostConfigurationException wrong = Assert.Throws<HostConfigurationException>(
             () => Read($"pool:\n  killGrace: {written}\n", [], []));
 
         Assert.Contains($"agent.yaml:2: '{written}' is no time such as 90s", wrong.Message, StringComparison.Ordinal);
@@ -184,7 +184,7 @@ public sealed class AgentSettingsTests : IDisposable
     [InlineData("join: ' '")]
     public void A_list_of_nothing_is_refused_for_it_would_mean_the_default(string yaml)
     {
-        HostUnfitException wrong = Assert.Throws<HostUnfitException>(() => Read(yaml, [], []));
+        HostConfigurationException wrong = Assert.Throws<HostConfigurationException>(() => Read(yaml, [], []));
 
         Assert.Contains("agent.yaml:1: 'join' is a list of nothing", wrong.Message, StringComparison.Ordinal);
     }
@@ -205,7 +205,7 @@ public sealed class AgentSettingsTests : IDisposable
     [InlineData("name: x\n  port: 1", "agent.yaml:2")]
     public void What_is_no_yaml_is_refused_with_its_line(string yaml, string place)
     {
-        HostUnfitException wrong = Assert.Throws<HostUnfitException>(() => Read(yaml, [], []));
+        HostConfigurationException wrong = Assert.Throws<HostConfigurationException>(() => Read(yaml, [], []));
 
         Assert.Contains(place, wrong.Message);
     }
@@ -214,7 +214,7 @@ public sealed class AgentSettingsTests : IDisposable
     public void An_empty_file_says_nothing() => Assert.Empty(Read("", [], []).Effective);
 
     [Fact]
-    public void A_file_that_is_not_there_is_refused() => Assert.Throws<HostUnfitException>(
+    public void A_file_that_is_not_there_is_refused() => Assert.Throws<HostConfigurationException>(
         () => AgentSettings.Read(typeof(Sample), Path.Combine(_folder.FullName, "none.yaml"), [], []));
 
     [Fact]

@@ -57,7 +57,7 @@ public sealed class AgentYamlTests : IDisposable
     [InlineData("tags: &a [*a]", "has no complete anchor")]
     public void A_mistake_is_named_with_its_line_and_cause(string yaml, string expected) =>
         Assert.Contains(
-            expected, Assert.Throws<HostUnfitException>(() => Read(yaml)).Message, StringComparison.Ordinal);
+            expected, Assert.Throws<HostConfigurationException>(() => Read(yaml)).Message, StringComparison.Ordinal);
 
     [Fact]
     public void A_key_without_a_value_is_a_warning() => Assert.Equal(
@@ -86,14 +86,14 @@ public sealed class AgentYamlTests : IDisposable
         ];
 
         Assert.All(cases, one => Assert.Contains(
-            one.Limit, Assert.Throws<HostUnfitException>(() => Read(one.Yaml)).Message, StringComparison.Ordinal));
+            one.Limit, Assert.Throws<HostConfigurationException>(() => Read(one.Yaml)).Message, StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task A_pilot_expands_its_paths_on_its_own_host()
     {
         AgentSettings settings = Read("movers.ssh.keyFile: ~/a $$b;c\npilots.scratch: $NODE_TMP/x");
-        string script = new PilotProgram(settings.Configuration).ScriptOf(
+        string script = new PilotScriptWriter(settings.Configuration).ScriptOf(
             new PilotStart(AgentId.Parse("p"), "token", settings.Get("Pilots:Scratch"), []));
         Directory.CreateDirectory(Path.Combine(_folder.FullName, "x"));
 

@@ -13,7 +13,7 @@ public sealed class BrokerClockCheckTests
     [InlineData(-2, "2.0 s apart")]
     public void Clocks_up_to_two_seconds_apart_are_fine(int seconds, string words)
     {
-        Finding finding = BrokerClockCheck.Judge(TimeSpan.FromSeconds(seconds));
+        DoctorFinding finding = BrokerClockCheck.Evaluate(TimeSpan.FromSeconds(seconds));
 
         Assert.Equal(Tone.Good, finding.Verdict);
         Assert.Contains(words, finding.What, StringComparison.Ordinal);
@@ -24,14 +24,14 @@ public sealed class BrokerClockCheckTests
     [InlineData(-2.1, "2.1 s behind")]
     public void Clocks_further_apart_are_worth_a_word_with_the_remedy(double seconds, string words)
     {
-        Finding finding = BrokerClockCheck.Judge(TimeSpan.FromSeconds(seconds));
+        DoctorFinding finding = BrokerClockCheck.Evaluate(TimeSpan.FromSeconds(seconds));
 
-        Assert.Equal("note", finding.Word);
+        Assert.Equal("note", finding.VerdictText);
         Assert.Contains(words, finding.What, StringComparison.Ordinal);
         Assert.Contains("chrony", finding.What, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Without_a_broker_there_is_nothing_to_compare() =>
-        Assert.Equal(Tone.Good, BrokerClockCheck.Judge(null).Verdict);
+        Assert.Equal(Tone.Good, BrokerClockCheck.Evaluate(null).Verdict);
 }

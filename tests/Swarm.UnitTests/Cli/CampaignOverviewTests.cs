@@ -77,7 +77,7 @@ public sealed class CampaignOverviewTests
     [Fact]
     public void The_live_display_shows_why_a_row_failed_and_estimates_the_end()
     {
-        CampaignPicture picture = new(new CampaignReport(
+        CampaignDisplayState picture = new(new CampaignReport(
             new CampaignSummary("c1", "c", ActivityState.Running, 9, 0, 0, 0, 0, 0, s_start, null, 0), [], "", []));
         picture.Apply(Change("fit-b", ActivityState.Running, RunFigures.None));
         picture.Apply(Change("fit-c", ActivityState.Running, RunFigures.None));

@@ -37,7 +37,7 @@ public sealed class ExitCodeTests
         Assert.Equal(70, Report(new InvalidOperationException("x")).Code);
         Assert.Equal(74, Report(new IOException("x")).Code);
         Assert.Equal(74, Report(new UnauthorizedAccessException("x")).Code);
-        Assert.Equal(78, Report(new HostUnfitException("x")).Code);
+        Assert.Equal(78, Report(new HostConfigurationException("x")).Code);
         Assert.Equal(2, Report(new FormatException("x")).Code);
         Assert.Equal(130, Report(new OperationCanceledException()).Code);
         Assert.Equal(3, Report(new AggregateException(new SwarmException(ErrorCode.PeerUnreachable, "x"))).Code);
@@ -65,7 +65,7 @@ public sealed class ExitCodeTests
         CampaignSummary summary = new("c1", "c", state, 1, 0, failed, 0, 0, 0, default, null, 1);
         ActivitySummary activity = new(0, "a", "noop", state, 1, "x", code, "", default, default, default, 0, []);
 
-        Assert.Equal(expected, CampaignEnd.CodeOf(new CampaignReport(summary, [activity], "", [])));
+        Assert.Equal(expected, CampaignExitCode.CodeOf(new CampaignReport(summary, [activity], "", [])));
     }
 
     [Theory]
@@ -92,7 +92,7 @@ public sealed class ExitCodeTests
     private static (int Code, string Said) Report(Exception failure)
     {
         StringWriter error = new();
-        int code = Failures.Report(failure, new Terminal(TextWriter.Null, error, false, false));
+        int code = FailureReporter.Report(failure, new Terminal(TextWriter.Null, error, false, false));
         return (code, error.ToString());
     }
 }

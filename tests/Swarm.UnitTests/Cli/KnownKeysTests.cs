@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
-using Swarm.Agent;
+using Swarm.Agent.Configuration;
 using Swarm.Cli.Configuration;
 using Xunit;
 
@@ -17,7 +17,7 @@ public sealed class KnownKeysTests
     [InlineData("sometimes", false)]
     [InlineData("1", false)]
     public void A_choice_is_one_of_its_words(string value, bool isValid) =>
-        Assert.Equal(isValid, _keys.Objection("execution:keepWorkspaces", value) is null);
+        Assert.Equal(isValid, _keys.GetValueError("execution:keepWorkspaces", value) is null);
 
     [Theory]
     [InlineData("round-robin", "RoundRobin")]
@@ -25,8 +25,8 @@ public sealed class KnownKeysTests
     [InlineData("HEFT", "Heft")]
     public void A_choice_of_two_words_may_be_written_as_a_key_is(string written, string meant)
     {
-        Assert.Null(_keys.Objection("agreement:policy", written));
-        Assert.Equal(meant, _keys.Spelling("Agreement:Policy", written));
+        Assert.Null(_keys.GetValueError("agreement:policy", written));
+        Assert.Equal(meant, _keys.NormalizeValue("Agreement:Policy", written));
     }
 
     [Theory]
@@ -45,7 +45,7 @@ public sealed class KnownKeysTests
     [InlineData("loud", false)]
     [InlineData("3", false)]
     public void How_much_an_agent_says_is_one_of_the_platforms_words(string value, bool isValid) =>
-        Assert.Equal(isValid, _keys.Objection("LogLevel", value) is null);
+        Assert.Equal(isValid, _keys.GetValueError("LogLevel", value) is null);
 
     [Fact]
     public void The_level_is_read_in_any_case_and_is_information_unless_something_else_is_said()

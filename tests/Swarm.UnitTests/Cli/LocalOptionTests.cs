@@ -1,8 +1,8 @@
-using Swarm.Agent;
+using Swarm.Agent.Configuration;
 using Swarm.Cli;
 using Swarm.Cli.Agent;
 using Swarm.Cli.Local;
-using Swarm.Core.Membership;
+using Swarm.Core.Views;
 using Swarm.Sdk;
 using Xunit;
 
@@ -95,9 +95,9 @@ public sealed class LocalOptionTests : IDisposable
         using FileLock? second = FileLock.TryShared(folder.UsersLock);
 
         first!.Dispose();
-        Assert.True(LocalWork.HasUsers(folder));
+        Assert.True(LocalAgentUsage.HasUsers(folder));
         second!.Dispose();
-        Assert.False(LocalWork.HasUsers(folder));
+        Assert.False(LocalAgentUsage.HasUsers(folder));
     }
 
     [Fact]
@@ -127,7 +127,7 @@ public sealed class LocalOptionTests : IDisposable
     {
         File.WriteAllText(Config, yaml);
 
-        Assert.Contains(message, Assert.Throws<HostUnfitException>(() => Options()).Message);
+        Assert.Contains(message, Assert.Throws<HostConfigurationException>(() => Options()).Message);
     }
 
     [Theory]
@@ -136,7 +136,7 @@ public sealed class LocalOptionTests : IDisposable
     [InlineData(
         "nfs4", "durable (nats-server 2.10.27 with sync_interval: always)", "it is on a network file system (nfs4)")]
     public void Durability_counts_as_proved_only_on_a_local_disk(string? network, string reported, string? reason) =>
-        Assert.Equal(reason, LocalOption.WhyNotDurable(network, reported));
+        Assert.Equal(reason, LocalOption.GetDurabilityRisk(network, reported));
 
     [Theory]
     [InlineData("see 'swarm campaign show x' or 'swarm agent list'",

@@ -1,4 +1,4 @@
-using Swarm.Agent.Execution.Limits;
+using Swarm.Agent.Execution.Cgroups;
 using Swarm.Cli.Agent;
 using Xunit;
 
@@ -18,10 +18,10 @@ public sealed class MemoryCheckTests
     [InlineData("let the agent write to its memory cgroup", Version1)]
     public void A_host_gets_only_advice_that_helps_there(string advice, params string[] mounts)
     {
-        bool isVersion2 = MemoryGroups.AreOfVersion2([.. mounts.Select(line => line.Split(' '))]);
-        Finding finding = HostChecks.Memory(null, isVersion2);
+        bool isVersion2 = MemoryCgroupPool.UsesVersion2([.. mounts.Select(line => line.Split(' '))]);
+        DoctorFinding finding = HostChecks.Memory(null, isVersion2);
 
-        Assert.Equal("note", finding.Word);
+        Assert.Equal("note", finding.VerdictText);
         Assert.Contains("kept by looking", finding.What, StringComparison.Ordinal);
         Assert.Contains(advice, finding.What, StringComparison.Ordinal);
     }

@@ -20,7 +20,7 @@ public sealed class OutputTests
         .Field("nothing", "nothing", "")
         .Table("rows", "activities", Rows)
         .Lines("why", "root cause", ["exit code 7", "boom"], Tone.Bad)
-        .InShort("c1");
+        .WithQuiet("c1");
 
     private static Grid Rows => Grid.Of(
         [

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using Google.Protobuf.Reflection;
-using Swarm.Agent;
+using Swarm.Agent.Configuration;
 using Swarm.Cli;
 using Swarm.Cli.Configuration;
 using Swarm.Cli.Output;

@@ -1,7 +1,8 @@
 using Swarm.Agent.Control;
 using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
 using Swarm.Model;
 using Swarm.UnitTests.Core;
 using Xunit;
@@ -17,7 +18,7 @@ public sealed class AgentEntriesTests
     [Fact]
     public void Who_is_gone_is_listed_for_ten_minutes_and_then_only_when_all_are_wanted()
     {
-        CoreReading reading = ReadingOfThreeOfWhomTwoAreGone();
+        CoreQueries reading = ReadingOfThreeOfWhomTwoAreGone();
 
         Assert.Equal(["a member", "b lost", "c left"], List(reading, _read, false));
         Assert.Equal(["a suspected", "b lost", "c left"], List(reading, _read.Plus(590_000_000), false));
@@ -28,9 +29,9 @@ public sealed class AgentEntriesTests
     [Fact]
     public void Since_when_they_are_gone_is_told_although_the_log_is_at_rest()
     {
-        CoreReading reading = ReadingOfThreeOfWhomTwoAreGone();
+        CoreQueries reading = ReadingOfThreeOfWhomTwoAreGone();
 
-        AgentEntries entries = new(reading, _self, _read.Plus(60_000_000));
+        AgentListBuilder entries = new(reading, _self, _read.Plus(60_000_000));
         long[] silent = [.. entries.List(false).Select(entry => entry.SilentMicros)];
 
         // The entry of the goodbye came one before the last, each a second after the other.
@@ -43,7 +44,7 @@ public sealed class AgentEntriesTests
         FoldedLog log = new();
         log.Found("a");
         log.Join("b");
-        CoreReading reading = Read(log);
+        CoreQueries reading = Read(log);
 
         Assert.Equal(["a member", "b joining"], List(reading, _read, false));
         Assert.Equal(["a suspected", "b lost"], List(reading, _read.Plus(60_000_000), false));
@@ -58,7 +59,7 @@ public sealed class AgentEntriesTests
         MemberKey a = log.Found("a");
         MemberKey b = log.Join("b");
         log.Install([a], a, b);
-        log.Read("b", new PoolEvent.Leaving(b.Incarnation));
+        log.Read("b", new LogEntry.Leaving(b.Incarnation));
 
         Assert.Equal(["a member", "b left"], List(Read(log), _read, false));
     }
@@ -72,34 +73,34 @@ public sealed class AgentEntriesTests
         log.Install([a], a, b);
         SignedVote vote = new(
             new Slot(log.Fold.View.Epoch, 0, 0), 0, VotePhase.Commit, Digest.Of([1]), b, new byte[] { 1 });
-        log.Read("a", new PoolEvent.MemberBarred(new Contradiction(vote, vote with { Batch = Digest.Of([2]) })));
+        log.Read("a", new LogEntry.MemberBanned(new EquivocationProof(vote, vote with { Batch = Digest.Of([2]) })));
 
         Assert.Equal(["a member", "b barred"], List(Read(log), _read, false));
     }
 
-    private CoreReading ReadingOfThreeOfWhomTwoAreGone()
+    private CoreQueries ReadingOfThreeOfWhomTwoAreGone()
     {
         FoldedLog log = new();
         MemberKey a = log.Found("a");
         MemberKey b = log.Join("b");
         MemberKey c = log.Join("c");
         log.Install([a], a, b, c);
-        log.Read("c", new PoolEvent.Leaving(c.Incarnation));
+        log.Read("c", new LogEntry.Leaving(c.Incarnation));
         log.Install([a, b, c], a);
         return Read(log);
     }
 
-    private CoreReading Read(FoldedLog log)
+    private CoreQueries Read(FoldedLog log)
     {
         AgentCore core = new(log.Settings, _self, 1);
-        foreach (AgentInput.PoolEntry entry in log.Log)
+        foreach (AgentInput.LogEntryRead entry in log.Log)
         {
             core.Step(entry, _read, new Outbox());
         }
 
-        return core.Reading;
+        return core.Queries;
     }
 
-    private string[] List(CoreReading reading, Instant now, bool all) =>
-        [.. new AgentEntries(reading, _self, now).List(all).Select(entry => $"{entry.Agent} {entry.State}")];
+    private string[] List(CoreQueries reading, Instant now, bool all) =>
+        [.. new AgentListBuilder(reading, _self, now).List(all).Select(entry => $"{entry.Agent} {entry.State}")];
 }

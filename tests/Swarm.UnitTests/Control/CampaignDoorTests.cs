@@ -27,7 +27,7 @@ public sealed class CampaignDoorTests
         };
         CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse("c"), "campaign", [spec], []);
 
-        string[] problems = [.. CampaignDoor.Unplaceable(graph, CampaignOwner.Local, agent.Core.Reading)];
+        string[] problems = [.. SubmissionHandler.Unplaceable(graph, CampaignOwner.Local, agent.Core.Queries)];
 
         Assert.Equal(
             problem is null ? [] : [$"'use': it reads '{reference}', and {problem}"],

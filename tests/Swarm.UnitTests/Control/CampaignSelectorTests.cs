@@ -1,5 +1,5 @@
 using Swarm.Agent.Control;
-using Swarm.Core;
+using Swarm.Core.Queries;
 using Swarm.Model;
 using Swarm.UnitTests.Core;
 using Xunit;
@@ -15,8 +15,8 @@ public sealed class CampaignSelectorTests
     public void Who_mistypes_a_name_is_told_the_one_that_was_meant()
     {
         CampaignGraph graph = _swarm.Submit(new ActivitySpec { Name = "calibrate", Plugin = "noop" });
-        CoreReading reading = _swarm.Core.Reading;
-        CampaignReading campaign = reading.Find(graph.Id)!;
+        CoreQueries reading = _swarm.Core.Queries;
+        CampaignQueries campaign = reading.Find(graph.Id)!;
 
         string WordsOf(Action find) => Assert.Throws<SwarmException>(find).Message;
 

@@ -23,6 +23,6 @@ public sealed class MissingFileTests
         OutputFile[] left =
             [.. Enumerable.Range(0, files).Select(i => new OutputFile($"{i}.txt", 1, Digest.Of("x"u8), false))];
 
-        Assert.Equal(words, DataCalls.WhyNoFile("mean", state, left));
+        Assert.Equal(words, DataRequestHandler.DescribeMissingFile("mean", state, left));
     }
 }

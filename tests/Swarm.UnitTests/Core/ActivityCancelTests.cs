@@ -1,6 +1,6 @@
-using Swarm.Core;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Model;
 using Xunit;
 using static Swarm.Model.ActivityState;
@@ -22,14 +22,14 @@ public sealed class ActivityCancelTests
         CampaignGraph graph = _log.Submit(("one", []), ("two", ["one"]), ("three", ["two"]), ("other", []));
         (ActivityId activity, Attempt attempt) = _log.Give(graph, 0, a);
 
-        _log.Read("a", new PoolEvent.ActivitiesCanceled(graph.Id, [1, 0, 99], "wrong sample"));
+        _log.Read("a", new LogEntry.ActivitiesCanceled(graph.Id, [1, 0, 99], "wrong sample"));
 
         Assert.Equal([Canceled, Canceled, Skipped, Queued], States(graph));
         Assert.Equal((activity, attempt, a, false), Assert.Single(_log.News.Closed));
         _log.Run(graph, 3, s_done);
         Assert.Equal(Canceled, _log.Fold.Ledger.Find(graph.Id)!.State);
 
-        _log.Read("a", new PoolEvent.CampaignRetried(graph.Id, []));
+        _log.Read("a", new LogEntry.CampaignRetried(graph.Id, []));
         Assert.Equal([Queued, Created, Created, Completed], States(graph));
     }
 
@@ -40,13 +40,13 @@ public sealed class ActivityCancelTests
         CampaignGraph graph = _log.Submit(new CampaignOwner("ann", []), ("one", []), ("two", ["one"]));
         _log.Run(graph, 0, s_done);
 
-        _log.Read("a", new PoolEvent.ActivitiesCanceled(graph.Id, [0], ""));
-        Assert.NotNull(_log.News.Ignored);
-        _log.Read("a", new PoolEvent.ActivitiesCanceled(graph.Id, [1], "")
+        _log.Read("a", new LogEntry.ActivitiesCanceled(graph.Id, [0], ""));
+        Assert.NotNull(_log.News.IgnoreReason);
+        _log.Read("a", new LogEntry.ActivitiesCanceled(graph.Id, [1], "")
         {
-            Asker = new Asker(new CampaignOwner("bob", []), 1),
+            Requester = new Requester(new CampaignOwner("bob", []), 1),
         });
-        Assert.NotNull(_log.News.Ignored);
+        Assert.NotNull(_log.News.IgnoreReason);
 
         Assert.Equal([Completed, Queued], States(graph));
     }
@@ -58,7 +58,7 @@ public sealed class ActivityCancelTests
         CampaignGraph graph = _log.Submit(("one", []));
         long micros = _log.Fold.BrokerMicros;
 
-        _log.Read("a", new PoolEvent.ActivitiesCanceled(graph.Id, [0], ""));
+        _log.Read("a", new LogEntry.ActivitiesCanceled(graph.Id, [0], ""));
 
         Assert.Equal([Queued], States(graph));
         Assert.Equal(micros, _log.Fold.BrokerMicros);

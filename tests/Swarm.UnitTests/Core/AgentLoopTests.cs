@@ -1,14 +1,14 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
-using Swarm.Agent;
 using Swarm.Agent.Control;
-using Swarm.Agent.Identity;
-using Swarm.Agent.Ports;
+using Swarm.Agent.Loop;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Signing;
 using Swarm.Agent.Telemetry;
 using Swarm.Agent.Wire;
 using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Swarm.Simulation;
 using Xunit;
@@ -43,15 +43,15 @@ public sealed class AgentLoopTests : IDisposable
         using SwarmTelemetry telemetry = new(meters);
         AgentEventObserver observer = new(new CampaignWatch(), telemetry, NullLogger<AgentEventObserver>.Instance);
         using AgentKey key = AgentKey.New();
-        VoteSigner signer = new(key, new SignatureBook(), _ => { });
+        VoteSigner signer = new(key, new CachingVerifier(), _ => { });
         await using EffectRunner effects = new(pool, null!, signer, null!, null!, observer, mailbox);
         CoreQueryQueue queries = new(mailbox, time);
         await using (AgentLoop loop = new(
-            new DecidingCore(core, recorder), mailbox, queries, effects, time, NullLogger<AgentLoop>.Instance))
+            new RecordedCore(core, recorder), mailbox, queries, effects, time, NullLogger<AgentLoop>.Instance))
         {
             loop.Start();
             await mailbox.PostAsync(new AgentInput.CaughtUp(), _limit.Token);
-            while (!await queries.QueryAsync((asked, _) => asked.Reading.View.Epoch == 1, _limit.Token))
+            while (!await queries.QueryAsync((asked, _) => asked.Queries.View.Epoch == 1, _limit.Token))
             {
                 time.Advance(TimeSpan.FromMilliseconds(100));
             }
@@ -65,16 +65,16 @@ public sealed class AgentLoopTests : IDisposable
     }
 
     /// <summary>A pool that stores and shows what it stored.</summary>
-    private sealed class StoringPool(AgentId author, AgentMailbox mailbox) : IJobPool
+    private sealed class StoringPool(AgentId author, AgentMailbox mailbox) : IEventLog
     {
         private ulong _sequence;
 
         public bool IsConnected => true;
 
-        public async ValueTask<AppendOutcome> AppendAsync(PoolEvent entry, CancellationToken cancellationToken)
+        public async ValueTask<AppendOutcome> AppendAsync(LogEntry entry, CancellationToken cancellationToken)
         {
             ulong sequence = Interlocked.Increment(ref _sequence);
-            AgentInput read = new AgentInput.PoolEntry(sequence, author, (long)sequence, entry);
+            AgentInput read = new AgentInput.LogEntryRead(sequence, author, (long)sequence, entry);
             await mailbox.PostAsync(read, cancellationToken);
             return new AppendOutcome.Stored(sequence);
         }

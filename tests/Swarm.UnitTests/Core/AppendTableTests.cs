@@ -1,4 +1,7 @@
-using Swarm.Core;
+using Swarm.Core.Local.Appends;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
 using Swarm.Model;
 using Swarm.Simulation;
 using Xunit;
@@ -11,8 +14,8 @@ namespace Swarm.UnitTests.Core;
 public sealed class AppendTableTests
 {
     private static readonly AppendKey s_key = new(AppendPurpose.Results);
-    private static readonly PoolEvent s_entry = new PoolEvent.Present(1);
-    private readonly AppendTable _table = new(new CoreSettings
+    private static readonly LogEntry s_entry = new LogEntry.LossRefuted(1);
+    private readonly AppendTracker _table = new(new CoreSettings
     {
         Capabilities = new([], [], [], Resources.OneCore, 1000),
         PublicKey = StandInSignatures.KeyOf(AgentId.Parse("a")),
@@ -24,8 +27,8 @@ public sealed class AppendTableTests
     {
         Instant now = new(0);
         long number = _table.TryAppend(s_key, s_entry, now, new Outbox());
-        _table.OnFolded(7);
-        _table.OnAnswer(number, new AppendOutcome.Stored(7), now);
+        _table.OnApplied(7);
+        _table.OnCompleted(number, new AppendOutcome.Stored(7), now);
         Assert.NotEqual(0, _table.TryAppend(s_key, s_entry, now, new Outbox()));
     }
 
@@ -34,9 +37,9 @@ public sealed class AppendTableTests
     {
         Instant now = new(0);
         long number = _table.TryAppend(s_key, s_entry, now, new Outbox());
-        _table.OnAnswer(number, new AppendOutcome.Stored(7), now);
+        _table.OnCompleted(number, new AppendOutcome.Stored(7), now);
         Assert.Equal(0, _table.TryAppend(s_key, s_entry, now, new Outbox()));
-        _table.OnFolded(7);
+        _table.OnApplied(7);
         Assert.NotEqual(0, _table.TryAppend(s_key, s_entry, now, new Outbox()));
     }
 
@@ -44,7 +47,7 @@ public sealed class AppendTableTests
     public void An_unknown_outcome_is_asked_again_after_a_while()
     {
         long number = _table.TryAppend(s_key, s_entry, new Instant(0), new Outbox());
-        _table.OnAnswer(number, new AppendOutcome.Unknown("no answer"), new Instant(10));
+        _table.OnCompleted(number, new AppendOutcome.Unknown("no answer"), new Instant(10));
         Assert.Equal(0, _table.TryAppend(s_key, s_entry, new Instant(20), new Outbox()));
         Assert.NotEqual(0, _table.TryAppend(s_key, s_entry, new Instant(10_000_000), new Outbox()));
     }

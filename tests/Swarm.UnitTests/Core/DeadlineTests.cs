@@ -1,6 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Ledger;
+using Swarm.Core.Messages;
+using Swarm.Core.State;
+using Swarm.Core.State.Ledger;
 using Swarm.Model;
 using Xunit;
 
@@ -11,8 +11,8 @@ public sealed class DeadlineTests
 {
     private const long SecondMicros = 1_000_000;
 
-    private readonly LogFold _fold;
-    private readonly FoldNews _news = new();
+    private readonly ReplicatedState _fold;
+    private readonly ApplyResult _news = new();
     private readonly RunOrder _run;
     private long _micros;
 
@@ -21,8 +21,8 @@ public sealed class DeadlineTests
         SoloSwarm swarm = new();
         swarm.Submit(new ActivitySpec { Name = "a", Plugin = "noop" });
         _run = Assert.Single(swarm.Runs);
-        _fold = new LogFold(swarm.Settings);
-        foreach (AgentInput.PoolEntry entry in swarm.Log.TakeWhile(entry => entry.Event is not PoolEvent.Running))
+        _fold = new ReplicatedState(swarm.Settings);
+        foreach (AgentInput.LogEntryRead entry in swarm.Log.TakeWhile(entry => entry.Event is not LogEntry.Running))
         {
             _fold.Apply(entry, _news);
             _micros = entry.BrokerMicros;
@@ -65,7 +65,7 @@ public sealed class DeadlineTests
         Assert.Empty(_fold.Ledger.OverdueIn(0));
 
         Read(1, Decide(revocation));
-        Assert.Null(_news.Ignored);
+        Assert.Null(_news.IgnoreReason);
         Assert.Empty(_news.Closed);
     }
 
@@ -96,18 +96,18 @@ public sealed class DeadlineTests
 
     private AgentId Agent => _fold.View.Members[0].Agent;
 
-    private PoolEvent Nothing => new PoolEvent.Running(_fold.View.Members[0].Key, []);
+    private LogEntry Nothing => new LogEntry.Running(_fold.View.Members[0].Key, []);
 
-    private PoolEvent Report => new PoolEvent.Running(
+    private LogEntry Report => new LogEntry.Running(
         _fold.View.Members[0].Key, [new RunReport(_run.Activity, _run.Attempt, ActivityState.Assigned)]);
 
-    private PoolEvent.Assigned Decide(Batch batch)
+    private LogEntry.Assigned Decide(Batch batch)
     {
         Slot slot = _fold.NextSlot(0);
         Digest digest = batch.DigestIn(_fold.Views.Swarm, slot);
         SignedVote vote = FoldedLog.Sign(
             new(slot, 0, VotePhase.Commit, digest, _fold.View.Members[0].Key, default), _fold.Views.Swarm);
-        return new PoolEvent.Assigned(slot, batch, new Certificate(slot, 0, digest, [vote]));
+        return new LogEntry.Assigned(slot, batch, new Certificate(slot, 0, digest, [vote]));
     }
 
     private void Pass(int seconds)
@@ -118,9 +118,9 @@ public sealed class DeadlineTests
         }
     }
 
-    private void Read(long afterMicros, PoolEvent entry)
+    private void Read(long afterMicros, LogEntry entry)
     {
         _micros += afterMicros;
-        _fold.Apply(new AgentInput.PoolEntry(_fold.Folded + 1, Agent, _micros, entry), _news);
+        _fold.Apply(new AgentInput.LogEntryRead(_fold.AppliedSequence + 1, Agent, _micros, entry), _news);
     }
 }

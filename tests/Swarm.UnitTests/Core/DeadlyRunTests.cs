@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Simulation;
 using Swarm.Simulation.Disasters;
 using Swarm.Simulation.Faults;
@@ -72,13 +72,13 @@ public sealed class DeadlyRunTests
         });
         run.Run();
 
-        PoolEvent.Joining[] twice =
+        LogEntry.Joining[] twice =
         [
             .. run.World.Pool.Entries.Where(entry => entry.Author.Text == "agent-2")
-                .Select(entry => entry.Event).OfType<PoolEvent.Joining>(),
+                .Select(entry => entry.Event).OfType<LogEntry.Joining>(),
         ];
         Assert.Equal(2, twice.DistinctBy(joining => joining.Nonce).Count());
-        Assert.Equal(lives, twice[^1].Before.Sequence > 0);
+        Assert.Equal(lives, twice[^1].Previous.Sequence > 0);
     }
 
     private static int Struck(Simulator run) => run.World.Agents.Count(agent => agent.Started > 1 || !agent.IsUp);

@@ -1,5 +1,4 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Swarm.Simulation;
 using Swarm.Simulation.Disasters;
@@ -18,7 +17,7 @@ public sealed class DepthTests
         "c",
         [.. Enumerable.Range(0, Activities).Select(i => new ActivitySpec { Name = $"a{i}", Plugin = "noop" })],
         []);
-    private readonly List<(long Number, PoolEvent.Assigned Decision)> _written = [];
+    private readonly List<(long Number, LogEntry.Assigned Decision)> _written = [];
     private readonly List<AgentEvent> _seen = [];
     private readonly List<RunOrder> _runs = [];
     private readonly Queue<AgentInput> _inputs = new();
@@ -45,7 +44,7 @@ public sealed class DepthTests
     {
         LoneAgent agent = Begin(2);
         Turn(agent);
-        ((long first, PoolEvent.Assigned zero), (long second, PoolEvent.Assigned one)) = (_written[0], _written[1]);
+        ((long first, LogEntry.Assigned zero), (long second, LogEntry.Assigned one)) = (_written[0], _written[1]);
         _written.Clear();
 
         Store(second, one);
@@ -103,7 +102,7 @@ public sealed class DepthTests
         LoneAgent agent = new(1, maxBatch: 1, depth: depth);
         _inputs.Enqueue(new AgentInput.CaughtUp());
         Turn(agent);
-        Store(0, new PoolEvent.CampaignSubmitted(_graph, Digest.Of([1])));
+        Store(0, new LogEntry.CampaignSubmitted(_graph, Digest.Of([1])));
         return agent;
     }
 
@@ -113,7 +112,7 @@ public sealed class DepthTests
         for (int i = 0; i < Turns; i++)
         {
             AgentInput input = _inputs.TryDequeue(out AgentInput? next) ? next
-                : i % 2 == 0 ? AgentInput.Tick.Instance : AgentInput.Pause.Instance;
+                : i % 2 == 0 ? AgentInput.Tick.Instance : AgentInput.Idle.Instance;
             foreach (Effect effect in agent.Step(input))
             {
                 Do(effect);
@@ -125,7 +124,7 @@ public sealed class DepthTests
     {
         switch (effect)
         {
-            case Effect.Append { Event: PoolEvent.Assigned decision } append:
+            case Effect.Append { Event: LogEntry.Assigned decision } append:
                 _written.Add((append.Number, decision));
                 break;
             case Effect.Append append:
@@ -146,11 +145,11 @@ public sealed class DepthTests
         }
     }
 
-    private void Store(long number, PoolEvent entry)
+    private void Store(long number, LogEntry entry)
     {
-        _inputs.Enqueue(new AgentInput.PoolEntry(
+        _inputs.Enqueue(new AgentInput.LogEntryRead(
             ++_sequence, AgentId.Parse(LoneAgent.Solo), 1_700_000_000_000_000 + (long)_sequence, entry));
-        _inputs.Enqueue(new AgentInput.AppendAnswered(number, new AppendOutcome.Stored(_sequence)));
+        _inputs.Enqueue(new AgentInput.AppendCompleted(number, new AppendOutcome.Stored(_sequence)));
     }
 
     private void End(RunOrder run) => _inputs.Enqueue(new AgentInput.RunEnded(new RunResult(

@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Xunit;
 
@@ -29,7 +29,7 @@ public sealed class EarlierRunsTests
     public void A_result_that_comes_in_late_is_published_at_once()
     {
         SoloLog log = SoloLog.Of(1, s_made);
-        int last = log.Entries.FindLastIndex(entry => entry.Event is PoolEvent.Finished);
+        int last = log.Entries.FindLastIndex(entry => entry.Event is LogEntry.Finished);
 
         LoneAgent later = new(seed: 2);
         later.Read(log.Entries[..last]);

@@ -1,4 +1,4 @@
-using Swarm.Core.Consensus;
+using Swarm.Core.Views;
 using Swarm.Simulation.Exploring;
 using Xunit;
 

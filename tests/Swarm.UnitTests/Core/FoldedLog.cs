@@ -1,9 +1,10 @@
-using Swarm.Core;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Consensus;
-using Swarm.Core.Ledger;
-using Swarm.Core.Membership;
-using Swarm.Core.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.State;
+using Swarm.Core.State.Ledger;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Simulation;
 using Xunit;
@@ -22,20 +23,20 @@ internal sealed class FoldedLog
     {
         _offer = new Capabilities(["noop"], [], [], new Resources(1000 * cores, memoryBytes), 1000);
         Settings = new CoreSettings { Capabilities = _offer, PublicKey = KeyOf("z"), Endpoint = "z:1" };
-        Fold = new LogFold(Settings);
+        Fold = new ReplicatedState(Settings);
     }
 
     internal CoreSettings Settings { get; }
 
-    internal LogFold Fold { get; }
+    internal ReplicatedState Fold { get; }
 
-    internal FoldNews News { get; } = new();
+    internal ApplyResult News { get; } = new();
 
-    internal List<AgentInput.PoolEntry> Log { get; } = [];
+    internal List<AgentInput.LogEntryRead> Log { get; } = [];
 
     internal MemberKey Found(string name, int protocol = ProtocolVersion.Latest) => Come(
         name,
-        nonce => new PoolEvent.Founded(nonce, SwarmRules.Default, KeyOf(name), $"{name}:1", _offer)
+        nonce => new LogEntry.Founded(nonce, SwarmRules.Default, KeyOf(name), $"{name}:1", _offer)
         {
             Protocol = protocol,
         });
@@ -45,7 +46,7 @@ internal sealed class FoldedLog
 
     /// <summary>Has a process ask to join that offers something else than the others.</summary>
     internal MemberKey Join(string name, Capabilities offer, Incarnation before = default) =>
-        Come(name, nonce => new PoolEvent.Joining(nonce, KeyOf(name), $"{name}:1", offer) { Before = before });
+        Come(name, nonce => new LogEntry.Joining(nonce, KeyOf(name), $"{name}:1", offer) { Previous = before });
 
     /// <summary>Installs the view of these members, with the votes of those.</summary>
     internal void Install(MemberKey[] votes, params MemberKey[] members)
@@ -56,8 +57,8 @@ internal sealed class FoldedLog
                 ? known : new Member(key, KeyOf(key.Agent.Text), $"{key.Agent}:1", _offer)),
             []);
         Digest digest = view.DigestIn(Fold.Views.Swarm);
-        Read("a", new PoolEvent.ViewInstalled(
-            view, [.. votes.Select(voter => Sign(new CutVote(view.Epoch, digest, voter, default)))], 0));
+        Read("a", new LogEntry.ViewInstalled(
+            view, [.. votes.Select(voter => Sign(new ViewVote(view.Epoch, digest, voter, default)))], 0));
     }
 
     /// <summary>Submits a campaign of activities, each with the names of those whose outputs it reads.</summary>
@@ -66,7 +67,7 @@ internal sealed class FoldedLog
 
     /// <summary>Submits a campaign whose activities are all to run in one place.</summary>
     internal CampaignGraph Submit(Placement on, params (string Name, string[] Reads)[] activities) =>
-        Submit(CampaignOwner.Nobody, on, activities);
+        Submit(CampaignOwner.Anonymous, on, activities);
 
     /// <summary>Submits a campaign of a user.</summary>
     internal CampaignGraph Submit(CampaignOwner owner, params (string Name, string[] Reads)[] activities) =>
@@ -78,7 +79,7 @@ internal sealed class FoldedLog
         CampaignId id = CampaignId.Parse($"c{Fold.Ledger.Campaigns.Count}");
         CampaignGraph graph = CampaignGraph.Create(
             id, "campaign", activities, [], new CampaignSettings { ResumeFrom = resumes });
-        Read("a", new PoolEvent.CampaignSubmitted(graph, Digest.Of([1])) { Owner = owner });
+        Read("a", new LogEntry.CampaignSubmitted(graph, Digest.Of([1])) { Owner = owner });
         return Fold.Ledger.Find(id)!;
     }
 
@@ -96,7 +97,7 @@ internal sealed class FoldedLog
                 Inputs = [.. one.Reads.Select(name => new ActivityInput(new DataRef.Output(name, "x" + name), name))],
             })],
             []);
-        Read("a", new PoolEvent.CampaignSubmitted(graph, Digest.Of([1])) { Owner = owner });
+        Read("a", new LogEntry.CampaignSubmitted(graph, Digest.Of([1])) { Owner = owner });
         return graph;
     }
 
@@ -111,7 +112,7 @@ internal sealed class FoldedLog
     /// <summary>Has the holder of an attempt end it so.</summary>
     internal void End((ActivityId Activity, Attempt Attempt) run, MemberKey holder, ActivityOutcome outcome)
     {
-        Read(holder.Agent.Text, new PoolEvent.Finished(holder, [new RunResult(run.Activity, run.Attempt, outcome)]));
+        Read(holder.Agent.Text, new LogEntry.Finished(holder, [new RunResult(run.Activity, run.Attempt, outcome)]));
         Assert.Empty(News.Refused);
     }
 
@@ -128,20 +129,20 @@ internal sealed class FoldedLog
             .. Fold.CommitteeOf(0).Members.Take(Fold.CommitteeOf(0).Quorum.Size).Select(voter =>
                 Sign(new(slot, 0, VotePhase.Commit, digest, voter, default), Fold.Views.Swarm)),
         ];
-        Read("a", new PoolEvent.Assigned(slot, batch, new Certificate(slot, 0, digest, votes)));
-        Assert.Null(News.Ignored);
+        Read("a", new LogEntry.Assigned(slot, batch, new Certificate(slot, 0, digest, votes)));
+        Assert.Null(News.IgnoreReason);
         return (activity, attempt);
     }
 
     /// <summary>Appends an entry, a second after the one before, and folds it.</summary>
-    internal void Read(string author, PoolEvent entry)
+    internal void Read(string author, LogEntry entry)
     {
-        Log.Add(new AgentInput.PoolEntry(
+        Log.Add(new AgentInput.LogEntryRead(
             (ulong)Log.Count + 1, AgentId.Parse(author), Epoch + (Log.Count * 1_000_000), entry));
         Fold.Apply(Log[^1], News);
     }
 
-    private MemberKey Come(string name, Func<Digest, PoolEvent> entry)
+    private MemberKey Come(string name, Func<Digest, LogEntry> entry)
     {
         Read(name, entry(Digest.Of([(byte)Log.Count])));
         return new MemberKey(AgentId.Parse(name), new Incarnation((ulong)Log.Count));
@@ -151,7 +152,7 @@ internal sealed class FoldedLog
     internal static SignedVote Sign(SignedVote vote, Digest swarm) =>
         vote with { Signature = StandInSignatures.Sign(vote.Voter.Agent, Statement.Of(vote, swarm)) };
 
-    private CutVote Sign(CutVote vote) => vote with
+    private ViewVote Sign(ViewVote vote) => vote with
     {
         Signature = StandInSignatures.Sign(vote.Voter.Agent, Statement.Of(vote, Fold.Views.Swarm)),
     };

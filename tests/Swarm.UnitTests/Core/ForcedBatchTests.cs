@@ -1,6 +1,9 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Local.Appends;
+using Swarm.Core.Local.Consensus;
+using Swarm.Core.Local.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
 using Swarm.Model;
 using Swarm.Simulation.Exploring;
 using Xunit;
@@ -45,10 +48,10 @@ public sealed class ForcedBatchTests
         CoreSettings settings = _committees.Settings;
         ConsensusReplica replica = new(
             _committees.Fold,
-            new Patience(settings, new FailureDetector(settings)),
-            new ProofBook(settings, _committees.Fold, new AppendTable(settings)));
+            new BallotTimeout(settings, new FailureDetector(settings)),
+            new EvidencePool(settings, _committees.Fold, new AppendTracker(settings)));
         replica.Reset(_committees.At(Voter));
-        replica.OnHeard(proposal.Vote.Voter, proposal, default, _outbox);
+        replica.OnMessage(proposal.Vote.Voter, proposal, default, _outbox);
     }
 
     // What is to be run is ready at its first attempt here, not at its second.

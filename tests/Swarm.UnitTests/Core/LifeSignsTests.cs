@@ -37,7 +37,7 @@ public sealed class LifeSignsTests
 
         Assert.All(
             Enumerable.Range(0, 3),
-            index => Assert.Equal(Attempt.First, _swarm.Core.Reading.Find(graph.Id)!.Activity(index).Attempt));
+            index => Assert.Equal(Attempt.First, _swarm.Core.Queries.Find(graph.Id)!.Activity(index).Attempt));
         Assert.Equal(0, _swarm.EmptyReports);
     }
 
@@ -49,7 +49,7 @@ public sealed class LifeSignsTests
 
         _swarm.Pass(12 * MinuteMicros);
 
-        Assert.Equal(new Attempt(2), _swarm.Core.Reading.Find(graph.Id)!.Activity(0).Attempt);
+        Assert.Equal(new Attempt(2), _swarm.Core.Queries.Find(graph.Id)!.Activity(0).Attempt);
         Assert.Equal(2, _swarm.Runs.Count);
 
         // One to move the log's time beyond the limit, one to show that it can write.
@@ -62,13 +62,13 @@ public sealed class LifeSignsTests
         CampaignGraph graph = _swarm.Submit(Activity("a"));
         _swarm.IsMute = true;
         _swarm.Pass(10 * MinuteMicros);
-        Assert.Equal(Attempt.First, _swarm.Core.Reading.Find(graph.Id)!.Activity(0).Attempt);
+        Assert.Equal(Attempt.First, _swarm.Core.Queries.Find(graph.Id)!.Activity(0).Attempt);
 
         _swarm.IsMute = false;
         _swarm.Pass(MinuteMicros);
 
         Assert.InRange(_swarm.Log.Count, 1, 20);
-        Assert.Equal(ActivityState.StagingIn, _swarm.Core.Reading.Find(graph.Id)!.Activity(0).State);
+        Assert.Equal(ActivityState.StagingIn, _swarm.Core.Queries.Find(graph.Id)!.Activity(0).State);
     }
 
     [Fact]

@@ -1,6 +1,8 @@
 using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Simulation;
 
@@ -36,7 +38,7 @@ internal sealed class LoneAgent(ulong seed, string name = "solo", int maxBatch =
     }
 
     /// <summary>What is to become of results after some entries.</summary>
-    internal IReadOnlyList<Effect> Read(IEnumerable<AgentInput.PoolEntry> entries) =>
+    internal IReadOnlyList<Effect> Read(IEnumerable<AgentInput.LogEntryRead> entries) =>
         [.. entries.SelectMany(entry => OfResults(Step(entry)))];
 
     /// <summary>What is to become of results when the log was read.</summary>

@@ -1,8 +1,8 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core;
-using Swarm.Core.Ledger;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Ledger;
 using Swarm.Model;
 using Xunit;
 
@@ -46,7 +46,7 @@ public sealed class LossTests
         foreach (char name in "bcde")
         {
             _log.Give(graph, 0, Member($"{name}"));
-            _log.Read($"{name}", new PoolEvent.Leaving(Member($"{name}").Incarnation));
+            _log.Read($"{name}", new LogEntry.Leaving(Member($"{name}").Incarnation));
             Cut($"{name}");
         }
 
@@ -60,7 +60,7 @@ public sealed class LossTests
         Become("abcdef");
         CampaignGraph graph = _log.Submit(("p", []));
         _log.Give(graph, 0, Member("b"));
-        _log.Read("a", new PoolEvent.MemberEvicted(AgentId.Parse("b"), "it is old"));
+        _log.Read("a", new LogEntry.MemberEvicted(AgentId.Parse("b"), "it is old"));
         Cut("b");
 
         Assert.Empty(_log.Fold.Ledger.LostWith(new ActivityId(graph.Id, 0)));
@@ -108,7 +108,7 @@ public sealed class LossTests
             Lose(name, graph, 0);
         }
 
-        _log.Read("a", new PoolEvent.CampaignRetried(graph.Id, []));
+        _log.Read("a", new LogEntry.CampaignRetried(graph.Id, []));
         Lose("e", graph, 0);
 
         Assert.Equal(ActivityState.Queued, StateOf(graph, 0));
@@ -133,10 +133,10 @@ public sealed class LossTests
         Assert.Equal(
             [ActivityState.Assigned, ActivityState.Queued, ActivityState.Assigned],
             [StateOf(graph, 0), StateOf(graph, 1), StateOf(graph, 2)]);
-        Assert.NotNull(_log.Fold.Ledger.WhyNotGiven(new ActivityId(graph.Id, 1), AgentId.Parse("d")));
-        Assert.Null(_log.Fold.Ledger.WhyNotGiven(new ActivityId(graph.Id, 1), AgentId.Parse("a")));
+        Assert.NotNull(_log.Fold.Ledger.GetQuarantineReason(new ActivityId(graph.Id, 1), AgentId.Parse("d")));
+        Assert.Null(_log.Fold.Ledger.GetQuarantineReason(new ActivityId(graph.Id, 1), AgentId.Parse("a")));
 
-        _log.Read("d", new PoolEvent.Leaving(Member("d").Incarnation));
+        _log.Read("d", new LogEntry.Leaving(Member("d").Incarnation));
         Cut("d");
         Assert.Equal("a", Assert.Single(_log.Fold.View.Members).Agent.Text);
         _log.Give(graph, 1, Member("a"));
@@ -176,7 +176,7 @@ public sealed class LossTests
         int index = (int)rng.Below(graph.Activities.Count);
         MemberKey member = _log.Fold.View.Members[(int)rng.Below(_log.Fold.View.Members.Count)].Key;
         if (StateOf(graph, index) == ActivityState.Queued
-            && !_log.Fold.Ledger.Find(graph.Id)!.IsShunned(index, member.Agent))
+            && !_log.Fold.Ledger.Find(graph.Id)!.HasFailedAt(index, member.Agent))
         {
             _log.Give(graph, index, member);
         }

@@ -1,6 +1,6 @@
-using Swarm.Core;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Model;
 using Xunit;
 
@@ -24,23 +24,23 @@ public sealed class OrderTests
     [Fact]
     public void Only_the_owner_and_operators_cancel_a_campaign()
     {
-        Assert.NotNull(Read(new PoolEvent.CampaignCanceled(_graph.Id, "") { Asker = By(User("bob"), 1) }));
-        Assert.NotNull(Read(new PoolEvent.CampaignCanceled(_graph.Id, "")
+        Assert.NotNull(Read(new LogEntry.CampaignCanceled(_graph.Id, "") { Requester = By(User("bob"), 1) }));
+        Assert.NotNull(Read(new LogEntry.CampaignCanceled(_graph.Id, "")
         {
-            Asker = By(User("ann") with { Doubt = "forged" }, 1),
+            Requester = By(User("ann") with { VerificationError = "forged" }, 1),
         }));
         Assert.False(IsFinal);
 
-        Assert.Null(Read(new PoolEvent.CampaignCanceled(_graph.Id, "") { Asker = By(User("ann"), 1) }));
+        Assert.Null(Read(new LogEntry.CampaignCanceled(_graph.Id, "") { Requester = By(User("ann"), 1) }));
         Assert.True(IsFinal);
     }
 
     [Fact]
     public void An_order_that_was_followed_by_another_cannot_be_brought_again()
     {
-        PoolEvent.CampaignCanceled canceled = new(_graph.Id, "") { Asker = By(User("ann"), 5) };
+        LogEntry.CampaignCanceled canceled = new(_graph.Id, "") { Requester = By(User("ann"), 5) };
         Assert.Null(Read(canceled));
-        Assert.Null(Read(new PoolEvent.CampaignRetried(_graph.Id, []) { Asker = By(User("ann"), 6) }));
+        Assert.Null(Read(new LogEntry.CampaignRetried(_graph.Id, []) { Requester = By(User("ann"), 6) }));
 
         Assert.NotNull(Read(canceled));
         Assert.False(IsFinal);
@@ -53,9 +53,9 @@ public sealed class OrderTests
         MemberKey founder = log.Found("a");
         log.Install([founder], founder, log.Join("b"), log.Join("c"));
         CampaignGraph graph = log.Submit(("one", []), ("two", ["one"]));
-        log.Read("a", new PoolEvent.CampaignCanceled(graph.Id, ""));
+        log.Read("a", new LogEntry.CampaignCanceled(graph.Id, ""));
 
-        log.Read("a", new PoolEvent.CampaignRetried(graph.Id, []));
+        log.Read("a", new LogEntry.CampaignRetried(graph.Id, []));
 
         Assert.Equal(
             [(-1, ActivityState.Running), (0, ActivityState.Queued), (1, ActivityState.Created)],
@@ -65,26 +65,26 @@ public sealed class OrderTests
     [Fact]
     public void A_liar_is_cleared_by_an_operator_alone()
     {
-        Assert.Null(Read(new PoolEvent.MemberEvicted(s_liar, "it lies") { Asker = By(User("ann", "operator"), 5) }));
+        Assert.Null(Read(new LogEntry.MemberEvicted(s_liar, "it lies") { Requester = By(User("ann", "operator"), 5) }));
 
-        Assert.NotNull(Read(new PoolEvent.MemberCleared(s_liar) { Asker = By(User("bob"), 6) }));
-        Assert.NotNull(Read(new PoolEvent.MemberCleared(s_liar) { Asker = By(CampaignOwner.Nobody, 6) }));
-        Assert.NotNull(Read(new PoolEvent.MemberCleared(s_liar) { Asker = By(User("ann", "operator"), 4) }));
-        Assert.NotNull(_log.Fold.Views.Bars.WhyEvicted(s_liar));
+        Assert.NotNull(Read(new LogEntry.MemberCleared(s_liar) { Requester = By(User("bob"), 6) }));
+        Assert.NotNull(Read(new LogEntry.MemberCleared(s_liar) { Requester = By(CampaignOwner.Anonymous, 6) }));
+        Assert.NotNull(Read(new LogEntry.MemberCleared(s_liar) { Requester = By(User("ann", "operator"), 4) }));
+        Assert.NotNull(_log.Fold.Views.Bans.GetEvictionReason(s_liar));
 
-        Assert.Null(Read(new PoolEvent.MemberCleared(s_liar) { Asker = By(User("ann", "operator"), 7) }));
-        Assert.Null(_log.Fold.Views.Bars.WhyEvicted(s_liar));
+        Assert.Null(Read(new LogEntry.MemberCleared(s_liar) { Requester = By(User("ann", "operator"), 7) }));
+        Assert.Null(_log.Fold.Views.Bans.GetEvictionReason(s_liar));
     }
 
     private bool IsFinal => _log.Fold.Ledger.Find(_graph.Id)!.IsFinal;
 
-    private string? Read(PoolEvent.Order order)
+    private string? Read(LogEntry.UserRequest order)
     {
         _log.Read("c", order);
-        return _log.News.Ignored;
+        return _log.News.IgnoreReason;
     }
 
-    private static Asker By(CampaignOwner who, long atMicros) => new(who, atMicros);
+    private static Requester By(CampaignOwner who, long atMicros) => new(who, atMicros);
 
     private static CampaignOwner User(string name, params string[] groups) => new(name, groups);
 }

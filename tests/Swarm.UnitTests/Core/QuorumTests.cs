@@ -1,7 +1,9 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Local.Consensus;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;
 

@@ -1,5 +1,5 @@
-using Swarm.Core;
-using Swarm.Core.Ledger;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Ledger;
 using Swarm.Model;
 using Xunit;
 
@@ -10,7 +10,7 @@ public sealed class ReadyRowsTests
 {
     private static readonly CampaignId s_campaign = CampaignId.Parse("c");
 
-    private readonly ReadyRows _rows = new();
+    private readonly SortedReadyList _rows = new();
     private readonly SortedSet<ReadyActivity> _set = [];
 
     [Theory]

@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Xunit;
 
@@ -18,7 +18,7 @@ public sealed class ReadyWordsTests
         Assert.True(_swarm.Core.IsDraining);
         Assert.Equal(
             ["solo is draining; 'swarm agent drain solo --resume' takes work again"],
-            _swarm.Core.Reading.Explain(graph.Id, 0, _swarm.Now, _swarm.Core.Self.Agent));
+            _swarm.Core.Queries.Explain(graph.Id, 0, _swarm.Now, _swarm.Core.Self.Agent));
     }
 
     [Fact]
@@ -30,6 +30,6 @@ public sealed class ReadyWordsTests
 
         Assert.Equal(
             ["it is ready; solo could run it and is busy or about to"],
-            _swarm.Core.Reading.Explain(graph.Id, waiting, _swarm.Now));
+            _swarm.Core.Queries.Explain(graph.Id, waiting, _swarm.Now));
     }
 }

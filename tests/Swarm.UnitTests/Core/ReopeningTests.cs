@@ -1,5 +1,5 @@
-using Swarm.Core.Ledger;
-using Swarm.Core.Membership;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Ledger;
 using Swarm.Model;
 using Xunit;
 
@@ -77,7 +77,7 @@ public sealed class ReopeningTests
         _log.Run(graph, 1, members[1], Missing(0));
 
         CampaignRecord record = _log.Fold.Ledger.Find(graph.Id)!;
-        Assert.Equal([false, true, false, false], members.Select(member => record.IsShunned(1, member.Agent)));
+        Assert.Equal([false, true, false, false], members.Select(member => record.HasFailedAt(1, member.Agent)));
         Assert.Equal([ActivityState.Completed, ActivityState.Queued], States(graph));
 
         _log.Run(graph, 1, members[2], Missing(0));

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent;
+using Swarm.Agent.Loop;
 using Swarm.Agent.Wire;
 using Swarm.Model;
 using Swarm.Simulation;

@@ -28,7 +28,7 @@ public sealed class RestTests
 
         solo.Pass(Second);
 
-        Assert.Equal(ActivityState.Failed, solo.Core.Reading.Find(graph.Id)!.State);
+        Assert.Equal(ActivityState.Failed, solo.Core.Queries.Find(graph.Id)!.State);
         Assert.InRange(at[1] - at[0], 0, Second / 2);
         Assert.InRange(at[^1] - at[0], 45 * Second, 60 * Second);
     }

@@ -1,7 +1,7 @@
-using Swarm.Core;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Ledger;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Ledger;
 using Swarm.Model;
 using Xunit;
 using static Swarm.Model.ActivityState;
@@ -153,7 +153,7 @@ public sealed class ResumeTests
         CampaignRecord second = Submit(first, step);
         Confirm(second, 0);
         CampaignRecord third = Submit(second, step);
-        _log.Read("a", new PoolEvent.CampaignCanceled(third.Graph.Id, ""));
+        _log.Read("a", new LogEntry.CampaignCanceled(third.Graph.Id, ""));
 
         ReuseCandidate candidate = OrderOf(Submit(third, step), 0).Reuse!;
 
@@ -171,9 +171,9 @@ public sealed class ResumeTests
         Assert.False(log.Submit(CampaignOwner.Local, first.Graph.Id, [Step("one")]).IsReuseCheck(0));
 
         log.Install([founder], log.Join("b"));
-        log.Read("b", new PoolEvent.ProtocolActivated(ProtocolVersion.CampaignControls));
+        log.Read("b", new LogEntry.ProtocolActivated(ProtocolVersion.CampaignControls));
 
-        Assert.Null(log.News.Ignored);
+        Assert.Null(log.News.IgnoreReason);
         Assert.True(log.Submit(CampaignOwner.Local, first.Graph.Id, [Step("one")]).IsReuseCheck(0));
     }
 
@@ -202,7 +202,7 @@ public sealed class ResumeTests
         Answer(second, 0, new ActivityOutcome.Released(ErrorCode.InputMissing, "the input 'x' changed"));
 
         Assert.Equal((Queued, 0), (second.Activities[0].State, second.Activities[0].Releases));
-        Assert.False(second.IsShunned(0, _b.Agent));
+        Assert.False(second.HasFailedAt(0, _b.Agent));
         Assert.Equal(("the input 'x' changed", null), (second.RerunReason(0), OrderOf(second, 0).Reuse));
     }
 
@@ -328,7 +328,7 @@ public sealed class ResumeTests
         ActivityOutcome.Succeeded outcome = new(Outputs(content ?? campaign.Spec(index).Name), RunFigures.None);
         _log.Read(
             agent.Agent.Text,
-            new PoolEvent.Finished(agent, [new RunResult(activity, attempt, outcome) { Provenance = provenance }]));
+            new LogEntry.Finished(agent, [new RunResult(activity, attempt, outcome) { Provenance = provenance }]));
         Assert.Empty(_log.News.Refused);
     }
 

@@ -1,8 +1,8 @@
-using Swarm.Agent.Execution;
-using Swarm.Core;
+using Swarm.Agent.Execution.Attempts;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Ledger;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Ledger;
 using Swarm.Model;
 using Xunit;
 
@@ -68,12 +68,12 @@ public sealed class RetryPolicyTests
         foreach (long seconds in (long[])[30, 60, 120])
         {
             Assert.Contains($"retrying in {seconds} s", Fail(campaign, ErrorCode.ExitCode));
-            Assert.Equal(seconds * 1_000_000, campaign.Activities[0].RestMicros(_log.Fold.BrokerMicros));
+            Assert.Equal(seconds * 1_000_000, campaign.Activities[0].RemainingBackoffMicros(_log.Fold.BrokerMicros));
         }
 
         Fail(campaign, ErrorCode.ExitCode);
-        _log.Read("a", new PoolEvent.CampaignRetried(campaign.Graph.Id, []));
-        Assert.Equal(0, campaign.Activities[0].RestMicros(_log.Fold.BrokerMicros));
+        _log.Read("a", new LogEntry.CampaignRetried(campaign.Graph.Id, []));
+        Assert.Equal(0, campaign.Activities[0].RemainingBackoffMicros(_log.Fold.BrokerMicros));
     }
 
     [Fact]
@@ -100,7 +100,7 @@ public sealed class RetryPolicyTests
     {
         CampaignRecord campaign = Submit(s_step with { Checkpoint = new CheckpointPolicy(["state"]) });
         (ActivityId activity, Attempt attempt) = _log.Give(campaign.Graph, 0, _a);
-        void Report(int step) => _log.Read("a", new PoolEvent.Running(
+        void Report(int step) => _log.Read("a", new LogEntry.Running(
             _a, [new RunReport(activity, attempt, ActivityState.Running) { Checkpoint = Checkpoint(step) }]));
 
         Report(1);
@@ -156,7 +156,7 @@ public sealed class RetryPolicyTests
     {
         (ActivityId activity, Attempt attempt) = _log.Give(campaign.Graph, 0, _a);
         RunResult result = new(activity, attempt, new ActivityOutcome.Released(ErrorCode.Draining, "draining"));
-        _log.Read("a", new PoolEvent.Finished(_a, [result with { Checkpoint = checkpoint }]));
+        _log.Read("a", new LogEntry.Finished(_a, [result with { Checkpoint = checkpoint }]));
     }
 
     private string Fail(CampaignRecord campaign, ErrorCode code)

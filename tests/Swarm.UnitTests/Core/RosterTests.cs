@@ -1,5 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Xunit;
 
 namespace Swarm.UnitTests.Core;
@@ -34,7 +35,7 @@ public sealed class RosterTests
 
         _log.Install([a], a, b);
 
-        Assert.NotNull(_log.News.Ignored);
+        Assert.NotNull(_log.News.IgnoreReason);
         Assert.Equal([a], _log.Fold.View.Members.Select(member => member.Key));
     }
 
@@ -73,7 +74,7 @@ public sealed class RosterTests
         MemberKey a = _log.Found("a");
         MemberKey b = _log.Join("b");
         _log.Install([a], a, b);
-        _log.Read("b", new PoolEvent.Leaving(b.Incarnation));
+        _log.Read("b", new LogEntry.Leaving(b.Incarnation));
         long left = _log.Fold.BrokerMicros;
 
         _log.Install([a, b], a);

@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Xunit;
 
@@ -16,17 +16,17 @@ public sealed class RunNoteTests
         _swarm.Advance(run, ActivityState.StagingIn, "waits for room: Priority");
         _swarm.Pass(5_000_000);
         Assert.Equal("waits for room: Priority", Note());
-        Assert.Equal(["at solo: waits for room: Priority"], _swarm.Core.Reading.Explain(graph.Id, 0, _swarm.Now));
+        Assert.Equal(["at solo: waits for room: Priority"], _swarm.Core.Queries.Explain(graph.Id, 0, _swarm.Now));
 
         _swarm.Advance(run, ActivityState.Running, "50 %: half");
         _swarm.Pass(5_000_000);
         Assert.Equal(
-            ["it runs on solo as attempt 1: 50 %: half"], _swarm.Core.Reading.Explain(graph.Id, 0, _swarm.Now));
+            ["it runs on solo as attempt 1: 50 %: half"], _swarm.Core.Queries.Explain(graph.Id, 0, _swarm.Now));
 
         _swarm.End(run, OutputManifest.Empty);
         Assert.Equal("", Note());
 
-        string Note() => _swarm.Core.Reading.Find(graph.Id)!.Activity(0).Note;
+        string Note() => _swarm.Core.Queries.Find(graph.Id)!.Activity(0).Note;
     }
 
     [Fact]

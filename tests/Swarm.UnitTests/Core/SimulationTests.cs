@@ -1,5 +1,5 @@
-using Swarm.Core.Consensus;
-using Swarm.Core.Scheduling.Policies;
+using Swarm.Core.Policies;
+using Swarm.Core.Views;
 using Swarm.Simulation;
 using Swarm.Simulation.Faults;
 using Xunit;

@@ -1,4 +1,4 @@
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Swarm.Simulation;
 
@@ -27,7 +27,7 @@ internal sealed class SoloLog
             []);
     }
 
-    internal List<AgentInput.PoolEntry> Entries { get; } = [];
+    internal List<AgentInput.LogEntryRead> Entries { get; } = [];
 
     /// <summary>Runs a campaign; the attempts of each activity end in these ways, one after the other.</summary>
     internal static SoloLog Of(int activities, params ActivityOutcome[] outcomes)
@@ -46,7 +46,7 @@ internal sealed class SoloLog
         {
             if (!_inputs.TryDequeue(out AgentInput? input))
             {
-                input = i % 2 == 0 ? AgentInput.Tick.Instance : AgentInput.Pause.Instance;
+                input = i % 2 == 0 ? AgentInput.Tick.Instance : AgentInput.Idle.Instance;
             }
 
             foreach (Effect effect in _agent.Step(input))
@@ -54,7 +54,7 @@ internal sealed class SoloLog
                 Do(effect);
             }
 
-            if (_agent.Core.Reading.Find(_graph.Id) is { } campaign && campaign.State.IsFinal())
+            if (_agent.Core.Queries.Find(_graph.Id) is { } campaign && campaign.State.IsFinal())
             {
                 return;
             }
@@ -70,7 +70,7 @@ internal sealed class SoloLog
             case Effect.Append append:
                 Append(append.Event);
                 _inputs.Enqueue(
-                    new AgentInput.AppendAnswered(append.Number, new AppendOutcome.Stored((ulong)Entries.Count)));
+                    new AgentInput.AppendCompleted(append.Number, new AppendOutcome.Stored((ulong)Entries.Count)));
                 break;
             case Effect.Sign sign:
                 _inputs.Enqueue(new AgentInput.Signed(
@@ -85,14 +85,14 @@ internal sealed class SoloLog
         }
     }
 
-    private void Append(PoolEvent entry)
+    private void Append(LogEntry entry)
     {
         ulong sequence = (ulong)Entries.Count + 1;
-        Entries.Add(new AgentInput.PoolEntry(sequence, AgentId.Parse(LoneAgent.Solo), (long)sequence * 1_000, entry));
+        Entries.Add(new AgentInput.LogEntryRead(sequence, AgentId.Parse(LoneAgent.Solo), (long)sequence * 1_000, entry));
         _inputs.Enqueue(Entries[^1]);
-        if (entry is PoolEvent.Founded)
+        if (entry is LogEntry.Founded)
         {
-            Append(new PoolEvent.CampaignSubmitted(_graph, Digest.Of("body"u8)));
+            Append(new LogEntry.CampaignSubmitted(_graph, Digest.Of("body"u8)));
         }
     }
 }

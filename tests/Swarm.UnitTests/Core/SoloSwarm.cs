@@ -1,11 +1,14 @@
-using Swarm.Agent;
+using Swarm.Agent.Loop;
+using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Wire;
 using Swarm.Core;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Consensus;
-using Swarm.Core.Ledger;
-using Swarm.Core.Membership;
-using Swarm.Core.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.State;
+using Swarm.Core.State.Ledger;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Simulation;
 
@@ -23,14 +26,14 @@ internal sealed class SoloSwarm
     private long _now;
 
     internal SoloSwarm(
-        Func<RecordedProcess, InputRecorder>? record = null, Allowance? allow = null, long lastsMicros = 0,
+        Func<RecordedProcess, InputRecorder>? record = null, AllowPolicy? allow = null, long lastsMicros = 0,
         Resources? offers = null)
     {
         Settings = new()
         {
             Capabilities = new Capabilities(["noop"], [], [], offers ?? Resources.OneCore, 1000)
             {
-                Allow = allow ?? Allowance.Everybody,
+                Allow = allow ?? AllowPolicy.AllUsers,
                 EndsMicros = lastsMicros == 0 ? 0 : Epoch + lastsMicros,
             },
             PublicKey = StandInSignatures.KeyOf(_id),
@@ -38,7 +41,7 @@ internal sealed class SoloSwarm
             MayFound = true,
         };
         Core = new AgentCore(Settings, _id, 1);
-        Recorder = record?.Invoke(new RecordedProcess(_id, Swarm.Agent.Peers.PeerVersion.Text, 1, Settings));
+        Recorder = record?.Invoke(new RecordedProcess(_id, PeerVersion.Text, 1, Settings));
         _inputs.Enqueue(new AgentInput.CaughtUp());
         Pass(1_000_000);
     }
@@ -49,7 +52,7 @@ internal sealed class SoloSwarm
 
     internal CoreSettings Settings { get; }
 
-    internal List<AgentInput.PoolEntry> Log { get; } = [];
+    internal List<AgentInput.LogEntryRead> Log { get; } = [];
 
     internal List<RunOrder> Runs { get; } = [];
 
@@ -65,13 +68,13 @@ internal sealed class SoloSwarm
     internal bool IsClockStopped { get; set; }
 
     /// <summary>Entries that only show that somebody wrote.</summary>
-    internal int EmptyReports => Log.Count(entry => entry.Event is PoolEvent.Running { Runs.Count: 0 });
+    internal int EmptyReports => Log.Count(entry => entry.Event is LogEntry.Running { Runs.Count: 0 });
 
     /// <summary>Submits a campaign of single activities.</summary>
     internal CampaignGraph Submit(params ActivitySpec[] activities)
     {
         CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse("c"), "campaign", activities, []);
-        Append(new PoolEvent.CampaignSubmitted(graph, Digest.Of([1])));
+        Append(new LogEntry.CampaignSubmitted(graph, Digest.Of([1])));
         Pass(1_000_000);
         return graph;
     }
@@ -84,21 +87,21 @@ internal sealed class SoloSwarm
             id,
             [.. Enumerable.Range(0, activities).Select(i => new ActivitySpec { Name = $"n{i}", Plugin = "noop" })],
             []);
-        Append(new PoolEvent.CampaignSubmitted(graph, Digest.Of([1])) { Owner = owner });
+        Append(new LogEntry.CampaignSubmitted(graph, Digest.Of([1])) { Owner = owner });
         Pass(1_000_000);
     }
 
     /// <summary>Gives the only agent an activity that it did not bid for.</summary>
     internal void Assign(ActivityId activity)
     {
-        LogFold fold = new(Settings);
-        Log.ForEach(entry => fold.Apply(entry, new FoldNews()));
+        ReplicatedState fold = new(Settings);
+        Log.ForEach(entry => fold.Apply(entry, new ApplyResult()));
         Slot slot = fold.NextSlot(0);
         Batch batch = new([new BatchItem(activity, Attempt.First, Core.Self)]);
-        Digest digest = batch.DigestIn(Core.Reading.Swarm, slot);
+        Digest digest = batch.DigestIn(Core.Queries.Swarm, slot);
         SignedVote vote = FoldedLog.Sign(
-            new(slot, 0, VotePhase.Commit, digest, Core.Self, default), Core.Reading.Swarm);
-        Append(new PoolEvent.Assigned(slot, batch, new Certificate(slot, 0, digest, [vote])));
+            new(slot, 0, VotePhase.Commit, digest, Core.Self, default), Core.Queries.Swarm);
+        Append(new LogEntry.Assigned(slot, batch, new Certificate(slot, 0, digest, [vote])));
     }
 
     /// <summary>Has another agent come, and the swarm go on with that one alone.</summary>
@@ -106,15 +109,15 @@ internal sealed class SoloSwarm
     {
         AgentId other = AgentId.Parse("other");
         PublicKey key = StandInSignatures.KeyOf(other);
-        ulong joined = Append(new PoolEvent.Joining(Digest.Of([2]), key, "other:1", Settings.Capabilities), other);
-        LogFold fold = new(Settings);
-        Log.ForEach(entry => fold.Apply(entry, new FoldNews()));
+        ulong joined = Append(new LogEntry.Joining(Digest.Of([2]), key, "other:1", Settings.Capabilities), other);
+        ReplicatedState fold = new(Settings);
+        Log.ForEach(entry => fold.Apply(entry, new ApplyResult()));
         MemberView view = MemberView.Of(
             fold.View.Epoch + 1,
             [new Member(new MemberKey(other, new Incarnation(joined)), key, "other:1", Settings.Capabilities)],
             []);
-        CutVote vote = new(view.Epoch, view.DigestIn(fold.Views.Swarm), Core.Self, default);
-        Append(new PoolEvent.ViewInstalled(
+        ViewVote vote = new(view.Epoch, view.DigestIn(fold.Views.Swarm), Core.Self, default);
+        Append(new LogEntry.ViewInstalled(
             view,
             [vote with { Signature = StandInSignatures.Sign(_id, Statement.Of(vote, fold.Views.Swarm)) }],
             0));
@@ -160,7 +163,7 @@ internal sealed class SoloSwarm
     private void Step(AgentInput input)
     {
         Decide(input);
-        Decide(AgentInput.Pause.Instance);
+        Decide(AgentInput.Idle.Instance);
     }
 
     private void Decide(AgentInput input)
@@ -168,7 +171,7 @@ internal sealed class SoloSwarm
         Recorder?.Add(input, new Instant(_now));
         _outbox.Clear();
         Core.Step(input, new Instant(_now), _outbox);
-        Recorder?.Note(_outbox.Effects.Count);
+        Recorder?.SetEffectCount(_outbox.Effects.Count);
         foreach (Effect effect in _outbox.Effects.ToArray())
         {
             switch (effect)
@@ -176,7 +179,7 @@ internal sealed class SoloSwarm
                 case Effect.Append append:
                     AppendOutcome outcome = IsMute
                         ? new AppendOutcome.Unknown("no answer") : new AppendOutcome.Stored(Append(append.Event));
-                    _inputs.Enqueue(new AgentInput.AppendAnswered(append.Number, outcome));
+                    _inputs.Enqueue(new AgentInput.AppendCompleted(append.Number, outcome));
                     break;
                 case Effect.Sign sign:
                     _inputs.Enqueue(new AgentInput.Signed(sign.Draft, StandInSignatures.Sign(_id, sign.Statement)));
@@ -193,9 +196,9 @@ internal sealed class SoloSwarm
         }
     }
 
-    private ulong Append(PoolEvent entry, AgentId? author = null)
+    private ulong Append(LogEntry entry, AgentId? author = null)
     {
-        AgentInput.PoolEntry stored = new(
+        AgentInput.LogEntryRead stored = new(
             (ulong)Log.Count + 1, author ?? _id, Epoch + (IsClockStopped ? 0 : _now), entry);
         Log.Add(stored);
         _inputs.Enqueue(stored);

@@ -1,6 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Ledger;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Ledger;
 using Swarm.Model;
 using Xunit;
 
@@ -72,7 +72,7 @@ public sealed class TakersTests
         _log.Run(graph, 0, members[0], s_handedBack);
         for (int second = 0; second < 5; second++)
         {
-            _log.Read("b", new PoolEvent.Running(members[1], []));
+            _log.Read("b", new LogEntry.Running(members[1], []));
         }
 
         _log.Give(graph, 0, members[0]);
@@ -89,7 +89,7 @@ public sealed class TakersTests
         _log.Give(graph, 1, members[1]);
         for (int second = 0; second < 60; second++)
         {
-            _log.Read("b", new PoolEvent.Running(members[1], []));
+            _log.Read("b", new LogEntry.Running(members[1], []));
         }
 
         _log.Give(graph, 0, members[0]);
@@ -106,7 +106,7 @@ public sealed class TakersTests
         _log.Give(graph, 1, members[1]);
         for (int second = 0; second < 900; second++)
         {
-            _log.Read("b", new PoolEvent.Running(members[1], []));
+            _log.Read("b", new LogEntry.Running(members[1], []));
         }
 
         _log.Give(graph, 0, members[0]);
@@ -126,7 +126,7 @@ public sealed class TakersTests
 
         Assert.Equal(
             witnesses,
-            Takers.Witnesses(
+            EligibleMembers.RequiredWitnesses(
                 _log.Fold.Ledger.Find(graph.Id)!, 0, _log.Fold.View, _log.Fold.Limits.MaxReleases));
     }
 

@@ -1,8 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Swarm.Agent.Telemetry;
-using Swarm.Core;
-using Swarm.Core.Consensus;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Xunit;
 

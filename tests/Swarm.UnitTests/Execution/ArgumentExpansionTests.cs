@@ -1,8 +1,9 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
-using Swarm.Core;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;

@@ -1,7 +1,10 @@
-using Swarm.Agent.Execution;
-using Swarm.Agent.Execution.Enclosures;
-using Swarm.Agent.Fabric;
-using Swarm.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Isolation;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -15,7 +18,7 @@ public sealed class ContainerTests : IDisposable
 
     public ContainerTests() =>
         _runner = new ProcessRunner(
-            new ExecutionOptions(), new RunRecords(new AgentFolders(_root)), TimeProvider.System);
+            new ExecutionOptions(), new PidRegistry(new AgentFolders(_root)), TimeProvider.System);
 
     public void Dispose()
     {

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
-using Swarm.Agent.Execution;
+using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;

@@ -1,4 +1,4 @@
-using Swarm.Agent.Execution;
+using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;

@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 using Microsoft.Extensions.Time.Testing;
-using Swarm.Agent.Execution;
+using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -37,7 +37,7 @@ public sealed class RunProgressTests
     {
         RunProgress progress = Make(isWaiting: true);
         int begun = 0;
-        progress.WhenBegun(() => begun++);
+        progress.WhenStarted(() => begun++);
         progress.Report(new ActivityProgress("Resources") { IsWaiting = true });
         Assert.Equal(0, begun);
         progress.Report(new ActivityProgress("on n1"));
@@ -46,7 +46,7 @@ public sealed class RunProgressTests
 
         await progress.EndAsync();
         progress.Report(new ActivityProgress("too late"));
-        Make(isWaiting: false).WhenBegun(() => begun++);
+        Make(isWaiting: false).WhenStarted(() => begun++);
         Assert.Equal(2, begun);
     }
 

@@ -1,7 +1,7 @@
 using System.Text;
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Agent.Execution;
+using Swarm.Agent.Execution.Spawning;
 using Xunit;
 
 namespace Swarm.UnitTests.Execution;
@@ -17,7 +17,7 @@ public sealed class TailTextTests
         Check.QuickThrowOnFailure(Prop.ForAll(cases.ToArbitrary(), one =>
         {
             (List<byte[]> said, int limit) = one;
-            TailText tail = new(limit);
+            TailBuffer tail = new(limit);
             foreach (byte[] part in said)
             {
                 tail.Add(part);
@@ -31,7 +31,7 @@ public sealed class TailTextTests
     [Fact]
     public void Bytes_that_are_no_text_do_not_harm()
     {
-        TailText tail = new(4);
+        TailBuffer tail = new(4);
         tail.Add([0xff, 0xfe, (byte)'a']);
 
         Assert.EndsWith("a", tail.ToString(), StringComparison.Ordinal);

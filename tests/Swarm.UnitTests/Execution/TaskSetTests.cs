@@ -1,4 +1,4 @@
-using Swarm.Agent.Execution;
+using Swarm.Agent.Platform;
 using Xunit;
 
 namespace Swarm.UnitTests.Execution;

@@ -1,6 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Platform;
 using Swarm.Model;
 using Xunit;
 
@@ -19,7 +19,7 @@ public sealed class BeneathTests
         {
             try
             {
-                Beneath.Check(path);
+                SafePath.Check(path);
             }
             catch (SwarmException refused)
             {

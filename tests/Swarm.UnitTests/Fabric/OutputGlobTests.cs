@@ -1,4 +1,4 @@
-using Swarm.Agent.Fabric;
+using Swarm.Agent.Staging.Outputs;
 using Xunit;
 
 namespace Swarm.UnitTests.Fabric;

@@ -2,8 +2,8 @@ using System.Security.Cryptography;
 using FsCheck;
 using FsCheck.Fluent;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Identity;
-using Swarm.Core.Membership;
+using Swarm.Agent.Security.Signing;
+using Swarm.Core.Primitives;
 using Swarm.Model;
 using Xunit;
 

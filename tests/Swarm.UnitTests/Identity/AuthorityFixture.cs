@@ -1,8 +1,13 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Peers.Enrolment;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Ca;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Identity;
+using Swarm.Agent.Security.Trust;
 using Swarm.Model;
 using Swarm.UnitTests.Support;
 
@@ -54,9 +59,9 @@ internal sealed class AuthorityFixture : IDisposable
     {
         string state = StateOf(name);
         TimeSpan valid = TimeSpan.FromDays(kind == PrincipalKind.Issuer ? 7 : 1);
-        string token = await CertificateDesk.OfAuthority(Ca, Time).NewTokenAsync(
-            new TokenOrder(kind, name, TimeSpan.FromMinutes(1), valid, Ca), default);
-        await Enrolment.JoinAsync(new EnrolmentOrder(token, name, state), Time, default);
+        string token = await EnrolmentAdmin.OfAuthority(Ca, Time).NewTokenAsync(
+            new TokenRequest(kind, name, TimeSpan.FromMinutes(1), valid, Ca), default);
+        await HostEnrolment.JoinAsync(new EnrolmentOrder(token, name, state), Time, default);
         AgentIdentity identity = AgentIdentity.Load(
             IdentityFolder.OfAgent(state), AgentId.Parse(name), NullLogger.Instance, Time);
         _made.Add(identity);
@@ -67,7 +72,7 @@ internal sealed class AuthorityFixture : IDisposable
     internal string StateOf(string name) => Path.Combine(Folder, "state", name);
 
     internal CertificateVerdict Judge(X509Certificate2? shown, params X509Certificate2[] others) =>
-        Trust.Judge(shown, [.. others]);
+        Trust.Validate(shown, [.. others]);
 
     internal static PublicKey PublicKeyOf(ECDsa key) => CertificateKeys.ReadRequest(CertificateKeys.Request(key));
 

@@ -1,6 +1,9 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Ca;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Trust;
 using Swarm.Model;
 using Xunit;
 
@@ -58,10 +61,10 @@ public sealed class CertificateTests : IDisposable
         X509Certificate2 later = _swarm.Issue(_swarm.AgentOf("hpc"), TimeSpan.FromHours(1));
 
         Assert.Contains("expired at 2026-05-01 13:00:00Z", _swarm.Judge(shortly).Reason!, StringComparison.Ordinal);
-        Assert.Contains("expired at 2026-05-01 13:00:00Z", _swarm.Trust.WhyNot(once)!, StringComparison.Ordinal);
+        Assert.Contains("expired at 2026-05-01 13:00:00Z", _swarm.Trust.GetRejectionReason(once)!, StringComparison.Ordinal);
 
         using AuthorityFixture early = new();
-        CertificateVerdict verdict = new ChainJudge(_swarm.Authority.Bundle, early.Time).Judge(later, []);
+        CertificateVerdict verdict = new ChainValidator(_swarm.Authority.Bundle, early.Time).Validate(later, []);
         Assert.Contains("set the clocks", verdict.Reason!, StringComparison.Ordinal);
     }
 
@@ -90,7 +93,7 @@ public sealed class CertificateTests : IDisposable
         _swarm.Time.Advance(TimeSpan.FromSeconds(2));
 
         Assert.Contains("of agent hpc was revoked", _swarm.Judge(old).Reason!, StringComparison.Ordinal);
-        Assert.Contains("stolen", _swarm.Trust.WhyNot(once)!, StringComparison.Ordinal);
+        Assert.Contains("stolen", _swarm.Trust.GetRejectionReason(once)!, StringComparison.Ordinal);
         Assert.Null(_swarm.Judge(other).Reason);
         Assert.Null(_swarm.Judge(_swarm.Issue(_swarm.AgentOf("hpc"))).Reason);
     }

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Security.Tls;
 using Xunit;
 
 namespace Swarm.UnitTests.Identity;
@@ -9,13 +9,13 @@ namespace Swarm.UnitTests.Identity;
 /// <summary>A sealed datagram opens once, in whatever order they come, and a changed one never.</summary>
 public sealed class DatagramSealTests : IDisposable
 {
-    private readonly DatagramSeal _from;
-    private readonly DatagramSeal _to;
+    private readonly DatagramCipher _from;
+    private readonly DatagramCipher _to;
 
     public DatagramSealTests()
     {
-        byte[] key = RandomNumberGenerator.GetBytes(DatagramSeal.KeyBytes);
-        (_from, _to) = (new DatagramSeal(key), new DatagramSeal(key));
+        byte[] key = RandomNumberGenerator.GetBytes(DatagramCipher.KeyBytes);
+        (_from, _to) = (new DatagramCipher(key), new DatagramCipher(key));
     }
 
     public void Dispose()

@@ -1,4 +1,5 @@
-using Swarm.Agent.Identity;
+using Swarm.Agent.Security.Ca;
+using Swarm.Agent.Security.Certificates;
 using Xunit;
 
 namespace Swarm.UnitTests.Identity;
@@ -15,7 +16,7 @@ public sealed class DeskBookTests : IDisposable
     public async Task Whoever_waits_behind_others_of_the_same_process_has_its_turn_however_long_that_takes()
     {
         HastyTime time = new();
-        DeskBook book = new(_folder, time);
+        IssuanceStore book = new(_folder, time);
         IssuedCertificate[] all =
         [
             .. Enumerable.Range(0, 200).Select(i => new IssuedCertificate(

@@ -1,4 +1,4 @@
-using Swarm.Agent;
+using Swarm.Agent.Platform;
 using Xunit;
 
 namespace Swarm.UnitTests.Identity;
@@ -13,7 +13,7 @@ public sealed class DurableFileTests
         using FileStream nowhere = new("/dev/null", FileMode.Open, FileAccess.Write);
         nowhere.Flush(flushToDisk: true);
 
-        IOException failed = Assert.Throws<IOException>(() => Libc.Keep(nowhere));
+        IOException failed = Assert.Throws<IOException>(() => Libc.FlushToDisk(nowhere));
 
         Assert.StartsWith("fsync: Invalid argument", failed.Message, StringComparison.Ordinal);
     }

@@ -3,8 +3,13 @@ using System.Security.Cryptography.X509Certificates;
 using FsCheck;
 using FsCheck.Fluent;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Peers.Enrolment;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Ca;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Identity;
+using Swarm.Agent.Security.Trust;
 using Swarm.Model;
 using Xunit;
 
@@ -45,15 +50,15 @@ public sealed class EnrolmentTests : IDisposable
         await JoinAsync(await TokenAsync("alice", PrincipalKind.Issuer), "alice");
         IdentityFolder alice = IdentityFolder.OfAgent(State("alice"));
         TrustStore trust = TrustStore.Load(alice.TrustFile, NullLogger.Instance, _swarm.Time);
-        using EnrolmentDesk desk = alice.OpenDesk(trust, NullLogger.Instance, _swarm.Time)!;
-        CertificateDesk seen = CertificateDesk.OfAgent(State("alice"), _swarm.Time)!;
+        using CertificateIssuer desk = alice.OpenIssuer(trust, NullLogger.Instance, _swarm.Time)!;
+        EnrolmentAdmin seen = EnrolmentAdmin.OfAgent(State("alice"), _swarm.Time)!;
         string text = await seen.NewTokenAsync(Order("hpc", PrincipalKind.Agent, "127.0.0.1:7411"), default);
         Assert.True(EnrolmentToken.TryParse(text, out EnrolmentToken? token));
 
         using ECDsa key = CertificateKeys.New();
-        Enrolled enrolled = await desk.EnrolAsync(token.Secret, Request("hpc", key), default);
+        EnrolmentResult enrolled = await desk.EnrolAsync(token.Secret, Request("hpc", key), default);
 
-        CertificateVerdict verdict = EnrolmentCheck.Accept(enrolled, token.Authority, key, _swarm.Time);
+        CertificateVerdict verdict = EnrolmentValidator.Accept(enrolled, token.Authority, key, _swarm.Time);
         Assert.Equal(["agent hpc", "issuer alice"], verdict.Chain.Select(one => one.Who.ToString()));
         Assert.False(desk.CanDelegate);
         await Assert.ThrowsAsync<SwarmException>(
@@ -67,29 +72,29 @@ public sealed class EnrolmentTests : IDisposable
         await JoinAsync(await TokenAsync("bob", PrincipalKind.Issuer), "bob");
         using AgentIdentity alice = Load("alice");
         using AgentIdentity bob = Load("bob");
-        using EnrolmentDesk root = _swarm.Authority.OpenDesk();
+        using CertificateIssuer root = _swarm.Authority.OpenIssuer();
         using ECDsa key = CertificateKeys.New();
-        EnrolmentToken token = EnrolmentToken.Parse(await CertificateDesk.OfAgent(State("alice"), _swarm.Time)!
+        EnrolmentToken token = EnrolmentToken.Parse(await EnrolmentAdmin.OfAgent(State("alice"), _swarm.Time)!
             .NewTokenAsync(Order("hpc", PrincipalKind.Agent, "127.0.0.1:7411") with
             {
                 CertificateValid = TimeSpan.FromHours(1),
             }, default));
-        CertificateVerdict first = Accept(await alice.Desk!.EnrolAsync(token.Secret, Request("hpc", key), default));
+        CertificateVerdict first = Accept(await alice.Issuer!.EnrolAsync(token.Secret, Request("hpc", key), default));
 
         _swarm.Time.Advance(TimeSpan.FromMinutes(40));
         CertificateVerdict next = Accept(
-            await alice.Desk.RenewAsync(first, CertificateKeys.Request(key), default));
+            await alice.Issuer.RenewAsync(first, CertificateKeys.Request(key), default));
 
         Assert.Equal(first.Chain[0].NotAfter + TimeSpan.FromMinutes(40), next.Chain[0].NotAfter);
-        foreach (EnrolmentDesk other in (EnrolmentDesk[])[bob.Desk!, root])
+        foreach (CertificateIssuer other in (CertificateIssuer[])[bob.Issuer!, root])
         {
             SwarmException refused = await Assert.ThrowsAsync<SwarmException>(
                 () => other.RenewAsync(first, CertificateKeys.Request(key), default));
             Assert.Contains("alice", refused.Message, StringComparison.Ordinal);
         }
 
-        CertificateVerdict Accept(Enrolled enrolled) =>
-            EnrolmentCheck.Accept(enrolled, token.Authority, key, _swarm.Time);
+        CertificateVerdict Accept(EnrolmentResult enrolled) =>
+            EnrolmentValidator.Accept(enrolled, token.Authority, key, _swarm.Time);
     }
 
     // A delegation that ends soon cuts short what it signs; the next one is to make up for it.
@@ -101,14 +106,14 @@ public sealed class EnrolmentTests : IDisposable
         using AgentIdentity before = Load("alice");
         using ECDsa key = CertificateKeys.New();
         Digest authority = TrustBundle.FingerprintOf(before.Trust.Bundle.Roots[^1]);
-        Enrolled cut = await before.Desk!.AdmitAsync(Request("hpc", key), default);
-        CertificateVerdict shown = EnrolmentCheck.Accept(cut, authority, key, _swarm.Time);
+        EnrolmentResult cut = await before.Issuer!.AdmitAsync(Request("hpc", key), default);
+        CertificateVerdict shown = EnrolmentValidator.Accept(cut, authority, key, _swarm.Time);
         await JoinAsync(await TokenAsync("alice", PrincipalKind.Issuer), "alice");
         using AgentIdentity after = Load("alice");
 
-        Enrolled renewed = await after.Desk!.RenewAsync(shown, CertificateKeys.Request(key), default);
+        EnrolmentResult renewed = await after.Issuer!.RenewAsync(shown, CertificateKeys.Request(key), default);
 
-        CertificateVerdict next = EnrolmentCheck.Accept(renewed, authority, key, _swarm.Time);
+        CertificateVerdict next = EnrolmentValidator.Accept(renewed, authority, key, _swarm.Time);
         Assert.Equal(TimeSpan.FromDays(1), shown.Chain[0].NotAfter - _swarm.Time.GetUtcNow());
         Assert.Equal(TimeSpan.FromDays(7), next.Chain[0].NotAfter - _swarm.Time.GetUtcNow());
     }
@@ -123,15 +128,15 @@ public sealed class EnrolmentTests : IDisposable
         using AgentIdentity bob = Load("bob");
         byte[] request = alice.RequestRenewal();
 
-        Enrolled own = await alice.Desk!.RenewAsync(alice.Verdict, request, default);
+        EnrolmentResult own = await alice.Issuer!.RenewAsync(alice.Verdict, request, default);
         CertificateVerdict shown = Judge(own);
-        CertificateVerdict next = Judge(await bob.Desk!.RenewAsync(shown, request, default));
+        CertificateVerdict next = Judge(await bob.Issuer!.RenewAsync(shown, request, default));
 
         Assert.Equal(["agent alice", "issuer alice"], shown.Chain.Select(one => one.Who.ToString()));
         Assert.Equal(["agent alice", "issuer bob"], next.Chain.Select(one => one.Who.ToString()));
         Authority.Revoke(_swarm.Ca, PrincipalKind.Agent, "alice", "lost", _swarm.Time);
         _swarm.Authority = AuthorityFolder.Open(_swarm.Ca, NullLogger.Instance, _swarm.Time);
-        Assert.NotNull(_swarm.Trust.WhyRevoked(next));
+        Assert.NotNull(_swarm.Trust.GetRevocationReason(next));
     }
 
     // All who know the secret have delegations of the founder's, which nobody renews: it has to take them back.
@@ -140,36 +145,36 @@ public sealed class EnrolmentTests : IDisposable
     {
         using AuthorityFolder founder = AuthorityFolder.Create(
             Path.Combine(_swarm.Folder, "own"), "own", isThrowaway: true, NullLogger.Instance, _swarm.Time);
-        using EnrolmentDesk root = founder.OpenDesk();
+        using CertificateIssuer root = founder.OpenIssuer();
         TrustStore trust = TrustStore.Of(SignedTrust.Parse(founder.TrustText), NullLogger.Instance, _swarm.Time);
         using ECDsa key = CertificateKeys.New();
         CertificateVerdict first = Judge(await root.AdmitAsync(Request("hpc", key), default), trust);
         _swarm.Time.Advance(TimeSpan.FromDays(1));
         IdentityFolder folder = IdentityFolder.OfAgent(State("alice"));
         using EnrolmentKeys keys = new(folder, delegates: true, NullLogger.Instance, _swarm.Time);
-        keys.Keep(
+        keys.Save(
             await root.AdmitAsync(keys.Request("alice"), default), TrustBundle.FingerprintOf(founder.Bundle.Roots[^1]));
-        using EnrolmentDesk alice = folder.OpenDesk(trust, NullLogger.Instance, _swarm.Time)!;
+        using CertificateIssuer alice = folder.OpenIssuer(trust, NullLogger.Instance, _swarm.Time)!;
         _swarm.Time.Advance(TimeSpan.FromDays(28));
         CertificateVerdict cut = Judge(await alice.RenewAsync(first, CertificateKeys.Request(key), default), trust);
 
         CertificateVerdict next = Judge(await root.RenewAsync(cut, CertificateKeys.Request(key), default), trust);
 
         Assert.Equal(TimeSpan.FromDays(2), cut.Chain[0].NotAfter - _swarm.Time.GetUtcNow());
-        Assert.Equal(EnrolmentDesk.DefaultValidity, next.Chain.Single().NotAfter - _swarm.Time.GetUtcNow());
+        Assert.Equal(CertificateIssuer.DefaultValidity, next.Chain.Single().NotAfter - _swarm.Time.GetUtcNow());
     }
 
     [Fact]
     public async Task A_token_for_several_lets_in_so_many_with_keys_and_names_of_their_own()
     {
-        string text = await CertificateDesk.OfAuthority(_swarm.Ca, _swarm.Time).NewTokenAsync(
-            new TokenOrder(PrincipalKind.Agent, null, TimeSpan.FromMinutes(1), TimeSpan.FromDays(1), _swarm.Ca)
+        string text = await EnrolmentAdmin.OfAuthority(_swarm.Ca, _swarm.Time).NewTokenAsync(
+            new TokenRequest(PrincipalKind.Agent, null, TimeSpan.FromMinutes(1), TimeSpan.FromDays(1), _swarm.Ca)
             {
                 Uses = 2,
             },
             default);
         EnrolmentToken token = EnrolmentToken.Parse(text);
-        using EnrolmentDesk desk = _swarm.Authority.OpenDesk();
+        using CertificateIssuer desk = _swarm.Authority.OpenIssuer();
         using ECDsa one = CertificateKeys.New();
         using ECDsa other = CertificateKeys.New();
         using ECDsa third = CertificateKeys.New();
@@ -186,7 +191,7 @@ public sealed class EnrolmentTests : IDisposable
     public async Task A_token_is_good_once_but_the_same_key_may_ask_again()
     {
         EnrolmentToken token = EnrolmentToken.Parse(await TokenAsync("hpc"));
-        using EnrolmentDesk desk = _swarm.Authority.OpenDesk();
+        using CertificateIssuer desk = _swarm.Authority.OpenIssuer();
         using ECDsa key = CertificateKeys.New();
         using ECDsa thief = CertificateKeys.New();
 
@@ -207,7 +212,7 @@ public sealed class EnrolmentTests : IDisposable
 
         Task<bool[]> all = Task.WhenAll(keys.Select(key => Task.Run(async () =>
         {
-            using EnrolmentDesk desk = _swarm.Authority.OpenDesk();
+            using CertificateIssuer desk = _swarm.Authority.OpenIssuer();
             try
             {
                 await desk.EnrolAsync(token.Secret, Request("hpc", key), default);
@@ -237,7 +242,7 @@ public sealed class EnrolmentTests : IDisposable
         EnrolmentToken late = EnrolmentToken.Parse(await TokenAsync("hpc"));
         _swarm.Time.Advance(TimeSpan.FromMinutes(16));
         EnrolmentToken token = EnrolmentToken.Parse(await TokenAsync("hpc"));
-        using EnrolmentDesk desk = _swarm.Authority.OpenDesk();
+        using CertificateIssuer desk = _swarm.Authority.OpenIssuer();
         using ECDsa key = CertificateKeys.New();
 
         foreach ((ReadOnlyMemory<byte> secret, string name) in new[]
@@ -246,7 +251,7 @@ public sealed class EnrolmentTests : IDisposable
             await Assert.ThrowsAsync<SwarmException>(() => desk.EnrolAsync(secret, Request(name, key), default));
         }
 
-        Enrolled enrolled =
+        EnrolmentResult enrolled =
             await desk.EnrolAsync(token.Secret, Request("hpc", key) with { DelegationRequest = [1] }, default);
         Assert.Null(enrolled.Delegation);
     }
@@ -275,16 +280,16 @@ public sealed class EnrolmentTests : IDisposable
         using AgentIdentity bob = Load("bob");
         using ECDsa one = CertificateKeys.New();
         using ECDsa other = CertificateKeys.New();
-        await alice.Desk!.AdmitAsync(Request("edge", one), default);
+        await alice.Issuer!.AdmitAsync(Request("edge", one), default);
 
         // It has joined, and every agent reads so.
-        bob.KeyInSwarm = name => name == "edge" ? CertificateKeys.DigestOf(one) : null;
+        bob.RegisteredKeyOf = name => name == "edge" ? CertificateKeys.DigestOf(one) : null;
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(
-            () => bob.Desk!.AdmitAsync(Request("edge", other), default));
+            () => bob.Issuer!.AdmitAsync(Request("edge", other), default));
 
         Assert.Contains("belongs to another key", refused.Message, StringComparison.Ordinal);
-        await bob.Desk!.AdmitAsync(Request("edge", one), default);
-        await bob.Desk!.AdmitAsync(Request("new", other), default);
+        await bob.Issuer!.AdmitAsync(Request("edge", one), default);
+        await bob.Issuer!.AdmitAsync(Request("new", other), default);
     }
 
     [Fact]
@@ -292,14 +297,14 @@ public sealed class EnrolmentTests : IDisposable
     {
         EnrolmentToken[] tokens =
             [EnrolmentToken.Parse(await TokenAsync(null)), EnrolmentToken.Parse(await TokenAsync(null))];
-        DeskBook book = _swarm.Authority.Book;
+        IssuanceStore book = _swarm.Authority.Issuances;
         using ECDsa one = CertificateKeys.New();
         using ECDsa other = CertificateKeys.New();
 
         // The first has shown its token, and its certificate is not signed yet.
-        await book.UseAsync(
+        await book.RedeemAsync(
             Digest.Of(tokens[0].Secret.Span), CertificateKeys.DigestOf(one), "edge", _ => { }, default);
-        using EnrolmentDesk desk = _swarm.Authority.OpenDesk();
+        using CertificateIssuer desk = _swarm.Authority.OpenIssuer();
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(
             () => desk.EnrolAsync(tokens[1].Secret, Request("edge", other), default));
 
@@ -316,7 +321,7 @@ public sealed class EnrolmentTests : IDisposable
         Assert.False(IdentityFolder.OfAgent(State("hpc")).Exists);
 
         await JoinAsync(await TokenAsync("hpc"), "hpc");
-        string second = await CertificateDesk.OfAuthority(other.Ca, other.Time)
+        string second = await EnrolmentAdmin.OfAuthority(other.Ca, other.Time)
             .NewTokenAsync(Order("hpc", PrincipalKind.Agent, other.Ca), default);
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => JoinAsync(second, "hpc"));
         Assert.Contains("--state", refused.Message, StringComparison.Ordinal);
@@ -332,7 +337,7 @@ public sealed class EnrolmentTests : IDisposable
             text, Convert.ToHexStringLower(token.Secret.Span), Convert.ToHexString(token.Secret.Span),
             Convert.ToBase64String(token.Secret.Span),
         ];
-        CertificateDesk desk = CertificateDesk.OfAuthority(_swarm.Ca, _swarm.Time);
+        EnrolmentAdmin desk = EnrolmentAdmin.OfAuthority(_swarm.Ca, _swarm.Time);
         string[] shown =
         [
             token.ToString(), new EnrolmentOrder(text, "hpc", "/tmp").ToString(),
@@ -379,18 +384,18 @@ public sealed class EnrolmentTests : IDisposable
         Assert.Equal(key, File.ReadAllText(Path.Combine(_swarm.Ca, "authority.key")));
     }
 
-    private CertificateVerdict Judge(Enrolled enrolled, TrustStore? trust = null)
+    private CertificateVerdict Judge(EnrolmentResult enrolled, TrustStore? trust = null)
     {
         X509Certificate2Collection shown = [];
         shown.ImportFromPem(enrolled.Certificates);
-        CertificateVerdict verdict = (trust ?? _swarm.Trust).Judge(shown[0], [.. shown.Skip(1)]);
+        CertificateVerdict verdict = (trust ?? _swarm.Trust).Validate(shown[0], [.. shown.Skip(1)]);
         Assert.Null(verdict.Reason);
         return verdict;
     }
 
     private static EnrolmentRequest Request(string name, ECDsa key) => new(name, CertificateKeys.Request(key), null);
 
-    private static TokenOrder Order(string? name, PrincipalKind kind, string place, int days = 7) =>
+    private static TokenRequest Order(string? name, PrincipalKind kind, string place, int days = 7) =>
         new(kind, name, TimeSpan.FromMinutes(15), TimeSpan.FromDays(days), place);
 
     private AgentIdentity Load(string name) => AgentIdentity.Load(
@@ -399,8 +404,8 @@ public sealed class EnrolmentTests : IDisposable
     private string State(string name) => Path.Combine(_swarm.Folder, "state", name);
 
     private Task<string> TokenAsync(string? name, PrincipalKind kind = PrincipalKind.Agent, int days = 7) =>
-        CertificateDesk.OfAuthority(_swarm.Ca, _swarm.Time).NewTokenAsync(Order(name, kind, _swarm.Ca, days), default);
+        EnrolmentAdmin.OfAuthority(_swarm.Ca, _swarm.Time).NewTokenAsync(Order(name, kind, _swarm.Ca, days), default);
 
     private Task<EnrolmentReport> JoinAsync(string token, string name, string? state = null) =>
-        Enrolment.JoinAsync(new EnrolmentOrder(token, name, state ?? State(name)), _swarm.Time, default);
+        HostEnrolment.JoinAsync(new EnrolmentOrder(token, name, state ?? State(name)), _swarm.Time, default);
 }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Security.Identity;
 using Swarm.Model;
 using Xunit;
 
@@ -17,7 +18,7 @@ public sealed class IntroductionTests
     [Fact]
     public void The_proof_is_over_the_very_bytes_that_the_contract_names()
     {
-        Introduction meeting = New();
+        SecretHandshake meeting = New();
         byte[] statement =
         [
             .. "swarm hello\0"u8, .. meeting.NonceA.ToArray(), .. meeting.NonceB.ToArray(),
@@ -32,9 +33,9 @@ public sealed class IntroductionTests
     [Fact]
     public void A_proof_is_of_no_use_in_another_meeting_or_direction()
     {
-        Introduction meeting = New();
+        SecretHandshake meeting = New();
         byte[] hello = meeting.ProveHello(Secret);
-        Introduction[] others =
+        SecretHandshake[] others =
         [
             meeting with { NonceA = RandomBytes.NewNonce() },
             meeting with { NonceB = RandomBytes.NewNonce() },
@@ -52,9 +53,9 @@ public sealed class IntroductionTests
     [Fact]
     public void A_pending_introduction_is_good_once_and_only_so_many_wait()
     {
-        PendingIntroductions pending = new(TimeProvider.System);
-        Introduction first = pending.Begin(RandomBytes.NewNonce(), RandomBytes.NewNonce(), Alice, Bob);
-        Introduction second = pending.Begin(RandomBytes.NewNonce(), RandomBytes.NewNonce(), Alice, Bob);
+        PendingHandshakes pending = new(TimeProvider.System);
+        SecretHandshake first = pending.Begin(RandomBytes.NewNonce(), RandomBytes.NewNonce(), Alice, Bob);
+        SecretHandshake second = pending.Begin(RandomBytes.NewNonce(), RandomBytes.NewNonce(), Alice, Bob);
 
         Assert.Equal(second, pending.Take(second.NonceB));
         Assert.Null(pending.Take(second.NonceB));
@@ -67,6 +68,6 @@ public sealed class IntroductionTests
         Assert.Null(pending.Take(first.NonceB));
     }
 
-    private static Introduction New() =>
+    private static SecretHandshake New() =>
         new(RandomBytes.NewNonce(), RandomBytes.NewNonce(), RandomBytes.NewNonce(), Alice, Bob);
 }

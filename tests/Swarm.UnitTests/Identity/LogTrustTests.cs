@@ -3,10 +3,12 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Identity;
-using Swarm.Core;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Trust;
+using Swarm.Agent.Security.Users;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Simulation;
 using Xunit;
@@ -17,7 +19,7 @@ namespace Swarm.UnitTests.Identity;
 public sealed class LogTrustTests : IDisposable
 {
     private readonly AuthorityFixture _swarm = new();
-    private readonly LogTrust _trust;
+    private readonly OrderAuthenticator _trust;
 
     public LogTrustTests() => _trust = Founded(_swarm.Authority.TrustText);
 
@@ -28,10 +30,10 @@ public sealed class LogTrustTests : IDisposable
     [Fact]
     public void An_order_is_of_the_user_who_signed_it_with_the_groups_that_the_authority_gave()
     {
-        PoolEvent.MemberEvicted read = Read(Signed(User("ann", "operator"), "evict hpc"));
+        LogEntry.MemberEvicted read = Read(Signed(User("ann", "operator"), "evict hpc"));
 
-        Assert.Equal(("ann", null), (read.Asker.Who.Name, read.Asker.Who.Doubt));
-        Assert.True(read.Asker.Who.IsOf(CampaignOwner.Operators));
+        Assert.Equal(("ann", null), (read.Requester.User.Name, read.Requester.User.VerificationError));
+        Assert.True(read.Requester.User.IsInGroup(CampaignOwner.Operators));
     }
 
     [Fact]
@@ -43,8 +45,8 @@ public sealed class LogTrustTests : IDisposable
             other.Issue(new(other.Authority.Bundle.Swarm, PrincipalKind.User, "ann"), groups: "operator");
         X509Certificate2 agent = _swarm.Issue(_swarm.AgentOf("hpc"));
 
-        Says("nobody signed", Asker.Local);
-        Says("nobody signed", new Asker(new CampaignOwner("ann", ["operator"]), Now));
+        Says("nobody signed", Requester.Local);
+        Says("nobody signed", new Requester(new CampaignOwner("ann", ["operator"]), Now));
         Says("signature of user ann is wrong", Signed(ann, "pardon hpc"));
         Says("signature of user ann is wrong", Signed(ann, "evict hpc") with { AtMicros = Now - 1 });
         Says("not of this swarm's authority", Signed(stranger, "evict hpc"));
@@ -54,7 +56,7 @@ public sealed class LogTrustTests : IDisposable
     [Fact]
     public void An_order_cannot_be_kept_for_later()
     {
-        Asker old = Signed(User("ann", "operator"), "evict hpc");
+        Requester old = Signed(User("ann", "operator"), "evict hpc");
         _swarm.Time.Advance(TimeSpan.FromMinutes(11));
 
         Says("ten minutes", old);
@@ -65,24 +67,24 @@ public sealed class LogTrustTests : IDisposable
     {
         X509Certificate2 ann = User("ann", "operator");
         _swarm.Authority.Revoke(new Revocation(PrincipalKind.User, "ann", null, _swarm.Time.GetUtcNow(), "left"));
-        Assert.Null(Read(Signed(ann, "evict hpc")).Asker.Who.Doubt);
+        Assert.Null(Read(Signed(ann, "evict hpc")).Requester.User.VerificationError);
 
-        PoolEvent.Trusted list = new(_swarm.Authority.TrustText);
-        Assert.Null(Assert.IsType<PoolEvent.Trusted>(_trust.Check(list, Now)).Problem);
+        LogEntry.TrustListUpdated list = new(_swarm.Authority.TrustText);
+        Assert.Null(Assert.IsType<LogEntry.TrustListUpdated>(_trust.Check(list, Now)).Problem);
 
         Says("was revoked", Signed(ann, "evict hpc"));
-        Assert.NotNull(Assert.IsType<PoolEvent.Trusted>(_trust.Check(list, Now)).Problem);
+        Assert.NotNull(Assert.IsType<LogEntry.TrustListUpdated>(_trust.Check(list, Now)).Problem);
     }
 
     [Fact]
     public void Who_shows_the_authoritys_own_certificate_is_nobody()
     {
         X509Certificate2 ann = User("ann", "operator");
-        OwnerProof proof = Signed(ann, "evict hpc").Who.Proof!;
+        OwnerProof proof = Signed(ann, "evict hpc").User.Proof!;
         byte[] authority = _swarm.Authority.Bundle.Roots[0].RawData;
 
-        Says("authority's own", new Asker(
-            CampaignOwner.Nobody with { Proof = proof with { Certificates = [authority] } }, Now));
+        Says("authority's own", new Requester(
+            CampaignOwner.Anonymous with { Proof = proof with { Certificates = [authority] } }, Now));
     }
 
     [Theory]
@@ -92,9 +94,9 @@ public sealed class LogTrustTests : IDisposable
     [InlineData("""{"document":"eyJyb290cyI6W251bGxdLCJyZXZvY2F0aW9ucyI6W251bGxdfQ==","signatures":["AA=="]}""")]
     public void A_list_that_says_nothing_does_not_stand_and_harms_nobody(string list)
     {
-        PoolEvent read = _trust.Check(new PoolEvent.Trusted(list), 0);
+        LogEntry read = _trust.Check(new LogEntry.TrustListUpdated(list), 0);
 
-        Assert.NotNull(Assert.IsType<PoolEvent.Trusted>(read).Problem);
+        Assert.NotNull(Assert.IsType<LogEntry.TrustListUpdated>(read).Problem);
         Assert.Null(Founded(list).Version);
     }
 
@@ -104,29 +106,29 @@ public sealed class LogTrustTests : IDisposable
         using AuthorityFixture other = new();
         other.Authority.BeginRotation();
 
-        PoolEvent read = _trust.Check(new PoolEvent.Trusted(other.Authority.TrustText), 0);
+        LogEntry read = _trust.Check(new LogEntry.TrustListUpdated(other.Authority.TrustText), 0);
 
-        Assert.NotNull(Assert.IsType<PoolEvent.Trusted>(read).Problem);
+        Assert.NotNull(Assert.IsType<LogEntry.TrustListUpdated>(read).Problem);
         Assert.Equal(1, _trust.Version);
     }
 
     [Fact]
     public void A_swarm_without_an_authority_takes_its_agents_word()
     {
-        LogTrust trust = Founded("");
+        OrderAuthenticator trust = Founded("");
 
-        PoolEvent read = trust.Check(new PoolEvent.MemberCleared(AgentId.Parse("hpc")), Now);
+        LogEntry read = trust.Check(new LogEntry.MemberCleared(AgentId.Parse("hpc")), Now);
 
-        Assert.Equal(Asker.Local, Assert.IsType<PoolEvent.MemberCleared>(read).Asker);
+        Assert.Equal(Requester.Local, Assert.IsType<LogEntry.MemberCleared>(read).Requester);
         Assert.Null(trust.Version);
     }
 
-    private LogTrust Founded(string list)
+    private OrderAuthenticator Founded(string list)
     {
-        LogTrust trust = new(NullLogger.Instance, _swarm.Time);
+        OrderAuthenticator trust = new(NullLogger.Instance, _swarm.Time);
         AgentId founder = AgentId.Parse("a");
         trust.Check(
-            new PoolEvent.Founded(
+            new LogEntry.Founded(
                 default, SwarmRules.Default, StandInSignatures.KeyOf(founder), "a:1",
                 new Capabilities([], [], [], Resources.OneCore, 1000))
             { Trust = list },
@@ -137,19 +139,19 @@ public sealed class LogTrustTests : IDisposable
     private X509Certificate2 User(string name, params string[] groups) =>
         _swarm.Issue(new(_swarm.Authority.Bundle.Swarm, PrincipalKind.User, name), groups: groups);
 
-    private Asker Signed(X509Certificate2 user, string wish)
+    private Requester Signed(X509Certificate2 user, string wish)
     {
         using ECDsa key = user.GetECDsaPrivateKey()!;
         byte[] signature = key.SignData(
             Encoding.UTF8.GetBytes($"swarm-order-1\n{wish}\n{Now.ToString(CultureInfo.InvariantCulture)}"),
             HashAlgorithmName.SHA256);
-        return new Asker(
-            CampaignOwner.Nobody with { Proof = new OwnerProof([user.RawDataMemory], signature) }, Now);
+        return new Requester(
+            CampaignOwner.Anonymous with { Proof = new OwnerProof([user.RawDataMemory], signature) }, Now);
     }
 
-    private PoolEvent.MemberEvicted Read(Asker asker) => Assert.IsType<PoolEvent.MemberEvicted>(
-        _trust.Check(new PoolEvent.MemberEvicted(AgentId.Parse("hpc"), "") { Asker = asker }, Now));
+    private LogEntry.MemberEvicted Read(Requester asker) => Assert.IsType<LogEntry.MemberEvicted>(
+        _trust.Check(new LogEntry.MemberEvicted(AgentId.Parse("hpc"), "") { Requester = asker }, Now));
 
-    private void Says(string expected, Asker asker) =>
-        Assert.Contains(expected, Read(asker).Asker.Who.Doubt, StringComparison.Ordinal);
+    private void Says(string expected, Requester asker) =>
+        Assert.Contains(expected, Read(asker).Requester.User.VerificationError, StringComparison.Ordinal);
 }

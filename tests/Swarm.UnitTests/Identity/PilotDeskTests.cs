@@ -1,8 +1,6 @@
-using Swarm.Agent;
-using Swarm.Agent.Execution;
-using Swarm.Agent.Fabric;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Pilots;
+using Swarm.Agent.Security.Ca;
 using Swarm.Model;
 using Xunit;
 
@@ -25,7 +23,7 @@ public sealed class PilotDeskTests : IDisposable
         };
         Directory.Move(_swarm.Ca, AuthorityFolder.OfAgent(_swarm.Folder));
         string folder = Path.Combine(_swarm.Folder, "pilots");
-        PilotDesk desk = new(options, folder, "127.0.0.1:7411", _swarm.Time);
+        PilotLaunchFiles desk = new(options, folder, "127.0.0.1:7411", _swarm.Time);
         List<string> tokens = [];
         foreach (int more in new[] { 3, 0, 1, 1, 3, 0, 4 })
         {
@@ -39,13 +37,13 @@ public sealed class PilotDeskTests : IDisposable
     [Fact]
     public void A_file_that_cannot_be_removed_does_not_end_the_fleet()
     {
-        PilotDesk desk = new(new AgentOptions { Name = "hpc" }, _swarm.Folder, "127.0.0.1:7411", _swarm.Time);
+        PilotLaunchFiles desk = new(new AgentOptions { Name = "hpc" }, _swarm.Folder, "127.0.0.1:7411", _swarm.Time);
         AgentId pilot = AgentId.Parse("hpc-p1");
-        File.WriteAllText(desk.WordsOf(pilot), "");
+        File.WriteAllText(desk.LogPathOf(pilot), "");
         Directory.CreateDirectory(Path.Combine(_swarm.Folder, "hpc-p1.sh"));
-        desk.Forget(pilot);
+        desk.DeleteFiles(pilot);
 
-        Assert.False(File.Exists(desk.WordsOf(pilot)));
+        Assert.False(File.Exists(desk.LogPathOf(pilot)));
     }
 
     [Fact]
@@ -58,9 +56,9 @@ public sealed class PilotDeskTests : IDisposable
             Fabric = new FabricOptions { Root = "/shared/data" },
             Execution = new ExecutionOptions { SandboxHides = ["/shared/other"] },
         };
-        PilotDesk desk = new(options, _swarm.Folder, "127.0.0.1:7411", _swarm.Time);
+        PilotLaunchFiles desk = new(options, _swarm.Folder, "127.0.0.1:7411", _swarm.Time);
 
-        string[] told = File.ReadAllLines(desk.Write(new SettingsAlone(), AgentId.Parse("hpc-p1"), stays: false));
+        string[] told = File.ReadAllLines(desk.Write(new SettingsAlone(), AgentId.Parse("hpc-p1"), isPermanent: false));
 
         Assert.Contains("Execution:SandboxHides:1=/shared/state", told);
         Assert.Contains("Execution:SandboxHides:2=/shared/data", told);

@@ -1,10 +1,11 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Configuration;
 using Swarm.Agent.Pilots;
 using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Ca;
 using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -34,7 +35,7 @@ public sealed class PilotFleetTests : IDisposable
             "mark",
             queue,
             new NoProgram(),
-            new PilotDesk(options, folder, "127.0.0.1:7411", _swarm.Time),
+            new PilotLaunchFiles(options, folder, "127.0.0.1:7411", _swarm.Time),
             new Capabilities(["shell"], [], [], new Resources(1000), 1000),
             new IdleCore(),
             TimeProvider.System,
@@ -44,9 +45,9 @@ public sealed class PilotFleetTests : IDisposable
         string token = await File.ReadAllTextAsync(Path.Combine(folder, "token"));
         _swarm.Time.Advance(TimeSpan.FromMinutes(10));
 
-        await HoldsAsync(() => fleet.Shown.Any(pilot => pilot is { Job: "1", State: "starting" }));
+        await HoldsAsync(() => fleet.Statuses.Any(pilot => pilot is { Job: "1", State: "starting" }));
         await HoldsAsync(() => File.ReadAllText(Path.Combine(folder, "token")) != token);
-        Assert.Equal(["", "the queue is full"], fleet.Shown.Select(pilot => pilot.Note));
+        Assert.Equal(["", "the queue is full"], fleet.Statuses.Select(pilot => pilot.Note));
         await fleet.EndAsync();
         Assert.Equal(["1"], queue.Ended);
     }

@@ -1,4 +1,6 @@
-using Swarm.Agent.Identity;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Identity;
 using Swarm.Model;
 using Xunit;
 
@@ -18,9 +20,9 @@ public sealed class RenewalTests : IDisposable
         _swarm.Time.Advance(TimeSpan.FromDays(1));
 
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(
-            () => alice.Desk!.RenewAsync(alice.Verdict, alice.RequestRenewal(), default));
+            () => alice.Issuer!.RenewAsync(alice.Verdict, alice.RequestRenewal(), default));
 
         Assert.Contains("swarm ca token --issuer", refused.Message, StringComparison.Ordinal);
-        Assert.Empty(CertificateDesk.OfAgent(_swarm.StateOf("alice"), _swarm.Time)!.Certificates);
+        Assert.Empty(EnrolmentAdmin.OfAgent(_swarm.StateOf("alice"), _swarm.Time)!.Certificates);
     }
 }

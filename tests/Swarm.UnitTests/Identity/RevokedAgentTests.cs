@@ -1,6 +1,10 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Ca;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Identity;
+using Swarm.Agent.Security.Trust;
 using Swarm.Model;
 using Xunit;
 
@@ -19,14 +23,14 @@ public sealed class RevokedAgentTests : IDisposable
         AgentIdentity alice = await _swarm.EnrolAsync("alice", PrincipalKind.Issuer);
         using ECDsa key = CertificateKeys.New();
         EnrolmentToken token = EnrolmentToken.Parse(
-            await CertificateDesk.OfAgent(_swarm.StateOf("alice"), _swarm.Time)!.NewTokenAsync(Order(), default));
-        CertificateVerdict first = Judge(await alice.Desk!.EnrolAsync(token.Secret, Request(key), default));
+            await EnrolmentAdmin.OfAgent(_swarm.StateOf("alice"), _swarm.Time)!.NewTokenAsync(Order(), default));
+        CertificateVerdict first = Judge(await alice.Issuer!.EnrolAsync(token.Secret, Request(key), default));
         Assert.Null(first.Reason);
 
         _swarm.Time.Advance(TimeSpan.FromMinutes(1));
         Revoke("hpc");
         _swarm.Time.Advance(TimeSpan.FromMinutes(1));
-        Enrolled renewed = await alice.Desk.RenewAsync(first, CertificateKeys.Request(key), default);
+        EnrolmentResult renewed = await alice.Issuer.RenewAsync(first, CertificateKeys.Request(key), default);
 
         Assert.Contains("revoked", Judge(renewed).Reason, StringComparison.Ordinal);
     }
@@ -35,7 +39,7 @@ public sealed class RevokedAgentTests : IDisposable
     public async Task The_token_that_let_it_in_before_does_not_do_so_again()
     {
         EnrolmentToken old = EnrolmentToken.Parse(await TokenAsync());
-        using EnrolmentDesk desk = _swarm.Authority.OpenDesk();
+        using CertificateIssuer desk = _swarm.Authority.OpenIssuer();
         using ECDsa key = CertificateKeys.New();
         await desk.EnrolAsync(old.Secret, Request(key), default);
 
@@ -53,18 +57,18 @@ public sealed class RevokedAgentTests : IDisposable
     private void Revoke(string name) => _swarm.Authority.Revoke(
         new Revocation(PrincipalKind.Agent, name, null, _swarm.Time.GetUtcNow(), "stolen"));
 
-    private CertificateVerdict Judge(Enrolled enrolled)
+    private CertificateVerdict Judge(EnrolmentResult enrolled)
     {
         X509Certificate2Collection shown = [];
         shown.ImportFromPem(enrolled.Certificates);
-        return _swarm.Trust.Judge(shown[0], [.. shown.Skip(1)]);
+        return _swarm.Trust.Validate(shown[0], [.. shown.Skip(1)]);
     }
 
     private static EnrolmentRequest Request(ECDsa key) => new("hpc", CertificateKeys.Request(key), null);
 
-    private TokenOrder Order() => new(
+    private TokenRequest Order() => new(
         PrincipalKind.Agent, "hpc", TimeSpan.FromMinutes(15), TimeSpan.FromDays(1), _swarm.Ca);
 
     private Task<string> TokenAsync() =>
-        CertificateDesk.OfAuthority(_swarm.Ca, _swarm.Time).NewTokenAsync(Order(), default);
+        EnrolmentAdmin.OfAuthority(_swarm.Ca, _swarm.Time).NewTokenAsync(Order(), default);
 }

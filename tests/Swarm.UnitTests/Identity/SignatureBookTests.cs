@@ -1,5 +1,5 @@
-using Swarm.Agent.Identity;
-using Swarm.Core.Signing;
+using Swarm.Agent.Security.Signing;
+using Swarm.Core.Verification;
 using Swarm.Model;
 using Xunit;
 
@@ -13,15 +13,15 @@ public sealed class SignatureBookTests
     {
         using AgentKey key = AgentKey.New();
         Digest statement = Digest.Of([1]);
-        Claim claim = new(key.PublicKey, statement, key.Sign(statement));
-        SignatureBook book = new();
+        SignatureClaim claim = new(key.PublicKey, statement, key.Sign(statement));
+        CachingVerifier book = new();
         using Barrier together = new(8);
 
         bool[] held = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Factory.StartNew(
             () =>
             {
                 together.SignalAndWait();
-                return book.Holds(claim);
+                return book.Verify(claim);
             },
             CancellationToken.None,
             TaskCreationOptions.LongRunning,
@@ -36,14 +36,14 @@ public sealed class SignatureBookTests
     {
         using AgentKey key = AgentKey.New();
         Digest statement = Digest.Of([1]);
-        Claim wrong = new(key.PublicKey, Digest.Of([2]), key.Sign(statement));
-        Claim own = new(key.PublicKey, statement, key.Sign(statement));
-        SignatureBook book = new();
+        SignatureClaim wrong = new(key.PublicKey, Digest.Of([2]), key.Sign(statement));
+        SignatureClaim own = new(key.PublicKey, statement, key.Sign(statement));
+        CachingVerifier book = new();
         book.Add(own);
 
-        Assert.False(book.Holds(wrong));
-        Assert.False(book.Holds(wrong));
-        Assert.True(book.Holds(own));
+        Assert.False(book.Verify(wrong));
+        Assert.False(book.Verify(wrong));
+        Assert.True(book.Verify(own));
         Assert.Equal(2, book.Checks);
     }
 }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Security.Identity;
 using Swarm.Model;
 using Xunit;
 

@@ -3,7 +3,11 @@ using System.Text;
 using FsCheck;
 using FsCheck.Fluent;
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent.Identity;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Ca;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Trust;
 using Swarm.Model;
 using Xunit;
 
@@ -43,12 +47,12 @@ public sealed class TrustStoreTests : IDisposable
         string path = Path.Combine(_swarm.Folder, "trust.json");
         DurableFile.Replace(path, _swarm.Authority.TrustText);
         TrustStore store = TrustStore.Load(path, NullLogger.Instance, _swarm.Time);
-        store.Look();
+        store.Refresh();
         Assert.Equal(1, store.Bundle.Version);
 
         _swarm.Authority.Revoke(new Revocation(PrincipalKind.Agent, "hpc", null, _swarm.Time.GetUtcNow(), "lost"));
         DurableFile.Replace(path, _swarm.Authority.TrustText);
-        store.Look();
+        store.Refresh();
 
         Assert.Equal(2, store.Bundle.Version);
     }
@@ -65,13 +69,13 @@ public sealed class TrustStoreTests : IDisposable
         File.Delete(path);
         Directory.CreateDirectory(path);
         Assert.True(store.TryAdopt(_swarm.Authority.TrustText));
-        store.Look();
+        store.Refresh();
         Assert.Equal("lost", Assert.Single(store.Bundle.Revocations).Why);
-        Assert.Throws<SwarmException>(store.Keep);
+        Assert.Throws<SwarmException>(store.Save);
         Assert.Equal([path], Directory.GetFileSystemEntries(_swarm.Folder, "trust*"));
 
         Directory.Delete(path);
-        store.Look();
+        store.Refresh();
         Assert.Equal(2, TrustStore.Load(path, NullLogger.Instance, _swarm.Time).Bundle.Version);
     }
 
@@ -108,12 +112,12 @@ public sealed class TrustStoreTests : IDisposable
         var old = _swarm.Issue(_swarm.AgentOf("hpc"));
         _swarm.Authority.BeginRotation();
         Assert.True(store.TryAdopt(_swarm.Authority.TrustText));
-        Assert.Null(store.Judge(old, []).Reason);
+        Assert.Null(store.Validate(old, []).Reason);
         using CertificateAuthority next = NextSigner();
         using ECDsa key = CertificateKeys.New();
         using var renewed = next.Issue(
             _swarm.AgentOf("hpc"), AuthorityFixture.PublicKeyOf(key), TimeSpan.FromDays(1), []);
-        Assert.Null(store.Judge(renewed, []).Reason);
+        Assert.Null(store.Validate(renewed, []).Reason);
 
         TrustStore away = _swarm.Trust;
         TrustStore longAway = store;
@@ -121,8 +125,8 @@ public sealed class TrustStoreTests : IDisposable
         Assert.True(store.TryAdopt(_swarm.Authority.TrustText));
         Assert.True(away.TryAdopt(_swarm.Authority.TrustText));
 
-        Assert.NotNull(longAway.Judge(old, []).Reason);
-        Assert.Null(store.Judge(renewed, []).Reason);
+        Assert.NotNull(longAway.Validate(old, []).Reason);
+        Assert.Null(store.Validate(renewed, []).Reason);
     }
 
     [Fact]
@@ -146,16 +150,16 @@ public sealed class TrustStoreTests : IDisposable
     public void What_the_former_key_signed_is_good_no_longer_even_if_it_was_accepted_before()
     {
         TrustStore store = _swarm.Trust;
-        CertificateVerdict once = store.Judge(_swarm.Issue(_swarm.AgentOf("hpc")), []);
+        CertificateVerdict once = store.Validate(_swarm.Issue(_swarm.AgentOf("hpc")), []);
         _swarm.Authority.BeginRotation();
         Assert.True(store.TryAdopt(_swarm.Authority.TrustText));
-        Assert.Null(store.WhyNot(once));
+        Assert.Null(store.GetRejectionReason(once));
 
         _swarm.Authority.FinishRotation();
         Assert.True(store.TryAdopt(_swarm.Authority.TrustText));
 
-        Assert.Contains("swarm ca join", store.WhyNot(once), StringComparison.Ordinal);
-        Assert.NotNull(store.WhyRevoked(once));
+        Assert.Contains("swarm ca join", store.GetRejectionReason(once), StringComparison.Ordinal);
+        Assert.NotNull(store.GetRevocationReason(once));
     }
 
     [Fact]
@@ -186,13 +190,13 @@ public sealed class TrustStoreTests : IDisposable
         Reopen();
 
         Assert.Equal(copy, File.ReadAllText(next));
-        _swarm.Authority.OpenDesk().Dispose();
+        _swarm.Authority.OpenIssuer().Dispose();
 
         _swarm.Authority.BeginRotation();
         Reopen();
         _swarm.Authority.FinishRotation();
         Reopen();
-        _swarm.Authority.OpenDesk().Dispose();
+        _swarm.Authority.OpenIssuer().Dispose();
     }
 
     [Fact]

@@ -1,11 +1,13 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Swarm.Agent;
-using Swarm.Agent.Fabric;
 using Swarm.Agent.Hosting;
-using Swarm.Agent.Identity;
 using Swarm.Agent.Peers;
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Security.Identity;
+using Swarm.Agent.Security.Trust;
+using Swarm.Agent.Security.Users;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Simulation;
 using Xunit;
@@ -16,14 +18,14 @@ namespace Swarm.UnitTests.Identity;
 public sealed class TrustTellerTests : IDisposable
 {
     private readonly AuthorityFixture _swarm = new();
-    private readonly List<PoolEvent> _told = [];
+    private readonly List<LogEntry> _told = [];
 
     public void Dispose() => _swarm.Dispose();
 
     [Fact]
     public async Task A_list_that_the_log_can_never_take_is_told_again_ever_later()
     {
-        TrustTeller teller = await TellerAsync();
+        TrustListAppender teller = await TellerAsync();
         for (int i = 0; i < 2; i++)
         {
             // After two changes, nobody whom the log trusts has signed the list.
@@ -34,7 +36,7 @@ public sealed class TrustTellerTests : IDisposable
 
         for (int second = 0; second < 3_600; second++)
         {
-            await teller.LookAsync(default);
+            await teller.CheckAsync(default);
             _swarm.Time.Advance(TimeSpan.FromSeconds(1));
         }
 
@@ -43,24 +45,24 @@ public sealed class TrustTellerTests : IDisposable
 
     private TrustStore Own { get; set; } = null!;
 
-    private async Task<TrustTeller> TellerAsync()
+    private async Task<TrustListAppender> TellerAsync()
     {
         AgentIdentity identity = await _swarm.EnrolAsync("a");
         Own = identity.Trust;
         AgentId self = AgentId.Parse("a");
         Capabilities capabilities = new([], [], [], Resources.OneCore, 1000);
-        LogTrust logTrust = new(NullLogger.Instance, _swarm.Time);
+        OrderAuthenticator logTrust = new(NullLogger.Instance, _swarm.Time);
         SwarmDirectory directory = new()
         {
             Current = new KnownSwarm(default, [new KnownPeer(new MemberKey(self, new Incarnation(1)), "a:1")]),
         };
         logTrust.Check(
-            new PoolEvent.Founded(default, SwarmRules.Default, StandInSignatures.KeyOf(self), "a:1", capabilities)
+            new LogEntry.Founded(default, SwarmRules.Default, StandInSignatures.KeyOf(self), "a:1", capabilities)
             {
                 Trust = _swarm.Authority.TrustText,
             },
             0);
-        return new TrustTeller(
+        return new TrustListAppender(
             new PeerIdentity(self, identity, null),
             logTrust,
             directory,

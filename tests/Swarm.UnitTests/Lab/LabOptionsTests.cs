@@ -1,4 +1,4 @@
-using Swarm.Agent.Lab;
+using Swarm.Agent.Configuration;
 using Xunit;
 
 namespace Swarm.UnitTests.Lab;
@@ -33,7 +33,7 @@ public sealed class LabOptionsTests : IDisposable
     }
 
     [Fact]
-    public void Off_is_how_it_begins() => Assert.Empty(new LabOptions().WhyNot("anybody"));
+    public void Off_is_how_it_begins() => Assert.Empty(new LabOptions().GetProblems("anybody"));
 
     [Theory]
     [InlineData("mars-1", 0, null, "no site for an agent called 'mars-1'", "oslo-1")]
@@ -49,17 +49,17 @@ public sealed class LabOptionsTests : IDisposable
             Jitter = jitter,
             Losses = losses is null ? null : Write("losses", losses),
         };
-        string problem = Assert.Single(options.WhyNot(agent));
+        string problem = Assert.Single(options.GetProblems(agent));
         Assert.All(words, word => Assert.Contains(word, problem));
     }
 
     [Fact]
     public void A_matrix_that_is_missing_or_wrong_is_refused_with_the_reason()
     {
-        Assert.Contains("lab.latencies", Assert.Single(new LabOptions { Latencies = "/no/such" }.WhyNot("a")));
+        Assert.Contains("lab.latencies", Assert.Single(new LabOptions { Latencies = "/no/such" }.GetProblems("a")));
         string wrong = Write("wrong.csv", "site,a,b\na,0,-1\nb,nan,0\n");
-        Assert.Contains("'a' to 'b'", Assert.Single(new LabOptions { Latencies = wrong }.WhyNot("a")));
-        Assert.Contains("lab.latencies", Assert.Single(new LabOptions { Jitter = 0.5 }.WhyNot("a")));
+        Assert.Contains("'a' to 'b'", Assert.Single(new LabOptions { Latencies = wrong }.GetProblems("a")));
+        Assert.Contains("lab.latencies", Assert.Single(new LabOptions { Jitter = 0.5 }.GetProblems("a")));
     }
 
     private string Write(string name, string text)

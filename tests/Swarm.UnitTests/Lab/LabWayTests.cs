@@ -82,8 +82,8 @@ public sealed class LabWayTests : IAsyncDisposable
     public async Task Datagrams_take_as_long_and_those_that_are_lost_never_come()
     {
         TaskCompletionSource said = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using IAsyncEnumerator<ReadOnlyMemory<byte>> all = new LabWay(s_latency, 0, () => _loss, _time)
-            .CarryAsync(SignalAsync(said), _stop.Token).GetAsyncEnumerator(_limit.Token);
+        await using IAsyncEnumerator<ReadOnlyMemory<byte>> all = new EmulatedPath(s_latency, 0, () => _loss, _time)
+            .ForwardAsync(SignalAsync(said), _stop.Token).GetAsyncEnumerator(_limit.Token);
         Task<bool> one = all.MoveNextAsync().AsTask();
         await said.Task.WaitAsync(_limit.Token);
         _time.Advance(TimeSpan.FromMilliseconds(29));
@@ -111,7 +111,7 @@ public sealed class LabWayTests : IAsyncDisposable
     }
 
     private void Begin() =>
-        _carrying = new LabWay(s_latency, 0, () => _loss, _time).CarryAsync(_start.Reader, _end.Writer, _stop.Token);
+        _carrying = new EmulatedPath(s_latency, 0, () => _loss, _time).ForwardAsync(_start.Reader, _end.Writer, _stop.Token);
 
     // Returns when the word is under way: the clock must not move before.
     private async Task SayAsync(string word)

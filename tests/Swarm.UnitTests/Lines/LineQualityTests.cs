@@ -1,6 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Agent.Lines;
+using Swarm.Agent.Platform;
 using Xunit;
 
 namespace Swarm.UnitTests.Lines;
@@ -8,7 +8,7 @@ namespace Swarm.UnitTests.Lines;
 /// <summary>A line is lossy by what is sent again, and still by what neither comes nor goes.</summary>
 public sealed class LineQualityTests
 {
-    private readonly LineQuality _line = new();
+    private readonly TcpLossMonitor _line = new();
     private TcpCounts _counts;
 
     [Fact]
@@ -47,7 +47,7 @@ public sealed class LineQualityTests
             Look(sent: 1, ackedBytes: 28);
         }
 
-        Assert.Equal((false, 40), (_line.IsLossy, _line.StillLooks));
+        Assert.Equal((false, 40), (_line.IsLossy, _line.IdleSamples));
     }
 
     [Theory]
@@ -58,7 +58,7 @@ public sealed class LineQualityTests
         Look();
         Look(ackedBytes: ackedBytes, receivedBytes: receivedBytes);
 
-        Assert.Equal(0, _line.StillLooks);
+        Assert.Equal(0, _line.IdleSamples);
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class LineQualityTests
         for (int look = 0; look < 100; look++)
         {
             Look(sent: 2, resent: 1, ackedBytes: 500);
-            Assert.InRange(_line.StillLooks, 0, 4);
+            Assert.InRange(_line.IdleSamples, 0, 4);
         }
     }
 
@@ -77,13 +77,13 @@ public sealed class LineQualityTests
         Look(sent: 100, resent: 30, receivedBytes: 1_000);
         Look();
 
-        _line.Begin();
+        _line.Reset();
         _counts = default;
-        _line.Look(null);
-        Assert.Equal((true, 0), (_line.IsLossy, _line.StillLooks));
+        _line.Sample(null);
+        Assert.Equal((true, 0), (_line.IsLossy, _line.IdleSamples));
 
         Look(sent: 3, receivedBytes: 1);
-        Assert.Equal((true, 0), (_line.IsLossy, _line.StillLooks));
+        Assert.Equal((true, 0), (_line.IsLossy, _line.IdleSamples));
     }
 
     private void Look(uint sent = 0, uint resent = 0, int ackedBytes = 0, int receivedBytes = 0)
@@ -93,6 +93,6 @@ public sealed class LineQualityTests
             unchecked(_counts.Resent + resent),
             _counts.AckedBytes + ackedBytes,
             _counts.ReceivedBytes + receivedBytes);
-        _line.Look(_counts);
+        _line.Sample(_counts);
     }
 }

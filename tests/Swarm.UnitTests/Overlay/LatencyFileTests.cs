@@ -1,15 +1,15 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Agent.Overlay;
-using Swarm.Core;
+using Swarm.Core.Primitives;
+using Swarm.Overlay.Matrices;
 using Xunit;
 
 namespace Swarm.UnitTests.Overlay;
 
 public sealed class LatencyFileTests
 {
-    private static readonly LatencyReading s_strict = new(IsRoundTrip: false, IsMended: false);
-    private static readonly LatencyReading s_mending = new(IsRoundTrip: false, IsMended: true);
+    private static readonly LatencyFileFormat s_strict = new(IsRoundTrip: false, AllowsRepair: false);
+    private static readonly LatencyFileFormat s_mending = new(IsRoundTrip: false, AllowsRepair: true);
 
     [Fact]
     public void A_matrix_is_read_in_microseconds_one_way()
@@ -23,7 +23,7 @@ public sealed class LatencyFileTests
         Assert.Equal((1_500, 20_000), (oneWay.Latencies[0, 1], oneWay.Latencies[2, 0]));
         Assert.Equal((750, 10_000), (roundTrip.Latencies[0, 1], roundTrip.Latencies[2, 0]));
         Assert.Equal(50, oneWay.Latencies[1, 2]);
-        Assert.Equal(0, oneWay.Mended);
+        Assert.Equal(0, oneWay.Repaired);
     }
 
     [Theory]
@@ -122,7 +122,7 @@ public sealed class LatencyFileTests
         Assert.Equal(20_000, table.Latencies[0, 1]);
         Assert.Equal(4_000, table.Latencies[1, 2]);
         Assert.Equal(14_000, table.Latencies[0, 2]);
-        Assert.Equal(3, table.Mended);
+        Assert.Equal(3, table.Repaired);
     }
 
     [Fact]
@@ -152,7 +152,7 @@ public sealed class LatencyFileTests
         LatencyTable table = LatencyFile.Read(
             new StringReader("site,A,B,C\nA,0,10,20\nB,10,0,30\nC,20,30,0\n"), s_strict);
 
-        LatencyTable drawn = LatencyDraw.Resize(table, nodes, new Rng(1));
+        LatencyTable drawn = LatencySampler.Resize(table, nodes, new Rng(1));
 
         Assert.Equal(nodes, drawn.Latencies.Count);
         Assert.Equal(nodes, drawn.Names.Distinct().Count());

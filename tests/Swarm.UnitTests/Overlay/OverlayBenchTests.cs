@@ -1,8 +1,10 @@
 using System.Text.Json;
 using System.Xml.Linq;
-using Swarm.Agent.Overlay;
-using Swarm.Core;
-using Swarm.Core.Overlay;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
+using Swarm.Overlay;
+using Swarm.Overlay.Builders;
+using Swarm.Overlay.Evaluation;
 using Swarm.UnitTests.Cli;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
-using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Enrolment;
 using Xunit;
 
 namespace Swarm.UnitTests.Peers;
@@ -9,14 +9,14 @@ public sealed class GuessPausesTests
     [Fact]
     public async Task Whoever_hangs_up_while_it_waits_takes_no_pause_from_others()
     {
-        GuessPauses pauses = new(new FakeTimeProvider());
+        AuthFailureThrottle pauses = new(new FakeTimeProvider());
         using CancellationTokenSource hungUp = new();
-        Task[] waiting = [.. Enumerable.Range(0, 100).Select(_ => pauses.TakeAsync(hungUp.Token))];
+        Task[] waiting = [.. Enumerable.Range(0, 100).Select(_ => pauses.DelayAsync(hungUp.Token))];
         Assert.Equal(36, waiting.Count(pause => pause.IsCompleted));
 
         await hungUp.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(waiting));
 
-        Assert.False(pauses.TakeAsync(CancellationToken.None).IsCompleted);
+        Assert.False(pauses.DelayAsync(CancellationToken.None).IsCompleted);
     }
 }

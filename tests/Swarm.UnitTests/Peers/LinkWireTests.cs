@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 using FsCheck;
 using FsCheck.Fluent;
 using Google.Protobuf;
-using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Links;
 using Swarm.Protocol.V1;
 using Xunit;
 
@@ -49,7 +49,7 @@ public sealed class LinkWireTests
     {
         PipeReader reader = PipeReader.Create(new SlicedStream(bytes, piece));
         List<EnterReply> all = [];
-        while (await LinkWire.ReadAsync(reader, EnterReply.Parser, MaxBytes, default) is { } message)
+        while (await LinkFraming.ReadAsync(reader, EnterReply.Parser, MaxBytes, default) is { } message)
         {
             all.Add(message);
         }
@@ -61,7 +61,7 @@ public sealed class LinkWireTests
     {
         using MemoryStream bytes = new();
         PipeWriter writer = PipeWriter.Create(bytes, new StreamPipeWriterOptions(leaveOpen: true));
-        await LinkWire.WriteAsync(writer, message, default);
+        await LinkFraming.WriteAsync(writer, message, default);
         Assert.Equal(bytes.Length - sizeof(int), BinaryPrimitives.ReadInt32BigEndian(bytes.ToArray()));
         return bytes.ToArray();
     }

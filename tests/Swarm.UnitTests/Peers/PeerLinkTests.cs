@@ -15,7 +15,7 @@ public sealed class PeerLinkTests
         Gen.Choose(0, 100_000_000).Select(seconds => TimeSpan.FromMilliseconds(seconds)).ToArbitrary(),
         away =>
         {
-            TimeSpan pause = PeerLink.Pause(away, s_longest);
+            TimeSpan pause = PeerLink.Backoff(away, s_longest);
             Assert.InRange(pause, TimeSpan.FromMilliseconds(50), s_longest);
             Assert.True(pause <= away / 8 || pause == TimeSpan.FromMilliseconds(50), $"{pause} after {away}");
         }));
@@ -28,7 +28,7 @@ public sealed class PeerLinkTests
         TimeSpan pause = TimeSpan.FromMilliseconds(50);
         for (TimeSpan at = TimeSpan.Zero; at < TimeSpan.FromMinutes(1); at += pause)
         {
-            pause = PeerLink.PauseAfter(pause, pause);
+            pause = PeerLink.BackoffAfter(pause, pause);
             links++;
         }
 
@@ -37,13 +37,13 @@ public sealed class PeerLinkTests
 
     [Fact]
     public void A_link_that_lived_for_a_while_is_opened_again_at_once() => Assert.Equal(
-        TimeSpan.FromMilliseconds(50), PeerLink.PauseAfter(TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(2)));
+        TimeSpan.FromMilliseconds(50), PeerLink.BackoffAfter(TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(2)));
 
     [Fact]
     public void In_a_day_a_peer_that_is_away_is_tried_once_a_minute_and_not_much_more()
     {
         int attempts = 0;
-        for (TimeSpan away = TimeSpan.Zero; away < TimeSpan.FromDays(1); away += PeerLink.Pause(away, s_longest))
+        for (TimeSpan away = TimeSpan.Zero; away < TimeSpan.FromDays(1); away += PeerLink.Backoff(away, s_longest))
         {
             attempts++;
         }

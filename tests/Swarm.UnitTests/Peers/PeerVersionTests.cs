@@ -1,4 +1,4 @@
-using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Contracts;
 using Xunit;
 
 namespace Swarm.UnitTests.Peers;
@@ -9,11 +9,11 @@ public sealed class PeerVersionTests
     [Fact]
     public void Versions_are_named_when_protocols_differ()
     {
-        Assert.Null(PeerVersion.WhyNot("a", "0.0.1", PeerVersion.Protocol));
+        Assert.Null(PeerVersion.GetMismatch("a", "0.0.1", PeerVersion.Protocol));
         Assert.EndsWith(
-            "update that one", PeerVersion.WhyNot("a", "0", PeerVersion.Protocol - 1), StringComparison.Ordinal);
+            "update that one", PeerVersion.GetMismatch("a", "0", PeerVersion.Protocol - 1), StringComparison.Ordinal);
         Assert.EndsWith(
-            "update this one", PeerVersion.WhyNot("a", "9", PeerVersion.Protocol + 1), StringComparison.Ordinal);
+            "update this one", PeerVersion.GetMismatch("a", "9", PeerVersion.Protocol + 1), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -24,7 +24,7 @@ public sealed class PeerVersionTests
     [InlineData(4, 4, 5, 5, "update this one")]
     public void Members_link_when_their_ranges_overlap(int active, int highest, int theirs, int theirHighest, string? remedy)
     {
-        string? refusal = new ProtocolRange { Active = active, Highest = highest }.WhyNot("a", "9", theirs, theirHighest);
+        string? refusal = new ProtocolRange { Active = active, Highest = highest }.GetMismatch("a", "9", theirs, theirHighest);
 
         Assert.Equal(remedy, refusal?.Split(": ")[^1]);
     }

@@ -24,9 +24,9 @@ public sealed class ElementJournalTests : IDisposable
         using (ElementJournal second = new(_folder.FullName, 4))
         {
             Assert.Equal([1, 2, 3], second.Open);
-            second.Add(new ElementEnd(2, 1, 0, 25, ""));
-            second.Add(new ElementEnd(1, 1, 0, 25, ""));
-            second.Add(new ElementEnd(1, 1, 0, 25, ""));
+            second.Add(new ElementResult(2, 1, 0, 25, ""));
+            second.Add(new ElementResult(1, 1, 0, 25, ""));
+            second.Add(new ElementResult(1, 1, 0, 25, ""));
         }
 
         using ElementJournal third = new(_folder.FullName, 4);
@@ -38,7 +38,7 @@ public sealed class ElementJournalTests : IDisposable
     public void What_is_noted_is_there_at_once_for_whoever_comes_when_the_agent_was_killed()
     {
         using ElementJournal journal = new(_folder.FullName, 2);
-        journal.Add(new ElementEnd(1, 1, 0, 25, ""));
+        journal.Add(new ElementResult(1, 1, 0, 25, ""));
 
         Assert.Equal("1\t1\t0\t25\t", File.ReadAllLines(journal.FilePath)[^1]);
     }
@@ -71,11 +71,11 @@ public sealed class ElementJournalTests : IDisposable
         {
             File.Delete(file);
             File.CreateSymbolicLink(file, outside);
-            first.Add(new ElementEnd(0, 1, 1, 25, "harm"));
+            first.Add(new ElementResult(0, 1, 1, 25, "harm"));
         }
 
         using ElementJournal second = new(_folder.FullName, 2);
-        second.Add(new ElementEnd(0, 1, 1, 25, "harm"));
+        second.Add(new ElementResult(0, 1, 1, 25, "harm"));
 
         Assert.Equal("precious", File.ReadAllText(outside));
         Assert.Equal(2, File.ReadAllLines(file).Length);

@@ -1,4 +1,4 @@
-using Swarm.Agent.Pool.Connection;
+using Swarm.Agent.EventLog.Connection;
 using Swarm.Model;
 using Xunit;
 

@@ -1,8 +1,7 @@
 using NATS.Client.JetStream;
 using NATS.Client.JetStream.Models;
-using Swarm.Agent.Broker;
-using Swarm.Agent.Pool;
-using Swarm.Core;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Core.Messages;
 using Xunit;
 
 namespace Swarm.UnitTests.Pool;

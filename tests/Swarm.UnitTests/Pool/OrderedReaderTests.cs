@@ -1,8 +1,7 @@
 using NATS.Client.Core;
 using NATS.Client.JetStream;
 using NATS.Client.JetStream.Models;
-using Swarm.Agent.Pool;
-using Swarm.Agent.Pool.Connection;
+using Swarm.Agent.EventLog.Connection;
 using Xunit;
 
 namespace Swarm.UnitTests.Pool;

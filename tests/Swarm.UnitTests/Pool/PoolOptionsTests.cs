@@ -1,4 +1,4 @@
-using Swarm.Agent.Pool;
+using Swarm.Agent.Configuration;
 using Xunit;
 
 namespace Swarm.UnitTests.Pool;
@@ -17,7 +17,7 @@ public sealed class PoolOptionsTests
     {
         PoolOptions options = new() { Url = url };
 
-        Assert.Equal(refused, options.WhyNot().Count());
-        Assert.Empty((options with { AllowPlaintext = true }).WhyNot());
+        Assert.Equal(refused, options.GetProblems().Count());
+        Assert.Empty((options with { AllowPlaintext = true }).GetProblems());
     }
 }

@@ -1,8 +1,9 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Agent.Pool;
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Model;
 using Xunit;
 
@@ -11,13 +12,13 @@ namespace Swarm.UnitTests.Pool;
 /// <summary>Subjects name the author and nothing else can pretend to.</summary>
 public sealed class PoolSubjectsTests
 {
-    private static readonly PoolSubjects Subjects = new("s1");
+    private static readonly LogSubjects Subjects = new("s1");
 
     [Fact]
     public void The_author_is_read_back_from_the_subject()
     {
         AgentId author = AgentId.Parse("hpc-1");
-        string subject = Subjects.Of(author, new PoolEvent.Leaving(new Incarnation(3)));
+        string subject = Subjects.Of(author, new LogEntry.Leaving(new Incarnation(3)));
 
         Assert.Equal("_R_.swarm.s1.log.hpc-1.leaving", subject);
         Assert.True(Subjects.TryAuthor(subject, out AgentId read));
@@ -46,7 +47,7 @@ public sealed class PoolSubjectsTests
     [InlineData("a-name-that-has-more-than-32-marks")]
     public void A_swarm_name_is_one_plain_token(string name)
     {
-        SwarmException refused = Assert.Throws<SwarmException>(() => new PoolSubjects(name));
+        SwarmException refused = Assert.Throws<SwarmException>(() => new LogSubjects(name));
 
         Assert.Contains("pool.name", refused.Message, StringComparison.Ordinal);
         Assert.False(new PoolOptions { Name = name }.HasName);
@@ -55,7 +56,7 @@ public sealed class PoolSubjectsTests
     [Fact]
     public void Swarms_of_different_names_share_no_name_at_the_broker()
     {
-        PoolSubjects other = new("s2");
+        LogSubjects other = new("s2");
 
         Assert.Equal(("SWARM_LOG_s1", "SWARM_BLOBS_s1"), (Subjects.Stream, Subjects.Blobs));
         Assert.NotEqual(Subjects.BlobStream, other.BlobStream);

@@ -1,4 +1,4 @@
-using Swarm.Agent.Pool;
+using Swarm.Agent.Security.Identity;
 using Swarm.Model;
 using Xunit;
 

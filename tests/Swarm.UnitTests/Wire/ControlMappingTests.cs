@@ -1,5 +1,5 @@
 using Swarm.Agent.Wire;
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Xunit;
 using Raw = Swarm.Protocol.V1;

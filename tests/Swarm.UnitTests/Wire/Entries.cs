@@ -1,9 +1,8 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Swarm.Agent.Wire;
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Model;
 using Swarm.UnitTests.Protocol;
 
@@ -12,17 +11,17 @@ namespace Swarm.UnitTests.Wire;
 /// <summary>Generators of every case of an entry of the log, save submissions, which have bytes of their own.</summary>
 internal static class Entries
 {
-    internal static Gen<PoolEvent> All { get; } =
+    internal static Gen<LogEntry> All { get; } =
         Gen.OneOf(
             Founded, Joining, Leaving, Installed, Claimed, Present, Barred, Evicted, Cleared, Trusted,
             Rings, Canceled, Retried, Assigned, Running, Finished, Activated, ActivitiesCanceled);
 
     private static Gen<int> Protocols => Gen.Elements(ProtocolVersion.Oldest, ProtocolVersion.Latest, int.MaxValue);
 
-    private static Gen<PoolEvent> Activated =>
-        Protocols.Select(protocol => (PoolEvent)new PoolEvent.ProtocolActivated(protocol));
+    private static Gen<LogEntry> Activated =>
+        Protocols.Select(protocol => (LogEntry)new LogEntry.ProtocolActivated(protocol));
 
-    private static Gen<PoolEvent> Founded =>
+    private static Gen<LogEntry> Founded =>
         from nonce in Nouns.Digests
         from endpoint in Nouns.Texts
         from offered in Nouns.Offers
@@ -30,73 +29,73 @@ internal static class Entries
         from rules in Nouns.Rules
         from trust in Nouns.Texts
         from protocol in Protocols
-        select (PoolEvent)new PoolEvent.Founded(nonce, rules, key, endpoint, offered)
+        select (LogEntry)new LogEntry.Founded(nonce, rules, key, endpoint, offered)
         {
             Trust = trust,
             Protocol = protocol,
         };
 
-    private static Gen<PoolEvent> Joining =>
+    private static Gen<LogEntry> Joining =>
         from nonce in Nouns.Digests
         from endpoint in Nouns.Texts
         from offered in Nouns.Offers.Resize(8).Where(one => MembershipCodec.Write(one).CalculateSize() < 200_000)
         from key in Nouns.PublicKeys
         from before in Nouns.Sequences
         from protocol in Protocols
-        select (PoolEvent)new PoolEvent.Joining(nonce, key, endpoint, offered)
+        select (LogEntry)new LogEntry.Joining(nonce, key, endpoint, offered)
         {
-            Before = new Incarnation(before),
+            Previous = new Incarnation(before),
             Protocol = protocol,
         };
 
-    private static Gen<PoolEvent> Leaving =>
-        Nouns.Sequences.Select(sequence => (PoolEvent)new PoolEvent.Leaving(new Incarnation(sequence)));
+    private static Gen<LogEntry> Leaving =>
+        Nouns.Sequences.Select(sequence => (LogEntry)new LogEntry.Leaving(new Incarnation(sequence)));
 
-    private static Gen<PoolEvent> Installed =>
+    private static Gen<LogEntry> Installed =>
         from view in Nouns.Views
         from evidence in Nouns.Cuts.ArrayOf()
         from claim in Nouns.Sequences
-        select (PoolEvent)new PoolEvent.ViewInstalled(view, evidence, claim);
+        select (LogEntry)new LogEntry.ViewInstalled(view, evidence, claim);
 
-    private static Gen<PoolEvent> Rings =>
+    private static Gen<LogEntry> Rings =>
         from rings in Nouns.RingProposals
         from evidence in Nouns.RingVotes.ArrayOf()
-        select (PoolEvent)new PoolEvent.RingsInstalled(rings, evidence);
+        select (LogEntry)new LogEntry.RingsInstalled(rings, evidence);
 
-    private static Gen<PoolEvent> Claimed =>
+    private static Gen<LogEntry> Claimed =>
         from epoch in Nouns.Longs
         from absent in Nouns.Agents.ArrayOf()
-        select (PoolEvent)new PoolEvent.LossClaimed(epoch, absent);
+        select (LogEntry)new LogEntry.LossClaimed(epoch, absent);
 
-    private static Gen<PoolEvent> Present =>
-        Nouns.Sequences.Select(claim => (PoolEvent)new PoolEvent.Present(claim));
+    private static Gen<LogEntry> Present =>
+        Nouns.Sequences.Select(claim => (LogEntry)new LogEntry.LossRefuted(claim));
 
-    private static Gen<PoolEvent> Barred =>
+    private static Gen<LogEntry> Barred =>
         from first in Nouns.Votes
         from second in Nouns.Votes
-        select (PoolEvent)new PoolEvent.MemberBarred(new Contradiction(first, second));
+        select (LogEntry)new LogEntry.MemberBanned(new EquivocationProof(first, second));
 
-    private static Gen<PoolEvent> Evicted =>
+    private static Gen<LogEntry> Evicted =>
         from agent in Nouns.Agents
         from reason in Nouns.Texts
-        select (PoolEvent)new PoolEvent.MemberEvicted(agent, reason);
+        select (LogEntry)new LogEntry.MemberEvicted(agent, reason);
 
-    private static Gen<PoolEvent> Cleared =>
-        Nouns.Agents.Select(agent => (PoolEvent)new PoolEvent.MemberCleared(agent));
+    private static Gen<LogEntry> Cleared =>
+        Nouns.Agents.Select(agent => (LogEntry)new LogEntry.MemberCleared(agent));
 
-    private static Gen<PoolEvent> Trusted =>
-        Nouns.Texts.Select(list => (PoolEvent)new PoolEvent.Trusted(list));
+    private static Gen<LogEntry> Trusted =>
+        Nouns.Texts.Select(list => (LogEntry)new LogEntry.TrustListUpdated(list));
 
-    private static Gen<PoolEvent> Canceled =>
+    private static Gen<LogEntry> Canceled =>
         from campaign in Nouns.Campaigns
         from reason in Nouns.Texts
-        select (PoolEvent)new PoolEvent.CampaignCanceled(campaign, reason);
+        select (LogEntry)new LogEntry.CampaignCanceled(campaign, reason);
 
-    private static Gen<PoolEvent> ActivitiesCanceled =>
+    private static Gen<LogEntry> ActivitiesCanceled =>
         from campaign in Nouns.Campaigns
         from activities in Nouns.Ints.ArrayOf()
         from reason in Nouns.Texts
-        select (PoolEvent)new PoolEvent.ActivitiesCanceled(campaign, activities, reason);
+        select (LogEntry)new LogEntry.ActivitiesCanceled(campaign, activities, reason);
 
     private static Gen<SavedCheckpoint?> Checkpoints =>
         from digest in Nouns.Digests
@@ -109,25 +108,25 @@ internal static class Entries
         from provenance in Gen.Elements(null, new Provenance([digest], null), new Provenance([], digest))
         select provenance;
 
-    private static Gen<PoolEvent> Retried =>
+    private static Gen<LogEntry> Retried =>
         from campaign in Nouns.Campaigns
         from activities in Nouns.Ints.ArrayOf()
-        select (PoolEvent)new PoolEvent.CampaignRetried(campaign, activities);
+        select (LogEntry)new LogEntry.CampaignRetried(campaign, activities);
 
-    private static Gen<PoolEvent> Assigned =>
+    private static Gen<LogEntry> Assigned =>
         from batch in Nouns.Batches
         from certificate in Nouns.Certificates
-        select (PoolEvent)new PoolEvent.Assigned(certificate.Slot, batch, certificate);
+        select (LogEntry)new LogEntry.Assigned(certificate.Slot, batch, certificate);
 
-    private static Gen<PoolEvent> Running =>
+    private static Gen<LogEntry> Running =>
         from author in Nouns.Keys
         from runs in Reports.ArrayOf()
-        select (PoolEvent)new PoolEvent.Running(author, runs);
+        select (LogEntry)new LogEntry.Running(author, runs);
 
-    private static Gen<PoolEvent> Finished =>
+    private static Gen<LogEntry> Finished =>
         from author in Nouns.Keys
         from runs in Results.ArrayOf()
-        select (PoolEvent)new PoolEvent.Finished(author, runs);
+        select (LogEntry)new LogEntry.Finished(author, runs);
 
     private static Gen<RunReport> Reports =>
         from activity in Nouns.Activities

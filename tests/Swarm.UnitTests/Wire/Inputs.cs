@@ -1,9 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Fabric;
-using Swarm.Core.Overlay;
+using Swarm.Core.Messages;
 using Swarm.Model;
 using Swarm.UnitTests.Protocol;
 
@@ -15,7 +13,7 @@ internal static class Inputs
     internal static Gen<AgentInput> All { get; } = Gen.OneOf(
         Gen.Elements<AgentInput>(
             AgentInput.Tick.Instance,
-            AgentInput.Pause.Instance,
+            AgentInput.Idle.Instance,
             new AgentInput.CaughtUp(),
             new AgentInput.Operator(OperatorCommand.Drain),
             new AgentInput.Operator(OperatorCommand.Resume),
@@ -48,15 +46,15 @@ internal static class Inputs
         from author in Nouns.Agents
         from micros in Nouns.Longs
         from entry in Gen.OneOf(Entries.All, Submitted)
-        select (AgentInput)new AgentInput.PoolEntry(sequence, author, micros, entry);
+        select (AgentInput)new AgentInput.LogEntryRead(sequence, author, micros, entry);
 
-    private static Gen<PoolEvent> Submitted =>
+    private static Gen<LogEntry> Submitted =>
         from graph in Campaigns.Graphs
         from body in Nouns.Digests
         from doubt in Gen.Elements(null, "it was revoked")
-        select (PoolEvent)new PoolEvent.CampaignSubmitted(graph, body)
+        select (LogEntry)new LogEntry.CampaignSubmitted(graph, body)
         {
-            Owner = new CampaignOwner("ann", ["lab"]) { Doubt = doubt },
+            Owner = new CampaignOwner("ann", ["lab"]) { VerificationError = doubt },
         };
 
     private static Gen<AgentInput> Answered =>
@@ -67,7 +65,7 @@ internal static class Inputs
             new AppendOutcome.Stored(sequence),
             new AppendOutcome.Refused(ErrorCode.PoolFull, text),
             new AppendOutcome.Unknown(text))
-        select (AgentInput)new AgentInput.AppendAnswered(number, outcome);
+        select (AgentInput)new AgentInput.AppendCompleted(number, outcome);
 
     private static Gen<AgentInput> Advanced =>
         from activity in Nouns.Activities
@@ -88,21 +86,21 @@ internal static class Inputs
         from numbers in Nouns.Ints.Two()
         from problem in Nouns.Texts
         from doubted in Nouns.Ints.ArrayOf()
-        select (AgentInput)new AgentInput.RingsArranged(
-            new RingFinding(proposer, rings, numbers.Item1, numbers.Item2, problem, doubted));
+        select (AgentInput)new AgentInput.RingsComputed(
+            new RingTaskResult(proposer, rings, numbers.Item1, numbers.Item2, problem, doubted));
 
     private static Gen<AgentInput> Wanted =>
         from number in Nouns.Longs
         from digest in Nouns.Digests
         from size in Nouns.Longs
         from made in Gen.OneOf(Nouns.Activities.Select(one => (ActivityId?)one), Gen.Constant<ActivityId?>(null))
-        select (AgentInput)new AgentInput.DataWanted(new DataNeed(number, digest, null, size) { MadeBy = made });
+        select (AgentInput)new AgentInput.DataRequested(new DataRequest(number, digest, null, size) { Producer = made });
 
     private static Gen<AgentInput> Looked =>
         from asker in Nouns.Keys
         from number in Nouns.Longs
         from offer in Messages.Offers.OrNull()
-        select (AgentInput)new AgentInput.DataLooked(asker, number, offer);
+        select (AgentInput)new AgentInput.DataLookupCompleted(asker, number, offer);
 
     private static Gen<AgentInput> Measured =>
         from holder in Nouns.Agents

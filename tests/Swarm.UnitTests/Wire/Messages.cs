@@ -1,9 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Fabric;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Messages;
 using Swarm.Model;
 
 namespace Swarm.UnitTests.Wire;
@@ -43,7 +40,7 @@ internal static class Messages
             FreeGpus = basis % 2 == 0 ? null : numbers.Item2,
         }
         from waited in Nouns.Ints
-        select (PeerMessage)new PeerMessage.BidMade(bid, waited % 2 == 0);
+        select (PeerMessage)new PeerMessage.BidSubmitted(bid, waited % 2 == 0);
 
     private static Gen<PeerMessage> Proposal =>
         from slot in Nouns.Slots
@@ -71,12 +68,12 @@ internal static class Messages
 
     private static Gen<PeerMessage> CutProposed =>
         from vote in Nouns.Cuts
-        select (PeerMessage)new PeerMessage.CutProposed(vote);
+        select (PeerMessage)new PeerMessage.ViewProposed(vote);
 
     private static Gen<PeerMessage> LatenciesTold =>
         from epoch in Nouns.Longs
         from latencies in Nouns.Ints.ArrayOf()
-        select (PeerMessage)new PeerMessage.LatenciesTold(
+        select (PeerMessage)new PeerMessage.LatencyReport(
             epoch, [.. Enumerable.Range(0, latencies.Length)], latencies);
 
     private static Gen<PeerMessage> RingsProposed =>
@@ -91,8 +88,8 @@ internal static class Messages
         from epoch in Nouns.Longs
         from generation in Gen.Choose(-1, 3)
         from word in Needed
-        select (PeerMessage)new PeerMessage.Passed(
-            origin, number, epoch, generation, (PeerMessage.Needed)word);
+        select (PeerMessage)new PeerMessage.Gossiped(
+            origin, number, epoch, generation, (PeerMessage.DataQuery)word);
 
     private static Gen<PeerMessage> Needed =>
         from number in Nouns.Longs
@@ -100,17 +97,17 @@ internal static class Messages
         from at in Gen.Elements("b://x/y z", "tag:gpu:///abs/z", "Alias://ä/x:/y", "b://")
         from named in Gen.Choose(1, 3)
         from size in Nouns.Longs
-        let need = new DataNeed(
+        let need = new DataRequest(
             number, (named & 1) != 0 ? digest : null, (named & 2) != 0 ? (DataRef.At)DataRef.Parse(at) : null, size)
         {
             IsSizeOnly = size % 2 == 0,
         }
-        select (PeerMessage)new PeerMessage.Needed(need);
+        select (PeerMessage)new PeerMessage.DataQuery(need);
 
     private static Gen<PeerMessage> Offered =>
         from number in Nouns.Longs
         from offer in Gen.OneOf(Offers.Select(offer => (DataOffer?)offer), Gen.Constant<DataOffer?>(null))
-        select (PeerMessage)new PeerMessage.Offered(number, offer);
+        select (PeerMessage)new PeerMessage.DataReply(number, offer);
 
     internal static Gen<DataOffer> Offers =>
         from holder in Nouns.Agents

@@ -1,9 +1,9 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
-using Swarm.Core.Overlay;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Simulation;
 
@@ -83,7 +83,7 @@ internal static class Nouns
         from ends in Longs
         select new Capabilities(plugins, tags, aliases, resources, speed)
         {
-            Allow = new Allowance(rules),
+            Allow = new AllowPolicy(rules),
             EndsMicros = ends,
             Pilots = ends % 2 == 0 ? null : new PilotOffer(plugins, resources, ends),
         };
@@ -95,12 +95,12 @@ internal static class Nouns
         let sorted = members.DistinctBy(m => m.Agent).OrderBy(m => m.Agent).ToArray()
         select new MemberView(epoch, sorted, [.. sorted.Select(m => m.Agent).Where((_, i) => i % 3 == 1)], bits);
 
-    internal static Gen<CutVote> Cuts { get; } =
+    internal static Gen<ViewVote> Cuts { get; } =
         from epoch in Longs
         from view in Digests
         from voter in Keys
         from signature in Signatures
-        select new CutVote(epoch, view, voter, signature);
+        select new ViewVote(epoch, view, voter, signature);
 
     internal static Gen<RingProposal> RingProposals { get; } =
         from epoch in Longs

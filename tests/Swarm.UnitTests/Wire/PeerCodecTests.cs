@@ -2,7 +2,7 @@ using FsCheck;
 using FsCheck.Fluent;
 using Google.Protobuf;
 using Swarm.Agent.Wire;
-using Swarm.Core;
+using Swarm.Core.Messages;
 using Swarm.Protocol;
 using Swarm.Protocol.V1;
 using Xunit;

@@ -3,10 +3,9 @@ using FsCheck;
 using FsCheck.Fluent;
 using Google.Protobuf;
 using Swarm.Agent.Wire;
-using Swarm.Core;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.UnitTests.Protocol;
@@ -23,21 +22,21 @@ public sealed class PoolCodecTests
     };
 
     private static Gen<byte[]> Bytes => Gen.OneOf(
-        Entries.All.Select(PoolCodec.Encode),
-        Campaigns.Graphs.Select(graph => PoolCodec.EncodeSubmission(CampaignCodec.Encode(graph), Ann)),
-        Gen.Constant(PoolCodec.EncodePart("part"u8.ToArray())),
-        Gen.Constant(PoolCodec.EncodeInParts(new PoolRead.InParts(Digest.Of([1]), 1 << 20, [1, 2], Ann))));
+        Entries.All.Select(LogEntryCodec.Encode),
+        Campaigns.Graphs.Select(graph => LogEntryCodec.EncodeSubmission(CampaignCodec.Encode(graph), Ann)),
+        Gen.Constant(LogEntryCodec.EncodePart("part"u8.ToArray())),
+        Gen.Constant(LogEntryCodec.EncodeInParts(new DecodedEntry.InParts(Digest.Of([1]), 1 << 20, [1, 2], Ann))));
 
     [Fact]
     public void Every_entry_comes_back_as_it_was() => Check.QuickThrowOnFailure(Prop.ForAll(
         Entries.All.ToArbitrary(),
-        entry => Assert.Equal(Shape.Of(entry), Shape.Of(Complete(PoolCodec.Encode(entry))))));
+        entry => Assert.Equal(Shape.Of(entry), Shape.Of(Complete(LogEntryCodec.Encode(entry))))));
 
     [Fact]
     public void The_generator_leaves_no_case_out()
     {
-        IEnumerable<Type> cases = typeof(PoolEvent).GetNestedTypes()
-            .Where(type => type != typeof(PoolEvent.CampaignSubmitted) && !type.IsAbstract);
+        IEnumerable<Type> cases = typeof(LogEntry).GetNestedTypes()
+            .Where(type => type != typeof(LogEntry.CampaignSubmitted) && !type.IsAbstract);
         HashSet<Type> made = [.. Entries.All.Sample(2000).Select(entry => entry.GetType())];
 
         Assert.Equal(cases.ToHashSet(), made);
@@ -50,8 +49,8 @@ public sealed class PoolCodecTests
         {
             ReadOnlyMemory<byte> body = CampaignCodec.Encode(graph);
 
-            PoolEvent.CampaignSubmitted read =
-                Assert.IsType<PoolEvent.CampaignSubmitted>(Complete(PoolCodec.EncodeSubmission(body, Ann)));
+            LogEntry.CampaignSubmitted read =
+                Assert.IsType<LogEntry.CampaignSubmitted>(Complete(LogEntryCodec.EncodeSubmission(body, Ann)));
 
             Assert.Equal(Shape.Of(graph), Shape.Of(read.Graph));
             Assert.Equal(Digest.Of(body.Span), read.Body);
@@ -61,11 +60,11 @@ public sealed class PoolCodecTests
     [Fact]
     public void A_submission_that_nobody_signed_is_nobodys()
     {
-        byte[] entry = PoolCodec.EncodeSubmission(
-            CampaignCodec.Encode(Campaigns.Graphs.Sample(1).First()), CampaignOwner.Nobody);
+        byte[] entry = LogEntryCodec.EncodeSubmission(
+            CampaignCodec.Encode(Campaigns.Graphs.Sample(1).First()), CampaignOwner.Anonymous);
 
         Assert.Equal(
-            CampaignOwner.Nobody, Assert.IsType<PoolEvent.CampaignSubmitted>(Complete(entry)).Owner);
+            CampaignOwner.Anonymous, Assert.IsType<LogEntry.CampaignSubmitted>(Complete(entry)).Owner);
     }
 
     [Fact]
@@ -73,16 +72,16 @@ public sealed class PoolCodecTests
     {
         CampaignGraph graph = Campaigns.Graphs.Sample(1).First();
         ReadOnlyMemory<byte> body = CampaignCodec.Encode(graph);
-        PoolRead.InParts large = new(Digest.Of(body.Span), body.Length, [3, 5], Ann);
+        DecodedEntry.InParts large = new(Digest.Of(body.Span), body.Length, [3, 5], Ann);
 
-        PoolRead.InParts read = Assert.IsType<PoolRead.InParts>(PoolCodec.Decode(PoolCodec.EncodeInParts(large)));
-        PoolRead.Part part = Assert.IsType<PoolRead.Part>(PoolCodec.Decode(PoolCodec.EncodePart(body)));
+        DecodedEntry.InParts read = Assert.IsType<DecodedEntry.InParts>(LogEntryCodec.Decode(LogEntryCodec.EncodeInParts(large)));
+        DecodedEntry.Part part = Assert.IsType<DecodedEntry.Part>(LogEntryCodec.Decode(LogEntryCodec.EncodePart(body)));
 
         Assert.Equal(Shape.Of(large), Shape.Of(read));
-        PoolEvent.CampaignSubmitted submitted =
-            Assert.IsType<PoolEvent.CampaignSubmitted>(PoolCodec.Decode(read, part.Content).Says);
+        LogEntry.CampaignSubmitted submitted =
+            Assert.IsType<LogEntry.CampaignSubmitted>(LogEntryCodec.Decode(read, part.Content).Entry);
         Assert.Equal(Shape.Of(graph), Shape.Of(submitted.Graph));
-        Assert.Throws<FormatException>(() => PoolCodec.Decode(read, body[1..]));
+        Assert.Throws<FormatException>(() => LogEntryCodec.Decode(read, body[1..]));
     }
 
     [Fact]
@@ -92,7 +91,7 @@ public sealed class PoolCodecTests
             Damage.To(Bytes).ToArbitrary(),
             bytes =>
             {
-                Exception? refusal = Record.Exception(() => PoolCodec.Decode(bytes));
+                Exception? refusal = Record.Exception(() => LogEntryCodec.Decode(bytes));
 
                 Assert.True(refusal is null or FormatException or SwarmException, refusal?.ToString());
             }));
@@ -104,7 +103,7 @@ public sealed class PoolCodecTests
             Spoiled.From(Bytes.Select(bytes => Raw.PoolEntry.Parser.ParseFrom(bytes))).ToArbitrary(),
             entry =>
             {
-                Exception? refusal = Record.Exception(() => PoolCodec.Decode(entry.ToByteArray()));
+                Exception? refusal = Record.Exception(() => LogEntryCodec.Decode(entry.ToByteArray()));
 
                 Assert.True(refusal is null or FormatException or SwarmException, refusal?.ToString());
             }));
@@ -124,7 +123,7 @@ public sealed class PoolCodecTests
         Certificate certificate = new(slot, 0, digest, [.. winners.Select(
             winner => new SignedVote(slot, 0, VotePhase.Commit, digest, winner, default))]);
 
-        int sizeBytes = PoolCodec.Encode(new PoolEvent.Assigned(slot, new Batch(items), certificate)).Length;
+        int sizeBytes = LogEntryCodec.Encode(new LogEntry.Assigned(slot, new Batch(items), certificate)).Length;
 
         Assert.InRange(sizeBytes, Batch.MaxItems, (Batch.MaxItems * 5) + 256);
     }
@@ -147,10 +146,10 @@ public sealed class PoolCodecTests
             "529a010a1d0a01630a016412050a016110021a020001220205062a0201023202010012790a060803100118071001"
             + "1a220a20000000000000000000000000000000000000000000000000000000000000000022490a050a016110021240"
             + new StringBuilder().Insert(0, "ee", 64),
-            HexOf(new PoolEvent.Assigned(slot, new Batch(items), new Certificate(slot, 1, default, [vote]))));
+            HexOf(new LogEntry.Assigned(slot, new Batch(items), new Certificate(slot, 1, default, [vote]))));
         Assert.Equal(
             "621c0a050a016110021201641a1010061801220a1a0808ac0212016d1805",
-            HexOf(new PoolEvent.Finished(author, [new RunResult(items[1].Activity, Attempt.First, outcome)])));
+            HexOf(new LogEntry.Finished(author, [new RunResult(items[1].Activity, Attempt.First, outcome)])));
     }
 
     [Theory]
@@ -158,8 +157,8 @@ public sealed class PoolCodecTests
     [InlineData(-1)]
     [InlineData((256L * 1024 * 1024) + 1)]
     public void A_large_campaign_of_an_impossible_length_is_refused(long sizeBytes) =>
-        Assert.Throws<FormatException>(() => PoolCodec.Decode(
-            PoolCodec.EncodeInParts(new PoolRead.InParts(default, sizeBytes, [1], CampaignOwner.Nobody))));
+        Assert.Throws<FormatException>(() => LogEntryCodec.Decode(
+            LogEntryCodec.EncodeInParts(new DecodedEntry.InParts(default, sizeBytes, [1], CampaignOwner.Anonymous))));
 
     // Thirty bytes like these once cost two gigabytes, or an index beyond the end of an array.
     [Theory]
@@ -171,10 +170,10 @@ public sealed class PoolCodecTests
     public void A_length_that_overflows_is_refused_and_costs_nothing(string hex)
     {
         byte[] bytes = Convert.FromHexString(hex);
-        Assert.Throws<FormatException>(() => PoolCodec.Decode(bytes));
+        Assert.Throws<FormatException>(() => LogEntryCodec.Decode(bytes));
         long before = GC.GetAllocatedBytesForCurrentThread();
 
-        FormatException refusal = Assert.Throws<FormatException>(() => PoolCodec.Decode(bytes));
+        FormatException refusal = Assert.Throws<FormatException>(() => LogEntryCodec.Decode(bytes));
 
         Assert.Contains("a length in them is wrong", refusal.Message, StringComparison.Ordinal);
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
@@ -187,8 +186,8 @@ public sealed class PoolCodecTests
     [InlineData("a50601020304", "four bytes")]
     public void A_field_of_a_later_version_is_ignored(string hex, string kind)
     {
-        PoolEvent entry = new PoolEvent.Present(7);
-        byte[] bytes = [.. PoolCodec.Encode(entry), .. Convert.FromHexString(hex)];
+        LogEntry entry = new LogEntry.LossRefuted(7);
+        byte[] bytes = [.. LogEntryCodec.Encode(entry), .. Convert.FromHexString(hex)];
 
         Assert.True(entry == Complete(bytes), kind);
     }
@@ -196,8 +195,8 @@ public sealed class PoolCodecTests
     [Fact]
     public void An_entry_of_an_unknown_kind_is_refused()
     {
-        Assert.Throws<FormatException>(() => PoolCodec.Decode(ReadOnlyMemory<byte>.Empty));
-        Assert.Throws<FormatException>(() => PoolCodec.Decode(new byte[] { 0xFA, 0x01, 0x00 }));
+        Assert.Throws<FormatException>(() => LogEntryCodec.Decode(ReadOnlyMemory<byte>.Empty));
+        Assert.Throws<FormatException>(() => LogEntryCodec.Decode(new byte[] { 0xFA, 0x01, 0x00 }));
     }
 
     [Fact]
@@ -258,12 +257,12 @@ public sealed class PoolCodecTests
         Assert.Contains("Completed", Refusal(entry), StringComparison.Ordinal);
     }
 
-    private static string HexOf(PoolEvent entry) => Convert.ToHexStringLower(PoolCodec.Encode(entry));
+    private static string HexOf(LogEntry entry) => Convert.ToHexStringLower(LogEntryCodec.Encode(entry));
 
     private static MemberKey KeyOf(string agent, ulong sequence) =>
         new(AgentId.Parse(agent), new Incarnation(sequence));
 
-    private static PoolEvent Complete(byte[] bytes) => Assert.IsType<PoolRead.Complete>(PoolCodec.Decode(bytes)).Says;
+    private static LogEntry Complete(byte[] bytes) => Assert.IsType<DecodedEntry.Complete>(LogEntryCodec.Decode(bytes)).Entry;
 
     private static void RefusesBatch(Action<Raw.Batch> spoil, string why)
     {
@@ -282,5 +281,5 @@ public sealed class PoolCodecTests
     }
 
     private static string Refusal(Raw.PoolEntry entry) =>
-        Assert.Throws<FormatException>(() => PoolCodec.Decode(entry.ToByteArray())).Message;
+        Assert.Throws<FormatException>(() => LogEntryCodec.Decode(entry.ToByteArray())).Message;
 }

@@ -29,14 +29,14 @@ internal sealed partial class FluxSystem : IBatchSystem
     public IReadOnlyList<string>? OffersCommand => null;
 
     /// <inheritdoc/>
-    public string ElementPlace => "$FLUX_JOB_CC";
+    public string ElementIndex => "$FLUX_JOB_CC";
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> WhyNot(JobNeeds needs) => BatchFlags.Unknown(
+    public IReadOnlyList<string> Validate(JobRequirements needs) => BatchFlags.Unknown(
         Title, ("qos", needs.Qos), ("licenses", needs.Licenses), ("reservation", needs.Reservation));
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> WhyNoArray(JobNeeds needs, int atOnce) =>
+    public IReadOnlyList<string> ValidateArray(JobRequirements needs, int atOnce) =>
     [
         .. atOnce > 0 ? ["Flux cannot limit concurrent elements; remove the option at-once"] : Array.Empty<string>(),
         .. needs.Nodes * needs.TasksPerNode > 1
@@ -46,7 +46,7 @@ internal sealed partial class FluxSystem : IBatchSystem
     /// <inheritdoc/>
     public IReadOnlyList<string> SubmitCommand(JobSpec job)
     {
-        JobNeeds needs = job.Needs;
+        JobRequirements needs = job.Needs;
         string unit = job.Elements == 0 ? "slot" : "task";
 
         // A range of one is refused.
@@ -56,7 +56,7 @@ internal sealed partial class FluxSystem : IBatchSystem
             : ["submit", $"--cc={places}", $"--job-name={ArrayOf(job)}[{{cc}}]"];
         return
         [
-            "flux", .. kind, $"--output={job.WordsPath}",
+            "flux", .. kind, $"--output={job.SystemLogPath}",
             $"--nodes={needs.Nodes}", $"--n{unit}s={needs.Nodes * needs.TasksPerNode}",
             $"--cores-per-{unit}={needs.CoresPerTask}",
             .. BatchFlags.Of(
@@ -76,11 +76,11 @@ internal sealed partial class FluxSystem : IBatchSystem
     {
         string last = BatchText.LastCompleteLine(output);
         bool isId = JobId().IsMatch(last);
-        return !isId ? null : job.Elements > 0 ? ArrayOf(job) : Plain(last);
+        return !isId ? null : job.Elements > 0 ? ArrayOf(job) : NormalizeId(last);
     }
 
     /// <inheritdoc/>
-    public bool IsOfTheMoment(string error) => BatchText.ContainsAny(
+    public bool IsTransient(string error) => BatchText.ContainsAny(
         error, "Unable to connect", "Connection refused", "Connection reset", "timed out", "temporarily");
 
     /// <inheritdoc/>
@@ -107,7 +107,7 @@ internal sealed partial class FluxSystem : IBatchSystem
     private static string ArrayOf(JobSpec job) => $"{job.Name}+{job.Part}";
 
     // Which of the two letters is printed depends on the locale; both are understood.
-    private static string Plain(string id) => id.Replace('ƒ', 'f');
+    private static string NormalizeId(string id) => id.Replace('ƒ', 'f');
 
     private static JobStatus? ReadLine(string line)
     {
@@ -117,7 +117,7 @@ internal sealed partial class FluxSystem : IBatchSystem
             return null;
         }
 
-        JobStatus job = new(Plain(cells[0].Trim()), cells[6].TrimEnd(), JobState.Active) { Note = cells[5] };
+        JobStatus job = new(NormalizeId(cells[0].Trim()), cells[6].TrimEnd(), JobState.Active) { Note = cells[5] };
         if (Copy().Match(job.Name) is { Success: true } copy)
         {
             job = job with
@@ -132,12 +132,12 @@ internal sealed partial class FluxSystem : IBatchSystem
         return cells[1] switch
         {
             "NEW" or "DEPEND" or "PRIORITY" or "SCHED" => job with { State = JobState.Queued, Note = "" },
-            "INACTIVE" => Judge(job with { Note = cells[4] }, cells[2], cells[3]),
+            "INACTIVE" => WithResult(job with { Note = cells[4] }, cells[2], cells[3]),
             _ => job,
         };
     }
 
-    private static JobStatus Judge(JobStatus job, string result, string waitStatus) => result switch
+    private static JobStatus WithResult(JobStatus job, string result, string waitStatus) => result switch
     {
         "COMPLETED" => job with { State = JobState.Completed },
         "CANCELED" => job with { State = JobState.Canceled, Code = ErrorCode.Canceled },

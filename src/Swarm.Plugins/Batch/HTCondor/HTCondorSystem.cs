@@ -31,14 +31,14 @@ internal sealed partial class HTCondorSystem : IBatchSystem
     public IReadOnlyList<string>? OffersCommand { get; } = ["condor_q", "-totals"];
 
     /// <inheritdoc/>
-    public string ElementPlace => "$1";
+    public string ElementIndex => "$1";
 
     /// <inheritdoc/>
     public IReadOnlyList<string> ListCommand { get; } =
         ["condor_q", "-constraint", "SwarmJob =!= undefined", "-json", "-attributes", JobAds.Attributes];
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> WhyNot(JobNeeds needs)
+    public IReadOnlyList<string> Validate(JobRequirements needs)
     {
         List<string> objections =
         [
@@ -66,14 +66,14 @@ internal sealed partial class HTCondorSystem : IBatchSystem
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> WhyNoArray(JobNeeds needs, int atOnce) =>
+    public IReadOnlyList<string> ValidateArray(JobRequirements needs, int atOnce) =>
         atOnce > 0 ? ["HTCondor cannot limit concurrent elements; remove the option at-once, or use licenses"] : [];
 
     /// <inheritdoc/>
     public IReadOnlyList<string> SubmitCommand(JobSpec job)
     {
-        JobNeeds needs = job.Needs;
-        string log = Literal(Path.GetFileName(job.WordsPath));
+        JobRequirements needs = job.Needs;
+        string log = Literal(Path.GetFileName(job.SystemLogPath));
         string constraint = needs.Constraint.Length > 0 ? $" && ({Literal(needs.Constraint)})" : "";
 
         // The scratch folder and the configuration are those of the execute machine.
@@ -86,7 +86,7 @@ internal sealed partial class HTCondorSystem : IBatchSystem
             // HTCondor sends SIGTERM to a job's first process only. "timeout 0" has no limit, and forwards the signal
             // to the whole process group.
             "executable=/usr/bin/timeout", $"arguments=\"0 /bin/sh {Argument(job.Script)} $(ProcId)\"",
-            $"initialdir={Literal(Path.GetDirectoryName(job.WordsPath)!)}", $"output={log}", $"error={log}",
+            $"initialdir={Literal(Path.GetDirectoryName(job.SystemLogPath)!)}", $"output={log}", $"error={log}",
             $"batch_name={job.Name}", $"MY.SwarmJob=\"{job.Name}\"", "notification=never",
             $"request_cpus={needs.TasksPerNode * needs.CoresPerTask}",
 
@@ -114,7 +114,7 @@ internal sealed partial class HTCondorSystem : IBatchSystem
         Submitted().Match(output) is { Success: true } found ? found.Groups[1].Value : null;
 
     /// <inheritdoc/>
-    public bool IsOfTheMoment(string error) => BatchText.ContainsAny(error, s_transient);
+    public bool IsTransient(string error) => BatchText.ContainsAny(error, s_transient);
 
     /// <inheritdoc/>
     public ArrayLimit LimitIn(string error) =>

@@ -9,7 +9,7 @@ internal sealed partial class LsfSystem : IBatchSystem
 {
     private const int Columns = 8;
 
-    private static readonly string[] s_moments =
+    private static readonly string[] s_transient =
     [
         "LSF is down", "Please wait", "cannot connect", "limit has been reached", "threshold reached", "query limit",
         "not responding", "timed out",
@@ -32,21 +32,21 @@ internal sealed partial class LsfSystem : IBatchSystem
         ["bqueues", "-noheader", "-o", "queue_name status delimiter='|'"];
 
     /// <inheritdoc/>
-    public string ElementPlace => "$((LSB_JOBINDEX - 1))";
+    public string ElementIndex => "$((LSB_JOBINDEX - 1))";
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> WhyNot(JobNeeds needs) => BatchFlags.Unknown(
+    public IReadOnlyList<string> Validate(JobRequirements needs) => BatchFlags.Unknown(
         Title, ("qos", needs.Qos), ("licenses", needs.Licenses));
 
     /// <inheritdoc/>
     public IReadOnlyList<string> SubmitCommand(JobSpec job)
     {
-        JobNeeds needs = job.Needs;
+        JobRequirements needs = job.Needs;
         int slots = needs.TasksPerNode * needs.CoresPerTask;
         string name = job.Elements == 0 ? job.Name : $"{job.Name}[1-{job.Elements}]{job.Throttle}";
         return
         [
-            "bsub", "-rn", "-J", name, "-cwd", job.WorkingDirectory, "-o", job.WordsPath,
+            "bsub", "-rn", "-J", name, "-cwd", job.WorkingDirectory, "-o", job.SystemLogPath,
             "-n", $"{needs.Nodes * slots}", "-R", $"span[ptile={slots}]",
             .. BatchFlags.Of(
                 ("-W {0}", needs.WalltimeMinutes),
@@ -70,7 +70,7 @@ internal sealed partial class LsfSystem : IBatchSystem
         ? found.Groups[1].Value : null;
 
     /// <inheritdoc/>
-    public bool IsOfTheMoment(string error) => BatchText.ContainsAny(error, s_moments);
+    public bool IsTransient(string error) => BatchText.ContainsAny(error, s_transient);
 
     /// <inheritdoc/>
     public ArrayLimit LimitIn(string error) =>
@@ -116,7 +116,7 @@ internal sealed partial class LsfSystem : IBatchSystem
         {
             "PEND" or "PROV" or "PSUSP" or "WAIT" => job with { State = JobState.Queued, Note = whyPending },
             "DONE" => job with { State = JobState.Completed },
-            "EXIT" => Judge(job with { State = JobState.Failed, Note = whyEnded }, NumberIn(exit)),
+            "EXIT" => WithExitReason(job with { State = JobState.Failed, Note = whyEnded }, NumberIn(exit)),
 
             // The job was killed while its host was unreachable, and stays in this state until the host returns.
             "ZOMBI" => job with { State = JobState.Failed, Code = ErrorCode.JobLost, Note = state },
@@ -130,7 +130,7 @@ internal sealed partial class LsfSystem : IBatchSystem
         int.TryParse(cell, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : 0;
 
     // An exit code above 128 means a signal, by the shell's convention.
-    private static JobStatus Judge(JobStatus job, int code) => job.Note.Split(':')[0] switch
+    private static JobStatus WithExitReason(JobStatus job, int code) => job.Note.Split(':')[0] switch
     {
         "TERM_RUNLIMIT" or "TERM_DEADLINE" or "TERM_CPULIMIT" => job with { Code = ErrorCode.TimedOut },
         "TERM_MEMLIMIT" or "TERM_SWAP" => job with { Code = ErrorCode.OutOfMemory },

@@ -16,7 +16,7 @@ internal sealed partial class PbsSystem : IBatchSystem
         [ -z "$open$ended" ] || exec qstat $history -t -f $open $ended
         """;
 
-    private static readonly string[] s_moments =
+    private static readonly string[] s_transient =
     [
         "cannot connect", "Connection refused", "would exceed", "Maximum number of jobs", "Premature end of message",
         "Communication failure", "End of File", "timed out",
@@ -38,10 +38,10 @@ internal sealed partial class PbsSystem : IBatchSystem
     public IReadOnlyList<string>? OffersCommand { get; } = ["qstat", "-Q", "-f"];
 
     /// <inheritdoc/>
-    public string ElementPlace => "${PBS_ARRAY_INDEX:-0}";
+    public string ElementIndex => "${PBS_ARRAY_INDEX:-0}";
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> WhyNot(JobNeeds needs) => BatchFlags.Unknown(
+    public IReadOnlyList<string> Validate(JobRequirements needs) => BatchFlags.Unknown(
         Title,
         ("qos", needs.Qos),
         ("licenses", needs.Licenses),
@@ -51,7 +51,7 @@ internal sealed partial class PbsSystem : IBatchSystem
     /// <inheritdoc/>
     public IReadOnlyList<string> SubmitCommand(JobSpec job)
     {
-        JobNeeds needs = job.Needs;
+        JobRequirements needs = job.Needs;
         string chunk = $"select={needs.Nodes}:ncpus={needs.TasksPerNode * needs.CoresPerTask}"
             + $":mpiprocs={needs.TasksPerNode}"
             + (needs.MemoryMib > 0 ? $":mem={needs.MemoryMib}mb" : "")
@@ -62,7 +62,7 @@ internal sealed partial class PbsSystem : IBatchSystem
         string[] kind = job.Elements > 1 ? ["-r", "y", "-J", $"0-{job.Elements - 1}{job.Throttle}"] : ["-r", "n"];
         return
         [
-            "qsub", .. kind, "-N", job.Name, "-j", "oe", "-o", job.WordsPath, "-l", chunk,
+            "qsub", .. kind, "-N", job.Name, "-j", "oe", "-o", job.SystemLogPath, "-l", chunk,
             .. BatchFlags.Of(("-l walltime={0}", walltime), ("-q {0}", needs.Queue), ("-A {0}", needs.Account)),
             .. needs.IsExclusive ? ["-l", "place=excl"] : Array.Empty<string>(),
             .. needs.Flags,
@@ -78,7 +78,7 @@ internal sealed partial class PbsSystem : IBatchSystem
     }
 
     /// <inheritdoc/>
-    public bool IsOfTheMoment(string error) => BatchText.ContainsAny(error, s_moments);
+    public bool IsTransient(string error) => BatchText.ContainsAny(error, s_transient);
 
     /// <inheritdoc/>
     public ArrayLimit LimitIn(string error) =>
@@ -129,12 +129,12 @@ internal sealed partial class PbsSystem : IBatchSystem
         return Text(job, "job_state") switch
         {
             "Q" or "W" or "T" or "H" or "M" => status with { State = JobState.Queued },
-            "F" or "X" or "C" => Judge(status with { State = JobState.Failed }, job),
+            "F" or "X" or "C" => WithExitStatus(status with { State = JobState.Failed }, job),
             _ => status with { Note = Text(job, "exec_host") },
         };
     }
 
-    private static JobStatus Judge(JobStatus failed, ILookup<string, string> job)
+    private static JobStatus WithExitStatus(JobStatus failed, ILookup<string, string> job)
     {
         JobStatus canceled = failed with { State = JobState.Canceled, Code = ErrorCode.Canceled };
         if (failed.Element is not null && !job.Contains("array_index"))
@@ -153,14 +153,14 @@ internal sealed partial class PbsSystem : IBatchSystem
                 -28 or -29 => failed with { Code = ErrorCode.TimedOut },
                 -26 or -27 => failed with { Code = ErrorCode.OutOfMemory },
                 < 0 => failed with { Code = ErrorCode.JobLost },
-                256 + 15 => IsLate(job) ? failed with { Code = ErrorCode.TimedOut } : canceled,
+                256 + 15 => ExceededWalltime(job) ? failed with { Code = ErrorCode.TimedOut } : canceled,
                 > 128 => failed with { Code = ErrorCode.Signal, ExitCode = status % 128 },
                 _ => failed with { Code = ErrorCode.ExitCode, ExitCode = status },
             };
     }
 
     // Some releases kill a job that exceeds its walltime in the same way as qdel.
-    private static bool IsLate(ILookup<string, string> job) =>
+    private static bool ExceededWalltime(ILookup<string, string> job) =>
         SecondsIn(Text(job, "Resource_List.walltime")) is > 0 and long limit
         && SecondsIn(Text(job, "resources_used.walltime")) >= limit;
 

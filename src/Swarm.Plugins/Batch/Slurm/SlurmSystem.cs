@@ -10,7 +10,7 @@ internal sealed partial class SlurmSystem : IBatchSystem
     private const int Columns = 6;
     private const string Elsewhere = "another cluster of the federation";
 
-    private static readonly string[] s_moments =
+    private static readonly string[] s_transient =
     [
         "Unable to contact", "Socket timed out", "Connection refused", "Connection reset", "Communication connection",
         "temporarily", "MaxSubmit", "GrpSubmit", "Zero Bytes were transmitted", "Message receive failure",
@@ -20,7 +20,7 @@ internal sealed partial class SlurmSystem : IBatchSystem
 
     // Pending reasons that persist until an administrator changes the site. Per-job and per-node limits have names like
     // QOSMaxCpuPerJobLimit; per-user and per-account limits are temporary.
-    private static readonly string[] s_hopeless =
+    private static readonly string[] s_unsatisfiable =
     [
         "PartitionConfig", "PartitionTimeLimit", "BadConstraints", "DependencyNeverSatisfied", "InvalidAccount",
         "InvalidQOS", "AccountNotAllowed", "QOSNotAllowed", "PerJob", "PerNode", "QOSMin", "MaxMemPerLimit",
@@ -42,10 +42,10 @@ internal sealed partial class SlurmSystem : IBatchSystem
     public IReadOnlyList<string>? OffersCommand { get; } = ["sinfo", "--noheader", "--format=%P|%a|%l|%D|%c|%m|%G|%f"];
 
     /// <inheritdoc/>
-    public string ElementPlace => "$SLURM_ARRAY_TASK_ID";
+    public string ElementIndex => "$SLURM_ARRAY_TASK_ID";
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> WhyNot(JobNeeds needs) => [];
+    public IReadOnlyList<string> Validate(JobRequirements needs) => [];
 
     /// <inheritdoc/>
     public ArrayLimit LimitIn(string error) =>
@@ -56,7 +56,7 @@ internal sealed partial class SlurmSystem : IBatchSystem
     /// In 22.05 and 23.02, srun does not inherit <c>--cpus-per-task</c>, so the script exports it. It does not when the
     /// launcher asks for more tasks than the job has, because they would not fit.
     /// </summary>
-    public string Prologue(JobNeeds needs, IReadOnlyList<string> launcher)
+    public string Prologue(JobRequirements needs, IReadOnlyList<string> launcher)
     {
         int tasks = needs.Nodes * needs.TasksPerNode;
         bool usesOwnTasks = TaskCount().Match(string.Join(' ', launcher)) is { Success: true } count
@@ -68,7 +68,7 @@ internal sealed partial class SlurmSystem : IBatchSystem
     /// <inheritdoc/>
     public IReadOnlyList<string> SubmitCommand(JobSpec job)
     {
-        JobNeeds needs = job.Needs;
+        JobRequirements needs = job.Needs;
         string array = job.Elements == 0 ? "" : $"0-{job.Elements - 1}{job.Throttle}";
         return
         [
@@ -77,7 +77,7 @@ internal sealed partial class SlurmSystem : IBatchSystem
             "--no-requeue",
             $"--job-name={job.Name}",
             $"--chdir={job.WorkingDirectory}",
-            $"--output={Literal(job.WordsPath)}",
+            $"--output={Literal(job.SystemLogPath)}",
             "--open-mode=append",
             $"--nodes={needs.Nodes}",
             $"--ntasks-per-node={needs.TasksPerNode}",
@@ -108,10 +108,10 @@ internal sealed partial class SlurmSystem : IBatchSystem
     }
 
     /// <inheritdoc/>
-    public bool IsOfTheMoment(string error) => BatchText.ContainsAny(error, s_moments);
+    public bool IsTransient(string error) => BatchText.ContainsAny(error, s_transient);
 
     /// <inheritdoc/>
-    public bool IsForOwnJobs(string error) =>
+    public bool IsUserJobLimit(string error) =>
         error.Contains("MaxSubmit", StringComparison.Ordinal)
         && !error.Contains("PerAccount", StringComparison.Ordinal);
 
@@ -160,7 +160,7 @@ internal sealed partial class SlurmSystem : IBatchSystem
         {
             Element = isElement ? int.Parse(id[1], CultureInfo.InvariantCulture) : null,
         };
-        return Judge(job with { Note = cells[4] }, cells[1].Trim(), reason, WaitStatusIn(cells[3]));
+        return WithState(job with { Note = cells[4] }, cells[1].Trim(), reason, WaitStatusIn(cells[3]));
     }
 
     // Up to 22.05 squeue prints the raw wait status, since 23.02 CODE:SIGNAL.
@@ -175,7 +175,7 @@ internal sealed partial class SlurmSystem : IBatchSystem
         int.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out int number) ? number : 0;
 
     // The states are those of 'man squeue'. An unknown state counts as active until the job leaves the listing.
-    private static JobStatus? Judge(JobStatus job, string state, string reason, int waitStatus) => state switch
+    private static JobStatus? WithState(JobStatus job, string state, string reason, int waitStatus) => state switch
     {
         "" => null,
         "PENDING" or "CONFIGURING" or "REQUEUED" or "REQUEUE_HOLD" or "REQUEUE_FED" or "RESV_DEL_HOLD"
@@ -183,7 +183,7 @@ internal sealed partial class SlurmSystem : IBatchSystem
             {
                 State = JobState.Queued,
                 Note = reason,
-                IsHopeless = s_hopeless.Any(word => reason.Contains(word, StringComparison.Ordinal)),
+                IsUnsatisfiable = s_unsatisfiable.Any(word => reason.Contains(word, StringComparison.Ordinal)),
             },
         "COMPLETED" => job with { State = JobState.Completed, Note = "" },
         "FAILED" => (job with { State = JobState.Failed, Note = reason }).EndedWith(waitStatus),

@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Swarm.Sdk.Formats.Documents;
 
 /// <summary>A JSON value with its position in the document.</summary>
-internal sealed class DocumentNode(DocumentText text, DocumentNode? parent, string segment)
+internal sealed class DocumentNode(DocumentParser text, DocumentNode? parent, string segment)
 {
     internal JsonValueKind Kind { get; init; }
 
@@ -26,7 +26,7 @@ internal sealed class DocumentNode(DocumentText text, DocumentNode? parent, stri
     internal string Pattern => parent is null ? "$" : parent.Pattern + (segment[0] == '[' ? "[]" : segment);
 
     /// <summary>The path, line and column.</summary>
-    internal string Place
+    internal string Location
     {
         get
         {

@@ -7,21 +7,21 @@ namespace Swarm.Sdk.Formats.Documents;
 /// Reads a JSON object: looks up members by any of their spellings, validates their types, and reports the members that
 /// were never read.
 /// </summary>
-internal sealed class DocumentObject(DocumentNode node, DocumentFindings findings)
+internal sealed class DocumentObject(DocumentNode node, DocumentDiagnostics diagnostics)
 {
-    private readonly HashSet<string> _taken = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _read = new(StringComparer.Ordinal);
 
     internal DocumentNode Node => node;
 
     /// <summary>Wraps an object; reports a problem and returns null for any other value.</summary>
-    internal static DocumentObject? Of(DocumentNode node, DocumentFindings findings)
+    internal static DocumentObject? Of(DocumentNode node, DocumentDiagnostics diagnostics)
     {
         if (node.Kind == JsonValueKind.Object)
         {
-            return new DocumentObject(node, findings);
+            return new DocumentObject(node, diagnostics);
         }
 
-        findings.Problem(node.Place, $"it is {node.Describe()}", "an object is expected");
+        diagnostics.AddProblem(node.Location, $"it is {node.Describe()}", "an object is expected");
         return null;
     }
 
@@ -33,7 +33,7 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
         {
             if (node.Members.TryGetValue(name, out DocumentNode? value))
             {
-                _taken.Add(name);
+                _read.Add(name);
                 found ??= value.Kind == JsonValueKind.Null ? null : value;
             }
         }
@@ -42,7 +42,7 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
     }
 
     /// <summary>An optional object member.</summary>
-    internal DocumentObject? Object(string name) => Take(name) is { } value ? Of(value, findings) : null;
+    internal DocumentObject? Object(string name) => Take(name) is { } value ? Of(value, diagnostics) : null;
 
     /// <summary>A required object member.</summary>
     internal DocumentObject? RequiredObject(string name)
@@ -53,7 +53,7 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
             Missing(name);
         }
 
-        return value is null ? null : Of(value, findings);
+        return value is null ? null : Of(value, diagnostics);
     }
 
     /// <summary>An optional string member.</summary>
@@ -70,7 +70,7 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
         }
         else if (value is { Kind: JsonValueKind.String, Text.Length: 0 })
         {
-            findings.Problem(value.Place, "it is empty", "give it a value");
+            diagnostics.AddProblem(value.Location, "it is empty", "give it a value");
         }
 
         return value is null || TextOf(value) is not { Length: > 0 } text ? null : text;
@@ -91,7 +91,7 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
             return number;
         }
 
-        findings.Problem(value.Place, $"it is {value.Describe()}", "a non-negative number is expected");
+        diagnostics.AddProblem(value.Location, $"it is {value.Describe()}", "a non-negative number is expected");
         return null;
     }
 
@@ -114,7 +114,7 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
             return (long)Math.Round(number);
         }
 
-        findings.Problem(value.Place, $"it is {value.Describe()}", "a number that fits into 63 bits is expected");
+        diagnostics.AddProblem(value.Location, $"it is {value.Describe()}", "a number that fits into 63 bits is expected");
         return null;
     }
 
@@ -127,7 +127,7 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
             return value?.Items ?? [];
         }
 
-        findings.Problem(value.Place, $"it is {value.Describe()}", "a list is expected");
+        diagnostics.AddProblem(value.Location, $"it is {value.Describe()}", "a list is expected");
         return [];
     }
 
@@ -140,7 +140,7 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
         }
         else if (value is { Kind: JsonValueKind.Array, Items.Count: 0 })
         {
-            findings.Problem(value.Place, "the list is empty", "at least one is expected");
+            diagnostics.AddProblem(value.Location, "the list is empty", "at least one is expected");
         }
 
         return Objects(name);
@@ -148,21 +148,21 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
 
     /// <summary>The objects of an optional array member.</summary>
     internal IEnumerable<DocumentObject> Objects(string name) =>
-        Items(name).Select(item => Of(item, findings)).OfType<DocumentObject>();
+        Items(name).Select(item => Of(item, diagnostics)).OfType<DocumentObject>();
 
     /// <summary>The strings of an optional array member, with their positions.</summary>
-    internal IEnumerable<(DocumentNode At, string Text)> Words(string name) => Items(name)
+    internal IEnumerable<(DocumentNode At, string Text)> Strings(string name) => Items(name)
         .Select(item => (item, TextOf(item)))
-        .Where(word => word.Item2 is not null).Select(word => (word.item, word.Item2!));
+        .Where(entry => entry.Item2 is not null).Select(entry => (entry.item, entry.Item2!));
 
     /// <summary>Adds a note for each member that was never read.</summary>
-    internal void Close()
+    internal void ReportUnread()
     {
         foreach ((string name, DocumentNode value) in node.Members)
         {
-            if (!_taken.Contains(name))
+            if (!_read.Contains(name))
             {
-                findings.Note(value, "it is ignored");
+                diagnostics.AddNote(value, "it is ignored");
             }
         }
     }
@@ -174,10 +174,10 @@ internal sealed class DocumentObject(DocumentNode node, DocumentFindings finding
             return value.Text;
         }
 
-        findings.Problem(value.Place, $"it is {value.Describe()}", "a string is expected");
+        diagnostics.AddProblem(value.Location, $"it is {value.Describe()}", "a string is expected");
         return null;
     }
 
     private void Missing(string name) =>
-        findings.Problem(node.Place, $"'{name}' is missing", "add it");
+        diagnostics.AddProblem(node.Location, $"'{name}' is missing", "add it");
 }

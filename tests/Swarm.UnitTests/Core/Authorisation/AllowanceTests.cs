@@ -55,12 +55,12 @@ public sealed class AllowanceTests
             given =>
             {
                 string? Why(params AllowRule[] rules) =>
-                    new Allowance(rules).WhyNot(s_agent, given.owner, given.activity);
+                    new AllowPolicy(rules).GetRefusalReason(s_agent, given.owner, given.activity);
                 bool allowed = given.rules.Any(
-                    rule => rule.IsFor(given.owner) && rule.WhyNot(given.activity) is null);
+                    rule => rule.AppliesTo(given.owner) && rule.GetRefusalReason(given.activity) is null);
 
                 Assert.Equal(allowed, Why(given.rules) is null);
-                Assert.Equal(allowed, new Allowance(given.rules).Allows(given.owner, given.activity));
+                Assert.Equal(allowed, new AllowPolicy(given.rules).Allows(given.owner, given.activity));
                 Assert.True(!allowed || Why([.. given.rules, given.more]) is null);
                 Assert.NotNull(Why());
             }));
@@ -73,22 +73,22 @@ public sealed class AllowanceTests
         given =>
         {
             AllowRule looser = given.rule with { MilliCores = 0, MemoryBytes = 0, MaxMicros = 0, Executables = [] };
-            Assert.True(given.rule.WhyNot(given.activity) is not null || looser.WhyNot(given.activity) is null);
+            Assert.True(given.rule.GetRefusalReason(given.activity) is not null || looser.GetRefusalReason(given.activity) is null);
         }));
 
     [Fact]
     public void An_agent_that_says_nothing_works_for_founders_alone()
     {
-        Allowance silent = Allowance.Founders;
+        AllowPolicy silent = AllowPolicy.Founders;
 
-        Assert.Null(silent.WhyNot(s_agent, CampaignOwner.Local, Activity()));
-        Assert.Null(silent.WhyNot(s_agent, s_bob with { Groups = ["founder"] }, Activity()));
+        Assert.Null(silent.GetRefusalReason(s_agent, CampaignOwner.Local, Activity()));
+        Assert.Null(silent.GetRefusalReason(s_agent, s_bob with { Groups = ["founder"] }, Activity()));
         Assert.Equal(
             "the 'allow' of hpc names neither user ann nor a group of theirs",
-            silent.WhyNot(s_agent, s_ann, Activity()));
-        Assert.NotNull(silent.WhyNot(s_agent, new CampaignOwner("founder", []), Activity()));
-        Assert.NotNull(silent.WhyNot(s_agent, CampaignOwner.Nobody, Activity()));
-        Assert.NotNull(silent.WhyNotUse(s_agent, s_ann, "raw/a"));
+            silent.GetRefusalReason(s_agent, s_ann, Activity()));
+        Assert.NotNull(silent.GetRefusalReason(s_agent, new CampaignOwner("founder", []), Activity()));
+        Assert.NotNull(silent.GetRefusalReason(s_agent, CampaignOwner.Anonymous, Activity()));
+        Assert.NotNull(silent.GetPathRefusalReason(s_agent, s_ann, "raw/a"));
     }
 
     [Theory]
@@ -99,7 +99,7 @@ public sealed class AllowanceTests
     [InlineData("@ann", false)]
     [InlineData("bob", false)]
     public void A_rule_is_for_a_user_a_group_or_everybody(string owner, bool isFor) =>
-        Assert.Equal(isFor, new AllowRule([owner]).IsFor(s_ann));
+        Assert.Equal(isFor, new AllowRule([owner]).AppliesTo(s_ann));
 
     [Theory]
     [InlineData("python3", true)]
@@ -114,7 +114,7 @@ public sealed class AllowanceTests
     {
         AllowRule rule = new(["*"]) { Executables = ["python3", "/opt/tools/*"] };
 
-        Assert.Equal(isAllowed, rule.WhyNot(Activity("shell", program)) is null);
+        Assert.Equal(isAllowed, rule.GetRefusalReason(Activity("shell", program)) is null);
     }
 
     [Fact]
@@ -123,18 +123,18 @@ public sealed class AllowanceTests
         AllowRule rule = new(["*"]) { Executables = ["python3"] };
         ActivitySpec plain = Activity("shell", "python3");
 
-        Assert.Null(rule.WhyNot(plain));
+        Assert.Null(rule.GetRefusalReason(plain));
         Assert.Contains(
             "not '/bin/bash'",
-            rule.WhyNot(plain with { Options = new Dictionary<string, string> { ["shell"] = "/bin/bash" } }),
+            rule.GetRefusalReason(plain with { Options = new Dictionary<string, string> { ["shell"] = "/bin/bash" } }),
             StringComparison.Ordinal);
         Assert.Contains(
             "brings along",
-            rule.WhyNot(plain with { Inputs = [new ActivityInput(new DataRef.Relative("python3"), "x")] }),
+            rule.GetRefusalReason(plain with { Inputs = [new ActivityInput(new DataRef.Relative("python3"), "x")] }),
             StringComparison.Ordinal);
         Assert.Contains(
             "'PATH'",
-            rule.WhyNot(plain with { Environment = new Dictionary<string, string> { ["PATH"] = "." } }),
+            rule.GetRefusalReason(plain with { Environment = new Dictionary<string, string> { ["PATH"] = "." } }),
             StringComparison.Ordinal);
     }
 
@@ -143,8 +143,8 @@ public sealed class AllowanceTests
     {
         AllowRule rule = new(["*"]) { Executables = ["python3"] };
 
-        Assert.Contains("'shell'", rule.WhyNot(Activity("map", "/bin/sh")), StringComparison.Ordinal);
-        Assert.Null((rule with { Plugins = ["shell", "map"] }).WhyNot(Activity("map", "/bin/sh")));
+        Assert.Contains("'shell'", rule.GetRefusalReason(Activity("map", "/bin/sh")), StringComparison.Ordinal);
+        Assert.Null((rule with { Plugins = ["shell", "map"] }).GetRefusalReason(Activity("map", "/bin/sh")));
     }
 
     [Theory]
@@ -170,14 +170,14 @@ public sealed class AllowanceTests
     public void A_refusal_says_what_is_given_and_what_was_asked()
     {
         AllowRule rule = new(["ann"]) { MilliCores = 2000, MaxMicros = 3_600_000_000 };
-        Allowance allowance = new([rule]);
+        AllowPolicy allowance = new([rule]);
 
         Assert.Equal(
             "its 'allow' gives user ann 2 cores, not 4",
-            allowance.WhyNot(s_agent, s_ann, Activity() with { Resources = new(4000) }));
+            allowance.GetRefusalReason(s_agent, s_ann, Activity() with { Resources = new(4000) }));
         Assert.Equal(
             "its 'allow' gives user ann a time limit of at most 1 hours, and the activity has none",
-            allowance.WhyNot(s_agent, s_ann, Activity()));
+            allowance.GetRefusalReason(s_agent, s_ann, Activity()));
     }
 
     [Fact]
@@ -185,9 +185,9 @@ public sealed class AllowanceTests
     {
         AllowRule limited = new(["ann"]) { KeptBytes = 10 };
 
-        Assert.Equal(10, new Allowance([limited]).KeptBytesOf(s_ann));
-        Assert.Equal(20, new Allowance([limited, limited with { KeptBytes = 20 }]).KeptBytesOf(s_ann));
-        Assert.Null(new Allowance([limited, new(["@lab"])]).KeptBytesOf(s_ann));
+        Assert.Equal(10, new AllowPolicy([limited]).GetStorageQuota(s_ann));
+        Assert.Equal(20, new AllowPolicy([limited, limited with { KeptBytes = 20 }]).GetStorageQuota(s_ann));
+        Assert.Null(new AllowPolicy([limited, new(["@lab"])]).GetStorageQuota(s_ann));
     }
 
     [Fact]
@@ -195,19 +195,19 @@ public sealed class AllowanceTests
     {
         CampaignOwner operating = new("olga", ["operator"]);
 
-        Assert.Null(Rights.WhyNot(s_ann, s_ann, "cancel it"));
-        Assert.Null(Rights.WhyNot(operating, s_ann, "cancel it"));
-        Assert.Null(Rights.WhyNot(operating, CampaignOwner.Nobody, "cancel it"));
+        Assert.Null(CampaignPermissions.GetRefusalReason(s_ann, s_ann, "cancel it"));
+        Assert.Null(CampaignPermissions.GetRefusalReason(operating, s_ann, "cancel it"));
+        Assert.Null(CampaignPermissions.GetRefusalReason(operating, CampaignOwner.Anonymous, "cancel it"));
         Assert.Equal(
             "the campaign is of user ann, and only its owner or a user of the group 'operator' may cancel it; you are "
             + "user bob",
-            Rights.WhyNot(s_bob, s_ann, "cancel it"));
-        Assert.Contains("swarm ca user", Rights.WhyNot(CampaignOwner.Nobody, s_ann, "x"), StringComparison.Ordinal);
+            CampaignPermissions.GetRefusalReason(s_bob, s_ann, "cancel it"));
+        Assert.Contains("swarm ca user", CampaignPermissions.GetRefusalReason(CampaignOwner.Anonymous, s_ann, "x"), StringComparison.Ordinal);
         Assert.Contains(
             "it was revoked",
-            Rights.WhyNot(operating with { Doubt = "it was revoked" }, s_ann, "x"),
+            CampaignPermissions.GetRefusalReason(operating with { VerificationError = "it was revoked" }, s_ann, "x"),
             StringComparison.Ordinal);
-        Assert.NotNull(Rights.WhyNot(CampaignOwner.Nobody, CampaignOwner.Nobody, "x"));
+        Assert.NotNull(CampaignPermissions.GetRefusalReason(CampaignOwner.Anonymous, CampaignOwner.Anonymous, "x"));
     }
 
     private static ActivitySpec Activity(string plugin = "shell", string program = "python3") =>

@@ -1,5 +1,7 @@
 using Swarm.Core.Authorisation;
-using Swarm.Core.Membership;
+using Swarm.Core.Local.Runs;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;
 
@@ -14,7 +16,7 @@ public sealed class DataPermitTests
     public void What_lies_at_an_agent_is_that_agents_to_give()
     {
         Member raw = Member("raw", new([new(["ann"]) { Data = ["open"] }]));
-        Member hpc = Member("hpc", Allowance.Everybody);
+        Member hpc = Member("hpc", AllowPolicy.AllUsers);
         MemberView view = MemberView.Of(1, [hpc, raw], []);
 
         Assert.Null(WhyNot(view, hpc, s_ann, Reading("raw://open/a")));
@@ -31,9 +33,9 @@ public sealed class DataPermitTests
     [Fact]
     public void Where_several_have_a_name_each_of_them_has_to_give_it()
     {
-        Member open = Member("open", Allowance.Everybody, "store");
+        Member open = Member("open", AllowPolicy.AllUsers, "store");
         Member shut = Member("shut", new([new(["bob"])]), "store");
-        Member hpc = Member("hpc", Allowance.Everybody);
+        Member hpc = Member("hpc", AllowPolicy.AllUsers);
         MemberView view = MemberView.Of(1, [hpc, open, shut], []);
 
         Assert.Contains(
@@ -46,9 +48,9 @@ public sealed class DataPermitTests
     public void Who_takes_the_name_of_another_does_not_speak_for_it()
     {
         Member raw = Member("raw", new([new(["ann"])]));
-        Member generous = Member("a", Allowance.Everybody, "raw");
+        Member generous = Member("a", AllowPolicy.AllUsers, "raw");
         Member mean = Member("b", new([]), "raw");
-        Member hpc = Member("hpc", Allowance.Everybody);
+        Member hpc = Member("hpc", AllowPolicy.AllUsers);
         MemberView view = MemberView.Of(1, [hpc, raw, generous, mean], []);
 
         Assert.Null(WhyNot(view, hpc, s_ann, Reading("raw://x")));
@@ -66,7 +68,7 @@ public sealed class DataPermitTests
     [InlineData("hpc://campaigns", false)]
     public void The_folder_of_a_campaign_is_for_its_owner_and_for_operators(string reference, bool isForAnn)
     {
-        Member hpc = Member("hpc", Allowance.Everybody);
+        Member hpc = Member("hpc", AllowPolicy.AllUsers);
         MemberView view = MemberView.Of(1, [hpc], []);
 
         foreach (ActivitySpec activity in (ActivitySpec[])[Reading(reference), Writing(reference)])
@@ -99,10 +101,10 @@ public sealed class DataPermitTests
     }
 
     private static string? WhyNot(MemberView view, Member runner, CampaignOwner owner, ActivitySpec activity) =>
-        new DataPermit(view, id => id.Text switch { "anns" => s_ann, "bobs" => new("bob", []), _ => null })
-            .WhyNot(runner.Agent, runner.Capabilities, owner, activity);
+        new DataAuthorizer(view, id => id.Text switch { "anns" => s_ann, "bobs" => new("bob", []), _ => null })
+            .GetRefusalReason(runner.Agent, runner.Capabilities, owner, activity);
 
-    private static Member Member(string name, Allowance allow, params string[] aliases) => new(
+    private static Member Member(string name, AllowPolicy allow, params string[] aliases) => new(
         new MemberKey(AgentId.Parse(name), new Incarnation(1)),
         Swarm.Simulation.StandInSignatures.KeyOf(AgentId.Parse(name)),
         $"{name}:1",

@@ -1,6 +1,7 @@
-using Swarm.Core;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;
 
@@ -20,8 +21,8 @@ public sealed class WorkPermitTests
 
         solo.Submit(s_ann, "mine");
         solo.Submit(new("bob", []), "theirs");
-        solo.Submit(CampaignOwner.Nobody with { Doubt = "nobody signed the campaign" }, "nobodys");
-        solo.Submit(s_ann with { Doubt = "the certificate was revoked" }, "doubted");
+        solo.Submit(CampaignOwner.Anonymous with { VerificationError = "nobody signed the campaign" }, "nobodys");
+        solo.Submit(s_ann with { VerificationError = "the certificate was revoked" }, "doubted");
         solo.Pass(10 * Second);
 
         Assert.Equal(["mine"], solo.Runs.Select(run => run.Activity.Campaign.Text));
@@ -30,7 +31,7 @@ public sealed class WorkPermitTests
         Assert.Contains("the certificate was revoked", RefusalOf(solo, "doubted"), StringComparison.Ordinal);
         Assert.Contains(
             "no agent that is here can run it: solo: the 'allow' of solo names neither user bob",
-            solo.Core.Reading.Explain(CampaignId.Parse("theirs"), 0, default)[0],
+            solo.Core.Queries.Explain(CampaignId.Parse("theirs"), 0, default)[0],
             StringComparison.Ordinal);
     }
 
@@ -41,7 +42,7 @@ public sealed class WorkPermitTests
     {
         SoloSwarm solo = new(allow: new([new(["ann"])]));
 
-        solo.Submit(new CampaignOwner(owner, []) { Doubt = doubt }, "theirs", activities: 5_000);
+        solo.Submit(new CampaignOwner(owner, []) { VerificationError = doubt }, "theirs", activities: 5_000);
         solo.Submit(s_ann, "mine");
         solo.Pass(10 * Second);
 
@@ -58,7 +59,7 @@ public sealed class WorkPermitTests
         solo.Pass(Second);
 
         Assert.Empty(solo.Runs);
-        PoolEvent.Finished told = Assert.Single(solo.Log.Select(entry => entry.Event).OfType<PoolEvent.Finished>());
+        LogEntry.Finished told = Assert.Single(solo.Log.Select(entry => entry.Event).OfType<LogEntry.Finished>());
         ActivityOutcome.Released back = Assert.IsType<ActivityOutcome.Released>(told.Runs[0].Outcome);
         Assert.Equal(ErrorCode.NotAllowed, back.Code);
         Assert.Contains("names neither user bob", back.Message, StringComparison.Ordinal);
@@ -82,13 +83,13 @@ public sealed class WorkPermitTests
     [Fact]
     public void Of_activities_that_are_alike_but_for_where_they_write_it_bids_for_those_it_may_run()
     {
-        SoloSwarm solo = new(allow: new([new([AllowRule.Anybody]) { Data = ["results"] }]), offers: new(4000));
+        SoloSwarm solo = new(allow: new([new([AllowRule.AnyUser]) { Data = ["results"] }]), offers: new(4000));
 
         solo.Submit([Writing("solo://results/a"), Writing("solo://raw/b"), Writing("solo://results/c")]);
         solo.Pass(10 * Second);
 
         Assert.Equal([0, 2], solo.Runs.Select(run => run.Activity.Index).Order());
-        Assert.Empty(solo.Log.Select(entry => entry.Event).OfType<PoolEvent.Finished>());
+        Assert.Empty(solo.Log.Select(entry => entry.Event).OfType<LogEntry.Finished>());
 
         static ActivitySpec Writing(string output) =>
             new() { Name = RefPath.BaseName(output), Plugin = "noop", Outputs = [DataRef.Parse(output)] };
@@ -102,7 +103,7 @@ public sealed class WorkPermitTests
 
         solo.Submit(Reading("solo://raw/a"), Reading("solo://campaigns/theirs/b"));
 
-        Assert.Equal(1000, solo.Core.Reading.WantedOf(pilot, 10_000));
+        Assert.Equal(1000, solo.Core.Queries.GetDemandMilliCores(pilot, 10_000));
 
         static ActivitySpec Reading(string input) => new()
         {
@@ -114,9 +115,9 @@ public sealed class WorkPermitTests
 
     private static string RefusalOf(SoloSwarm solo, string campaign)
     {
-        CampaignReading found = solo.Core.Reading.Find(CampaignId.Parse(campaign))!;
+        CampaignQueries found = solo.Core.Queries.Find(CampaignId.Parse(campaign))!;
         return Assert.Single(
-            solo.Core.Reading.Candidacies(
+            solo.Core.Queries.EstimateCandidates(
             found.Graph, 0, found.Owner, AgentId.Parse("solo"), solo.Now)).Refusal;
     }
 }

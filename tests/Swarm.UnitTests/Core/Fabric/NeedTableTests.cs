@@ -1,8 +1,9 @@
-using Swarm.Core;
-using Swarm.Core.Fabric;
-using Swarm.Core.Membership;
-using Swarm.Core.Overlay;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Local.DataLocation;
+using Swarm.Core.Local.Membership;
+using Swarm.Core.Local.Overlay;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;
 
@@ -17,7 +18,7 @@ public sealed class NeedTableTests
 
     private readonly FoldedLog _log = new();
     private readonly Outbox _outbox = new();
-    private readonly NeedTable _needs;
+    private readonly DataRequestTracker _needs;
     private readonly MemberKey _self;
     private readonly CampaignGraph _graph;
 
@@ -35,9 +36,9 @@ public sealed class NeedTableTests
 
         _self = many[^1];
         FailureDetector detector = new(_log.Settings);
-        Gossip gossip = new(_log.Fold, new Rng(1));
+        GossipRouter gossip = new(_log.Fold, new Rng(1));
         gossip.Begin(_self);
-        _needs = new NeedTable(_log.Settings, _log.Fold, detector, new LinkTable(1), gossip);
+        _needs = new DataRequestTracker(_log.Settings, _log.Fold, detector, new LinkTable(1), gossip);
     }
 
     [Fact]
@@ -46,7 +47,7 @@ public sealed class NeedTableTests
         Want(0);
 
         Assert.Equal(["b", "c"], Sent().Select(send => send.To.Text).Order());
-        Assert.All(Sent(), send => Assert.Null(Assert.IsType<PeerMessage.Needed>(send.Message).Need.MadeBy));
+        Assert.All(Sent(), send => Assert.Null(Assert.IsType<PeerMessage.DataQuery>(send.Message).Request.Producer));
     }
 
     [Fact]
@@ -68,7 +69,7 @@ public sealed class NeedTableTests
         _needs.OnTick(_self.Agent, new Instant(WaitMicros), _outbox);
 
         Assert.NotEmpty(Sent());
-        Assert.All(Sent(), send => Assert.IsType<PeerMessage.Passed>(send.Message));
+        Assert.All(Sent(), send => Assert.IsType<PeerMessage.Gossiped>(send.Message));
     }
 
     [Fact]
@@ -77,7 +78,7 @@ public sealed class NeedTableTests
         Want(null);
 
         Assert.NotEmpty(Sent());
-        Assert.All(Sent(), send => Assert.IsType<PeerMessage.Passed>(send.Message));
+        Assert.All(Sent(), send => Assert.IsType<PeerMessage.Gossiped>(send.Message));
     }
 
     [Theory]
@@ -89,15 +90,15 @@ public sealed class NeedTableTests
         MemberKey[] few = [log.Found("a"), log.Join("b"), log.Join("c")];
         log.Install([few[0]], few);
         AgentId self = few[0].Agent;
-        NeedTable needs = TableOf(log);
-        DataNeed need = new(1, null, (DataRef.At)DataRef.Parse($"{place}://x"), 0);
+        DataRequestTracker needs = TableOf(log);
+        DataRequest need = new(1, null, (DataRef.At)DataRef.Parse($"{place}://x"), 0);
 
-        needs.Want(need, self, default, _outbox);
+        needs.Start(need, self, default, _outbox);
         for (int round = 1; round <= log.Settings.OfferRounds; round++)
         {
             Instant now = new(round * log.Settings.OfferWaitMicros);
-            needs.OnOffered(few[1].Agent, new PeerMessage.Offered(1, null), self, now, _outbox);
-            needs.OnOffered(few[2].Agent, new PeerMessage.Offered(1, null), self, now, _outbox);
+            needs.OnOffered(few[1].Agent, new PeerMessage.DataReply(1, null), self, now, _outbox);
+            needs.OnOffered(few[2].Agent, new PeerMessage.DataReply(1, null), self, now, _outbox);
             needs.OnTick(self, now, _outbox);
         }
 
@@ -115,10 +116,10 @@ public sealed class NeedTableTests
         MemberKey[] few = [log.Found("a"), log.Join("b"), log.Join("c")];
         log.Install([few[0]], few);
         AgentId self = few[0].Agent;
-        NeedTable needs = TableOf(log);
+        DataRequestTracker needs = TableOf(log);
 
-        needs.Want(new DataNeed(1, null, (DataRef.At)DataRef.Parse("b://x"), 0), self, default, _outbox);
-        needs.OnOffered(few[2].Agent, new PeerMessage.Offered(1, null), self, default, _outbox);
+        needs.Start(new DataRequest(1, null, (DataRef.At)DataRef.Parse("b://x"), 0), self, default, _outbox);
+        needs.OnOffered(few[2].Agent, new PeerMessage.DataReply(1, null), self, default, _outbox);
         for (long micros = 0; micros < seconds * 1_000_000L; micros += 100_000)
         {
             needs.OnTick(self, new Instant(micros), _outbox);
@@ -126,7 +127,7 @@ public sealed class NeedTableTests
 
         Instant end = new(seconds * 1_000_000L);
         DataOffer offer = new(few[1].Agent, "b:1", 1, s_content, 0);
-        needs.OnOffered(few[1].Agent, new PeerMessage.Offered(1, offer), self, end, _outbox);
+        needs.OnOffered(few[1].Agent, new PeerMessage.DataReply(1, offer), self, end, _outbox);
 
         Effect.Fetch answer = Assert.Single(_outbox.Effects.OfType<Effect.Fetch>());
         Assert.Equal(isInTime ? [offer] : [], answer.Offers);
@@ -143,14 +144,14 @@ public sealed class NeedTableTests
         Capabilities posing = log.Settings.Capabilities with { Aliases = [alias] };
         MemberKey[] few = [log.Found("a"), log.Join("b"), log.Join("c", posing)];
         log.Install([few[0]], few);
-        NeedTable needs = TableOf(log);
+        DataRequestTracker needs = TableOf(log);
         AgentId self = few[0].Agent;
-        needs.Want(new DataNeed(1, null, (DataRef.At)DataRef.Parse("b://x"), 0), self, default, _outbox);
+        needs.Start(new DataRequest(1, null, (DataRef.At)DataRef.Parse("b://x"), 0), self, default, _outbox);
 
         DataOffer forged = new(few[2].Agent, "c:1", 1, Digest.Of([8]), 0);
-        needs.OnOffered(few[2].Agent, new PeerMessage.Offered(1, forged), self, default, _outbox);
+        needs.OnOffered(few[2].Agent, new PeerMessage.DataReply(1, forged), self, default, _outbox);
         DataOffer right = new(few[1].Agent, "b:1", 1_000, s_content, 0);
-        needs.OnOffered(few[1].Agent, new PeerMessage.Offered(1, right), self, default, _outbox);
+        needs.OnOffered(few[1].Agent, new PeerMessage.DataReply(1, right), self, default, _outbox);
 
         Assert.Equal([right], Assert.Single(_outbox.Effects.OfType<Effect.Fetch>()).Offers);
     }
@@ -169,27 +170,27 @@ public sealed class NeedTableTests
         LinkTable links = new(1);
         links.Add(new AgentInput.TransferMeasured(few[1].Agent, 1 << 20, 1_000_000), self);
         links.Add(new AgentInput.TransferMeasured(few[2].Agent, 1 << 20, 1_000_000 / timesFaster), self);
-        NeedTable needs = TableOf(log, links);
-        needs.Want(new DataNeed(1, s_content, null, 0), self, default, _outbox);
+        DataRequestTracker needs = TableOf(log, links);
+        needs.Start(new DataRequest(1, s_content, null, 0), self, default, _outbox);
 
         DataOffer first = new(few[1].Agent, "b:1", 1 << 20, s_content, 0);
-        needs.OnOffered(few[1].Agent, new PeerMessage.Offered(1, first), self, default, _outbox);
+        needs.OnOffered(few[1].Agent, new PeerMessage.DataReply(1, first), self, default, _outbox);
         DataOffer second = new(few[2].Agent, "c:1", 1 << 20, s_content, transfers);
-        needs.OnOffered(few[2].Agent, new PeerMessage.Offered(1, second), self, default, _outbox);
+        needs.OnOffered(few[2].Agent, new PeerMessage.DataReply(1, second), self, default, _outbox);
 
         IReadOnlyList<DataOffer> offers = Assert.Single(_outbox.Effects.OfType<Effect.Fetch>()).Offers;
         Assert.Equal((best, 2), (offers[0].Holder.Text, offers.Count));
     }
 
-    private static NeedTable TableOf(FoldedLog log, LinkTable? links = null) => new(
+    private static DataRequestTracker TableOf(FoldedLog log, LinkTable? links = null) => new(
         log.Settings,
         log.Fold,
         new FailureDetector(log.Settings),
         links ?? new LinkTable(1),
-        new Gossip(log.Fold, new Rng(1)));
+        new GossipRouter(log.Fold, new Rng(1)));
 
-    private void Want(int? madeBy) => _needs.Want(
-        new DataNeed(1, s_content, null, 0) { MadeBy = madeBy is { } index ? new ActivityId(_graph.Id, index) : null },
+    private void Want(int? madeBy) => _needs.Start(
+        new DataRequest(1, s_content, null, 0) { Producer = madeBy is { } index ? new ActivityId(_graph.Id, index) : null },
         _self.Agent,
         default,
         _outbox);
@@ -198,7 +199,7 @@ public sealed class NeedTableTests
     {
         AgentId from = AgentId.Parse(holder);
         DataOffer offer = new(from, $"{holder}:1", 1, s_content, 0);
-        _needs.OnOffered(from, new PeerMessage.Offered(1, offer), _self.Agent, new Instant(micros), _outbox);
+        _needs.OnOffered(from, new PeerMessage.DataReply(1, offer), _self.Agent, new Instant(micros), _outbox);
     }
 
     private IReadOnlyList<Effect.Send> Sent() => [.. _outbox.Effects.OfType<Effect.Send>()];

@@ -1,5 +1,6 @@
-using Swarm.Agent;
-using Swarm.Core.Membership;
+using Swarm.Agent.Configuration;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;
 

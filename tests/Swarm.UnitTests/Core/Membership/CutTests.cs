@@ -1,5 +1,8 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Local.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Simulation;
 using Xunit;
@@ -51,7 +54,7 @@ public sealed class CutTests
     public void Whom_several_miss_and_who_speaks_is_not_waited_for_long()
     {
         Report(member => member == s_subjects[0] ? int.MaxValue : member == s_subjects[1] ? Several : 0, At(10));
-        _detector.OnHeard(s_subjects[1].Key, At(11));
+        _detector.OnMessage(s_subjects[1].Key, At(11));
         Assert.True(_detector.IsUnsettled(At(11)));
 
         Assert.False(_detector.IsUnsettled(At(15)));

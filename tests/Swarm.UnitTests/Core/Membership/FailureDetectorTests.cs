@@ -1,5 +1,8 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Local.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Simulation;
 using Xunit;
@@ -77,17 +80,17 @@ public sealed class FailureDetectorTests
             detector.OnInput(At(beat));
             foreach (Member member in four.Members.Skip(beat % 10 == 0 ? 1 : 4))
             {
-                detector.OnBeat(member.Key, beat + 1, At(beat));
+                detector.OnHeartbeat(member.Key, beat + 1, At(beat));
             }
         }
 
-        Assert.True(detector.IsDeaf);
+        Assert.True(detector.HasInboundLoss);
         for (int beat = 41; beat <= 61; beat++)
         {
             detector.OnInput(At(beat));
         }
 
-        Assert.False(detector.IsDeaf);
+        Assert.False(detector.HasInboundLoss);
     }
 
     // Seen in the lab: the log comes over the same poor line, and brought that view 85 s late.
@@ -105,11 +108,11 @@ public sealed class FailureDetectorTests
             detector.OnInput(At(beat));
             foreach (AgentId subject in s_rings.SubjectsOf(self.Agent).Where(_ => beat % hearsEvery == 0))
             {
-                detector.OnBeat(s_view.Find(subject)!.Key, beat + 1, At(beat));
+                detector.OnHeartbeat(s_view.Find(subject)!.Key, beat + 1, At(beat));
             }
         }
 
-        Assert.Equal(isDeaf, detector.IsDeaf);
+        Assert.Equal(isDeaf, detector.HasInboundLoss);
     }
 
     // Six seconds in which the living observers name the dead, two observers name some of the living, and who is named
@@ -131,7 +134,7 @@ public sealed class FailureDetectorTests
                 ];
                 if (silent.Length > 0 || named.Contains(member.Agent))
                 {
-                    detector.OnHeard(member.Key, At(beat));
+                    detector.OnMessage(member.Key, At(beat));
                     detector.OnSuspected(member.Key, new PeerMessage.Suspected(s_view.Epoch, silent), At(beat));
                 }
             }

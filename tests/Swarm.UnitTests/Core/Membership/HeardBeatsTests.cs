@@ -1,5 +1,5 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Local.Membership;
+using Swarm.Core.Primitives;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Membership;
@@ -15,13 +15,13 @@ public sealed class HeardBeatsTests
     {
         const int Beats = 20_000;
         Rng rng = new(1);
-        HeardBeats heard = new();
+        HeartbeatWindow heard = new();
         int sparse = 0;
         for (long number = 1; number <= Beats; number++)
         {
             if ((int)rng.Below(100) >= lostPercent)
             {
-                heard.Hear(number);
+                heard.Add(number);
             }
 
             sparse += heard.IsSparse ? 1 : 0;
@@ -33,12 +33,12 @@ public sealed class HeardBeatsTests
     [Fact]
     public void Beats_that_overtake_each_other_or_come_twice_are_heard_all_the_same()
     {
-        HeardBeats heard = new();
+        HeartbeatWindow heard = new();
         for (long number = 100; number < 200; number += 2)
         {
-            heard.Hear(number + 1);
-            heard.Hear(number);
-            heard.Hear(number);
+            heard.Add(number + 1);
+            heard.Add(number);
+            heard.Add(number);
             Assert.False(heard.IsSparse);
         }
     }

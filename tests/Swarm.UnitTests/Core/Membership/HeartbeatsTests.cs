@@ -1,6 +1,7 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
-using Swarm.Core.Overlay;
+using Swarm.Core.Local.Membership;
+using Swarm.Core.Local.Overlay;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.UnitTests.Core.Overlay;
 using Xunit;
 
@@ -15,14 +16,14 @@ public sealed class HeartbeatsTests
     private readonly FoldedLog _log = new();
     private readonly MemberKey _self;
     private readonly FailureDetector _detector;
-    private readonly Heartbeats _heartbeats;
+    private readonly HeartbeatSender _heartbeats;
 
     public HeartbeatsTests()
     {
         _self = _log.Gather(Members)[0];
         _detector = new FailureDetector(_log.Settings);
         _detector.Watch(_log.Fold.View.Members.Skip(1), _log.Fold.View, _self, new Instant(0));
-        _heartbeats = new Heartbeats(_log.Settings, _detector, new LatencySurvey(_log.Settings, _log.Fold));
+        _heartbeats = new HeartbeatSender(_log.Settings, _detector, new LatencySurvey(_log.Settings, _log.Fold));
     }
 
     [Fact]
@@ -60,7 +61,7 @@ public sealed class HeartbeatsTests
         {
             if (hearsOne)
             {
-                _detector.OnHeard(_log.Fold.View.Members[1].Key, new Instant(at));
+                _detector.OnMessage(_log.Fold.View.Members[1].Key, new Instant(at));
             }
 
             if (TickAt(at).Any(send => send.Message is PeerMessage.Heartbeat))

@@ -1,4 +1,5 @@
-using Swarm.Core.Membership;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Simulation;
 using Xunit;
@@ -13,7 +14,7 @@ public sealed class ObserverRingsTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    [InlineData(ObserverRings.MostInMesh)]
+    [InlineData(ObserverRings.MaxMeshSize)]
     public void In_a_small_swarm_everybody_observes_everybody(int members)
     {
         MemberView view = ViewOf(members);

@@ -1,5 +1,7 @@
 using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Simulation;
 using Xunit;
@@ -29,8 +31,8 @@ public sealed class ProtocolVersionTests
         long before = _log.Fold.WorkMicros;
 
         _log.Fold.Apply(
-            new AgentInput.PoolEntry(
-                2, AgentId.Parse("a"), _log.Fold.BrokerMicros + 60_000_000, new PoolEvent.Present(0)),
+            new AgentInput.LogEntryRead(
+                2, AgentId.Parse("a"), _log.Fold.BrokerMicros + 60_000_000, new LogEntry.LossRefuted(0)),
             _log.News);
 
         Assert.Equal(expected, _log.Fold.WorkMicros - before);
@@ -48,7 +50,7 @@ public sealed class ProtocolVersionTests
         MemberKey c = Join("c", Old);
         Assert.Equal("an agent supports only protocol 4", Activate("b", New));
 
-        _log.Read("c", new PoolEvent.Leaving(c.Incarnation));
+        _log.Read("c", new LogEntry.Leaving(c.Incarnation));
         Assert.Equal("an agent supports only protocol 5", Activate("b", New + 1));
         Assert.Equal("its author is not a member", Activate("c", New));
         Assert.Equal(Old, _log.Fold.Views.Protocol);
@@ -63,7 +65,7 @@ public sealed class ProtocolVersionTests
         MemberKey a = Found("a", Old);
         MemberKey b = Join("b", New);
         _log.Install([a], a, b);
-        _log.Read("a", new PoolEvent.Leaving(a.Incarnation));
+        _log.Read("a", new LogEntry.Leaving(a.Incarnation));
         Assert.NotNull(Activate("b", New));
 
         _log.Install([a, b], b);
@@ -78,7 +80,7 @@ public sealed class ProtocolVersionTests
 
         Assert.Equal("protocol 5 is already active", Activate("a", Old));
         Join("b", Old);
-        Assert.Equal("the agent supports protocol 4, the swarm uses 5", _log.News.Ignored);
+        Assert.Equal("the agent supports protocol 4, the swarm uses 5", _log.News.IgnoreReason);
         Assert.Null(_log.Fold.Views.Roster.Find(AgentId.Parse("b")));
     }
 
@@ -104,8 +106,8 @@ public sealed class ProtocolVersionTests
 
         Capabilities offered = _log.Fold.Views.Roster.Find(b.Agent)!.Capabilities;
 
-        Assert.Equal(matches, offered.IsAt(b.Agent, Placement.Parse("hpc")));
-        Assert.Equal(matches, offered.IsAt(b.Agent, Placement.Parse("tag:gpu")));
+        Assert.Equal(matches, offered.MatchesPlacement(b.Agent, Placement.Parse("hpc")));
+        Assert.Equal(matches, offered.MatchesPlacement(b.Agent, Placement.Parse("tag:gpu")));
     }
 
     [Fact]
@@ -124,8 +126,8 @@ public sealed class ProtocolVersionTests
         Effect.Stop stop = Assert.Single(outbox.Effects.OfType<Effect.Stop>());
         Assert.True(stop.IsError);
         Assert.Contains("uses protocol 5 and this agent supports only 4", stop.Reason, StringComparison.Ordinal);
-        Assert.Equal(1UL, core.Reading.Folded);
-        Assert.Equal(0, core.Reading.ProtocolOf(AgentId.Parse("z")));
+        Assert.Equal(1UL, core.Queries.AppliedSequence);
+        Assert.Equal(0, core.Queries.ProtocolOf(AgentId.Parse("z")));
         Assert.Empty(outbox.Effects.OfType<Effect.Append>());
     }
 
@@ -145,19 +147,19 @@ public sealed class ProtocolVersionTests
     private MemberKey Found(string name, int protocol, ReplayLimits? limits = null)
     {
         SwarmRules rules = SwarmRules.Default with { Limits = limits ?? ReplayLimits.Default };
-        return Arrive(name, new PoolEvent.Founded(Nonce, rules, KeyOf(name), "a:1", s_offer) { Protocol = protocol });
+        return Arrive(name, new LogEntry.Founded(Nonce, rules, KeyOf(name), "a:1", s_offer) { Protocol = protocol });
     }
 
     private MemberKey Join(string name, int protocol) =>
-        Arrive(name, new PoolEvent.Joining(Nonce, KeyOf(name), $"{name}:1", s_offer) { Protocol = protocol });
+        Arrive(name, new LogEntry.Joining(Nonce, KeyOf(name), $"{name}:1", s_offer) { Protocol = protocol });
 
     private string? Activate(string author, int protocol)
     {
-        _log.Read(author, new PoolEvent.ProtocolActivated(protocol));
-        return _log.News.Ignored;
+        _log.Read(author, new LogEntry.ProtocolActivated(protocol));
+        return _log.News.IgnoreReason;
     }
 
-    private MemberKey Arrive(string name, PoolEvent entry)
+    private MemberKey Arrive(string name, LogEntry entry)
     {
         _log.Read(name, entry);
         return new MemberKey(AgentId.Parse(name), new Incarnation((ulong)_log.Log.Count));

@@ -1,5 +1,8 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Local.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Simulation;
 using Xunit;
@@ -27,13 +30,13 @@ public sealed class SuspicionsTests
     {
         AgentId[] observers = [.. s_rings.ObserversOf(s_subject)];
         int high = (observers.Length * 7 + 9) / 10;
-        Suspicions suspicions = New();
+        SuspicionTracker suspicions = New();
 
         for (int i = 0; i < observers.Length; i++)
         {
             Assert.Equal(i >= high, suspicions.IsLost(s_subject, At(1)));
-            Assert.Equal(i is not 0 && i < high ? [(s_subject, At(1), i >= 3)] : [], suspicions.Doubted(At(1)));
-            suspicions.OnHeard(observers[i], [s_subject], At(1));
+            Assert.Equal(i is not 0 && i < high ? [(s_subject, At(1), i >= 3)] : [], suspicions.Unconfirmed(At(1)));
+            suspicions.OnReport(observers[i], [s_subject], At(1));
         }
 
         Assert.True(suspicions.IsLost(s_subject, At(1)));
@@ -42,11 +45,11 @@ public sealed class SuspicionsTests
     [Fact]
     public void Those_who_do_not_observe_a_member_have_no_say()
     {
-        Suspicions suspicions = New();
+        SuspicionTracker suspicions = New();
 
         foreach (Member other in s_view.Members.Where(one => !s_rings.ObserversOf(s_subject).Contains(one.Agent)))
         {
-            suspicions.OnHeard(other.Agent, [s_subject], At(1));
+            suspicions.OnReport(other.Agent, [s_subject], At(1));
         }
 
         Assert.False(suspicions.IsLost(s_subject, At(1)));
@@ -55,13 +58,13 @@ public sealed class SuspicionsTests
     [Fact]
     public void Who_hears_a_member_again_takes_its_report_back()
     {
-        Suspicions suspicions = New();
+        SuspicionTracker suspicions = New();
         AgentId[] observers = [.. s_rings.ObserversOf(s_subject)];
         Report(suspicions, observers, At(1));
 
         foreach (AgentId observer in observers.Take(5))
         {
-            suspicions.OnHeard(observer, [], At(2));
+            suspicions.OnReport(observer, [], At(2));
         }
 
         Assert.False(suspicions.IsLost(s_subject, At(2)));
@@ -70,7 +73,7 @@ public sealed class SuspicionsTests
     [Fact]
     public void Reports_that_are_not_said_again_fade()
     {
-        Suspicions suspicions = New();
+        SuspicionTracker suspicions = New();
         Report(suspicions, s_rings.ObserversOf(s_subject), At(1));
 
         Assert.True(suspicions.IsLost(s_subject, At(2)));
@@ -81,7 +84,7 @@ public sealed class SuspicionsTests
     [Fact]
     public void A_report_that_faded_makes_nobody_impatient()
     {
-        Suspicions suspicions = New();
+        SuspicionTracker suspicions = New();
         Report(suspicions, s_rings.ObserversOf(s_subject).Take(1), At(1));
 
         Assert.False(suspicions.IsQuiet(At(2)));
@@ -91,7 +94,7 @@ public sealed class SuspicionsTests
     [Fact]
     public void Observers_that_are_lost_themselves_count_as_if_they_had_reported()
     {
-        Suspicions suspicions = New();
+        SuspicionTracker suspicions = New();
         AgentId[] observers = [.. s_rings.ObserversOf(s_subject)];
         Report(suspicions, observers.Take(4), At(1));
         Assert.False(suspicions.IsLost(s_subject, At(1)));
@@ -99,7 +102,7 @@ public sealed class SuspicionsTests
         AgentId[] dead = [.. observers.Skip(4)];
         foreach (AgentId observer in s_view.Members.Select(member => member.Agent).Except(dead))
         {
-            suspicions.OnHeard(observer, observers.Contains(observer) ? [s_subject, .. dead] : dead, At(1));
+            suspicions.OnReport(observer, observers.Contains(observer) ? [s_subject, .. dead] : dead, At(1));
         }
 
         Assert.True(suspicions.IsLost(s_subject, At(1)));
@@ -108,30 +111,30 @@ public sealed class SuspicionsTests
     [Fact]
     public void Whoever_is_named_speaks_though_it_has_nothing_to_say()
     {
-        Suspicions suspicions = New();
+        SuspicionTracker suspicions = New();
         Outbox outbox = new();
-        suspicions.Tell(s_view, s_view.Members[0].Key, _ => false, At(1), outbox);
+        suspicions.SendReport(s_view, s_view.Members[0].Key, _ => false, At(1), outbox);
         Assert.Empty(outbox.Effects);
 
         AgentId self = s_view.Members[0].Agent;
-        suspicions.OnHeard(s_rings.ObserversOf(self).First(), [self], At(1));
-        suspicions.Tell(s_view, s_view.Members[0].Key, _ => false, At(1), outbox);
+        suspicions.OnReport(s_rings.ObserversOf(self).First(), [self], At(1));
+        suspicions.SendReport(s_view, s_view.Members[0].Key, _ => false, At(1), outbox);
 
         Assert.Equal(Members - 1, outbox.Effects.Count);
     }
 
-    private Suspicions New()
+    private SuspicionTracker New()
     {
-        Suspicions suspicions = new(_settings);
+        SuspicionTracker suspicions = new(_settings);
         suspicions.Reset(s_view, s_view.Members[0].Key);
         return suspicions;
     }
 
-    private static void Report(Suspicions suspicions, IEnumerable<AgentId> observers, Instant now)
+    private static void Report(SuspicionTracker suspicions, IEnumerable<AgentId> observers, Instant now)
     {
         foreach (AgentId observer in observers)
         {
-            suspicions.OnHeard(observer, [s_subject], now);
+            suspicions.OnReport(observer, [s_subject], now);
         }
     }
 

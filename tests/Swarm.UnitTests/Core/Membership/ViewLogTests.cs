@@ -1,6 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;
 
@@ -24,10 +24,10 @@ public sealed class ViewLogTests
         Assert.Equal(needed, new Quorum(members).Size);
 
         _log.Install([.. keys.Take(needed - 1), keys[0]], keys[..^1]);
-        Assert.Contains($"{needed - 1} votes of {needed}", _log.News.Ignored, StringComparison.Ordinal);
+        Assert.Contains($"{needed - 1} votes of {needed}", _log.News.IgnoreReason, StringComparison.Ordinal);
 
         _log.Install(keys[..needed], keys[..^1]);
-        Assert.Null(_log.News.Ignored);
+        Assert.Null(_log.News.IgnoreReason);
         Assert.Equal(members - 1, _log.Fold.View.Members.Count);
     }
 
@@ -37,18 +37,18 @@ public sealed class ViewLogTests
         MemberKey[] keys = Become(6);
         MemberView wanted = Without(keys[5]);
         MemberView other = Without(keys[4]);
-        CutVote[] votes =
+        ViewVote[] votes =
         [
-            .. keys.Select((voter, i) => new CutVote(
+            .. keys.Select((voter, i) => new ViewVote(
                 wanted.Epoch, (i < 3 ? wanted : other).DigestIn(_log.Fold.Views.Swarm), voter, new byte[] { 1 })),
         ];
 
-        _log.Read("a", new PoolEvent.ViewInstalled(wanted, votes, 0));
-        Assert.Contains("3 votes of 4", _log.News.Ignored, StringComparison.Ordinal);
+        _log.Read("a", new LogEntry.ViewInstalled(wanted, votes, 0));
+        Assert.Contains("3 votes of 4", _log.News.IgnoreReason, StringComparison.Ordinal);
 
         votes[3] = votes[3] with { View = votes[0].View };
-        _log.Read("a", new PoolEvent.ViewInstalled(wanted, votes, 0));
-        Assert.Null(_log.News.Ignored);
+        _log.Read("a", new LogEntry.ViewInstalled(wanted, votes, 0));
+        Assert.Null(_log.News.IgnoreReason);
     }
 
     [Fact]
@@ -58,10 +58,10 @@ public sealed class ViewLogTests
         MemberKey stranger = new(AgentId.Parse("stranger"), new Incarnation(2));
 
         _log.Install(keys, [.. keys, stranger]);
-        Assert.NotNull(_log.News.Ignored);
+        Assert.NotNull(_log.News.IgnoreReason);
 
         _log.Install(keys, [.. keys, keys[1]]);
-        Assert.NotNull(_log.News.Ignored);
+        Assert.NotNull(_log.News.IgnoreReason);
         Assert.Equal(keys, _log.Fold.View.Members.Select(member => member.Key));
     }
 
@@ -73,9 +73,9 @@ public sealed class ViewLogTests
         ulong second = Claim(agents[0], agents[4]);
         Claim(agents[1], agents[2], agents[3]);
 
-        _log.Read(agents[4].Text, new PoolEvent.Present(first));
+        _log.Read(agents[4].Text, new LogEntry.LossRefuted(first));
 
-        Assert.Null(_log.News.Ignored);
+        Assert.Null(_log.News.IgnoreReason);
         Assert.Equal([agents[3]], _log.Fold.Views.Claims.Single(claim => claim.Sequence == first).Absent);
         Assert.DoesNotContain(_log.Fold.Views.Claims, claim => claim.Sequence == second);
     }
@@ -99,9 +99,9 @@ public sealed class ViewLogTests
 
         ulong first = Claim(agents[0], agents[4]);
         ulong second = Claim(agents[1], agents[4]);
-        _log.Read(agents[1].Text, new PoolEvent.LossClaimed(_log.Fold.View.Epoch, [agents[4]]));
+        _log.Read(agents[1].Text, new LogEntry.LossClaimed(_log.Fold.View.Epoch, [agents[4]]));
 
-        Assert.NotNull(_log.News.Ignored);
+        Assert.NotNull(_log.News.IgnoreReason);
         Assert.Equal([first, second], _log.Fold.Views.Claims.Select(claim => claim.Sequence));
     }
 
@@ -117,9 +117,9 @@ public sealed class ViewLogTests
 
     private ulong Claim(AgentId author, params AgentId[] absent)
     {
-        _log.Read(author.Text, new PoolEvent.LossClaimed(_log.Fold.View.Epoch, absent));
-        Assert.Null(_log.News.Ignored);
-        return _log.Fold.Folded;
+        _log.Read(author.Text, new LogEntry.LossClaimed(_log.Fold.View.Epoch, absent));
+        Assert.Null(_log.News.IgnoreReason);
+        return _log.Fold.AppliedSequence;
     }
 
     private MemberView Without(MemberKey gone) => MemberView.Of(

@@ -1,6 +1,8 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
-using Swarm.Core.Overlay;
+using Swarm.Core.Local.Appends;
+using Swarm.Core.Local.Overlay;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
@@ -19,14 +21,14 @@ public sealed class AccusationTests
     public void Latencies_count_only_if_three_witnesses_keep_finding_them_too_low(
         int count, int own, int others, bool settles, bool isNamed)
     {
-        (MemberKey[] members, RingCouncil council) = Gather(count);
+        (MemberKey[] members, OverlayAgreement council) = Gather(count);
         Tell(council, members, own, others);
-        council.OnArranged(new RingFinding(members[0], _log.ProposeRings(), 1, 0, "", [1]), default, _outbox);
-        council.Work(new Instant(RingCouncil.ConfirmMicros - 1), _outbox);
+        council.OnRingsComputed(new RingTaskResult(members[0], _log.ProposeRings(), 1, 0, "", [1]), default, _outbox);
+        council.Work(new Instant(OverlayAgreement.ConfirmMicros - 1), _outbox);
         Assert.Empty(Named);
 
         Tell(council, members, own, settles ? own : others);
-        council.Work(new Instant(RingCouncil.ConfirmMicros), _outbox);
+        council.Work(new Instant(OverlayAgreement.ConfirmMicros), _outbox);
 
         Assert.Equal(isNamed ? [members[1]] : [], Named);
     }
@@ -36,36 +38,36 @@ public sealed class AccusationTests
     [InlineData(-1, true)]
     public void Refused_rings_count_only_if_they_contradict_themselves(int falsifiedBy, bool isNamed)
     {
-        (MemberKey[] members, RingCouncil council) = Gather(3);
+        (MemberKey[] members, OverlayAgreement council) = Gather(3);
         RingSet rings = new(_log.ProposeRings().Rings);
         RingProposal honest = RingProposal.Of(
             _log.Fold.View.Epoch, rings, new LatencyMatrix(3, (a, b) => 9000 * (a + b)), 1);
         RingProposal proposal = honest with { Diameter = honest.Diameter + falsifiedBy };
 
-        council.OnArranged(new RingFinding(members[1], proposal, 0, 0, "other latencies", []), default, _outbox);
+        council.OnRingsComputed(new RingTaskResult(members[1], proposal, 0, 0, "other latencies", []), default, _outbox);
 
         Assert.Equal(isNamed ? [members[1]] : [], Named);
     }
 
     private IEnumerable<MemberKey> Named => _outbox.Effects.OfType<Effect.Observe>()
-        .Select(observe => observe.Event).OfType<AgentEvent.OverlayDoubted>().Select(doubted => doubted.Member);
+        .Select(observe => observe.Event).OfType<AgentEvent.OverlayDataRejected>().Select(doubted => doubted.Member);
 
-    private (MemberKey[] Members, RingCouncil Council) Gather(int count)
+    private (MemberKey[] Members, OverlayAgreement Council) Gather(int count)
     {
         _log.Gather(count);
         MemberKey[] members = [.. _log.Fold.View.Members.Select(member => member.Key)];
-        RingCouncil council = new(_log.Settings, _log.Fold, new AppendTable(_log.Settings));
+        OverlayAgreement council = new(_log.Settings, _log.Fold, new AppendTracker(_log.Settings));
         council.Begin(members[0], default);
         return (members, council);
     }
 
     // Member 1 reports one latency to all others, and they report another to it.
-    private void Tell(RingCouncil council, MemberKey[] members, int own, int others)
+    private void Tell(OverlayAgreement council, MemberKey[] members, int own, int others)
     {
         foreach ((int from, MemberKey member) in members.Index())
         {
             int[] places = [.. Enumerable.Range(0, members.Length).Where(to => to != from)];
-            council.OnTold(member, new PeerMessage.LatenciesTold(
+            council.OnLatencyReport(member, new PeerMessage.LatencyReport(
                 _log.Fold.View.Epoch, places, [.. places.Select(to => from == 1 ? own : to == 1 ? others : 300)]));
         }
     }

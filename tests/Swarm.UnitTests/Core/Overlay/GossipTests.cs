@@ -1,7 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Fabric;
-using Swarm.Core.Membership;
-using Swarm.Core.Overlay;
+using Swarm.Core.Local.Overlay;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Model;
 using Xunit;
 
@@ -12,10 +11,10 @@ public sealed class GossipTests
 {
     private const int Members = 24;
 
-    private static readonly PeerMessage.Needed s_word = new(new DataNeed(1, Digest.Of([1]), null, 0));
+    private static readonly PeerMessage.DataQuery s_word = new(new DataRequest(1, Digest.Of([1]), null, 0));
 
     private readonly FoldedLog _log = new();
-    private readonly Dictionary<AgentId, (MemberKey Key, Gossip Gossip)> _all = [];
+    private readonly Dictionary<AgentId, (MemberKey Key, GossipRouter Gossip)> _all = [];
     private readonly Dictionary<AgentId, int> _heard = [];
     private readonly Queue<(MemberKey From, Effect.Send Word)> _underWay = new();
 
@@ -23,13 +22,13 @@ public sealed class GossipTests
     {
         foreach (MemberKey key in _log.Gather(Members))
         {
-            Gossip gossip = new(_log.Fold, new Rng(key.Incarnation.Sequence));
+            GossipRouter gossip = new(_log.Fold, new Rng(key.Incarnation.Sequence));
             gossip.Begin(key);
             _all[key.Agent] = (key, gossip);
         }
 
         _log.Install(_log.ProposeRings());
-        Assert.Null(_log.News.Ignored);
+        Assert.Null(_log.News.IgnoreReason);
     }
 
     [Theory]
@@ -67,7 +66,7 @@ public sealed class GossipTests
         Deliver(int.MaxValue);
         Outbox outbox = new();
 
-        Assert.False(_all[word.To].Gossip.OnHeard(from, (PeerMessage.Passed)word.Message, outbox));
+        Assert.False(_all[word.To].Gossip.OnMessage(from, (PeerMessage.Gossiped)word.Message, outbox));
 
         Assert.Empty(outbox.Effects);
     }
@@ -79,7 +78,7 @@ public sealed class GossipTests
         Say(_log.Fold.View.Members[3].Key, isWide: false);
         Say(_log.Fold.View.Members[3].Key, isWide: false);
 
-        long[] numbers = [.. _underWay.Select(next => ((PeerMessage.Passed)next.Word.Message).Number).Distinct()];
+        long[] numbers = [.. _underWay.Select(next => ((PeerMessage.Gossiped)next.Word.Message).Number).Distinct()];
         Assert.Equal(2, numbers.Length);
         Assert.All(numbers, number => Assert.InRange(number, 1_000_000, long.MaxValue));
     }
@@ -87,7 +86,7 @@ public sealed class GossipTests
     private void Say(MemberKey origin, bool isWide)
     {
         Outbox outbox = new();
-        _all[origin.Agent].Gossip.Say(s_word, isWide, outbox);
+        _all[origin.Agent].Gossip.Broadcast(s_word, isWide, outbox);
         Send(origin, outbox);
     }
 
@@ -95,9 +94,9 @@ public sealed class GossipTests
     {
         for (int i = 0; i < most && _underWay.TryDequeue(out (MemberKey From, Effect.Send Word) next); i++)
         {
-            (MemberKey key, Gossip gossip) = _all[next.Word.To];
+            (MemberKey key, GossipRouter gossip) = _all[next.Word.To];
             Outbox outbox = new();
-            if (gossip.OnHeard(next.From, (PeerMessage.Passed)next.Word.Message, outbox))
+            if (gossip.OnMessage(next.From, (PeerMessage.Gossiped)next.Word.Message, outbox))
             {
                 _heard[key.Agent] = _heard.GetValueOrDefault(key.Agent) + 1;
             }

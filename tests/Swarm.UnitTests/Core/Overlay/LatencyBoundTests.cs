@@ -1,7 +1,9 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core;
-using Swarm.Core.Overlay;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
+using Swarm.Overlay.Builders;
+using Swarm.Overlay.Search;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
@@ -32,7 +34,7 @@ public sealed class LatencyBoundTests
         {
             int[] renamed = Rings.Random(one.Latencies.Count, new Rng(one.Seed));
             LatencyMatrix other = one.Latencies.Of(renamed);
-            RingSet rings = RingMix.Draw(other, one.Rings, 1, new Rng(one.Seed));
+            RingSet rings = RingMixBuilder.Draw(other, one.Rings, 1, new Rng(one.Seed));
             RingSet same = new([.. Enumerable.Range(0, rings.Count)
                 .Select(ring => rings.Order(ring).ToArray().Select(node => renamed[node]).ToArray())]);
             int degree = 2 * one.Rings;

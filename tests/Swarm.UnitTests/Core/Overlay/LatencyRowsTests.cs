@@ -1,4 +1,4 @@
-using Swarm.Core.Overlay;
+using Swarm.Core.Topology;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
@@ -11,7 +11,7 @@ public sealed class LatencyRowsTests
     [Fact]
     public void Of_two_who_measured_a_way_the_smaller_counts()
     {
-        LatencyMatrix found = new LatencyRows(Rows((from, to) => s_true[from, to] + (from > to ? 300 : 0))).ToMatrix();
+        LatencyMatrix found = new LatencyReports(Rows((from, to) => s_true[from, to] + (from > to ? 300 : 0))).ToMatrix();
 
         Assert.Equal(s_true.Row(7), found.Row(7));
     }
@@ -21,15 +21,15 @@ public sealed class LatencyRowsTests
     [InlineData(400_000)]
     public void Who_says_something_else_than_all_others_is_not_believed(int lie)
     {
-        LatencyRows rows = new(Rows((from, to) => from == 3 ? lie : s_true[from, to]));
+        LatencyReports rows = new(Rows((from, to) => from == 3 ? lie : s_true[from, to]));
 
-        Assert.Equal([3], rows.Doubted());
+        Assert.Equal([3], rows.Outliers());
         Assert.Equal(s_true.Row(3), rows.ToMatrix().Row(3));
     }
 
     [Fact]
     public void Of_two_alone_nobody_knows_which_one_lies() =>
-        Assert.Empty(new LatencyRows([[0, 50], [90_000, 0]]).Doubted());
+        Assert.Empty(new LatencyReports([[0, 50], [90_000, 0]]).Outliers());
 
     [Fact]
     public void What_only_landmarks_measured_is_estimated_over_them()
@@ -41,10 +41,10 @@ public sealed class LatencyRowsTests
                 .Select(to => to < 30 && to != from ? latencies[from, to] : 0).ToArray()),
         ];
 
-        LatencyRows told = new(rows);
+        LatencyReports told = new(rows);
         LatencyMatrix found = told.ToMatrix();
 
-        Assert.Empty(told.Doubted());
+        Assert.Empty(told.Outliers());
         double apart = (from a in Enumerable.Range(30, 30)
                         from b in Enumerable.Range(30, 30)
                         where a != b
@@ -61,9 +61,9 @@ public sealed class LatencyRowsTests
             .. Enumerable.Range(0, 60).Select(from => Enumerable.Range(0, 60)
                 .Select(to => to >= 30 || to == from ? 0 : from == 40 ? 50 : latencies[from, to]).ToArray()),
         ];
-        LatencyRows told = new(rows);
+        LatencyReports told = new(rows);
 
-        Assert.Equal([40], told.Doubted());
+        Assert.Equal([40], told.Outliers());
         Assert.All(Enumerable.Range(0, 30), to => Assert.InRange(told.ToMatrix()[40, to], 10_000, 100_000));
     }
 
@@ -72,7 +72,7 @@ public sealed class LatencyRowsTests
     {
         int[]?[] rows = Rows((from, to) => from == 3 || to == 3 ? 0 : s_true[from, to]);
 
-        LatencyMatrix found = new LatencyRows([.. rows.Select((row, from) => from == 3 ? null : row)]).ToMatrix();
+        LatencyMatrix found = new LatencyReports([.. rows.Select((row, from) => from == 3 ? null : row)]).ToMatrix();
 
         double others = (from a in Enumerable.Range(0, 20)
                          from b in Enumerable.Range(0, 20)

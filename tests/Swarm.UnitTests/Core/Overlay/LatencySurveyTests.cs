@@ -1,7 +1,10 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
-using Swarm.Core.Overlay;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Local.Appends;
+using Swarm.Core.Local.Overlay;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Overlay;
+using Swarm.Core.Topology;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;
 
@@ -20,7 +23,7 @@ public sealed class LatencySurveyTests
     [Fact]
     public void Half_of_the_least_of_the_last_eight_round_trips_counts()
     {
-        LatencyRow row = new();
+        PeerLatencies row = new();
         Assert.Equal(0, row.MicrosTo(s_peer));
 
         row.Add(s_peer, 2_000);
@@ -40,7 +43,7 @@ public sealed class LatencySurveyTests
         MemberKey self = _log.Found("a");
         MemberKey[] others = [_log.Join("b"), _log.Join("c"), _log.Join("d")];
         _log.Install([self], [self, .. others]);
-        Committee committee = RingLog.CommitteeOf(_log.Fold.Views.Swarm, _log.Fold.View);
+        Committee committee = RingState.CommitteeOf(_log.Fold.Views.Swarm, _log.Fold.View);
         LatencySurvey survey = new(_log.Settings, _log.Fold);
         survey.Begin(self, At(0));
 
@@ -65,17 +68,17 @@ public sealed class LatencySurveyTests
         IEnumerable<(int, int)>? Tell(int second)
         {
             _outbox.Clear();
-            return survey.Tell(committee, self, At(second), _outbox) is { } told
-                ? told.Places.Zip(told.Micros) : null;
+            return survey.Report(committee, self, At(second), _outbox) is { } told
+                ? told.Indexes.Zip(told.Micros) : null;
         }
     }
 
     [Fact]
     public void In_a_large_swarm_all_measure_the_same_landmarks_and_nothing_else_is_heard()
     {
-        MemberKey[] members = _log.Gather(LatencySurvey.MostInMesh + 1);
+        MemberKey[] members = _log.Gather(LatencySurvey.MaxMeshSize + 1);
         Committee committee = _log.RingCommittee();
-        RingCouncil council = new(_log.Settings, _log.Fold, new AppendTable(_log.Settings));
+        OverlayAgreement council = new(_log.Settings, _log.Fold, new AppendTracker(_log.Settings));
         council.Begin(committee.Members[0], At(0));
         HashSet<int> measured = [];
         foreach (MemberKey self in members)
@@ -84,16 +87,16 @@ public sealed class LatencySurveyTests
             survey.Begin(self, At(0));
             for (int turn = 0; turn < 4; turn++)
             {
-                AgentId[] asked = [.. survey.Turn()];
+                AgentId[] asked = [.. survey.NextTargets()];
                 Assert.InRange(asked.Length, 1, 8);
                 Array.ForEach(asked, peer => survey.Add(peer, 20_000));
             }
 
-            PeerMessage.LatenciesTold told = survey.Tell(committee, self, At(1), _outbox)!;
-            measured.UnionWith(told.Places);
-            council.OnTold(self, told with
+            PeerMessage.LatencyReport told = survey.Report(committee, self, At(1), _outbox)!;
+            measured.UnionWith(told.Indexes);
+            council.OnLatencyReport(self, told with
             {
-                Places = [.. Enumerable.Range(0, members.Length)],
+                Indexes = [.. Enumerable.Range(0, members.Length)],
                 Micros = [.. Enumerable.Repeat(10_000, members.Length)],
             });
         }
@@ -101,7 +104,7 @@ public sealed class LatencySurveyTests
         Assert.Equal(32, measured.Count);
         _outbox.Clear();
         council.Work(At(1), _outbox);
-        LatencyRows rows = Assert.Single(_outbox.Effects.OfType<Effect.Arrange>()).Task.Rows;
+        LatencyReports rows = Assert.Single(_outbox.Effects.OfType<Effect.ComputeRings>()).Task.Rows;
         Assert.All(Enumerable.Range(0, members.Length), from => Assert.True(measured.SetEquals(
             Enumerable.Range(0, members.Length).Where(to => rows.Row(from)!.Value.Span[to] > 0))));
     }

@@ -1,7 +1,8 @@
-using Swarm.Core;
-using Swarm.Core.Overlay;
-using Swarm.Core.Overlay.Learned;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
 using Swarm.Model;
+using Swarm.Overlay.Builders;
+using Swarm.Overlay.Learned;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;

@@ -1,7 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core;
-using Swarm.Core.Overlay;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
 
 namespace Swarm.UnitTests.Core.Overlay;
 

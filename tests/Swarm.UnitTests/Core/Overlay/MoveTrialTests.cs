@@ -1,7 +1,9 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core;
-using Swarm.Core.Overlay;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
+using Swarm.Overlay.Builders;
+using Swarm.Overlay.Search;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
@@ -13,8 +15,8 @@ public sealed class MoveTrialTests
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(30).ToArbitrary(), one =>
         {
             Rng rng = new(one.Seed);
-            RingLinks links = new(one.Latencies, RingMix.Draw(one.Latencies, one.Rings, 1, rng));
-            DistanceRows rows = new(links);
+            RingLinks links = new(one.Latencies, RingMixBuilder.Draw(one.Latencies, one.Rings, 1, rng));
+            DistanceMatrix rows = new(links);
             MoveTrial trial = new(links, rows);
             int diameter = rows.Diameter();
             rows.SetThreshold(diameter * 2 / 3, diameter);
@@ -36,11 +38,11 @@ public sealed class MoveTrialTests
             return true;
         }));
 
-    private static void AssertSame(RingLinks links, DistanceRows rows, LatencyMatrix latencies)
+    private static void AssertSame(RingLinks links, DistanceMatrix rows, LatencyMatrix latencies)
     {
         RingSet now = links.ToSet();
         RingLinks freshLinks = new(latencies, now);
-        DistanceRows fresh = new(freshLinks);
+        DistanceMatrix fresh = new(freshLinks);
         fresh.SetThreshold(rows.Threshold, rows.Threshold);
         for (int row = 0; row < rows.Count; row++)
         {

@@ -1,7 +1,10 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core;
-using Swarm.Core.Overlay;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
+using Swarm.Overlay;
+using Swarm.Overlay.Builders;
+using Swarm.Overlay.Search;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;

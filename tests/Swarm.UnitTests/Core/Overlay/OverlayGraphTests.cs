@@ -1,7 +1,8 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core;
-using Swarm.Core.Overlay;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
+using Swarm.Overlay.Builders;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
@@ -12,7 +13,7 @@ public sealed class OverlayGraphTests
     public void Its_distances_are_those_of_the_plainest_algorithm() =>
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(25).ToArbitrary(), one =>
         {
-            OverlayGraph graph = RingMix.Draw(one.Latencies, one.Rings, 1, new Rng(one.Seed)).ToGraph(one.Latencies);
+            OverlayGraph graph = RingMixBuilder.Draw(one.Latencies, one.Rings, 1, new Rng(one.Seed)).ToGraph(one.Latencies);
             int[,] plain = Plain(graph, one.Latencies);
             OverlayDiameter worst = graph.Diameter();
             return Enumerable.Range(0, graph.Count).All(
@@ -24,7 +25,7 @@ public sealed class OverlayGraphTests
     public void The_worst_pairs_path_goes_over_links_and_adds_up() =>
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(25).ToArbitrary(), one =>
         {
-            OverlayGraph graph = RingMix.Draw(one.Latencies, one.Rings, 0, new Rng(one.Seed)).ToGraph(one.Latencies);
+            OverlayGraph graph = RingMixBuilder.Draw(one.Latencies, one.Rings, 0, new Rng(one.Seed)).ToGraph(one.Latencies);
             OverlayDiameter worst = graph.Diameter();
             (int, int)[] hops = [.. worst.Path.Zip(worst.Path.Skip(1))];
             return hops.All(hop => graph.IsLinked(hop.Item1, hop.Item2))

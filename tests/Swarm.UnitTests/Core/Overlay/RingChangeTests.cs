@@ -1,7 +1,8 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core;
-using Swarm.Core.Overlay;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
+using Swarm.Overlay.Builders;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
@@ -29,7 +30,7 @@ public sealed class RingChangeTests
     public void Nothing_changes_when_nobody_comes_or_goes()
     {
         LatencyMatrix latencies = Matrices.Sites(30, 1);
-        RingSet rings = RingMix.Draw(latencies, 3, 1, new Rng(1));
+        RingSet rings = RingMixBuilder.Draw(latencies, 3, 1, new Rng(1));
 
         Assert.Equal(
             rings.Fingerprint(),

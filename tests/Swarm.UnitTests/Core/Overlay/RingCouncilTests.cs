@@ -1,8 +1,11 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
-using Swarm.Core.Overlay;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Local.Appends;
+using Swarm.Core.Local.Overlay;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
+using Swarm.Core.Views;
 using Swarm.Model;
+using Swarm.Overlay;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
@@ -18,7 +21,7 @@ public sealed class RingCouncilTests
     public void A_proposer_that_comes_back_while_its_search_runs_searches_again()
     {
         MemberKey[] members = _log.Gather(3);
-        RingCouncil council = new(_log.Settings, _log.Fold, new AppendTable(_log.Settings));
+        OverlayAgreement council = new(_log.Settings, _log.Fold, new AppendTracker(_log.Settings));
         council.Begin(members[1], new Instant(0));
         Assert.True(IsSearching(council, 10));
 
@@ -26,8 +29,8 @@ public sealed class RingCouncilTests
         _log.Install(members, members[0], again, members[2]);
         RingProposal found = _log.ProposeRings() with { Epoch = _log.Fold.View.Epoch - 1 };
         council.Begin(again, new Instant(11 * Second));
-        council.OnArranged(
-            new RingFinding(members[1], found, 1, 0, "", []), new Instant(12 * Second), new Outbox());
+        council.OnRingsComputed(
+            new RingTaskResult(members[1], found, 1, 0, "", []), new Instant(12 * Second), new Outbox());
 
         Assert.True(IsSearching(council, 30));
     }
@@ -49,14 +52,14 @@ public sealed class RingCouncilTests
     {
         MemberKey proposer = _log.Gather(7)[0];
         RingProposal proposal = _log.ProposeRings();
-        RingFinding finding = RingSolver.Solve(new RingTask(proposer, proposal.Epoch, 1, new LatencyRows(new int[]?[7]))
+        RingTaskResult finding = RingSolver.Solve(new RingTask(proposer, proposal.Epoch, 1, new LatencyReports(new int[]?[7]))
         {
-            Present = new RingSet(proposal.Rings),
+            Current = new RingSet(proposal.Rings),
             Proposal = proposal with { Rings = [] },
         });
 
         Assert.Contains("0 rings", finding.Problem, StringComparison.Ordinal);
-        Assert.Equal(0, finding.PresentDiameter);
+        Assert.Equal(0, finding.CurrentDiameter);
     }
 
     // The first proposer shows each of the others other rings, all better than those of the two honest ones.
@@ -69,15 +72,15 @@ public sealed class RingCouncilTests
         RingBallot[] ballots = [.. honest.Select(_ => new RingBallot(committee, _log.Fold.Views.Swarm))];
         for (int i = 0; i < ballots.Length; i++)
         {
-            ballots[i].Add(new RingFinding(committee.Members[0], Proposal(i + 10), 50, 0, "", []), isGood: true);
-            ballots[i].Add(new RingFinding(honest[0], Proposal(1), 60, 0, "", []), isGood: true);
-            ballots[i].Add(new RingFinding(honest[1], Proposal(2), 61, 0, "", []), isGood: true);
+            ballots[i].Add(new RingTaskResult(committee.Members[0], Proposal(i + 10), 50, 0, "", []), isAcceptable: true);
+            ballots[i].Add(new RingTaskResult(honest[0], Proposal(1), 60, 0, "", []), isAcceptable: true);
+            ballots[i].Add(new RingTaskResult(honest[1], Proposal(2), 61, 0, "", []), isAcceptable: true);
         }
 
         Vote(honest, ballots, (ballot, _) => ballot.Best());
         for (int tries = 1; tries <= 4; tries++)
         {
-            Vote(honest, ballots, (ballot, self) => ballot.MostWanted(self, tries));
+            Vote(honest, ballots, (ballot, self) => ballot.MostVoted(self, tries));
         }
 
         Assert.All(ballots, ballot => Assert.NotNull(ballot.Chosen()));
@@ -95,10 +98,10 @@ public sealed class RingCouncilTests
 
     private RingProposal Proposal(int which) => _log.ProposeRings() with { Diameter = which };
 
-    private static bool IsSearching(RingCouncil council, int second)
+    private static bool IsSearching(OverlayAgreement council, int second)
     {
         Outbox outbox = new();
         council.Work(new Instant(second * Second), outbox);
-        return outbox.Effects.OfType<Effect.Arrange>().Any();
+        return outbox.Effects.OfType<Effect.ComputeRings>().Any();
     }
 }

@@ -1,6 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
-using Swarm.Core.Overlay;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Overlay;
 using Swarm.Model;
 using Xunit;
 
@@ -15,12 +15,12 @@ public sealed class RingLogTests
     public void Rings_stand_with_a_quorum_of_the_ring_committee()
     {
         _log.Gather(9);
-        Assert.True(Rings.IsOfNames);
+        Assert.True(Rings.IsHashOrdered);
 
         _log.Install(_log.ProposeRings());
 
-        Assert.Null(_log.News.Ignored);
-        Assert.Equal((1, false), (Rings.Generation, Rings.IsOfNames));
+        Assert.Null(_log.News.IgnoreReason);
+        Assert.Equal((1, false), (Rings.Generation, Rings.IsHashOrdered));
         _log.Install(_log.ProposeRings() with { Generation = 2 });
         Assert.Equal(2, Rings.Generation);
     }
@@ -62,11 +62,11 @@ public sealed class RingLogTests
                 _log.Install(next with { Rings = [[0, 0, 1, 2, 3, 4, 5, 6, 7], .. next.Rings.Skip(1)] });
                 break;
             default:
-                _log.Read("a", new PoolEvent.RingsInstalled(next with { Diameter = 1 }, _log.Votes(next, voters)));
+                _log.Read("a", new LogEntry.RingsInstalled(next with { Diameter = 1 }, _log.Votes(next, voters)));
                 break;
         }
 
-        Assert.Contains(why, _log.News.Ignored);
+        Assert.Contains(why, _log.News.IgnoreReason);
         Assert.Equal((1, before), (Rings.Generation, Rings.Rings.Fingerprint()));
     }
 
@@ -79,7 +79,7 @@ public sealed class RingLogTests
 
         _log.Install(members, [.. members[..5], .. members[6..], _log.Join("x")]);
 
-        Assert.Equal((0, false, 9), (Rings.Generation, Rings.IsOfNames, Rings.Rings.Nodes));
+        Assert.Equal((0, false, 9), (Rings.Generation, Rings.IsHashOrdered, Rings.Rings.Nodes));
         for (int ring = 0; ring < old.Rings.Count; ring++)
         {
             Assert.Equal(
@@ -96,7 +96,7 @@ public sealed class RingLogTests
 
         _log.Install(members, [.. members, .. "uvwxyz".Select(name => _log.Join(name.ToString()))]);
 
-        Assert.Equal((true, 3), (Rings.IsOfNames, Rings.Rings.Count));
+        Assert.Equal((true, 3), (Rings.IsHashOrdered, Rings.Rings.Count));
     }
 
     private RingMap Rings => _log.Rings();

@@ -1,8 +1,12 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core.Membership;
-using Swarm.Core.Overlay;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Overlay;
+using Swarm.Core.Topology;
+using Swarm.Core.Views;
 using Swarm.Model;
+using Swarm.Overlay.Builders;
 using Swarm.Simulation;
 using Xunit;
 
@@ -16,7 +20,7 @@ public sealed class RingMapTests
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(40).ToArbitrary(), one =>
         {
             (LatencyMatrix latencies, int rings, ulong seed) = one;
-            RingSet drawn = RingMix.Draw(latencies, rings, 1, new Swarm.Core.Rng(seed));
+            RingSet drawn = RingMixBuilder.Draw(latencies, rings, 1, new Rng(seed));
             RingMap map = RingMap.Of(View(latencies.Count), RingProposal.Of(1, drawn, latencies, 1));
             int origin = (int)(seed % (ulong)latencies.Count);
 
@@ -25,13 +29,13 @@ public sealed class RingMapTests
             while (open.TryDequeue(out (int Node, int After) next))
             {
                 heard.Add(next.Node, next.After);
-                foreach (int node in map.Next(origin, next.Node))
+                foreach (int node in map.NextHops(origin, next.Node))
                 {
-                    open.Enqueue((node, next.After + latencies[next.Node, node] + RingMap.PassingMicros));
+                    open.Enqueue((node, next.After + latencies[next.Node, node] + RingMap.HopMicros));
                 }
             }
 
-            LatencyMatrix times = new(latencies.Count, (a, b) => latencies[a, b] + RingMap.PassingMicros);
+            LatencyMatrix times = new(latencies.Count, (a, b) => latencies[a, b] + RingMap.HopMicros);
             Assert.Equal(
                 drawn.ToGraph(times).DistancesFrom(origin),
                 heard.OrderBy(member => member.Key).Select(member => member.Value));

@@ -1,5 +1,8 @@
-using Swarm.Core;
-using Swarm.Core.Overlay;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
+using Swarm.Overlay.Builders;
+using Swarm.Overlay.Search;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
@@ -8,18 +11,18 @@ public sealed class RingProposalTests
 {
     private static readonly LatencyMatrix s_latencies = Matrices.Sites(20, 1);
     private static readonly int s_bound = LatencyBound.Of(s_latencies, 4);
-    private static readonly RingSet s_rings = RingMix.Draw(s_latencies, 2, 1, new Rng(1));
+    private static readonly RingSet s_rings = RingMixBuilder.Draw(s_latencies, 2, 1, new Rng(1));
     private static readonly int s_diameter = s_rings.ToGraph(s_latencies).Diameter().Latency;
 
     [Fact]
-    public void Good_rings_may_be_voted_for() => Assert.Null(Honest().ProblemFor(7, 2, s_latencies, s_bound));
+    public void Good_rings_may_be_voted_for() => Assert.Null(Honest().Validate(7, 2, s_latencies, s_bound));
 
     [Fact]
     public void Latencies_that_were_measured_a_little_otherwise_are_no_lie()
     {
         LatencyMatrix other = new(20, (a, b) => s_latencies[a, b] * 11 / 10);
 
-        Assert.Null(Honest().ProblemFor(7, 2, other, LatencyBound.Of(other, 4)));
+        Assert.Null(Honest().Validate(7, 2, other, LatencyBound.Of(other, 4)));
     }
 
     [Theory]
@@ -51,7 +54,7 @@ public sealed class RingProposalTests
             _ => honest with { Diameter = s_diameter * 2 },
         };
 
-        Assert.Contains(reason, lied.ProblemFor(7, 2, s_latencies, s_bound));
+        Assert.Contains(reason, lied.Validate(7, 2, s_latencies, s_bound));
     }
 
     private static RingProposal Honest() => RingProposal.Of(7, s_rings, s_latencies, s_bound);

@@ -1,7 +1,9 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core;
-using Swarm.Core.Overlay;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
+using Swarm.Overlay.Builders;
+using Swarm.Overlay.Search;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
@@ -13,7 +15,7 @@ public sealed class RingSearchTests
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(40).ToArbitrary(), one =>
         {
             Rng rng = new(one.Seed);
-            RingSet start = RingMix.Draw(one.Latencies, one.Rings, 1, rng);
+            RingSet start = RingMixBuilder.Draw(one.Latencies, one.Rings, 1, rng);
             int bound = LatencyBound.Of(one.Latencies, 2 * one.Rings);
             RingSearch search = new(one.Latencies, start, bound, rng);
             int before = search.Diameter;
@@ -64,7 +66,7 @@ public sealed class RingSearchTests
         Rng rng = new(3);
         LatencyMatrix latencies = new(Nodes, (_, _) =>
             (LatencyMatrix.MaxLatency(Nodes) / 2) + (int)rng.Below(LatencyMatrix.MaxLatency(Nodes) / 2));
-        RingSearch search = new(latencies, RingMix.Draw(latencies, 1, 0, rng), LatencyBound.Of(latencies, 2), rng);
+        RingSearch search = new(latencies, RingMixBuilder.Draw(latencies, 1, 0, rng), LatencyBound.Of(latencies, 2), rng);
         int before = search.Diameter;
         search.Run(1000);
 

@@ -1,8 +1,9 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core;
-using Swarm.Core.Overlay;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
 using Swarm.Model;
+using Swarm.Overlay.Builders;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
@@ -36,8 +37,8 @@ public sealed class RingSetTests
     {
         int[][] orders = isThere ? [[.. order.Split(' ').Select(int.Parse)]] : [];
 
-        Assert.Equal(reason, RingSet.ProblemOf(orders, 3));
-        Assert.Null(RingSet.ProblemOf([[2, 0, 1]], 3));
+        Assert.Equal(reason, RingSet.Validate(orders, 3));
+        Assert.Null(RingSet.Validate([[2, 0, 1]], 3));
     }
 
     [Fact]

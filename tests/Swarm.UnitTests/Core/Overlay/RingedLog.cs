@@ -1,9 +1,10 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
-using Swarm.Core.Overlay;
-using Swarm.Core.Scheduling;
-using Swarm.Core.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Overlay;
+using Swarm.Core.Topology;
+using Swarm.Core.Views;
 using Swarm.Model;
+using Swarm.Overlay.Builders;
 using Swarm.Simulation;
 
 namespace Swarm.UnitTests.Core.Overlay;
@@ -30,21 +31,21 @@ internal static class RingedLog
 
     /// <summary>Who votes for rings.</summary>
     internal static Committee RingCommittee(this FoldedLog log) =>
-        RingLog.CommitteeOf(log.Fold.Views.Swarm, log.Fold.View);
+        RingState.CommitteeOf(log.Fold.Views.Swarm, log.Fold.View);
 
     /// <summary>The first rings that somebody proposes for the view.</summary>
     internal static RingProposal ProposeRings(this FoldedLog log, ulong seed = 1)
     {
         int nodes = log.Fold.View.Members.Count;
         LatencyMatrix latencies = Matrices.Sites(nodes, 1);
-        RingSet rings = RingMix.Draw(latencies, RingSet.DefaultCount(nodes), 1, new Rng(seed));
+        RingSet rings = RingMixBuilder.Draw(latencies, RingSet.DefaultCount(nodes), 1, new Rng(seed));
         return RingProposal.Of(log.Fold.View.Epoch, rings, latencies, 1);
     }
 
     /// <summary>Writes rings into the log with the votes of these, or of the whole committee.</summary>
     internal static void Install(this FoldedLog log, RingProposal rings, params MemberKey[] voters) => log.Read(
         "a",
-        new PoolEvent.RingsInstalled(
+        new LogEntry.RingsInstalled(
             rings, log.Votes(rings, voters.Length > 0 ? voters : [.. log.RingCommittee().Members])));
 
     /// <summary>Votes for rings.</summary>

@@ -21,7 +21,7 @@ public sealed class ClosingTimeTests
         Assert.Equal(["in time"], solo.Runs.Select(run => run.Spec.Name));
         Assert.Matches(
             "it leaves in 5[0-9]{2} s, and the activity may take 660 s",
-            solo.Core.Reading.Explain(CampaignId.Parse("c"), 0, solo.Now)[0]);
+            solo.Core.Queries.Explain(CampaignId.Parse("c"), 0, solo.Now)[0]);
     }
 
     [Fact]

@@ -1,7 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core;
-using Swarm.Core.Pilots;
+using Swarm.Core.Local.Pilots;
+using Swarm.Core.Primitives;
 using Swarm.Model;
 using Xunit;
 
@@ -11,10 +11,10 @@ public sealed class FleetPlanTests
 {
     private const long Second = 1_000_000;
 
-    private static readonly FleetRules s_rules = new(Min: 1, Max: 4, MilliCores: 2000, IdleMicros: 60 * Second);
+    private static readonly AutoscaleRules s_rules = new(Min: 1, Max: 4, MilliCores: 2000, IdleMicros: 60 * Second);
 
-    private readonly FleetPlan _plan = new(s_rules);
-    private readonly List<PilotReading> _pilots = [];
+    private readonly PilotAutoscaler _plan = new(s_rules);
+    private readonly List<PilotSnapshot> _pilots = [];
 
     [Fact]
     public void The_fewest_are_there_without_work_and_nobody_else()
@@ -52,8 +52,8 @@ public sealed class FleetPlanTests
         Add(stays: true, PilotStage.Queued);
         Add(stays: false, PilotStage.Queued);
         Add(stays: false, PilotStage.Working);
-        Assert.Empty(Step(0, 0).Spare);
-        Assert.Equal([_pilots[1].Agent], Step(0, 60).Spare);
+        Assert.Empty(Step(0, 0).ToCancel);
+        Assert.Equal([_pilots[1].Agent], Step(0, 60).ToCancel);
     }
 
     [Fact]
@@ -76,15 +76,15 @@ public sealed class FleetPlanTests
     public void There_are_never_more_than_may_be_nor_fewer_than_there_are_to_be() =>
         Check.QuickThrowOnFailure(Prop.ForAll(Gen.Choose(0, 20_000).ArrayOf().ToArbitrary(), wanted =>
         {
-            FleetPlan plan = new(s_rules);
-            List<PilotReading> pilots = [];
+            PilotAutoscaler plan = new(s_rules);
+            List<PilotSnapshot> pilots = [];
             for (int i = 0; i < wanted.Length; i++)
             {
-                FleetStep step = plan.Next(wanted[i], pilots, At(i));
-                for (int n = 0; n < step.Staying + step.Coming; n++)
+                AutoscaleAction step = plan.Next(wanted[i], pilots, At(i));
+                for (int n = 0; n < step.Permanent + step.Elastic; n++)
                 {
                     AgentId agent = AgentId.Parse($"p{pilots.Count}");
-                    pilots.Add(new PilotReading(agent, n < step.Staying, PilotStage.Working));
+                    pilots.Add(new PilotSnapshot(agent, n < step.Permanent, PilotStage.Working));
                 }
 
                 Assert.InRange(pilots.Count, s_rules.Min, s_rules.Max);
@@ -94,13 +94,13 @@ public sealed class FleetPlanTests
     private static Instant At(long seconds) => new(seconds * Second);
 
     private void Add(bool stays, PilotStage stage) =>
-        _pilots.Add(new PilotReading(AgentId.Parse($"p{_pilots.Count}"), stays, stage));
+        _pilots.Add(new PilotSnapshot(AgentId.Parse($"p{_pilots.Count}"), stays, stage));
 
-    private FleetStep Step(long wantedMilliCores, long seconds) => _plan.Next(wantedMilliCores, _pilots, At(seconds));
+    private AutoscaleAction Step(long wantedMilliCores, long seconds) => _plan.Next(wantedMilliCores, _pilots, At(seconds));
 
     private (int Staying, int Coming) Next(long wantedMilliCores, long seconds)
     {
-        FleetStep step = Step(wantedMilliCores, seconds);
-        return (step.Staying, step.Coming);
+        AutoscaleAction step = Step(wantedMilliCores, seconds);
+        return (step.Permanent, step.Elastic);
     }
 }

@@ -1,8 +1,8 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling.Policies;
+using Swarm.Core.Policies;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Simulation;
 
@@ -47,28 +47,28 @@ internal static class Bench
 
     internal static ReadyWork Work(CampaignGraph graph, int index) => new(graph, index, (ulong)index + 1);
 
-    internal static Seat Seat(int index, Drawn drawn)
+    internal static WorkerCapacity Seat(int index, Drawn drawn)
     {
         Resources offered = new(drawn.Cores * 1000, 1L << 34);
         long[] busy = [.. Enumerable.Range(1, drawn.Busy).Select(i => i * 1_000_000L)];
-        return new Seat(
+        return new WorkerCapacity(
             new MemberKey(s_names[index], new Incarnation(1)),
             offered,
             drawn.SpeedPermille,
             (drawn.Cores - drawn.Busy) * 1000L,
-            new LaneBoard(offered.MilliCores, busy));
+            new LaneSchedule(offered.MilliCores, busy));
     }
 
     internal static Candidate[] Candidates(IReadOnlyList<Drawn> fleet, ReadyWork work) =>
         [.. fleet.Select((drawn, i) => Candidate(Seat(i, drawn), drawn, work))];
 
-    internal static Candidate Candidate(Seat seat, Drawn drawn, ReadyWork work) =>
+    internal static Candidate Candidate(WorkerCapacity seat, Drawn drawn, ReadyWork work) =>
         new(seat, drawn.MoveMicros, work.ExpectedMicros * 1000 / drawn.SpeedPermille)
         {
             ShipMicros = drawn.ShipMicros,
         };
 
-    internal static PlanFacts Facts(IReadOnlyList<Drawn> fleet)
+    internal static PlanningInputs Facts(IReadOnlyList<Drawn> fleet)
     {
         Member[] members =
         [
@@ -78,7 +78,7 @@ internal static class Bench
                 "",
                 new Capabilities(["noop"], [], [], new Resources(drawn.Cores * 1000, 1L << 34), drawn.SpeedPermille))),
         ];
-        return new PlanFacts(() => members, (_, _, _) => 1_000_000, (_, _) => 10_000_000);
+        return new PlanningInputs(() => members, (_, _, _) => 1_000_000, (_, _) => 10_000_000);
     }
 
     internal static ISchedulingPolicy Policy(PolicyKind kind, IReadOnlyList<Drawn> fleet, ulong seed) =>

@@ -1,7 +1,7 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Local.Scheduling;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;
 
@@ -15,13 +15,13 @@ public sealed class BidBookTests
     private readonly FoldedLog _log = new(cores: 4);
     private readonly CampaignGraph _graph;
     private readonly MemberKey _self;
-    private readonly BidBook _book;
+    private readonly BidCollector _book;
 
     public BidBookTests()
     {
         _self = _log.Found("a");
         _graph = _log.Submit(("a", []), ("b", []), ("c", []), ("d", []));
-        _book = new BidBook(_log.Settings with { MaxBatch = 1 }, _log.Fold);
+        _book = new BidCollector(_log.Settings with { MaxBatch = 1 }, _log.Fold);
     }
 
     [Fact]
@@ -75,9 +75,9 @@ public sealed class BidBookTests
         FoldedLog log = new(cores: 2);
         MemberKey liar = log.Found("a");
         CampaignGraph graph = log.Submit(("a", []), ("b", []), ("c", []), ("d", []));
-        BidBook book = new(log.Settings, log.Fold);
+        BidCollector book = new(log.Settings, log.Fold);
         book.Add(liar, Everything(graph, log, 1));
-        Batch first = book.Make(0, s_nothing, _ => false, new Instant(1))!;
+        Batch first = book.BuildBatch(0, s_nothing, _ => false, new Instant(1))!;
         Assert.Equal(2, first.Items.Count);
         foreach (BatchItem item in first.Items)
         {
@@ -86,7 +86,7 @@ public sealed class BidBookTests
 
         book.Add(liar, Everything(graph, log, 2));
 
-        Assert.Null(book.Make(0, s_nothing, _ => false, new Instant(1)));
+        Assert.Null(book.BuildBatch(0, s_nothing, _ => false, new Instant(1)));
     }
 
     [Fact]
@@ -97,11 +97,11 @@ public sealed class BidBookTests
         MemberKey liar = log.Join("a", new Capabilities(["other"], [], [], new Resources(64_000), 4000));
         log.Install([honest], honest, liar);
         CampaignGraph graph = log.Submit(("a", []), ("b", []), ("c", []), ("d", []));
-        BidBook book = new(log.Settings, log.Fold);
+        BidCollector book = new(log.Settings, log.Fold);
         book.Add(liar, Everything(graph, log, 1));
         book.Add(honest, Everything(graph, log, 1));
 
-        Batch batch = book.Make(0, s_nothing, _ => false, new Instant(1))!;
+        Batch batch = book.BuildBatch(0, s_nothing, _ => false, new Instant(1))!;
 
         Assert.Equal(Enumerable.Repeat(honest, 4), batch.Items.Select(item => item.Winner));
     }
@@ -118,11 +118,11 @@ public sealed class BidBookTests
         MemberKey liar = log.Join("a", new Capabilities(["noop"], [], [], new Resources(64_000), 4000));
         log.Install([honest], honest, liar);
         CampaignGraph graph = log.Submit(("a", []), ("b", []), ("c", []), ("d", []));
-        BidBook book = new(log.Settings, log.Fold);
+        BidCollector book = new(log.Settings, log.Fold);
         book.Add(liar, Everything(graph, log, 1) with { BudgetMilliCores = budgetMilliCores });
         book.Add(honest, Everything(graph, log, 1));
 
-        Batch batch = book.Make(0, s_nothing, _ => false, new Instant(1))!;
+        Batch batch = book.BuildBatch(0, s_nothing, _ => false, new Instant(1))!;
 
         Assert.Equal(Enumerable.Repeat(honest, 4), batch.Items.Select(item => item.Winner));
     }
@@ -136,23 +136,23 @@ public sealed class BidBookTests
         log.Install([first], first, second);
         CampaignGraph graph = log.Submit(("a", []));
         log.Run(graph, 0, first, new ActivityOutcome.Released(ErrorCode.AgentLost, "it went away"));
-        BidBook book = new(log.Settings, log.Fold);
-        Bid bid = new(1, 0, 1, log.Fold.Folded, 4000, [],
+        BidCollector book = new(log.Settings, log.Fold);
+        Bid bid = new(1, 0, 1, log.Fold.AppliedSequence, 4000, [],
             [new BidItem(new ActivityId(graph.Id, 0), Attempt.First.Next, 0, 0, 0)]);
         book.Add(first, bid);
-        book.Make(0, s_nothing, _ => false, new Instant(1));
+        book.BuildBatch(0, s_nothing, _ => false, new Instant(1));
         Instant later = new(1 + log.Settings.BidWaitMicros);
 
-        Assert.Null(book.Make(0, s_nothing, _ => false, later));
+        Assert.Null(book.BuildBatch(0, s_nothing, _ => false, later));
 
         book.Add(second, bid);
-        Assert.Equal(second, Assert.Single(book.Make(0, s_nothing, _ => false, later)!.Items).Winner);
+        Assert.Equal(second, Assert.Single(book.BuildBatch(0, s_nothing, _ => false, later)!.Items).Winner);
     }
 
     [Fact]
     public void What_was_given_while_the_bid_was_on_its_way_takes_its_part_of_it()
     {
-        ulong basis = _log.Fold.Folded;
+        ulong basis = _log.Fold.AppliedSequence;
         _log.Give(_graph, 0, _self);
         _book.OnOpened(new ActivityId(_graph.Id, 0), _self, Resources.OneCore);
 
@@ -162,7 +162,7 @@ public sealed class BidBookTests
     }
 
     private static Bid Everything(CampaignGraph graph, FoldedLog log, int number) =>
-        new(1, 0, number, log.Fold.Folded, 64_000, [],
+        new(1, 0, number, log.Fold.AppliedSequence, 64_000, [],
         [
             .. Enumerable.Range(0, graph.Activities.Count)
                 .Select(i => new BidItem(new ActivityId(graph.Id, i), Attempt.First, 0, 0, 0)),
@@ -173,11 +173,11 @@ public sealed class BidBookTests
     {
         BidItem[] items = [new BidItem(new ActivityId(_graph.Id, 0), Attempt.First, 0, 0, 0)];
 
-        Assert.NotNull(_book.Add(_self, new Bid(1, 0, 1, _log.Fold.Folded, 1000, [], items)));
-        Assert.Null(_book.Add(_self, new Bid(1, 0, 2, _log.Fold.Folded, 1000, [], items)));
+        Assert.NotNull(_book.Add(_self, new Bid(1, 0, 1, _log.Fold.AppliedSequence, 1000, [], items)));
+        Assert.Null(_book.Add(_self, new Bid(1, 0, 2, _log.Fold.AppliedSequence, 1000, [], items)));
     }
 
-    private Batch? Make(Dictionary<ActivityId, BatchItem> open) => _book.Make(0, open, _ => false, new Instant(1));
+    private Batch? Make(Dictionary<ActivityId, BatchItem> open) => _book.BuildBatch(0, open, _ => false, new Instant(1));
 
     private static Dictionary<ActivityId, BatchItem> Open(params BatchItem[] items) =>
         items.ToDictionary(item => item.Activity);
@@ -185,7 +185,7 @@ public sealed class BidBookTests
     private int _bids;
 
     private void Bid(int budgetMilliCores, ActivityId without = default, ulong? basis = null) =>
-        _book.Add(_self, new Bid(1, 0, ++_bids, basis ?? _log.Fold.Folded, budgetMilliCores, [],
+        _book.Add(_self, new Bid(1, 0, ++_bids, basis ?? _log.Fold.AppliedSequence, budgetMilliCores, [],
         [
             .. Enumerable.Range(0, _graph.Activities.Count).Select(i => new ActivityId(_graph.Id, i))
                 .Where(activity => activity != without)

@@ -1,7 +1,7 @@
-using Swarm.Core;
-using Swarm.Core.Ledger;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Local.Scheduling;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Ledger;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;
 
@@ -18,31 +18,31 @@ public sealed class BidCircleTests
         MemberKey[] agents = [_log.Found("a"), .. Enumerable.Range(0, 99).Select(i => _log.Join($"b{i}"))];
         _log.Install(agents[..1], agents);
         CampaignGraph graph = _log.Submit(("a", []), ("b", []), ("c", []));
-        BidCircle circle = new(_log.Settings, _log.Fold);
+        BidderSampler circle = new(_log.Settings, _log.Fold);
         Look(circle, graph, agents.Length);
 
         _log.Install(agents, agents[..50]);
         Look(circle, graph, 50);
     }
 
-    private void Look(BidCircle circle, CampaignGraph graph, int members)
+    private void Look(BidderSampler circle, CampaignGraph graph, int members)
     {
         Assert.Equal(members, _log.Fold.View.Members.Count);
         CampaignRecord campaign = _log.Fold.Ledger.Find(graph.Id)!;
         for (int index = 0; index < graph.Activities.Count; index++)
         {
-            ulong drawn = Spread.Hash(new ActivityId(graph.Id, index));
-            ulong limit = ulong.MaxValue / (ulong)members * BidCircle.Asked;
+            ulong drawn = RendezvousHash.Hash(new ActivityId(graph.Id, index));
+            ulong limit = ulong.MaxValue / (ulong)members * BidderSampler.SampleSize;
             AgentId[] few =
             [
                 .. _log.Fold.View.Members.Select(member => member.Agent)
-                    .Where(agent => Rng.Mix(drawn ^ Spread.Hash(agent.Text)) < limit),
+                    .Where(agent => Rng.Mix(drawn ^ RendezvousHash.Hash(agent.Text)) < limit),
             ];
 
             Assert.InRange(few.Length, 1, members - 1);
-            Assert.Equal(few, circle.AskedFor(campaign, index).Select(member => member.Agent));
+            Assert.Equal(few, circle.InitialSample(campaign, index).Select(member => member.Agent));
             Assert.Equal(few, _log.Fold.View.Members
-                .Where((_, place) => circle.IsAsked(campaign, index, place, campaign.Activities[index].ReadyMicros))
+                .Where((_, place) => circle.IsSampled(campaign, index, place, campaign.Activities[index].ReadyMicros))
                 .Select(member => member.Agent));
         }
     }

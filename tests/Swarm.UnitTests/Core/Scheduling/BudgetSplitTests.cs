@@ -1,7 +1,8 @@
-using Swarm.Core;
-using Swarm.Core.Ledger;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Local.Scheduling;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Ledger;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;
 
@@ -64,7 +65,7 @@ public sealed class BudgetSplitTests
     [Fact]
     public void A_promise_ends_with_the_work_it_was_made_for()
     {
-        SaidBid said = Say(Core, at: 0, 0);
+        SentBid said = Say(Core, at: 0, 0);
         Assert.Equal(Core, said.PromisedAt(new Instant(1), _log.Fold.Ledger));
         Assert.Equal(0, Say(Core, at: 0).PromisedAt(new Instant(1), _log.Fold.Ledger));
 
@@ -76,10 +77,10 @@ public sealed class BudgetSplitTests
     [Fact]
     public void An_older_promise_does_not_live_on_because_the_bid_is_said_again_and_again()
     {
-        SaidBid last = Say(Core, at: 0, 0);
+        SentBid last = Say(Core, at: 0, 0);
         for (int at = 10_000; at <= 40_000; at += 10_000)
         {
-            SaidBid next = Say(0, at, 0);
+            SentBid next = Say(0, at, 0);
             next.Replace(last, _log.Fold.Ledger, new Instant(at));
             last = next;
         }
@@ -88,18 +89,18 @@ public sealed class BudgetSplitTests
         Assert.Equal(0, last.PromisedAt(new Instant(61_000), _log.Fold.Ledger));
     }
 
-    private SaidBid Say(int budget, int at, params int[] offered) =>
+    private SentBid Say(int budget, int at, params int[] offered) =>
         new(_self, new Bid(2, 0, 1, 0, budget, [], [.. offered.Select(Item)]))
         {
             At = new Instant(at),
-            News = default,
-            IsWhole = true,
-            IsHopeful = true,
+            Revision = default,
+            IsComplete = true,
+            ExpectsProposal = true,
         };
 
     private BidItem Item(int index) => new(new ActivityId(_graph.Id, index), Attempt.First, 0, 0, 0);
 
-    private int BucketOf(int index) => Spread.Bucket(new ActivityId(_graph.Id, index), _log.Fold.View);
+    private int BucketOf(int index) => RendezvousHash.Bucket(new ActivityId(_graph.Id, index), _log.Fold.View);
 
     private BudgetSplit Split(
         Func<CampaignRecord, int, bool> canBegin, Func<int, int> promised, long turns = 0) =>

@@ -1,6 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core.Scheduling.Policies;
+using Swarm.Core.Policies;
 using Swarm.Model;
 using Xunit;
 
@@ -18,15 +18,15 @@ public sealed class DealerTests
         {
             const int Works = 30;
             CampaignGraph graph = Bench.Bag(Works);
-            Dealer dealer = new(Bench.Policy(kind, fleet, 3));
-            Seat[] seats = [.. fleet.Select((drawn, i) => Bench.Seat(i, drawn))];
+            Assigner dealer = new(Bench.Policy(kind, fleet, 3));
+            WorkerCapacity[] seats = [.. fleet.Select((drawn, i) => Bench.Seat(i, drawn))];
             Dictionary<AgentId, int> given = [];
             for (int i = 0; i < Works; i++)
             {
                 ReadyWork work = Bench.Work(graph, i);
                 Candidate[] candidates =
                     [.. seats.Select((seat, at) => Bench.Candidate(seat, fleet[at], work))];
-                if (dealer.Deal(work, candidates) is { } seat)
+                if (dealer.Assign(work, candidates) is { } seat)
                 {
                     given[seat.Agent] = given.GetValueOrDefault(seat.Agent) + 1;
                 }
@@ -44,7 +44,7 @@ public sealed class DealerTests
 
     [Fact]
     public void Nobody_is_dealt_to_when_nobody_can() =>
-        Assert.Null(new Dealer(new SwarmPolicy()).Deal(Bench.Work(Bench.Bag(1), 0), []));
+        Assert.Null(new Assigner(new SwarmPolicy()).Assign(Bench.Work(Bench.Bag(1), 0), []));
 
     [Fact]
     public void Lanes_fill_from_the_first_that_is_free() =>
@@ -53,7 +53,7 @@ public sealed class DealerTests
             Gen.Choose(1, 9).ArrayOf().ToArbitrary(),
             (cores, runs) =>
             {
-                LaneBoard lanes = new(cores * 1000);
+                LaneSchedule lanes = new(cores * 1000);
                 foreach (int seconds in runs)
                 {
                     long before = lanes.WaitMicros(1000);
@@ -64,9 +64,9 @@ public sealed class DealerTests
                     Assert.True(lanes.WaitMicros(1000) <= lanes.WaitMicros(cores * 1000));
                 }
 
-                LaneBoard told = new(cores * 1000, lanes.BusyMicros);
+                LaneSchedule told = new(cores * 1000, lanes.BusyMicros);
                 Assert.Equal(lanes.BusyMicros, told.BusyMicros);
-                LaneBoard copy = lanes.Copy();
+                LaneSchedule copy = lanes.Copy();
                 copy.Take(1000, 1_000_000);
                 Assert.Equal(told.BusyMicros, lanes.BusyMicros);
             }).QuickCheckThrowOnFailure();
@@ -74,7 +74,7 @@ public sealed class DealerTests
     [Fact]
     public void A_wide_run_takes_as_many_lanes_at_once()
     {
-        LaneBoard lanes = new(4000, [5_000_000]);
+        LaneSchedule lanes = new(4000, [5_000_000]);
         Assert.Equal(0, lanes.WaitMicros(3000));
         Assert.Equal(5_000_000, lanes.WaitMicros(4000));
         lanes.Take(4000, 1_000_000);

@@ -1,4 +1,4 @@
-using Swarm.Core.Scheduling.Policies;
+using Swarm.Core.Policies;
 using Swarm.Simulation.Scheduling;
 using Xunit;
 

@@ -1,7 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Fabric;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Local.Scheduling;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Model;
 using Xunit;
 
@@ -19,13 +18,13 @@ public sealed class InputPriceTests
     {
         MemberKey holder = _log.Found("a");
         InputSizeTable sizes = new(_log.Fold);
-        DataNeed query = Assert.Single(Queries(sizes, 0));
-        PeerMessage.Offered answer = new(query.Number, new DataOffer(holder.Agent, "a:1", 216, default, 0));
+        DataRequest query = Assert.Single(Queries(sizes, 0));
+        PeerMessage.DataReply answer = new(query.Number, new DataOffer(holder.Agent, "a:1", 216, default, 0));
 
         Assert.True(query.IsSizeOnly);
-        Assert.False(sizes.OnAnswer(AgentId.Parse("other"), answer, default));
+        Assert.False(sizes.OnReply(AgentId.Parse("other"), answer, default));
         Assert.Null(sizes.SizeOf(s_file));
-        Assert.True(sizes.OnAnswer(holder.Agent, answer, default));
+        Assert.True(sizes.OnReply(holder.Agent, answer, default));
         Assert.Equal(216, sizes.SizeOf(s_file));
         Assert.Empty(Queries(sizes, 59));
         Assert.Single(Queries(sizes, 60));
@@ -78,23 +77,23 @@ public sealed class InputPriceTests
 
         // The log's entries are one second apart.
         _log.Run(graph, 0, fast, Ran(1_000_000));
-        Assert.Equal(4_000_000, _log.Fold.Record.Corrected(4_000_000, slow.Agent, graph, 2));
+        Assert.Equal(4_000_000, _log.Fold.Performance.Corrected(4_000_000, slow.Agent, graph, 2));
         (ActivityId, Attempt) run = _log.Give(graph, 1, slow);
         for (int i = 0; i < extraSeconds; i++)
         {
-            _log.Read("a", new PoolEvent.Running(fast, []));
+            _log.Read("a", new LogEntry.Running(fast, []));
         }
 
         _log.End(run, slow, Ran(4_000_000));
 
-        Assert.InRange(_log.Fold.Record.Corrected(4_000_000, slow.Agent, graph, 2), expected * 9 / 10, expected);
+        Assert.InRange(_log.Fold.Performance.Corrected(4_000_000, slow.Agent, graph, 2), expected * 9 / 10, expected);
     }
 
-    private static DataNeed[] Queries(InputSizeTable sizes, int second)
+    private static DataRequest[] Queries(InputSizeTable sizes, int second)
     {
         Outbox outbox = new();
         sizes.Want(s_file, new Instant(second * 1_000_000L));
         sizes.Send(outbox);
-        return [.. outbox.Effects.OfType<Effect.Send>().Select(send => ((PeerMessage.Needed)send.Message).Need)];
+        return [.. outbox.Effects.OfType<Effect.Send>().Select(send => ((PeerMessage.DataQuery)send.Message).Request)];
     }
 }

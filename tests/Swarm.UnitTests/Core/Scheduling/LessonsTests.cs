@@ -1,5 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Local.DataLocation;
+using Swarm.Core.Messages;
+using Swarm.Core.State.History;
 using Swarm.Model;
 using Xunit;
 
@@ -16,16 +17,16 @@ public sealed class LessonsTests
     {
         CampaignGraph graph = Bench.Bag(7);
         RunHistory history = new(1_000_000, 5_000);
-        Assert.Equal(3_000_000, history.Expect(graph, 2, 1000));
-        Assert.Equal(5_000, history.LeftBytes(graph, 2));
+        Assert.Equal(3_000_000, history.ExpectedMicros(graph, 2, 1000));
+        Assert.Equal(5_000, history.OutputBytes(graph, 2));
         for (int i = 0; i < 50; i++)
         {
             history.Add(graph, 0, 2_000_000, 100);
         }
 
-        Assert.Equal(6_000_000, history.Expect(graph, 2, 1000));
-        Assert.Equal(3_000_000, history.Expect(graph, 2, 2000));
-        Assert.Equal(100, history.LeftBytes(graph, 2));
+        Assert.Equal(6_000_000, history.ExpectedMicros(graph, 2, 1000));
+        Assert.Equal(3_000_000, history.ExpectedMicros(graph, 2, 2000));
+        Assert.Equal(100, history.OutputBytes(graph, 2));
     }
 
     [Fact]
@@ -39,9 +40,9 @@ public sealed class LessonsTests
         RunHistory history = new(1, 1);
         LinkTable links = new(1);
 
-        Assert.True(history.Expect(graph, 0, 1) > 0);
+        Assert.True(history.ExpectedMicros(graph, 0, 1) > 0);
         history.Add(graph, 0, long.MaxValue / 2_000, 0);
-        Assert.True(history.Expect(graph, 0, 1) > 0);
+        Assert.True(history.ExpectedMicros(graph, 0, 1) > 0);
         Assert.True(Enumerable.Repeat(links.MicrosFor(s_there, long.MaxValue), 1_000).Sum() > 0);
     }
 
@@ -63,15 +64,15 @@ public sealed class LessonsTests
     public void Failures_in_a_row_are_held_against_an_agent_for_ever_longer_and_a_success_ends_that()
     {
         CampaignId campaign = CampaignId.Parse("c");
-        Conduct conduct = new();
+        FailureBackoff conduct = new();
         conduct.Add(s_there, campaign, false, 0);
-        Assert.Equal(0, conduct.DistrustMicros(s_there, campaign, 0));
+        Assert.Equal(0, conduct.RemainingMicros(s_there, campaign, 0));
         conduct.Add(s_there, campaign, false, 0);
-        long first = conduct.DistrustMicros(s_there, campaign, 0);
+        long first = conduct.RemainingMicros(s_there, campaign, 0);
         conduct.Add(s_there, campaign, false, 0);
-        Assert.Equal(2 * first, conduct.DistrustMicros(s_there, campaign, 0));
-        Assert.Equal(0, conduct.DistrustMicros(s_here, campaign, 0));
+        Assert.Equal(2 * first, conduct.RemainingMicros(s_there, campaign, 0));
+        Assert.Equal(0, conduct.RemainingMicros(s_here, campaign, 0));
         conduct.Add(s_there, campaign, true, 0);
-        Assert.Equal(0, conduct.DistrustMicros(s_there, campaign, 0));
+        Assert.Equal(0, conduct.RemainingMicros(s_there, campaign, 0));
     }
 }

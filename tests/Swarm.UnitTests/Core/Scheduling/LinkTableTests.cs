@@ -1,5 +1,6 @@
-using Swarm.Core;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Local.DataLocation;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Model;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core.Scheduling.Policies;
+using Swarm.Core.Policies;
 using Swarm.Model;
 using Xunit;
 
@@ -55,8 +55,8 @@ public sealed class PolicyTests
                     [.. candidates.Skip(turn % candidates.Length).Concat(candidates.Take(turn % candidates.Length))];
                 Array.Reverse(turned);
                 Assert.Equal(
-                    candidates[policy.Choose(work, candidates)].Seat.Agent,
-                    turned[policy.Choose(work, turned)].Seat.Agent);
+                    candidates[policy.Choose(work, candidates)].Worker.Agent,
+                    turned[policy.Choose(work, turned)].Worker.Agent);
             }
         }).QuickCheckThrowOnFailure();
 
@@ -66,7 +66,7 @@ public sealed class PolicyTests
         ReadyWork work = Bench.Work(Bench.Bag(1), 0);
         SwarmPolicy policy = new();
         Bench.Drawn slow = s_idle with { SpeedPermille = 250 };
-        Seat fast = Bench.Seat(1, new Bench.Drawn(1, 1000, 1, 0, 0));
+        WorkerCapacity fast = Bench.Seat(1, new Bench.Drawn(1, 1000, 1, 0, 0));
         Candidate[] candidates =
             [Bench.Candidate(Bench.Seat(0, slow), slow, work), Bench.Candidate(fast, s_idle, work)];
 

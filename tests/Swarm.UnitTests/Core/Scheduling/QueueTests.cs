@@ -1,8 +1,8 @@
-using Swarm.Core;
 using Swarm.Core.Authorisation;
-using Swarm.Core.Ledger;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling;
+using Swarm.Core.Local.Scheduling;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Ledger;
 using Swarm.Model;
 using Xunit;
 
@@ -81,7 +81,7 @@ public sealed class QueueTests
         _log.Give(graph, 1, agent);
         Assert.Empty(Order());
 
-        _log.Read("a", new PoolEvent.CampaignCanceled(graph.Id, ""));
+        _log.Read("a", new LogEntry.CampaignCanceled(graph.Id, ""));
         Assert.Equal(["three"], Order());
     }
 
@@ -93,7 +93,7 @@ public sealed class QueueTests
 
         Assert.Equal(
             ["it waits for the limit 'downloads', which allows 1 at a time; in use by 'one'"],
-            solo.Core.Reading.Explain(graph.Id, 1, solo.Now));
+            solo.Core.Queries.Explain(graph.Id, 1, solo.Now));
     }
 
     [Fact]
@@ -129,7 +129,7 @@ public sealed class QueueTests
         Assert.Equal(2, solo.Runs.Count);
         Assert.Contains(
             "this agent has reserved memory or GPUs for 'big', and starts only work that does not delay it",
-            solo.Core.Reading.Explain(graph.Id, 3, solo.Now));
+            solo.Core.Queries.Explain(graph.Id, 3, solo.Now));
     }
 
     [Fact]
@@ -138,7 +138,7 @@ public sealed class QueueTests
         SoloSwarm solo = new();
         solo.Submit([.. Enumerable.Range(0, 20).Select(i => Task($"t{i}", new ConcurrencyLimit("downloads", 3)))]);
 
-        Assert.Equal(2000, solo.Core.Reading.WantedOf(solo.Settings.Capabilities, 100_000));
+        Assert.Equal(2000, solo.Core.Queries.GetDemandMilliCores(solo.Settings.Capabilities, 100_000));
     }
 
     private static ActivitySpec Task(string name, params ConcurrencyLimit[] limits) =>
@@ -148,7 +148,7 @@ public sealed class QueueTests
     {
         CampaignGraph graph = CampaignGraph.Create(
             CampaignId.Parse(id), id, activities, [], new CampaignSettings { Priority = priority });
-        _log.Read("a", new PoolEvent.CampaignSubmitted(graph, Digest.Of([1])) { Owner = new CampaignOwner(owner, []) });
+        _log.Read("a", new LogEntry.CampaignSubmitted(graph, Digest.Of([1])) { Owner = new CampaignOwner(owner, []) });
         return graph;
     }
 
@@ -157,7 +157,7 @@ public sealed class QueueTests
     {
         for (long i = 0; i < micros / 1_000_000; i++)
         {
-            _log.Read("a", new PoolEvent.Running(agent, []));
+            _log.Read("a", new LogEntry.Running(agent, []));
         }
     }
 

@@ -1,4 +1,5 @@
-using Swarm.Core.Membership;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;
 
@@ -38,7 +39,7 @@ public sealed class TrackRecordTests
     {
         Run(10, micros: 900_000);
 
-        Assert.InRange(_log.Fold.History.Expect(_graph, 19, 1000), 500_000, 5_000_000);
+        Assert.InRange(_log.Fold.History.ExpectedMicros(_graph, 19, 1000), 500_000, 5_000_000);
     }
 
     [Fact]
@@ -46,10 +47,10 @@ public sealed class TrackRecordTests
     {
         Run(10, micros: 3_600_000_000);
 
-        Assert.InRange(_log.Fold.History.Expect(_graph, 19, 1000), 500_000, 5_000_000);
+        Assert.InRange(_log.Fold.History.ExpectedMicros(_graph, 19, 1000), 500_000, 5_000_000);
     }
 
-    private int SpeedOf(MemberKey member) => _log.Fold.Record.SpeedOf(_log.Fold.View.Find(member.Agent)!);
+    private int SpeedOf(MemberKey member) => _log.Fold.Performance.SpeedOf(_log.Fold.View.Find(member.Agent)!);
 
     // In turn, each for a second by the log.
     private void Run(int activities, long micros)

@@ -1,10 +1,12 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Ledger;
-using Swarm.Core.Membership;
-using Swarm.Core.Signing;
+using Swarm.Core.Local.Appends;
+using Swarm.Core.Local.Consensus;
+using Swarm.Core.Messages;
+using Swarm.Core.State;
+using Swarm.Core.State.Ledger;
+using Swarm.Core.Verification;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Simulation;
 using Xunit;
@@ -33,12 +35,12 @@ public sealed class EntryGateTests
             Quorum quorum = new(members);
             int good = votes.Take(quorum.Size).Where(vote => vote.Forgery == Forgery.None)
                 .Select(vote => vote.Member % members).Distinct().Count();
-            swarm.Append(swarm.Names[0], new PoolEvent.Assigned(
+            swarm.Append(swarm.Names[0], new LogEntry.Assigned(
                 slot, s_batch, new Certificate(slot, ballot, digest, commits)));
 
-            (LogFold fold, FoldNews news) = Read(swarm);
+            (ReplicatedState fold, ApplyResult news) = Read(swarm);
 
-            Assert.Equal(good >= quorum.Size, news.Ignored is null);
+            Assert.Equal(good >= quorum.Size, news.IgnoreReason is null);
             Assert.Equal(good >= quorum.Size ? 1 : 0, fold.NextSlot(0).Number);
         }));
 
@@ -46,32 +48,32 @@ public sealed class EntryGateTests
     public void A_decision_that_stood_does_not_stand_again()
     {
         SignedSwarm swarm = new(4);
-        PoolEvent.Assigned decided = Decide(swarm, new Slot(swarm.Epoch, 0, 0));
+        LogEntry.Assigned decided = Decide(swarm, new Slot(swarm.Epoch, 0, 0));
         swarm.Append(swarm.Names[0], decided);
         swarm.Append(swarm.Names[1], decided);
 
-        (LogFold fold, FoldNews news) = Read(swarm);
+        (ReplicatedState fold, ApplyResult news) = Read(swarm);
 
         Assert.Equal(1, fold.NextSlot(0).Number);
-        Assert.NotNull(news.Ignored);
+        Assert.NotNull(news.IgnoreReason);
     }
 
     [Fact]
     public void A_decision_of_an_epoch_that_is_past_does_not_stand()
     {
         SignedSwarm swarm = new(4);
-        PoolEvent.Assigned decided = Decide(swarm, new Slot(swarm.Epoch, 0, 0));
+        LogEntry.Assigned decided = Decide(swarm, new Slot(swarm.Epoch, 0, 0));
         swarm.Install(AgentId.Parse("m1"));
         Assert.Equal(2, swarm.Epoch);
-        swarm.Append(swarm.Names[0], new PoolEvent.MemberBarred(Lie(swarm, 1)));
+        swarm.Append(swarm.Names[0], new LogEntry.MemberBanned(Lie(swarm, 1)));
         swarm.Install(AgentId.Parse("m1"));
         Assert.Equal(3, swarm.Epoch);
         swarm.Append(swarm.Names[0], decided);
 
-        (LogFold fold, FoldNews news) = Read(swarm);
+        (ReplicatedState fold, ApplyResult news) = Read(swarm);
 
         Assert.Equal(0, fold.NextSlot(0).Number);
-        Assert.NotNull(news.Ignored);
+        Assert.NotNull(news.IgnoreReason);
     }
 
     [Fact]
@@ -79,10 +81,10 @@ public sealed class EntryGateTests
     {
         SignedSwarm swarm = new(7);
         Slot slot = new(swarm.Epoch, 0, 0);
-        PoolEvent.Assigned decided = Decide(swarm, slot);
+        LogEntry.Assigned decided = Decide(swarm, slot);
         CountingSignatures counting = new();
-        EntryGate gate = new(counting);
-        foreach (AgentInput.PoolEntry entry in swarm.Log)
+        LogEntryVerifier gate = new(counting);
+        foreach (AgentInput.LogEntryRead entry in swarm.Log)
         {
             gate.Check(entry);
         }
@@ -94,7 +96,7 @@ public sealed class EntryGateTests
 
         Assert.Equal(new Quorum(7).Size, first);
         Assert.Equal(first, counting.Count);
-        Assert.Equal(0, gate.Forged);
+        Assert.Equal(0, gate.ForgedCount);
     }
 
     [Fact]
@@ -108,16 +110,16 @@ public sealed class EntryGateTests
                 swarm.Members.Take(3).Select((key, i) => new Member(
                     key, SignedSwarm.KeyOf(i), $"{key.Agent}:1", SignedSwarm.Settings.Capabilities)),
                 []);
-            CutVote[] votes =
+            ViewVote[] votes =
             [
                 .. Enumerable.Range(0, 3).Select(i => swarm.Cut(i, view.Epoch, view.DigestIn(swarm.Swarm))),
             ];
             votes[forged] = votes[forged] with { Signature = votes[(forged + 1) % 3].Signature };
-            swarm.Append(swarm.Names[0], new PoolEvent.ViewInstalled(view, votes, 0));
+            swarm.Append(swarm.Names[0], new LogEntry.ViewInstalled(view, votes, 0));
             Assert.Equal(2, swarm.Epoch);
 
             votes[forged] = swarm.Cut(forged, view.Epoch, view.DigestIn(swarm.Swarm));
-            swarm.Append(swarm.Names[0], new PoolEvent.ViewInstalled(view, votes, 0));
+            swarm.Append(swarm.Names[0], new LogEntry.ViewInstalled(view, votes, 0));
             Assert.Equal(3, swarm.Epoch);
         }
     }
@@ -129,15 +131,15 @@ public sealed class EntryGateTests
     {
         SignedSwarm swarm = new(5);
         AgentId liar = swarm.Names[2];
-        Contradiction lie = Lie(swarm, 2);
+        EquivocationProof lie = Lie(swarm, 2);
         lie = lie with { First = swarm.Sign(lie.First with { Phase = phase }) };
-        swarm.Append(swarm.Names[0], new PoolEvent.MemberBarred(lie));
-        (LogFold before, FoldNews news) = Read(swarm);
-        Assert.Null(news.Ignored);
+        swarm.Append(swarm.Names[0], new LogEntry.MemberBanned(lie));
+        (ReplicatedState before, ApplyResult news) = Read(swarm);
+        Assert.Null(news.IgnoreReason);
         Assert.Equal(5, before.CommitteeOf(0).Members.Count);
 
         swarm.Install(liar);
-        (LogFold after, _) = Read(swarm);
+        (ReplicatedState after, _) = Read(swarm);
         Assert.Equal(5, after.View.Members.Count);
         Assert.DoesNotContain(after.CommitteeOf(0).Members, member => member.Agent == liar);
         Assert.Equal(4, after.CommitteeOf(0).Members.Count);
@@ -147,8 +149,8 @@ public sealed class EntryGateTests
     public void Nobody_is_barred_by_what_it_did_not_sign()
     {
         SignedSwarm swarm = new(4);
-        Contradiction good = Lie(swarm, 2);
-        Contradiction[] wrong =
+        EquivocationProof good = Lie(swarm, 2);
+        EquivocationProof[] wrong =
         [
             good with { Second = good.First },
             good with { Second = good.Second with { Signature = default } },
@@ -159,14 +161,14 @@ public sealed class EntryGateTests
             good with { First = swarm.Sign(good.First with { Slot = good.First.Slot.Next }) },
             good with { First = swarm.Sign(good.First with { Voter = swarm.Members[1] }) },
         ];
-        foreach (Contradiction proof in wrong)
+        foreach (EquivocationProof proof in wrong)
         {
-            swarm.Append(swarm.Names[0], new PoolEvent.MemberBarred(proof));
+            swarm.Append(swarm.Names[0], new LogEntry.MemberBanned(proof));
 
-            (LogFold fold, FoldNews news) = Read(swarm);
+            (ReplicatedState fold, ApplyResult news) = Read(swarm);
 
-            Assert.NotNull(news.Ignored);
-            Assert.Empty(fold.Views.Bars.Agents);
+            Assert.NotNull(news.IgnoreReason);
+            Assert.Empty(fold.Views.Bans.Agents);
         }
     }
 
@@ -175,17 +177,17 @@ public sealed class EntryGateTests
     {
         SignedSwarm swarm = new(4);
         AgentId liar = swarm.Names[2];
-        PoolEvent.MemberBarred proof = new(Lie(swarm, 2));
+        LogEntry.MemberBanned proof = new(Lie(swarm, 2));
         swarm.Append(swarm.Names[0], proof);
-        swarm.Append(liar, new PoolEvent.MemberCleared(liar));
-        Assert.True(Read(swarm).Fold.Views.Bars.Has(liar));
+        swarm.Append(liar, new LogEntry.MemberCleared(liar));
+        Assert.True(Read(swarm).Fold.Views.Bans.Has(liar));
 
-        swarm.Append(swarm.Names[1], new PoolEvent.MemberCleared(liar));
+        swarm.Append(swarm.Names[1], new LogEntry.MemberCleared(liar));
         swarm.Append(swarm.Names[0], proof);
 
-        (LogFold fold, FoldNews news) = Read(swarm);
-        Assert.NotNull(news.Ignored);
-        Assert.Empty(fold.Views.Bars.Agents);
+        (ReplicatedState fold, ApplyResult news) = Read(swarm);
+        Assert.NotNull(news.IgnoreReason);
+        Assert.Empty(fold.Views.Bans.Agents);
     }
 
     [Fact]
@@ -193,20 +195,20 @@ public sealed class EntryGateTests
     {
         SignedSwarm swarm = new(4);
         AgentId liar = swarm.Names[2];
-        Contradiction lie = Lie(swarm, 2);
+        EquivocationProof lie = Lie(swarm, 2);
         Assert.Single(PublishedOf(lie, Read(swarm).Fold));
 
-        swarm.Append(swarm.Names[0], new PoolEvent.MemberBarred(lie));
-        swarm.Append(swarm.Names[1], new PoolEvent.MemberCleared(liar));
+        swarm.Append(swarm.Names[0], new LogEntry.MemberBanned(lie));
+        swarm.Append(swarm.Names[1], new LogEntry.MemberCleared(liar));
 
         Assert.Empty(PublishedOf(lie, Read(swarm).Fold));
     }
 
-    private static IReadOnlyList<Effect> PublishedOf(Contradiction lie, LogFold fold)
+    private static IReadOnlyList<Effect> PublishedOf(EquivocationProof lie, ReplicatedState fold)
     {
-        ProofBook book = new(SignedSwarm.Settings, fold, new AppendTable(SignedSwarm.Settings));
+        EvidencePool book = new(SignedSwarm.Settings, fold, new AppendTracker(SignedSwarm.Settings));
         Outbox outbox = new();
-        book.Keep(lie, 0, default);
+        book.Add(lie, 0, default);
         book.Publish(default, outbox);
         return outbox.Effects;
     }
@@ -216,20 +218,20 @@ public sealed class EntryGateTests
     {
         SignedSwarm swarm = new(4);
         AgentId out1 = swarm.Names[3];
-        swarm.Append(out1, new PoolEvent.MemberEvicted(out1, "by itself"));
-        Assert.NotNull(Read(swarm).News.Ignored);
-        swarm.Append(AgentId.Parse("stranger"), new PoolEvent.MemberEvicted(out1, "by a stranger"));
-        Assert.NotNull(Read(swarm).News.Ignored);
+        swarm.Append(out1, new LogEntry.MemberEvicted(out1, "by itself"));
+        Assert.NotNull(Read(swarm).News.IgnoreReason);
+        swarm.Append(AgentId.Parse("stranger"), new LogEntry.MemberEvicted(out1, "by a stranger"));
+        Assert.NotNull(Read(swarm).News.IgnoreReason);
 
-        swarm.Append(swarm.Names[0], new PoolEvent.MemberEvicted(out1, "by an operator"));
-        Assert.Null(Read(swarm).News.Ignored);
+        swarm.Append(swarm.Names[0], new LogEntry.MemberEvicted(out1, "by an operator"));
+        Assert.Null(Read(swarm).News.IgnoreReason);
         swarm.Install();
         Assert.Equal(2, swarm.Epoch);
-        swarm.Append(out1, new PoolEvent.MemberCleared(out1));
+        swarm.Append(out1, new LogEntry.MemberCleared(out1));
         swarm.Install();
         Assert.Equal(2, swarm.Epoch);
 
-        swarm.Append(swarm.Names[1], new PoolEvent.MemberCleared(out1));
+        swarm.Append(swarm.Names[1], new LogEntry.MemberCleared(out1));
         swarm.Install();
         Assert.Equal(3, swarm.Epoch);
     }
@@ -245,27 +247,27 @@ public sealed class EntryGateTests
     private static Gen<Forgery> Votes => Gen.Frequency(
         (12, Gen.Constant(Forgery.None)), (1, Gen.Elements(Enum.GetValues<Forgery>())));
 
-    private static PoolEvent.Assigned Decide(SignedSwarm swarm, Slot slot)
+    private static LogEntry.Assigned Decide(SignedSwarm swarm, Slot slot)
     {
         Digest digest = s_batch.DigestIn(swarm.Swarm, slot);
-        return new PoolEvent.Assigned(slot, s_batch, new Certificate(
+        return new LogEntry.Assigned(slot, s_batch, new Certificate(
             slot, 0, digest, [.. swarm.Members.Select((_, i) => swarm.Vote(i, slot, 0, VotePhase.Commit, digest))]));
     }
 
-    private static Contradiction Lie(SignedSwarm swarm, int member)
+    private static EquivocationProof Lie(SignedSwarm swarm, int member)
     {
         Slot slot = new(swarm.Epoch, 0, 4);
-        return new Contradiction(
+        return new EquivocationProof(
             swarm.Vote(member, slot, 1, VotePhase.Commit, Digest.Of([1])),
             swarm.Vote(member, slot, 1, VotePhase.Commit, Digest.Of([2])));
     }
 
-    private static (LogFold Fold, FoldNews News) Read(SignedSwarm swarm)
+    private static (ReplicatedState Fold, ApplyResult News) Read(SignedSwarm swarm)
     {
-        LogFold fold = new(SignedSwarm.Settings);
-        FoldNews news = new();
-        EntryGate gate = SignedSwarm.NewGate();
-        foreach (AgentInput.PoolEntry entry in swarm.Log)
+        ReplicatedState fold = new(SignedSwarm.Settings);
+        ApplyResult news = new();
+        LogEntryVerifier gate = SignedSwarm.NewGate();
+        foreach (AgentInput.LogEntryRead entry in swarm.Log)
         {
             fold.Apply(gate.Check(entry), news);
         }
@@ -274,16 +276,16 @@ public sealed class EntryGateTests
     }
 
     /// <summary>Counts what it is asked.</summary>
-    private sealed class CountingSignatures : ISignatures
+    private sealed class CountingSignatures : ISignatureVerifier
     {
         private readonly StandInSignatures _inner = new();
 
         internal int Count { get; set; }
 
-        public bool Holds(in Claim claim)
+        public bool Verify(in SignatureClaim claim)
         {
             Count++;
-            return _inner.Holds(claim);
+            return _inner.Verify(claim);
         }
     }
 }

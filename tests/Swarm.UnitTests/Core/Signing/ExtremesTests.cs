@@ -1,9 +1,8 @@
-using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Wire;
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
-using Swarm.Core.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Protocol;
 using Xunit;
@@ -26,11 +25,11 @@ public sealed class ExtremesTests : IDisposable
     public void A_decision_for_a_bucket_that_the_view_does_not_have_is_ignored()
     {
         _swarm.RunCampaign("before", 1);
-        PoolEvent.Assigned real = Written<PoolEvent.Assigned>();
-        Swarm.Protocol.V1.PoolEntry wire = PoolCodec.Wrap(real);
+        LogEntry.Assigned real = Written<LogEntry.Assigned>();
+        Swarm.Protocol.V1.PoolEntry wire = LogEntryCodec.Wrap(real);
         wire.Assigned.Certificate.Slot.Bucket = 5;
 
-        _swarm.Append(Liar.Id, PoolCodec.Unwrap(wire));
+        _swarm.Append(Liar.Id, LogEntryCodec.Unwrap(wire));
 
         AssertWorkGoesOn();
     }
@@ -38,7 +37,7 @@ public sealed class ExtremesTests : IDisposable
     [Fact]
     public void Nobody_follows_to_a_ballot_that_has_no_next_one()
     {
-        CoreReading reading = Liar.Core.Reading;
+        CoreQueries reading = Liar.Core.Queries;
         BallotChange change = new(new Slot(reading.View.Epoch, 0, 0), int.MaxValue, null, [], Liar.Core.Self, default);
         PeerMessage.BallotChanged said =
             new(change with { Signature = Liar.Key.Sign(Statement.Of(change, reading.Swarm)) }, null);
@@ -51,11 +50,11 @@ public sealed class ExtremesTests : IDisposable
     [Fact]
     public void Nobody_joins_with_more_than_a_view_could_carry()
     {
-        PoolEvent.Joining joining = Written<PoolEvent.Joining>();
-        byte[] entry = PoolCodec.Encode(
+        LogEntry.Joining joining = Written<LogEntry.Joining>();
+        byte[] entry = LogEntryCodec.Encode(
             joining with { Capabilities = joining.Capabilities with { Tags = [new string('x', 1 << 20)] } });
 
-        Assert.Throws<FormatException>(() => PoolCodec.Decode(entry));
+        Assert.Throws<FormatException>(() => LogEntryCodec.Decode(entry));
     }
 
     [Fact]
@@ -65,7 +64,7 @@ public sealed class ExtremesTests : IDisposable
         string endpoint = string.Concat(Enumerable.Range(0, 25).Select(i => (char)(0x4e00 + (i * 811)))) + ".org:7000";
 
         Assert.Throws<UriFormatException>(() => new Uri($"https://{endpoint}").IdnHost);
-        Assert.False(PeerAddress.IsOne(endpoint));
+        Assert.False(PeerAddress.IsValid(endpoint));
     }
 
     [Fact]
@@ -85,6 +84,6 @@ public sealed class ExtremesTests : IDisposable
     private void AssertWorkGoesOn()
     {
         _swarm.RunCampaign("after", 4);
-        Assert.Equal(ActivityState.Completed, _swarm.Agents[0].Core.Reading.Find(CampaignId.Parse("after"))!.State);
+        Assert.Equal(ActivityState.Completed, _swarm.Agents[0].Core.Queries.Find(CampaignId.Parse("after"))!.State);
     }
 }

@@ -1,6 +1,5 @@
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
-using Swarm.Core.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Model;
 using Swarm.Simulation;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Swarm.Agent.Wire;
-using Swarm.Core.Consensus;
+using Swarm.Core.Views;
 using Swarm.Protocol;
 using Swarm.UnitTests.Architecture;
 using Xunit;

@@ -2,9 +2,10 @@ using FsCheck;
 using FsCheck.Fluent;
 using Google.Protobuf;
 using Swarm.Agent.Wire;
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.Tests;
@@ -81,8 +82,8 @@ public sealed class FuzzTests
         Assert.All(swarm.Agents.SelectMany(agent => agent.Complaints), line => Assert.StartsWith($"{liar}:", line));
         Assert.All(
             swarm.Seen.OfType<AgentEvent.PeerMisbehaved>(), seen => Assert.Equal(liar, seen.Peer));
-        Assert.Empty(swarm.Seen.OfType<AgentEvent.MemberBarred>());
-        CampaignReading campaign = swarm.Agents[0].Core.Reading.Find(CampaignId.Parse("fuzz"))!;
+        Assert.Empty(swarm.Seen.OfType<AgentEvent.MemberBanned>());
+        CampaignQueries campaign = swarm.Agents[0].Core.Queries.Find(CampaignId.Parse("fuzz"))!;
         Assert.Equal(ActivityState.Completed, campaign.State);
     }
 
@@ -92,13 +93,13 @@ public sealed class FuzzTests
         using Loopback swarm = new(4, new SwarmRules(AgreementMode.AllToAll, 4));
         swarm.Form();
         AgentId liar = swarm.Agents[random.Next(4)].Id;
-        IEnumerable<PoolEvent> drawn = Entries.All.Sample(20, new Rnd((ulong)random.Next()), 10);
-        List<byte[]> known = [.. drawn.Concat(swarm.Log.Select(entry => entry.Event)).Select(PoolCodec.Encode)];
+        IEnumerable<LogEntry> drawn = Entries.All.Sample(20, new Rnd((ulong)random.Next()), 10);
+        List<byte[]> known = [.. drawn.Concat(swarm.Log.Select(entry => entry.Event)).Select(LogEntryCodec.Encode)];
         int tried = 0;
         int written = 0;
         swarm.Stores = (_, honest) =>
         {
-            known.Add(PoolCodec.Encode(honest));
+            known.Add(LogEntryCodec.Encode(honest));
             for (int i = 0; i < SpoiledPerEntry && tried < MaxSpoiledEntries; i++, tried++)
             {
                 byte[] good = random.Next(2) == 0 ? known[^1] : known[random.Next(known.Count)];
@@ -114,15 +115,15 @@ public sealed class FuzzTests
         swarm.RunCampaign("fuzz", Activities);
 
         Assert.InRange(written, 1, tried - 1);
-        Assert.Single(swarm.Agents.Select(agent => agent.Core.Reading.Find(CampaignId.Parse("fuzz"))!)
+        Assert.Single(swarm.Agents.Select(agent => agent.Core.Queries.Find(CampaignId.Parse("fuzz"))!)
             .DistinctBy(campaign => (campaign.State, campaign.LastChange)));
     }
 
-    private static PoolEvent? TryRead(byte[] bytes)
+    private static LogEntry? TryRead(byte[] bytes)
     {
         try
         {
-            return (PoolCodec.Decode(bytes) as PoolRead.Complete)?.Says;
+            return (LogEntryCodec.Decode(bytes) as DecodedEntry.Complete)?.Entry;
         }
         catch (Exception refused) when (refused is FormatException or SwarmException)
         {
@@ -135,7 +136,7 @@ public sealed class FuzzTests
         try
         {
             PeerMessage message = PeerCodec.Decode(WireParser.Parse(PeerEnvelope.Parser, bytes));
-            swarm.Of(to).Gate.Hear(new AgentInput.Peer(liar, message));
+            swarm.Of(to).Gate.Receive(new AgentInput.Peer(liar, message));
             return true;
         }
         catch (FormatException)

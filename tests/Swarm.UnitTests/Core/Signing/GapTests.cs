@@ -1,6 +1,5 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;
 
@@ -17,7 +16,7 @@ public sealed class GapTests
     {
         using Loopback swarm = new(4, new SwarmRules(mode, 4) { Depth = 4 }, maxBatch: 1);
         swarm.Form();
-        long epoch = swarm.Agents[0].Core.Reading.View.Epoch;
+        long epoch = swarm.Agents[0].Core.Queries.View.Epoch;
         long ahead = 0;
         swarm.Network = letter =>
         {
@@ -32,7 +31,7 @@ public sealed class GapTests
 
         swarm.RunCampaign("c", 24);
 
-        List<PoolEvent.Assigned> decided = Decided(swarm, epoch);
+        List<LogEntry.Assigned> decided = Decided(swarm, epoch);
         Assert.Equal(Enumerable.Range(0, decided.Count), decided.Select(one => (int)one.Slot.Number));
         Assert.All(decided, one => Assert.Equal(one.Slot.Number % 3 == 1, one.Certificate.Ballot > 0));
         Assert.Equal(3, ahead);
@@ -48,7 +47,7 @@ public sealed class GapTests
     {
         using Loopback swarm = new(4, new SwarmRules(mode, 4) { Depth = 4 }, maxBatch: 1);
         swarm.Form();
-        long epoch = swarm.Agents[0].Core.Reading.View.Epoch;
+        long epoch = swarm.Agents[0].Core.Queries.View.Epoch;
         HashSet<long> proposed = [];
         swarm.Network = letter =>
         {
@@ -63,25 +62,25 @@ public sealed class GapTests
 
         CampaignGraph lost = CampaignGraph.Create(
             CampaignId.Parse("lost"), "lost", [new ActivitySpec { Name = "a", Plugin = "noop" }], []);
-        swarm.Append(swarm.Agents[0].Id, new PoolEvent.CampaignSubmitted(lost, Digest.Of([2])));
+        swarm.Append(swarm.Agents[0].Id, new LogEntry.CampaignSubmitted(lost, Digest.Of([2])));
         swarm.Until(() => proposed.Contains(0));
         swarm.WhenSubmitted = () =>
         {
             swarm.Until(() => proposed.Contains(3));
-            swarm.Append(swarm.Agents[0].Id, new PoolEvent.CampaignCanceled(lost.Id, "nobody wants it"));
+            swarm.Append(swarm.Agents[0].Id, new LogEntry.CampaignCanceled(lost.Id, "nobody wants it"));
         };
         swarm.RunCampaign("c", 3);
 
-        List<PoolEvent.Assigned> decided = Decided(swarm, epoch);
+        List<LogEntry.Assigned> decided = Decided(swarm, epoch);
         Assert.Empty(decided[0].Batch.Items);
         Assert.All(decided.Skip(1).Take(3), one => Assert.Single(one.Batch.Items));
         Assert.Empty(swarm.Seen);
     }
 
     // The first of each slot: who writes by rank may write it once more.
-    private static List<PoolEvent.Assigned> Decided(Loopback swarm, long epoch) =>
+    private static List<LogEntry.Assigned> Decided(Loopback swarm, long epoch) =>
     [
-        .. swarm.Log.Select(entry => entry.Event).OfType<PoolEvent.Assigned>()
+        .. swarm.Log.Select(entry => entry.Event).OfType<LogEntry.Assigned>()
             .Where(one => one.Slot.Epoch == epoch).DistinctBy(one => one.Slot),
     ];
 }

@@ -1,5 +1,5 @@
-using Swarm.Core;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Model;
 
 namespace Swarm.UnitTests.Core.Signing;

@@ -1,8 +1,7 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling;
-using Swarm.Core.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Xunit;
 
@@ -36,8 +35,8 @@ public sealed class LiarTests
         AssertSound(swarm, mode);
         Assert.Empty(swarm.Seen);
         Assert.All(swarm.Agents, agent => Assert.Empty(agent.Complaints));
-        Assert.All(swarm.Agents, agent => Assert.Equal(0, agent.EntryGate.Forged));
-        Assert.Equal(0, swarm.Agents.Sum(agent => agent.Core.Reading.RoundTimeouts));
+        Assert.All(swarm.Agents, agent => Assert.Equal(0, agent.EntryGate.ForgedCount));
+        Assert.Equal(0, swarm.Agents.Sum(agent => agent.Core.Queries.RoundTimeouts));
     }
 
     [Theory]
@@ -50,16 +49,16 @@ public sealed class LiarTests
             && CommitteeOf(swarm).RankOf(KeyOf(swarm, letter.To)) % 2 == 1
                 ? [letter with { Message = Another(swarm, proposal) }] : [letter];
         swarm.RunCampaign("two-tongued", Activities);
-        swarm.Until(() => swarm.Agents.TrueForAll(agent => agent.Core.Reading.View.Barred.Contains(liar.Agent)));
+        swarm.Until(() => swarm.Agents.TrueForAll(agent => agent.Core.Queries.View.Barred.Contains(liar.Agent)));
         swarm.RunCampaign("after", Activities);
 
         AssertSound(swarm, mode);
-        PoolEvent.MemberBarred proof =
-            swarm.Log.Select(entry => entry.Event).OfType<PoolEvent.MemberBarred>().First();
+        LogEntry.MemberBanned proof =
+            swarm.Log.Select(entry => entry.Event).OfType<LogEntry.MemberBanned>().First();
         Assert.Null(proof.Proof.Problem);
         Assert.Equal(liar, proof.Proof.First.Voter);
         Assert.DoesNotContain(liar, CommitteeOf(swarm).Members);
-        Assert.All(swarm.Agents, agent => Assert.Equal([liar.Agent], agent.Core.Reading.View.Barred));
+        Assert.All(swarm.Agents, agent => Assert.Equal([liar.Agent], agent.Core.Queries.View.Barred));
     }
 
     [Theory]
@@ -71,10 +70,10 @@ public sealed class LiarTests
         swarm.Network = letter => letter.From == liar && letter.Message is PeerMessage.VoteCast { Vote: { } vote }
             ? [Lie(swarm, letter, vote, 13), Lie(swarm, letter, vote, 14), letter] : [letter];
         swarm.RunCampaign("two-handed", Activities);
-        swarm.Until(() => swarm.Agents.TrueForAll(agent => agent.Core.Reading.View.Barred.Contains(liar.Agent)));
+        swarm.Until(() => swarm.Agents.TrueForAll(agent => agent.Core.Queries.View.Barred.Contains(liar.Agent)));
 
         AssertSound(swarm, mode);
-        Assert.All(swarm.Agents, agent => Assert.Equal([liar.Agent], agent.Core.Reading.View.Barred));
+        Assert.All(swarm.Agents, agent => Assert.Equal([liar.Agent], agent.Core.Queries.View.Barred));
     }
 
     [Theory]
@@ -146,7 +145,7 @@ public sealed class LiarTests
             Assert.Throws<InvalidOperationException>(() => swarm.RunCampaign("unsigned", 2));
 
         Assert.Contains("without an end", stuck.Message, StringComparison.Ordinal);
-        Assert.DoesNotContain(swarm.Log, entry => entry.Event is PoolEvent.Assigned);
+        Assert.DoesNotContain(swarm.Log, entry => entry.Event is LogEntry.Assigned);
     }
 
     private static Loopback Begin(AgreementMode mode, int members)
@@ -201,7 +200,7 @@ public sealed class LiarTests
     private static PeerMessage.Proposal Another(Loopback swarm, PeerMessage.Proposal proposal)
     {
         Batch batch = new([.. proposal.Batch.Items.Skip(1)]);
-        Digest digest = batch.DigestIn(swarm.Agents[0].Core.Reading.Swarm, proposal.Slot);
+        Digest digest = batch.DigestIn(swarm.Agents[0].Core.Queries.Swarm, proposal.Slot);
         return proposal with { Batch = batch, Vote = Sign(swarm, proposal.Vote with { Batch = digest }) };
     }
 
@@ -211,21 +210,21 @@ public sealed class LiarTests
     private static SignedVote SignFor(Loopback swarm, SignedVote vote, long epoch, Digest? another = null) => vote with
     {
         Signature = swarm.Of(vote.Voter.Agent).Key.Sign(Statement.Of(
-            vote with { Slot = vote.Slot with { Epoch = epoch } }, another ?? swarm.Agents[0].Core.Reading.Swarm)),
+            vote with { Slot = vote.Slot with { Epoch = epoch } }, another ?? swarm.Agents[0].Core.Queries.Swarm)),
     };
 
     // Everything was done, each attempt by one agent, and each slot has one decision.
     private static void AssertSound(Loopback swarm, AgreementMode mode)
     {
-        foreach (IGrouping<Slot, PoolEvent.Assigned> slot in swarm.Log.Select(entry => entry.Event)
-            .OfType<PoolEvent.Assigned>().GroupBy(assigned => assigned.Slot))
+        foreach (IGrouping<Slot, LogEntry.Assigned> slot in swarm.Log.Select(entry => entry.Event)
+            .OfType<LogEntry.Assigned>().GroupBy(assigned => assigned.Slot))
         {
             Assert.True(
                 mode == AgreementMode.SingleVote || slot.Select(one => one.Certificate.Batch).Distinct().Count() == 1,
                 $"slot {slot.Key} was decided two ways");
         }
 
-        CampaignReading first = swarm.Agents[0].Core.Reading.Find(swarm.Agents[0].Core.Reading.Campaigns[0])!;
+        CampaignQueries first = swarm.Agents[0].Core.Queries.Find(swarm.Agents[0].Core.Queries.Campaigns[0])!;
         Assert.Equal(ActivityState.Completed, first.State);
     }
 }

@@ -1,11 +1,10 @@
 using Google.Protobuf;
 using Swarm.Agent.Wire;
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
 using Swarm.Model;
 using PeerEnvelope = Swarm.Protocol.V1.PeerEnvelope;
-
 
 namespace Swarm.UnitTests.Core.Signing;
 
@@ -18,7 +17,7 @@ internal sealed class Loopback : IDisposable
     private const long TickMicros = 5_000;
     private const long Epoch = 1_700_000_000_000_000;
 
-    private readonly List<AgentInput.PoolEntry> _log = [];
+    private readonly List<AgentInput.LogEntryRead> _log = [];
     private long _now;
 
     internal Loopback(int agents, SwarmRules rules, int maxBatch = Batch.MaxItems)
@@ -31,7 +30,7 @@ internal sealed class Loopback : IDisposable
 
     internal List<LoopbackAgent> Agents { get; } = [];
 
-    internal IReadOnlyList<AgentInput.PoolEntry> Log => _log;
+    internal IReadOnlyList<AgentInput.LogEntryRead> Log => _log;
 
     /// <summary>What events the cores told, of trouble only.</summary>
     internal List<AgentEvent> Seen { get; } = [];
@@ -40,7 +39,7 @@ internal sealed class Loopback : IDisposable
     internal Func<Letter, IEnumerable<Letter>> Network { get; set; } = letter => [letter];
 
     /// <summary>Whether an entry reaches the log; all do by default.</summary>
-    internal Func<AgentId, PoolEvent, bool> Stores { get; set; } = (_, _) => true;
+    internal Func<AgentId, LogEntry, bool> Stores { get; set; } = (_, _) => true;
 
     /// <summary>What happens after a campaign was submitted, before its end is waited for.</summary>
     internal Action WhenSubmitted { get; set; } = () => { };
@@ -50,7 +49,7 @@ internal sealed class Loopback : IDisposable
 
     /// <summary>Runs until everybody is a member of one view.</summary>
     internal void Form() => Until(() =>
-        Agents.TrueForAll(agent => agent.Core.Reading.View.Members.Count == Agents.Count));
+        Agents.TrueForAll(agent => agent.Core.Queries.View.Members.Count == Agents.Count));
 
     /// <summary>Submits a campaign of no-ops and runs until it has ended.</summary>
     internal void RunCampaign(string id, int activities)
@@ -58,9 +57,9 @@ internal sealed class Loopback : IDisposable
         ActivitySpec[] specs =
             [.. Enumerable.Range(0, activities).Select(i => new ActivitySpec { Name = $"a{i}", Plugin = "noop" })];
         CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse(id), id, specs, []);
-        Append(Agents[0].Id, new PoolEvent.CampaignSubmitted(graph, Digest.Of([1])));
+        Append(Agents[0].Id, new LogEntry.CampaignSubmitted(graph, Digest.Of([1])));
         WhenSubmitted();
-        Until(() => Agents.TrueForAll(agent => agent.Core.Reading.Find(graph.Id)?.State.IsFinal() ?? false));
+        Until(() => Agents.TrueForAll(agent => agent.Core.Queries.Find(graph.Id)?.State.IsFinal() ?? false));
     }
 
     internal void Until(Func<bool> done)
@@ -84,11 +83,11 @@ internal sealed class Loopback : IDisposable
     }
 
     /// <summary>Puts an entry into the log, as whoever it says.</summary>
-    internal ulong Append(AgentId author, PoolEvent entry)
+    internal ulong Append(AgentId author, LogEntry entry)
     {
-        PoolEvent wire = entry is PoolEvent.CampaignSubmitted
-            ? entry : ((PoolRead.Complete)PoolCodec.Decode(PoolCodec.Encode(entry))).Says;
-        AgentInput.PoolEntry stored = new((ulong)_log.Count + 1, author, Epoch + _now, wire);
+        LogEntry wire = entry is LogEntry.CampaignSubmitted
+            ? entry : ((DecodedEntry.Complete)LogEntryCodec.Decode(LogEntryCodec.Encode(entry))).Entry;
+        AgentInput.LogEntryRead stored = new((ulong)_log.Count + 1, author, Epoch + _now, wire);
         _log.Add(stored);
         Agents.ForEach(agent => agent.Read(stored));
         return stored.Sequence;
@@ -101,7 +100,7 @@ internal sealed class Loopback : IDisposable
         byte[] wire = PeerCodec.Encode(letter.Message).ToByteArray();
         LoopbackAgent to = Of(letter.To);
         int waiting = to.Inputs.Count;
-        to.Gate.Hear(new AgentInput.Peer(letter.From, PeerCodec.Decode(PeerEnvelope.Parser.ParseFrom(wire))));
+        to.Gate.Receive(new AgentInput.Peer(letter.From, PeerCodec.Decode(PeerEnvelope.Parser.ParseFrom(wire))));
         return to.Inputs.Count > waiting;
     }
 
@@ -124,7 +123,7 @@ internal sealed class Loopback : IDisposable
             Step(agent, input);
         }
 
-        Step(agent, AgentInput.Pause.Instance);
+        Step(agent, AgentInput.Idle.Instance);
         _now += 50;
     }
 
@@ -150,7 +149,7 @@ internal sealed class Loopback : IDisposable
                 break;
             case Effect.Append append when Stores(agent.Id, append.Event):
                 ulong sequence = Append(agent.Id, append.Event);
-                agent.Inputs.Enqueue(new AgentInput.AppendAnswered(append.Number, new AppendOutcome.Stored(sequence)));
+                agent.Inputs.Enqueue(new AgentInput.AppendCompleted(append.Number, new AppendOutcome.Stored(sequence)));
                 break;
             case Effect.Run run:
                 agent.Inputs.Enqueue(new AgentInput.RunEnded(new RunResult(
@@ -158,7 +157,7 @@ internal sealed class Loopback : IDisposable
                     run.Order.Attempt,
                     new ActivityOutcome.Succeeded(OutputManifest.Empty, RunFigures.None))));
                 break;
-            case Effect.Observe { Event: AgentEvent.PeerMisbehaved or AgentEvent.MemberBarred } observe:
+            case Effect.Observe { Event: AgentEvent.PeerMisbehaved or AgentEvent.MemberBanned } observe:
                 Seen.Add(observe.Event);
                 break;
             default:

@@ -1,8 +1,10 @@
-using Swarm.Agent.Identity;
 using Swarm.Agent.Peers;
+using Swarm.Agent.Security.Signing;
 using Swarm.Core;
-using Swarm.Core.Membership;
-using Swarm.Core.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Settings;
+using Swarm.Core.Verification;
+using Swarm.Core.Views;
 using Swarm.Model;
 
 namespace Swarm.UnitTests.Core.Signing;
@@ -24,8 +26,8 @@ internal sealed class LoopbackAgent : IDisposable
             MayFound = founds,
         };
         Core = new AgentCore(settings, id, BitConverter.ToUInt64(Digest.Of([(byte)id.Text[^1]]).ToArray()));
-        EntryGate = new EntryGate(Book);
-        Gate = new PeerGate(Book, Inputs.Enqueue, (from, why, _) => Complaints.Add($"{from}: {why}"));
+        EntryGate = new LogEntryVerifier(Book);
+        Gate = new PeerMessageFilter(Book, Inputs.Enqueue, (from, why, _) => Complaints.Add($"{from}: {why}"));
         Signer = new VoteSigner(Key, Book, Gate.Count);
         Inputs.Enqueue(new AgentInput.CaughtUp());
     }
@@ -34,13 +36,13 @@ internal sealed class LoopbackAgent : IDisposable
 
     internal AgentKey Key { get; } = AgentKey.New();
 
-    internal SignatureBook Book { get; } = new();
+    internal CachingVerifier Book { get; } = new();
 
     internal AgentCore Core { get; }
 
-    internal EntryGate EntryGate { get; }
+    internal LogEntryVerifier EntryGate { get; }
 
-    internal PeerGate Gate { get; }
+    internal PeerMessageFilter Gate { get; }
 
     internal VoteSigner Signer { get; }
 
@@ -51,10 +53,10 @@ internal sealed class LoopbackAgent : IDisposable
     internal List<string> Complaints { get; } = [];
 
     /// <summary>Reads the next entry, as the agent's reader does.</summary>
-    internal void Read(AgentInput.PoolEntry entry)
+    internal void Read(AgentInput.LogEntryRead entry)
     {
-        AgentInput.PoolEntry good = EntryGate.Check(entry);
-        Gate.Use(EntryGate.Keys);
+        AgentInput.LogEntryRead good = EntryGate.Check(entry);
+        Gate.SetKeys(EntryGate.Keys);
         Inputs.Enqueue(good);
     }
 

@@ -1,8 +1,8 @@
-using Swarm.Core;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
-using Swarm.Core.Scheduling;
-using Swarm.Core.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.Verification;
+using Swarm.Core.Views;
 using Swarm.Model;
 using Swarm.Simulation;
 
@@ -11,18 +11,18 @@ namespace Swarm.UnitTests.Core.Signing;
 /// <summary>The log of a small swarm, and the hands of its members to sign whatever a test wants signed.</summary>
 internal sealed class SignedSwarm
 {
-    private readonly List<AgentInput.PoolEntry> _log = [];
-    private readonly EntryGate _gate;
+    private readonly List<AgentInput.LogEntryRead> _log = [];
+    private readonly LogEntryVerifier _gate;
 
     internal SignedSwarm(int members, AgreementMode mode = AgreementMode.AllToAll)
     {
         _gate = NewGate();
         Names = [.. Enumerable.Range(0, members).Select(i => AgentId.Parse($"m{i}"))];
-        Append(Names[0], new PoolEvent.Founded(
+        Append(Names[0], new LogEntry.Founded(
             Digest.Of([1]), new SwarmRules(mode, 31), StandInSignatures.KeyOf(Names[0]), "m0:1", s_offer));
         foreach (AgentId name in Names.Skip(1))
         {
-            Append(name, new PoolEvent.Joining(
+            Append(name, new LogEntry.Joining(
                 Digest.Of([2]), StandInSignatures.KeyOf(name), $"{name}:1", s_offer));
         }
 
@@ -36,7 +36,7 @@ internal sealed class SignedSwarm
 
     internal IReadOnlyList<MemberKey> Members { get; }
 
-    internal IReadOnlyList<AgentInput.PoolEntry> Log => _log;
+    internal IReadOnlyList<AgentInput.LogEntryRead> Log => _log;
 
     internal KeyTable Keys => _gate.Keys;
 
@@ -53,20 +53,20 @@ internal sealed class SignedSwarm
         Endpoint = "reader:1",
     };
 
-    internal static EntryGate NewGate() => new(new StandInSignatures());
+    internal static LogEntryVerifier NewGate() => new(new StandInSignatures());
 
     /// <summary>Installs the next view, with everybody in it and everybody's vote.</summary>
     internal void Install(params AgentId[] barred)
     {
         MemberView view = MemberView.Of(
             Epoch + 1, Members.Select((key, i) => new Member(key, KeyOf(i), $"{key.Agent}:1", s_offer)), barred);
-        Append(Names[0], new PoolEvent.ViewInstalled(
+        Append(Names[0], new LogEntry.ViewInstalled(
             view, [.. Members.Select((_, i) => Cut(i, Epoch + 1, view.DigestIn(Swarm)))], 0));
     }
 
-    internal AgentInput.PoolEntry Append(AgentId author, PoolEvent entry)
+    internal AgentInput.LogEntryRead Append(AgentId author, LogEntry entry)
     {
-        AgentInput.PoolEntry next = new((ulong)_log.Count + 1, author, 1_000_000 * _log.Count, entry);
+        AgentInput.LogEntryRead next = new((ulong)_log.Count + 1, author, 1_000_000 * _log.Count, entry);
         _log.Add(next);
         _gate.Check(next);
         return next;
@@ -83,9 +83,9 @@ internal sealed class SignedSwarm
     internal BallotChange Sign(BallotChange change) =>
         change with { Signature = StandInSignatures.Sign(change.Voter.Agent, Statement.Of(change, Swarm)) };
 
-    internal CutVote Cut(int member, long epoch, Digest view)
+    internal ViewVote Cut(int member, long epoch, Digest view)
     {
-        CutVote vote = new(epoch, view, Members[member], default);
+        ViewVote vote = new(epoch, view, Members[member], default);
         return vote with { Signature = StandInSignatures.Sign(Names[member], Statement.Of(vote, Swarm)) };
     }
 }

@@ -1,8 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
-using Swarm.Core.Consensus;
-using Swarm.Core.Membership;
-using Swarm.Core.Signing;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 using Swarm.Model;
 using Swarm.UnitTests.Wire;
 using Xunit;
@@ -36,7 +35,7 @@ public sealed class StatementTests
     public void A_statement_is_of_one_swarm_and_one_purpose()
     {
         SignedVote vote = new(default, 1, VotePhase.Commit, Digest.Of([1]), default, default);
-        CutVote cut = new(0, Digest.Of([1]), default, default);
+        ViewVote cut = new(0, Digest.Of([1]), default, default);
         BallotChange change = new(default, 1, null, [], default, default);
         Digest[] statements =
         [

@@ -1,4 +1,5 @@
-using Swarm.Agent.Execution;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Programs;
 using Xunit;
 
 namespace Swarm.UnitTests.Plugins.Batch;

@@ -12,7 +12,7 @@ public sealed class BatchOrderTests
     [Fact]
     public void Needs_are_those_of_all_machines_together()
     {
-        BatchOrder order = new(
+        BatchJobRequest order = new(
             Activity(("nodes", "2"), ("tasks-per-node", "2"), ("walltime", "1:30:00")) with
             {
                 Resources = new Resources(8000, 3L << 30, 4),
@@ -20,7 +20,7 @@ public sealed class BatchOrderTests
             },
             new SlurmSystem());
 
-        Assert.Empty(order.Objections);
+        Assert.Empty(order.Problems);
         Assert.Equal((2, 1536L, 2), (order.Needs.CoresPerTask, order.Needs.MemoryMib, order.Needs.GpusPerNode));
         Assert.Equal(90, order.Needs.WalltimeMinutes);
     }
@@ -29,7 +29,7 @@ public sealed class BatchOrderTests
     public void What_a_site_has_names_for_reaches_Slurm_as_the_site_writes_it()
     {
         SlurmSystem slurm = new();
-        BatchOrder order = new(
+        BatchJobRequest order = new(
             Activity(
                 ("partition", "gpu"), ("account", "lab42"), ("qos", "high"), ("licenses", "beam:2,matlab"),
                 ("constraint", "v100&ib"), ("reservation", "night")),
@@ -39,11 +39,11 @@ public sealed class BatchOrderTests
             Name = "n",
             Script = "/s",
             WorkingDirectory = "/w",
-            WordsPath = "/o",
+            SystemLogPath = "/o",
             Needs = order.Needs,
         };
 
-        Assert.Empty(order.Objections);
+        Assert.Empty(order.Problems);
         Assert.EndsWith(
             "--partition=gpu --account=lab42 --qos=high --licenses=beam:2,matlab --constraint=v100&ib "
             + "--reservation=night /s",
@@ -59,7 +59,7 @@ public sealed class BatchOrderTests
             Arguments = [],
             Environment = new Dictionary<string, string> { ["swarm_marks"] = "" },
         };
-        string objections = string.Join('\n', new BatchOrder(wrong, new PbsSystem()).Objections);
+        string objections = string.Join('\n', new BatchJobRequest(wrong, new PbsSystem()).Problems);
 
         Assert.Equal(6, objections.Split('\n').Length);
         Assert.All(
@@ -70,12 +70,12 @@ public sealed class BatchOrderTests
     [Theory]
     [InlineData("run 'it'\\''s' 'a b'", "it's", "a b")]
     public void Words_reach_the_program_as_they_are(string command, params string[] words) =>
-        Assert.Equal(command, new BatchOrder(Activity(), new SlurmSystem()).Command(words));
+        Assert.Equal(command, new BatchJobRequest(Activity(), new SlurmSystem()).Command(words));
 
     [Fact]
     public void A_launcher_stands_before_the_program_and_what_encloses_it()
     {
-        BatchOrder order = new(Activity(("launcher", "srun --mpi=pmi2")), new SlurmSystem());
+        BatchJobRequest order = new(Activity(("launcher", "srun --mpi=pmi2")), new SlurmSystem());
 
         Assert.Equal("run 'srun' '--mpi=pmi2' 'x'", order.Command(["x"]));
         Assert.Equal("run 'srun' '--mpi=pmi2' 'in' 'x'", order.Command(["x"], new Enclosure(["in"], false)));
@@ -90,10 +90,10 @@ public sealed class BatchOrderTests
     [InlineData("flags", "--export=ALL", true)]
     public void What_runs_outside_of_a_sandbox_is_known(string option, string value, bool reachesOut)
     {
-        Assert.Equal(reachesOut, new BatchOrder(Activity((option, value)), new SlurmSystem()).ReachesOut);
-        Assert.True(new BatchOrder(
+        Assert.Equal(reachesOut, new BatchJobRequest(Activity((option, value)), new SlurmSystem()).CanEscapeSandbox);
+        Assert.True(new BatchJobRequest(
             Activity((option, value)) with { Environment = new Dictionary<string, string> { ["PATH"] = "evil" } },
-            new SlurmSystem()).ReachesOut);
+            new SlurmSystem()).CanEscapeSandbox);
     }
 
     [Theory]
@@ -104,9 +104,9 @@ public sealed class BatchOrderTests
     [InlineData("1:60:00", null)]
     public void A_walltime_is_read_as_batch_users_write_it(string text, int? minutes)
     {
-        BatchOrder order = new(Activity(("walltime", text)), new SlurmSystem());
+        BatchJobRequest order = new(Activity(("walltime", text)), new SlurmSystem());
 
-        Assert.Equal((minutes, minutes is null ? 1 : 0), (order.Needs.WalltimeMinutes, order.Objections.Count));
+        Assert.Equal((minutes, minutes is null ? 1 : 0), (order.Needs.WalltimeMinutes, order.Problems.Count));
     }
 
     [Theory]
@@ -118,7 +118,7 @@ public sealed class BatchOrderTests
     public void Srun_gets_the_cores_per_task_unless_it_starts_other_tasks(string launcher, string tasks, bool isSet) =>
         Assert.Equal(
             isSet,
-            new BatchOrder(Activity(("launcher", launcher), ("tasks-per-node", tasks)), new SlurmSystem())
+            new BatchJobRequest(Activity(("launcher", launcher), ("tasks-per-node", tasks)), new SlurmSystem())
                 .Prologue.Contains("SRUN_CPUS_PER_TASK", StringComparison.Ordinal));
 
     private static ActivitySpec Activity(params (string Name, string Value)[] options) => new()

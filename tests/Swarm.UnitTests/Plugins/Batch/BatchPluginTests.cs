@@ -99,7 +99,7 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
         {
             _slurm.WhileListing = () => { };
             _slurm.Add(7, "late", "RUNNING");
-            ends.Add(queue.EndAsync(["7"], s_patience).AsTask());
+            ends.Add(queue.CancelAsync(["7"], s_patience).AsTask());
         };
         await queue.NextAsync();
 
@@ -178,7 +178,7 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
     {
         using (ElementJournal journal = new(_folder, 1001))
         {
-            journal.Add(new ElementEnd(7, 1, 0, 0, ""));
+            journal.Add(new ElementResult(7, 1, 0, 0, ""));
         }
 
         Assert.Equal(PluginOutcome.Done, await DieAndAttachAsync());

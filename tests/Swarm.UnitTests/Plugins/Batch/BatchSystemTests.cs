@@ -20,8 +20,8 @@ public sealed class BatchSystemTests
         Name = "swarm-c-0-1",
         Script = "/r/job/script",
         WorkingDirectory = "/r/view/100%",
-        WordsPath = "/r/job/%words",
-        Needs = new JobNeeds
+        SystemLogPath = "/r/job/%words",
+        Needs = new JobRequirements
         {
             Nodes = 2,
             TasksPerNode = 4,
@@ -179,7 +179,7 @@ public sealed class BatchSystemTests
         JobSpec ten = s_job with { Elements = 10, AtOnce = 3 };
         Assert.Contains("swarm-c-0-1[1-10]%3", new LsfSystem().SubmitCommand(ten));
         Assert.Equal(["qsub", "-r", "y", "-J", "0-9%3"], new PbsSystem().SubmitCommand(ten).Take(5));
-        Assert.Equal(2, new FluxSystem().WhyNoArray(ten.Needs, ten.AtOnce).Count);
+        Assert.Equal(2, new FluxSystem().ValidateArray(ten.Needs, ten.AtOnce).Count);
     }
 
     [Fact]
@@ -206,7 +206,7 @@ public sealed class BatchSystemTests
     [InlineData("Batch system concurrent query limit exceeded ... retrying", true)] // Ensembles/ert#1453
     [InlineData("rhel7: No such queue. Job not submitted.", false)] // equinor/ert#8774
     public void Lsf_tells_what_passes_from_what_does_not(string error, bool passes) =>
-        Assert.Equal(passes, new LsfSystem().IsOfTheMoment(error));
+        Assert.Equal(passes, new LsfSystem().IsTransient(error));
 
     [Theory]
     [InlineData("Rate limit exceeded, please retry later", true)]
@@ -215,7 +215,7 @@ public sealed class BatchSystemTests
     [InlineData("Unable to create job record, try again", true)]
     [InlineData("Invalid account or account/partition combination specified", false)]
     public void Slurm_tells_transient_errors_from_final_ones(string error, bool isTransient) => Assert.Equal(
-        isTransient, new SlurmSystem().IsOfTheMoment($"sbatch: error: Batch job submission failed: {error}"));
+        isTransient, new SlurmSystem().IsTransient($"sbatch: error: Batch job submission failed: {error}"));
 
     [Fact]
     public void A_revoked_copy_does_not_hide_the_job_of_a_sibling_cluster() => Assert.Equal(

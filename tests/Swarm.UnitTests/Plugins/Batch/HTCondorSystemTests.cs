@@ -33,15 +33,15 @@ public sealed class HTCondorSystemTests
     [InlineData("true \\")]
     [InlineData("$$(Name)")]
     public void Text_that_HTCondor_would_interpret_is_refused(string text) => Assert.Equal(
-        3, new HTCondorSystem().WhyNot(new JobNeeds { Account = text, Licenses = text, Constraint = text }).Count);
+        3, new HTCondorSystem().Validate(new JobRequirements { Account = text, Licenses = text, Constraint = text }).Count);
 
     [Fact]
     public void Options_that_HTCondor_lacks_are_refused()
     {
         HTCondorSystem system = new();
-        JobNeeds needs = new() { Nodes = 2, Queue = "q", Qos = "q", Reservation = "r", IsExclusive = true };
+        JobRequirements needs = new() { Nodes = 2, Queue = "q", Qos = "q", Reservation = "r", IsExclusive = true };
 
-        Assert.Equal(5, system.WhyNot(needs).Count);
-        Assert.Single(system.WhyNoArray(new JobNeeds(), atOnce: 2));
+        Assert.Equal(5, system.Validate(needs).Count);
+        Assert.Single(system.ValidateArray(new JobRequirements(), atOnce: 2));
     }
 }

@@ -19,12 +19,12 @@ public sealed class JobEndTests
     [Theory]
     [MemberData(nameof(Notes))]
     public void A_note_tells_the_exit_code_and_what_could_be_measured(string note, int code, ProgramUsage usage) =>
-        Assert.Equal(new JobEnd(code, usage), JobEnd.Read(note));
+        Assert.Equal(new JobExitRecord(code, usage), JobExitRecord.Read(note));
 
     [Theory]
     [InlineData("")]
     [InlineData("0")]
     [InlineData("peak: 2\n")]
     [InlineData("0m0.01s 0m0.02s\n0m0.50s 0m0.25s\nrchar: 10\nwchar: 2")]
-    public void A_note_that_is_not_whole_tells_nothing(string note) => Assert.Null(JobEnd.Read(note));
+    public void A_note_that_is_not_whole_tells_nothing(string note) => Assert.Null(JobExitRecord.Read(note));
 }

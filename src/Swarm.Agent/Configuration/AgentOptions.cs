@@ -1,0 +1,182 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Core.Authorisation;
+using Swarm.Core.Views;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Configuration;
+
+/// <summary>
+/// An agent's configuration: the YAML file, overridden by <c>SWARM_*</c> variables, overridden by flags.
+/// </summary>
+public sealed record AgentOptions
+{
+    /// <summary>The agent's name, unique in its swarm and the same across restarts. Default: the host's name.</summary>
+    public string Name { get; init; } = "";
+
+    /// <summary>
+    /// The folder for state that must survive a restart. It must be on a local disk. Default:
+    /// <c>$XDG_STATE_HOME/swarm/NAME</c>.
+    /// </summary>
+    public string State { get; init; } = "";
+
+    /// <summary>
+    /// The path of its control socket, which only its owner can open. Default: in the runtime or state folder.
+    /// </summary>
+    public string Socket { get; init; } = "";
+
+    /// <summary>
+    /// The address on which the agent accepts TLS connections from peers. Default 127.0.0.1. Listening beyond loopback
+    /// requires an operator's CA ('swarm ca init').
+    /// </summary>
+    public string Listen { get; init; } = "127.0.0.1";
+
+    /// <summary>The port for peer connections; 0 picks a free one and reuses it after restarts. Default 7411.</summary>
+    public int Port { get; init; } = 7411;
+
+    /// <summary>
+    /// The <c>host:port</c> advertised to peers, if a tunnel makes it differ from the listen address. Default: the
+    /// listen address, or the host's name when listening on all addresses.
+    /// </summary>
+    public string? Advertise { get; init; }
+
+    /// <summary>
+    /// The relay agent, as <c>host:port</c>, for an agent that can only dial out. Set <c>advertise</c> to the relay's
+    /// host and the port that its <c>relays</c> assigns to this agent. Default: none; peers connect directly.
+    /// </summary>
+    public string? Through { get; init; }
+
+    /// <summary>
+    /// The agents for which this one relays connections, as <c>NAME:PORT</c>; each port is opened on this host. Relayed
+    /// traffic is encrypted end to end and crosses this host's network twice. Default: none.
+    /// </summary>
+    public IReadOnlyList<string> Relays { get; init; } = [];
+
+    /// <summary>
+    /// Members of the swarm to join, as <c>host:port</c>; the first that responds is used. Default: none, which founds
+    /// a swarm.
+    /// </summary>
+    public IReadOnlyList<string> Join { get; init; } = [];
+
+    /// <summary>
+    /// The owner-only file with the shared secret of a swarm that has no operator's CA. It allows enrolment on
+    /// loopback. Default: generated in the state folder.
+    /// </summary>
+    public string? SecretFile { get; init; }
+
+    /// <summary>
+    /// Whether to run even if a power cut could lose acknowledged broker writes. Default false: the agent refuses to
+    /// start and explains how to make them durable.
+    /// </summary>
+    public bool AcceptDataLoss { get; init; }
+
+    /// <summary>Tags that activities can require with <c>tag:WORD</c>. Default: none.</summary>
+    public IReadOnlyList<string> Tags { get; init; } = [];
+
+    /// <summary>
+    /// Other names for this agent in references and placements, such as <c>B</c> in <c>B://file</c>. Default: none.
+    /// </summary>
+    public IReadOnlyList<string> Aliases { get; init; } = [];
+
+    /// <summary>The total cores available to activities. Default: all of the host's.</summary>
+    public double Cores { get; init; } = Environment.ProcessorCount;
+
+    /// <summary>The total memory available to activities, in MiB. Default: all of the host's.</summary>
+    public long MemoryMib { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes >> 20;
+
+    /// <summary>The number of GPUs available to activities. Default 0.</summary>
+    public int Gpus { get; init; }
+
+    /// <summary>
+    /// The agent's relative speed, which scales expected runtimes: 1 is the reference, 2 is twice as fast. Default 1.
+    /// </summary>
+    public double Speed { get; init; } = 1;
+
+    /// <summary>
+    /// The plugins it offers: names of built-in ones, and paths of a site's own programs and assemblies. Default: all
+    /// built-in ones.
+    /// </summary>
+    public IReadOnlyList<string> Plugins { get; init; } = [];
+
+    /// <summary>
+    /// Authorization rules; anything that no rule allows is refused. Default: everything for users in the group
+    /// <c>founder</c>, and nothing for others.
+    /// </summary>
+    public IReadOnlyList<AllowOptions> Allow { get; init; } = [];
+
+    /// <summary>How long running activities may continue when the agent is stopped. Default 30 s.</summary>
+    public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Consensus and failure detection.</summary>
+    public AgreementOptions Agreement { get; init; } = new();
+
+    /// <summary>
+    /// The minimum log level: <c>Trace</c>, <c>Debug</c>, <c>Information</c>, <c>Warning</c>, <c>Error</c>,
+    /// <c>Critical</c> or <c>None</c>. Default <c>Information</c>. <c>Debug</c> logs a line for every decision and
+    /// every step of every activity.
+    /// </summary>
+    public LogLevel LogLevel { get; init; } = LogLevel.Information;
+
+    /// <summary>
+    /// A new file in which to record all inputs of the core, for <c>Swarm.Simulation --replay</c>. Recording stops at
+    /// 256 MiB. The file contains campaigns and peer messages. Default: none.
+    /// </summary>
+    public string? Record { get; init; }
+
+    /// <summary>Timeouts of the links to other agents.</summary>
+    public PeerOptions Peers { get; init; } = new();
+
+    /// <summary>The location and limits of the replicated log.</summary>
+    public PoolOptions Pool { get; init; } = new();
+
+    /// <summary>The embedded broker, used if the swarm has no external one.</summary>
+    public BrokerOptions Broker { get; init; } = new();
+
+    /// <summary>Data storage and transfer.</summary>
+    public FabricOptions Fabric { get; init; } = new() { Root = "" };
+
+    /// <summary>Access to data outside the swarm.</summary>
+    public MoverOptions Movers { get; init; } = new();
+
+    /// <summary>How activities are run.</summary>
+    public ExecutionOptions Execution { get; init; } = new();
+
+    /// <summary>Pilot jobs that add agents through a batch system.</summary>
+    public PilotOptions Pilots { get; init; } = new();
+
+    /// <summary>When the agent leaves the swarm automatically.</summary>
+    public ShiftOptions Shift { get; init; } = new();
+
+    /// <summary>Emulated latency and packet loss, for tests. Default: off.</summary>
+    public LabOptions Lab { get; init; } = new();
+
+    internal AgentId Id => AgentId.Parse(Name);
+
+    /// <summary>The address that peers are told, as <c>host:port</c>.</summary>
+    internal string Endpoint => Advertise ?? $"{Listen}:{Port}";
+
+    internal IEnumerable<RelayedAgent> Relayed => Relays.Select(RelayedAgent.Read).OfType<RelayedAgent>();
+
+    internal Capabilities Offer(IReadOnlyList<string> plugins, DateTimeOffset now) => new(
+        plugins,
+        Tags,
+        Aliases,
+        new Resources((int)(Cores * 1000), MemoryMib << 20, Gpus),
+        Math.Max(1, (int)(Speed * 1000)))
+    {
+        Allow = Allow.Count > 0 ? new AllowPolicy([.. Allow.Select(one => one.Rule)]) : AllowPolicy.Founders,
+        EndsMicros = Shift.Lasts is { } lasts ? (now + lasts).ToUnixTimeMilliseconds() * 1000 : 0,
+        Pilots = Pilots.Offer,
+    };
+
+    /// <summary>The configuration errors in <see cref="Allow"/>, each naming its key.</summary>
+    public IReadOnlyList<string> GetAllowProblems() => [.. Allow.SelectMany((one, i) => one.Problems($"allow.{i}"))];
+
+    /// <summary>The configuration errors in <see cref="Relays"/> and <see cref="Through"/>.</summary>
+    public IReadOnlyList<string> GetRelayProblems() =>
+    [
+        .. Relays.Where(one => RelayedAgent.Read(one) is null)
+            .Select(one => $"'relays' has '{Printable.Of(one, 60)}'; write NAME:PORT"),
+        .. Through is not null && Advertise is null
+            ? new[] { "'through' needs 'advertise': the relay's host, and the port that it assigns to this agent" } : [],
+    ];
+}

@@ -1,0 +1,37 @@
+using Microsoft.Extensions.Options;
+
+namespace Swarm.Agent.Configuration;
+
+/// <summary>Checks an agent's configuration and reports every problem with its key.</summary>
+public sealed class AgentOptionsValidator : IValidateOptions<AgentOptions>
+{
+    /// <inheritdoc/>
+    public ValidateOptionsResult Validate(string? name, AgentOptions options)
+    {
+        (string Key, string Allowed, bool IsWrong)[] rules =
+        [
+            ("port", "0 to 65535", options.Port is < 0 or > ushort.MaxValue),
+            ("cores", "more than 0, up to 100000", options.Cores is not (> 0 and <= 100_000)),
+            ("memoryMib", "0 or more", options.MemoryMib is < 0 or > long.MaxValue >> 20),
+            ("gpus", "0 or more", options.Gpus < 0),
+            ("speed", "more than 0, up to 1000", options.Speed is not (> 0 and <= 1000)),
+            ("grace", "0 or more", options.Grace < TimeSpan.Zero),
+            ("fabric.transferSlots", "1 or more", options.Fabric.TransferSlots < 1),
+            ("fabric.linkTransfers", "1 or more", options.Fabric.LinkTransfers < 1),
+            ("fabric.linkBytesPerSecond", "65536 or more", options.Fabric.LinkBytesPerSecond < 65_536),
+            ("pool.name", "1 to 32 letters and digits", !options.Pool.HasName),
+            ("pilots.min", "0 up to pilots.max", options.Pilots.Min < 0 || options.Pilots.Min > options.Pilots.Max),
+            ("pilots.cores", "1 to 100000", options.Pilots.Cores is < 1 or > 100_000),
+            ("pilots.memoryMib", "0 to 1 TiB", options.Pilots.MemoryMib is < 0 or > 1 << 20),
+            ("pilots.walltime", "5 minutes or more", options.Pilots.Walltime < TimeSpan.FromMinutes(5)),
+        ];
+        string[] problems =
+        [
+            .. rules.Where(rule => rule.IsWrong)
+                .Select(rule => $"The setting '{rule.Key}' is out of range; {rule.Allowed} is allowed."),
+            .. options.GetAllowProblems().Concat(options.GetRelayProblems()).Concat(options.Lab.GetProblems(options.Name))
+                .Concat(options.Pool.GetProblems()).Select(problem => $"The setting {problem}."),
+        ];
+        return problems.Length > 0 ? ValidateOptionsResult.Fail(problems) : ValidateOptionsResult.Success;
+    }
+}

@@ -1,0 +1,37 @@
+namespace Swarm.Agent.Configuration;
+
+/// <summary>Settings of the embedded broker. Ignored when <c>pool.url</c> names an external broker.</summary>
+public sealed record BrokerOptions
+{
+    /// <summary>The nats-server to run. Default: the first on PATH, else /usr/sbin/nats-server.</summary>
+    public string? Executable { get; init; }
+
+    /// <summary>
+    /// The broker's port, which must be reachable from agents on other hosts. Default: chosen at the first start and
+    /// reused.
+    /// </summary>
+    public int? Port { get; init; }
+
+    /// <summary>
+    /// Whether to start even if acknowledged writes cannot be proven to survive a power cut. Default false: losing an
+    /// acknowledged entry can lose a campaign.
+    /// </summary>
+    public bool AcceptDataLoss { get; init; }
+
+    /// <summary>
+    /// The broker's storage limit in bytes. Default: nats-server's own, three quarters of the free disk space.
+    /// </summary>
+    public long? MaxStoreBytes { get; init; }
+
+    /// <summary>The startup timeout, including store recovery. Default 60 s.</summary>
+    public TimeSpan StartLimit { get; init; } = TimeSpan.FromSeconds(60);
+
+    /// <summary>How long the broker may take to stop before it is killed. Default 10 s.</summary>
+    public TimeSpan StopLimit { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>
+    /// How often the broker process is checked, and thus the longest delay in detecting a crash. Each check reads
+    /// /proc. Default 400 ms.
+    /// </summary>
+    public TimeSpan WatchInterval { get; init; } = TimeSpan.FromMilliseconds(400);
+}

@@ -1,0 +1,70 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
+using Swarm.Protocol;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control;
+
+/// <summary>Converts the core's snapshots to control API summaries.</summary>
+internal static class SummaryMapper
+{
+    internal static V1.CampaignSummary Of(CampaignQueries campaign, CampaignWatch watch) => new()
+    {
+        Id = campaign.Graph.Id.Text,
+        Name = campaign.Graph.Name,
+        State = ModelCodec.Encode(campaign.State),
+        Activities = campaign.Graph.Activities.Count,
+        Completed = campaign.Count(ActivityState.Completed),
+        Failed = campaign.Count(ActivityState.Failed),
+        Canceled = campaign.Count(ActivityState.Canceled),
+        Skipped = campaign.Count(ActivityState.Skipped),
+        Running = campaign.Count(ActivityState.Running) + campaign.Count(ActivityState.StagingIn)
+            + campaign.Count(ActivityState.Assigned),
+        SubmittedMicros = campaign.AcceptedMicros,
+        EndedMicros = campaign.EndedMicros,
+        LastChange = campaign.LastChange,
+        Owner = campaign.Owner.Name,
+        Reused = watch.ReusedIn(campaign.Graph.Id),
+        ResumedFrom = campaign.Graph.Settings.ResumeFrom?.Text ?? "",
+    };
+
+    internal static V1.ActivitySummary Of(CampaignQueries campaign, int index, CampaignWatch watch)
+    {
+        ActivitySnapshot activity = campaign.Activity(index);
+        ActivitySpec spec = campaign.Graph.Activities[index];
+        CampaignChange? last = watch.LastOf(new ActivityId(campaign.Graph.Id, index));
+        RunFigures figures = last?.Figures ?? RunFigures.None;
+        bool waited = activity.ReadyMicros > 0 && activity.BeganMicros > 0;
+        V1.ActivitySummary summary = new()
+        {
+            Index = index,
+            Name = spec.Name,
+            Plugin = spec.Plugin,
+            State = ModelCodec.Encode(activity.State),
+            Attempt = activity.Attempt.Number,
+            Agent = activity.Agent?.Text ?? "",
+            Code = new V1.ErrorCode { Number = (int)(last?.Code ?? ErrorCode.None) },
+            Message = last?.Message ?? "",
+            WaitedMicros =
+                waited ? Math.Max(0, activity.BeganMicros - activity.ReadyMicros - figures.StagingMicros) : 0,
+            StagingMicros = figures.StagingMicros,
+            RanMicros = figures.RunMicros,
+            StagedBytes = figures.StagedBytes,
+            Usage = ModelCodec.Encode(figures.Usage),
+            Reused = figures.IsReused,
+        };
+        summary.Parents.AddRange(campaign.Graph.Parents(index).ToArray());
+        return summary;
+    }
+
+    internal static V1.Candidate Of(CandidateSnapshot candidate) => new()
+    {
+        Agent = candidate.Agent.Text,
+        Refusal = candidate.Refusal,
+        WaitMicros = candidate.WaitMicros,
+        MoveBytes = candidate.MoveBytes,
+        MoveMicros = candidate.MoveMicros,
+        RunMicros = candidate.RunMicros,
+        TotalMicros = candidate.TotalMicros,
+    };
+}

@@ -1,6 +1,0 @@
-using Swarm.Core;
-
-namespace Swarm.Agent;
-
-/// <summary>The core that the loop steps, and its input recorder, which is null if recording is off.</summary>
-internal sealed record DecidingCore(AgentCore Core, InputRecorder? Recorder);

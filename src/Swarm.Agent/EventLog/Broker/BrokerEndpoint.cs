@@ -1,0 +1,73 @@
+using System.Net;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Identity;
+
+namespace Swarm.Agent.EventLog.Broker;
+
+/// <summary>The embedded broker's address and account configuration.</summary>
+/// <param name="Identity">The hosting agent, whose certificate the broker presents.</param>
+/// <param name="Listen">The listen address.</param>
+/// <param name="Host">The advertised host; an IPv6 address is in brackets.</param>
+/// <param name="Log">The log's short name in subjects.</param>
+internal sealed record BrokerEndpoint(AgentIdentity Identity, IPAddress Listen, string Host, string Log)
+{
+    /// <summary>The account that owns the log. The hosting agent belongs to it.</summary>
+    internal const string LogAccount = "LOG";
+
+    /// <summary>The hosting agent.</summary>
+    internal AgentId Owner => Identity.Agent;
+
+    internal string UrlOf(int port) => $"tls://{Host}:{port}";
+
+    /// <summary>
+    /// Renders the accounts block, which gives each key its agent's publish and subscribe permissions.
+    /// </summary>
+    /// <remarks>
+    /// The server publishes replies with its own rights to any reply subject that a request names, and an empty reply
+    /// to an API subject acts as a command. Agents therefore get a separate account without the JetStream API, and
+    /// replies stay in the requester's account.
+    /// </remarks>
+    internal string Render(IReadOnlyList<BrokerUser> users)
+    {
+        LogSubjects subjects = new(Log);
+        ILookup<bool, string> entries = users.ToLookup(user => user.Agent == Owner.Text, user => RenderUser(subjects, user));
+        IReadOnlyList<string> services = BrokerPermissions.Services(subjects);
+        IReadOnlyList<string> pulls = BrokerPermissions.Pulls(subjects);
+        IEnumerable<string> exports = services.Select(one => $$"""{ service: "{{one}}" }""")
+            .Concat(pulls.Select(one => $$"""{ service: "{{one}}", response_type: stream }"""));
+        IEnumerable<string> imports = services.Concat(pulls)
+            .Select(one => $$"""{ service: { account: {{LogAccount}}, subject: "{{one}}" } }""");
+        return $$"""
+              {{LogAccount}} {
+                jetstream: enabled
+                users: [
+            {{Lines(entries[true])}}    ]
+                exports: [
+            {{Lines(exports)}}    ]
+              }
+              AGENTS {
+                users: [
+            {{Lines(entries[false])}}    ]
+                imports: [
+            {{Lines(imports)}}    ]
+              }
+
+            """;
+    }
+
+    private string RenderUser(LogSubjects subjects, BrokerUser user)
+    {
+        AgentId agent = AgentId.Parse(user.Agent);
+        string name = CertificateNames.OfKey(Identity.Trust.Bundle.Swarm, new Digest(Convert.FromHexString(user.Key)));
+        string publish = QuotedList(
+            agent == Owner ? BrokerPermissions.PublishOfHost(subjects, agent) : BrokerPermissions.Publish(subjects, agent));
+        string subscribe = QuotedList(BrokerPermissions.Subscribe(agent));
+        return $$"""{ user: "{{name}}", permissions: { publish: [{{publish}}], subscribe: [{{subscribe}}] } }""";
+    }
+
+    private static string Lines(IEnumerable<string> entries) =>
+        string.Concat(entries.Select(entry => $"      {entry}\n"));
+
+    private static string QuotedList(IEnumerable<string> values) => string.Join(", ", values.Select(value => $"\"{value}\""));
+}

@@ -1,0 +1,82 @@
+using System.ComponentModel;
+using System.Diagnostics;
+
+namespace Swarm.Agent.EventLog.Broker;
+
+/// <summary>The installed nats-server executable.</summary>
+internal sealed record BrokerExecutable(string Path, Version Version)
+{
+    private const string Name = "nats-server";
+    private static readonly Version MinimumVersion = new(2, 9, 0);
+    private static readonly Version SyncAlwaysVersion = new(2, 10, 0);
+
+    /// <summary>Whether this version supports <c>sync_interval: always</c>.</summary>
+    internal bool SupportsSyncAlways => Version >= SyncAlwaysVersion;
+
+    /// <summary>
+    /// Locates the executable, searching for it if <paramref name="configured"/> is null, and queries its version.
+    /// </summary>
+    /// <exception cref="SwarmException">It is missing or too old, or the query times out.</exception>
+    internal static async Task<BrokerExecutable> FindAsync(
+        string? configured, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        string path = configured ?? Search() ?? throw Missing("nats-server is not installed");
+        Version? version = ReadVersion(await QueryVersionAsync(path, timeout, cancellationToken));
+        return version >= MinimumVersion
+            ? new BrokerExecutable(path, version)
+            : throw Missing($"'{path}' is not nats-server {MinimumVersion.ToString(2)} or later");
+    }
+
+    /// <summary>Reads what <c>nats-server --version</c> prints, such as <c>nats-server: v2.9.10</c>.</summary>
+    internal static Version? ReadVersion(string text)
+    {
+        int mark = text.IndexOf(": v", StringComparison.Ordinal);
+        if (mark < 0)
+        {
+            return null;
+        }
+
+        string number = new(text[(mark + 3)..].TakeWhile(c => char.IsAsciiDigit(c) || c == '.').ToArray());
+        return Version.TryParse(number, out Version? version) ? version : null;
+    }
+
+    private static string? Search() =>
+        (Environment.GetEnvironmentVariable("PATH") ?? "")
+            .Split(':', StringSplitOptions.RemoveEmptyEntries)
+            .Append("/usr/sbin")
+            .Select(folder => System.IO.Path.Combine(folder, Name))
+            .FirstOrDefault(File.Exists);
+
+    private static async Task<string> QueryVersionAsync(string path, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        ProcessStartInfo start = new(path, ["--version"]) { RedirectStandardOutput = true };
+        using Process process = Start(start);
+        try
+        {
+            string output = await process.StandardOutput.ReadToEndAsync(cancellationToken)
+                .WaitAsync(timeout, cancellationToken);
+            await process.WaitForExitAsync(cancellationToken).WaitAsync(timeout, cancellationToken);
+            return output;
+        }
+        catch (TimeoutException)
+        {
+            process.Kill();
+            throw Missing($"'{path} --version' timed out after {timeout.TotalSeconds} s");
+        }
+    }
+
+    private static Process Start(ProcessStartInfo start)
+    {
+        try
+        {
+            return Process.Start(start)!;
+        }
+        catch (Win32Exception e)
+        {
+            throw Missing($"'{start.FileName}' cannot be run ({e.Message})");
+        }
+    }
+
+    private static SwarmException Missing(string what) => new(
+        ErrorCode.BrokerUnavailable, $"{what}: apt-get install nats-server, or name a running broker with pool.url");
+}

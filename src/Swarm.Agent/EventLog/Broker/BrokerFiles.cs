@@ -1,0 +1,178 @@
+using Swarm.Agent.Platform;
+
+namespace Swarm.Agent.EventLog.Broker;
+
+/// <summary>
+/// The embedded broker's port, user, configuration, log and store files, in an owner-only directory. The port is chosen
+/// once so that members can reconnect after a restart.
+/// </summary>
+internal sealed class BrokerFiles
+{
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    internal BrokerFiles(string stateFolder)
+    {
+        Folder = Path.Combine(Path.GetFullPath(stateFolder), "broker");
+        if (Folder.Any(char.IsControl))
+        {
+            throw new SwarmException(
+                ErrorCode.BrokerUnavailable,
+                $"the state folder '{Printable.Of(stateFolder)}' has control characters in its name: choose another");
+        }
+    }
+
+    internal string Folder { get; }
+
+    /// <summary>The JetStream store.</summary>
+    internal string Store => Path.Combine(Folder, "js");
+
+    internal string Config => Path.Combine(Folder, "nats.conf");
+
+    /// <summary>The list of authorized users.</summary>
+    internal string Users => Path.Combine(Folder, "users.jsonl");
+
+    /// <summary>The server's output.</summary>
+    internal string LogFile => Path.Combine(Folder, "broker.log");
+
+    /// <summary>Where the server writes its process id.</summary>
+    internal string PidFile => Path.Combine(Folder, "nats.pid");
+
+    /// <summary>The directory where the server records its listening ports.</summary>
+    internal string Ports => Path.Combine(Folder, "ports");
+
+    /// <summary>Whether the streams are stored in the legacy layout, under the global account.</summary>
+    internal bool HasLegacyLayout => Directory.Exists(LegacyStreams) && !Directory.Exists(Streams);
+
+    private string LegacyStreams => Path.Combine(Store, "jetstream", "$G");
+
+    private string Streams => Path.Combine(Store, "jetstream", BrokerEndpoint.LogAccount);
+
+    /// <summary>Creates the directories.</summary>
+    /// <exception cref="SwarmException">They cannot be created or written.</exception>
+    internal void Prepare()
+    {
+        try
+        {
+            Directory.CreateDirectory(Folder, OwnerOnly | UnixFileMode.UserExecute);
+            Directory.CreateDirectory(Store);
+            Directory.CreateDirectory(Ports);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw Unwritable(e);
+        }
+    }
+
+    /// <summary>Migrates legacy streams to the log account. The server must be stopped.</summary>
+    /// <exception cref="SwarmException">The directory cannot be written.</exception>
+    internal void MoveStreams()
+    {
+        try
+        {
+            if (HasLegacyLayout)
+            {
+                Directory.Move(LegacyStreams, Streams);
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw Unwritable(e);
+        }
+    }
+
+    /// <summary>The port, chosen at the first start.</summary>
+    internal int Port() => int.Parse(ReadOrChoose("port", () => $"{FreePort.Find()}"));
+
+    internal void WriteConfig(string text) => WritePrivately(Config, text);
+
+    /// <summary>The process id the server wrote last, or null.</summary>
+    internal int? Pid() =>
+        File.Exists(PidFile) && int.TryParse(File.ReadAllText(PidFile), out int pid) ? pid : null;
+
+    /// <summary>The last line of the server's output, for error messages.</summary>
+    internal string LastLogLine()
+    {
+        if (!File.Exists(LogFile))
+        {
+            return "no output";
+        }
+
+        try
+        {
+            string? line = File.ReadLines(LogFile).LastOrDefault(line => !string.IsNullOrWhiteSpace(line));
+            return line is null ? "no output" : Printable.Of(line, maxLength: 300);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return $"its output cannot be read ({e.Message})";
+        }
+    }
+
+    /// <summary>Rotates an oversized log file and deletes stale port and PID files.</summary>
+    internal void CleanUp(long maxLogBytes)
+    {
+        if (File.Exists(LogFile) && new FileInfo(LogFile).Length > maxLogBytes)
+        {
+            File.Move(LogFile, LogFile + ".1", overwrite: true);
+        }
+
+        foreach (string stale in Directory.EnumerateFiles(Ports))
+        {
+            File.Delete(stale);
+        }
+
+        File.Delete(PidFile);
+    }
+
+    private string ReadOrChoose(string name, Func<string> choose)
+    {
+        string path = Path.Combine(Folder, name);
+        try
+        {
+            if (!File.Exists(path))
+            {
+                WritePrivately(path, choose());
+            }
+
+            return File.ReadAllText(path).Trim();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw Unwritable(e);
+        }
+    }
+
+    // Atomic write: the temporary file gets its content and mode before the rename.
+    private void WritePrivately(string path, string text)
+    {
+        string temporary = path + ".draft";
+        try
+        {
+            File.Delete(temporary);
+            FileStreamOptions options = new()
+            {
+                Mode = FileMode.CreateNew,
+                Access = FileAccess.Write,
+                UnixCreateMode = OwnerOnly,
+            };
+            using (StreamWriter writer = new(temporary, options))
+            {
+                writer.Write(text);
+                writer.Flush();
+                Libc.FlushToDisk((FileStream)writer.BaseStream);
+            }
+
+            File.Move(temporary, path, overwrite: true);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw Unwritable(e);
+        }
+    }
+
+    private SwarmException Unwritable(Exception e) => new(
+        ErrorCode.BrokerUnavailable,
+        $"the broker's folder '{Folder}' cannot be written ({e.Message}): "
+        + "make it writable for this user, free some space, or choose another state folder",
+        e);
+}

@@ -1,0 +1,123 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging.Abstractions;
+using NATS.Client.Core;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Security.Identity;
+using Swarm.Agent.Security.Tls;
+
+namespace Swarm.Agent.EventLog.Broker;
+
+/// <summary>Queries the embedded broker's monitoring port, which it finds in the server's ports file.</summary>
+internal sealed class BrokerProbe(BrokerFiles files) : IDisposable
+{
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = RequestTimeout };
+
+    /// <summary>Whether the server is up with its store recovered.</summary>
+    internal async Task<bool> IsReadyAsync(int pid, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (MonitorOf(pid) is not { } monitor)
+            {
+                return false;
+            }
+
+            using HttpResponseMessage response =
+                await _http.GetAsync(new Uri(monitor, "healthz?js-enabled-only=true"), cancellationToken);
+            return response.StatusCode == HttpStatusCode.OK;
+        }
+        catch (Exception e) when (IsTransient(e, cancellationToken))
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Whether the server still reports JetStream statistics; a deadlocked server does not.</summary>
+    internal async Task<bool> IsResponsiveAsync(int pid, CancellationToken cancellationToken) =>
+        await QueryAsync(pid, "jsz", cancellationToken) is not null;
+
+    /// <summary>Whether the server reports that it syncs every write.</summary>
+    internal async Task<bool> SyncsAlwaysAsync(int pid, CancellationToken cancellationToken)
+    {
+        JsonNode? server = await QueryAsync(pid, "varz", cancellationToken);
+        return server?["jetstream"]?["config"]?["sync_always"]?.GetValue<bool>() ?? false;
+    }
+
+    /// <summary>
+    /// The sorted names of the connected clients (addresses for unnamed ones); null if the server does not respond.
+    /// </summary>
+    internal async Task<IReadOnlyList<string>?> ClientsAsync(int pid, CancellationToken cancellationToken)
+    {
+        if (await QueryAsync(pid, "connz?limit=4096", cancellationToken) is not { } connections)
+        {
+            return null;
+        }
+
+        IEnumerable<JsonNode?> clients = connections["connections"] as JsonArray ?? [];
+        return [.. clients.Select(NameOf).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+    }
+
+    /// <summary>The server's <c>config_load_time</c>; null if it does not respond.</summary>
+    internal async Task<string?> ConfiguredAtAsync(int pid, CancellationToken cancellationToken) =>
+        (await QueryAsync(pid, "varz", cancellationToken))?["config_load_time"]?.GetValue<string>();
+
+    /// <summary>Whether the broker accepts an agent's certificate.</summary>
+    internal static async Task<bool> AcceptsAsync(
+        string url, AgentIdentity identity, TimeProvider time, CancellationToken cancellationToken)
+    {
+        BrokerAccess access = new(url, Token: null, BrokerDurability.LossAccepted("nothing is written"))
+        {
+            Host = identity.Agent,
+            Secure = BrokerTls.Secure(identity, identity.Agent),
+        };
+        await using BrokerConnection connection = new(access, identity.Agent, NullLogger.Instance, time);
+        try
+        {
+            await connection.ConnectAsync(cancellationToken);
+            return true;
+        }
+        catch (NatsException)
+        {
+            return false;
+        }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    private static string NameOf(JsonNode? client) =>
+        client?["name"]?.GetValue<string>() is { Length: > 0 } name
+            ? Printable.Of(name)
+            : $"a client at {client?["ip"]}:{client?["port"]}";
+
+    private async Task<JsonNode?> QueryAsync(int pid, string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return MonitorOf(pid) is { } monitor
+                ? JsonNode.Parse(await _http.GetStringAsync(new Uri(monitor, path), cancellationToken))
+                : null;
+        }
+        catch (Exception e) when (IsTransient(e, cancellationToken))
+        {
+            return null;
+        }
+    }
+
+    private Uri? MonitorOf(int pid)
+    {
+        // The server names the file after its executable, whatever that is called.
+        return Directory.EnumerateFiles(files.Ports, $"*_{pid}.ports").FirstOrDefault() is { } path
+            && JsonNode.Parse(File.ReadAllText(path))?["monitoring"]?[0]?.GetValue<string>() is { } address
+            ? new Uri(address)
+            : null;
+    }
+
+    // A partly written file, a port that is not open yet and a timeout are all transient.
+    private static bool IsTransient(Exception e, CancellationToken cancellationToken) =>
+        e is HttpRequestException or JsonException or IOException
+        || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested);
+}

@@ -1,0 +1,217 @@
+using System.Text;
+using System.Text.Json;
+using NATS.Client.Core;
+using Swarm.Agent.EventLog.Connection;
+
+namespace Swarm.Agent.EventLog;
+
+/// <summary>Blobs stored at the broker by digest, in the NATS object store format.</summary>
+/// <remarks>
+/// The official object store client needs push consumers, roll-ups and purges, none of which agents are granted.
+/// </remarks>
+internal sealed class BrokerBlobStore(BrokerConnection broker, LogStreams streams, LogSubjects subjects)
+{
+    private const int ChunkBytes = 128 * 1024;
+    private const int ChunksInFlight = 8;
+
+    /// <summary>Uploads a blob unless the broker already has it.</summary>
+    /// <exception cref="SwarmException">The broker is unreachable or refuses, or the digest does not match.</exception>
+    internal async Task PutAsync(Digest digest, Stream content, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (!await HasAsync(digest, cancellationToken))
+            {
+                await UploadAsync(digest, content, cancellationToken);
+            }
+        }
+        catch (NatsException e)
+        {
+            throw BrokerErrors.Explain($"content {digest.Short} cannot be stored", e);
+        }
+    }
+
+    /// <summary>Opens a blob after verifying all of it; null if it does not exist.</summary>
+    /// <exception cref="SwarmException">The broker is unreachable, or its copy is corrupt.</exception>
+    internal async Task<Stream?> OpenAsync(Digest digest, CancellationToken cancellationToken)
+    {
+        FileStream? file = null;
+        try
+        {
+            if (await FindAsync(digest, cancellationToken) is not { } metadata)
+            {
+                return null;
+            }
+
+            file = TemporaryFile();
+            await DownloadAsync(digest, metadata, file, cancellationToken);
+            file.Position = 0;
+            (Stream opened, file) = (file, null);
+            return opened;
+        }
+        catch (InvalidDataException e)
+        {
+            throw new SwarmException(
+                ErrorCode.ChecksumMismatch, $"content {digest.Short} at the broker {e.Message}: put the file again", e);
+        }
+        catch (NatsException e)
+        {
+            throw BrokerErrors.Explain($"content {digest.Short} cannot be read", e);
+        }
+        finally
+        {
+            if (file is not null)
+            {
+                await file.DisposeAsync();
+            }
+        }
+    }
+
+    // Any agent may write under any name, so only the bytes themselves prove that the content is there.
+    private async Task<bool> HasAsync(Digest digest, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await FindAsync(digest, cancellationToken) is not { } metadata)
+            {
+                return false;
+            }
+
+            await DownloadAsync(digest, metadata, Stream.Null, cancellationToken);
+            return true;
+        }
+        catch (InvalidDataException)
+        {
+            return false;
+        }
+    }
+
+    // The metadata goes last, so an interrupted upload is never found.
+    private async Task UploadAsync(Digest digest, Stream content, CancellationToken cancellationToken)
+    {
+        string nuid = Guid.NewGuid().ToString("N");
+        using DigestBuilder hash = new();
+        Queue<Task<ulong>> acks = new(ChunksInFlight);
+        byte[][] buffers = new byte[ChunksInFlight][];
+        long sizeBytes = 0;
+        int chunks = 0;
+        while (true)
+        {
+            if (acks.Count == ChunksInFlight)
+            {
+                await acks.Dequeue();
+            }
+
+            byte[] buffer = buffers[chunks % ChunksInFlight] ??= new byte[ChunkBytes];
+            int read = await content.ReadAtLeastAsync(buffer, ChunkBytes, throwOnEndOfStream: false, cancellationToken);
+            if (read == 0)
+            {
+                break;
+            }
+
+            hash.Append(buffer.AsSpan(0, read));
+            sizeBytes += read;
+            chunks++;
+            acks.Enqueue(PublishAsync(ChunkSubject(nuid), buffer.AsMemory(0, read), cancellationToken));
+        }
+
+        await Task.WhenAll(acks);
+        Digest actual = hash.Finish();
+        if (actual != digest)
+        {
+            throw new SwarmException(
+                ErrorCode.ChecksumMismatch,
+                $"the content is {actual.Short}, not {digest.Short}: it changed while it was read");
+        }
+
+        BlobMetadata metadata = new(
+            digest.ToString(), subjects.Blobs, nuid, sizeBytes, chunks, HashText(digest), Deleted: false);
+        await PublishAsync(
+            MetadataSubject(digest),
+            JsonSerializer.SerializeToUtf8Bytes(metadata, BlobJson.Default.BlobMetadata),
+            cancellationToken);
+    }
+
+    /// <exception cref="InvalidDataException">The metadata is malformed, or describes other content.</exception>
+    private async Task<BlobMetadata?> FindAsync(Digest digest, CancellationToken cancellationToken)
+    {
+        ReadOnlyMemory<byte>? json = await streams.GetMessageAsync(
+            subjects.BlobStream, new() { LastBySubj = MetadataSubject(digest) }, cancellationToken);
+        if (json is not { } bytes)
+        {
+            return null;
+        }
+
+        try
+        {
+            return JsonSerializer.Deserialize(bytes.Span, BlobJson.Default.BlobMetadata) switch
+            {
+                { Deleted: true } => null,
+                { Nuid: { Length: > 0 and <= 64 } nuid, Digest: { } hash } found
+                    when nuid.All(char.IsAsciiLetterOrDigit) => hash.TrimEnd('=') == HashText(digest).TrimEnd('=')
+                        ? found
+                        : throw new InvalidDataException("was replaced by other content"),
+                _ => throw new InvalidDataException("has malformed metadata"),
+            };
+        }
+        catch (JsonException e)
+        {
+            throw new InvalidDataException("has malformed metadata", e);
+        }
+    }
+
+    /// <exception cref="InvalidDataException">Chunks are missing, or are not the content.</exception>
+    private async Task DownloadAsync(
+        Digest digest, BlobMetadata metadata, Stream destination, CancellationToken cancellationToken)
+    {
+        using DigestBuilder hash = new();
+        long sizeBytes = 0;
+        if (metadata.Chunks > 0)
+        {
+            await using OrderedReader chunks =
+                new(broker, subjects.BlobStream, "obj", after: 0, ChunkSubject(metadata.Nuid!));
+            ulong present = await chunks.OpenAsync(cancellationToken);
+            if (present < (ulong)metadata.Chunks)
+            {
+                throw new InvalidDataException($"has {present} of {metadata.Chunks} chunks");
+            }
+
+            for (int i = 0; i < metadata.Chunks; i++)
+            {
+                ReadOnlyMemory<byte> chunk = (await chunks.NextAsync(cancellationToken)).Data;
+                hash.Append(chunk.Span);
+                sizeBytes += chunk.Length;
+                await destination.WriteAsync(chunk, cancellationToken);
+            }
+        }
+
+        if (sizeBytes != metadata.Size || hash.Finish() != digest)
+        {
+            throw new InvalidDataException("is damaged");
+        }
+    }
+
+    private Task<ulong> PublishAsync(string subject, ReadOnlyMemory<byte> data, CancellationToken cancellationToken) =>
+        broker.PublishAsync(subject, data, id: null, BrokerConnection.ApiTimeout, cancellationToken).AsTask();
+
+    private string ChunkSubject(string nuid) => $"$O.{subjects.Blobs}.C.{nuid}";
+
+    private string MetadataSubject(Digest digest) =>
+        $"$O.{subjects.Blobs}.M.{PaddedBase64Url(Encoding.UTF8.GetBytes(digest.ToString()))}";
+
+    private static string HashText(Digest digest) => $"SHA-256={PaddedBase64Url(digest.ToArray())}";
+
+    private static string PaddedBase64Url(byte[] bytes) =>
+        Convert.ToBase64String(bytes).Replace('+', '-').Replace('/', '_');
+
+    private static FileStream TemporaryFile() => new(
+        Path.Combine(Path.GetTempPath(), $"swarm-blob-{Guid.NewGuid():N}"),
+        new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.ReadWrite,
+            BufferSize = ChunkBytes,
+            Options = FileOptions.DeleteOnClose | FileOptions.Asynchronous,
+            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+        });
+}

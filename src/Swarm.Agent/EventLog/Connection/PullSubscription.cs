@@ -1,0 +1,263 @@
+using System.Buffers;
+using System.Threading.Channels;
+using NATS.Client.Core;
+using NATS.Client.JetStream;
+using NATS.Client.JetStream.Models;
+
+namespace Swarm.Agent.EventLog.Connection;
+
+/// <summary>Pulls from one consumer on one connection, and fails as soon as a message may have been missed.</summary>
+/// <remarks>
+/// The client's consumers limit either messages or bytes, its ordered consumer pulls however slow the reader is, and
+/// all of them discard the payload of a message with malformed headers. This one requests half its limits at a time,
+/// and more only when the reader has made room, so nothing is ever dropped.
+/// </remarks>
+internal sealed class PullSubscription : NatsSubBase
+{
+    /// <summary>The most messages that wait for the reader.</summary>
+    internal const int MaxMessages = 1000;
+
+    private const int MaxHeldBytes = 4 * 1024 * 1024;
+    private const int EnvelopeBytes = 64 * 1024;
+
+    private static readonly TimeSpan s_expires = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_heartbeat = TimeSpan.FromSeconds(5);
+
+    private readonly BrokerConnection _broker;
+    private readonly string _pullSubject;
+    private readonly CancellationTokenRegistration _lost;
+    private readonly ITimer _watchdog;
+    private readonly Lock _gate = new();
+
+    // Null marks the end of a pull that brought less than its batch; it only wakes the reader.
+    private readonly Channel<Delivery?> _queue =
+        Channel.CreateBounded<Delivery?>(new BoundedChannelOptions(2 * MaxMessages) { SingleReader = true });
+
+    private int _requested;
+    private int _heldMessages;
+    private int _heldBytes;
+    private long _lastReceived;
+    private ulong _delivered;
+
+    private PullSubscription(BrokerConnection broker, string stream, string consumer, CancellationToken lost)
+        : base(
+            broker.Client,
+            broker.Client.SubscriptionManager,
+            broker.JetStream.NewBaseInbox(),
+            queueGroup: null,
+            opts: null,
+            CancellationToken.None)
+    {
+        _broker = broker;
+        _pullSubject = $"{broker.JetStream.Opts.Prefix}.CONSUMER.MSG.NEXT.{stream}.{consumer}";
+        _lost = lost.Register(() => Fail("the connection was lost"));
+        _watchdog = broker.Time.CreateTimer(_ => CheckHeartbeat(), null, s_heartbeat / 2, s_heartbeat / 2);
+    }
+
+    /// <summary>Subscribes to the deliveries of a new consumer.</summary>
+    /// <param name="broker">The connection.</param>
+    /// <param name="stream">The stream's name.</param>
+    /// <param name="consumer">The consumer's name.</param>
+    /// <param name="lost">Canceled when the connection on which the consumer was created is lost.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    internal static async ValueTask<PullSubscription> OpenAsync(
+        BrokerConnection broker, string stream, string consumer, CancellationToken lost,
+        CancellationToken cancellationToken)
+    {
+        PullSubscription pulls = new(broker, stream, consumer, lost);
+        try
+        {
+            await pulls.SendAsync(token => broker.Client.AddSubAsync(pulls, token), cancellationToken);
+            return pulls;
+        }
+        catch
+        {
+            await pulls.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>The next message.</summary>
+    /// <exception cref="NatsException">The consumer is unusable and must be replaced.</exception>
+    internal async ValueTask<Delivery> NextAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            if (!_queue.Reader.TryRead(out Delivery? next))
+            {
+                await PullIfDueAsync(cancellationToken);
+                await _queue.Reader.WaitToReadAsync(cancellationToken);
+            }
+            else if (next is { } message)
+            {
+                lock (_gate)
+                {
+                    _heldMessages--;
+                    _heldBytes -= message.Data.Length;
+                }
+
+                await PullIfDueAsync(cancellationToken);
+                return message;
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public override async ValueTask DisposeAsync()
+    {
+        await _lost.DisposeAsync();
+        await _watchdog.DisposeAsync();
+        try
+        {
+            await base.DisposeAsync();
+        }
+        catch (Exception e) when (e is NatsException or ObjectDisposedException)
+        {
+            // The connection is closed or stuck; the subscription ends with it.
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override ValueTask ReceiveInternalAsync(
+        string subject, string? replyTo, ReadOnlySequence<byte>? headersBuffer, ReadOnlySequence<byte> payloadBuffer)
+    {
+        Volatile.Write(ref _lastReceived, _broker.Time.GetTimestamp());
+
+        // The reply subject decides: a publisher can write headers that look like a status of the server.
+        if (Delivery.Parse(replyTo) is { } message)
+        {
+            OnMessage(message with { Subject = subject, Data = payloadBuffer.ToArray() });
+        }
+        else if (headersBuffer is { } headers)
+        {
+            OnStatus(headers);
+        }
+
+        return ValueTask.CompletedTask;
+    }
+
+    /// <inheritdoc/>
+    protected override void TryComplete() => Fail("the subscription was closed");
+
+    private void OnMessage(Delivery message)
+    {
+        if (message.ConsumerSequence != ++_delivered)
+        {
+            Fail("a delivery was lost on the way");
+            return;
+        }
+
+        lock (_gate)
+        {
+            _requested = Math.Max(0, _requested - 1);
+            _heldMessages++;
+            _heldBytes += message.Data.Length;
+        }
+
+        Enqueue(message);
+    }
+
+    private void OnStatus(ReadOnlySequence<byte> block)
+    {
+        NatsHeaders status = [];
+        try
+        {
+            Connection.HeaderParser.ParseHeaders(new SequenceReader<byte>(block), status);
+        }
+        catch (NatsException e)
+        {
+            Fail(e.Message);
+            return;
+        }
+
+        switch (status)
+        {
+            case { Code: 0 or 100 }:
+                break;
+            case { Code: 404 or 408 } or { Code: 409, Message: NatsHeaders.Messages.MessageSizeExceedsMaxBytes }:
+                lock (_gate)
+                {
+                    _requested = 0;
+                }
+
+                Enqueue(null);
+                break;
+            default:
+                Fail($"{status.MessageText} ({status.Code})");
+                break;
+        }
+    }
+
+    private void Enqueue(Delivery? item)
+    {
+        if (!_queue.Writer.TryWrite(item))
+        {
+            Fail("the broker sent more than was requested");
+        }
+    }
+
+    private ValueTask PullIfDueAsync(CancellationToken cancellationToken)
+    {
+        lock (_gate)
+        {
+            if (_requested > 0 || _heldMessages > MaxMessages / 2 || _heldBytes > MaxHeldBytes)
+            {
+                return ValueTask.CompletedTask;
+            }
+
+            Volatile.Write(ref _lastReceived, _broker.Time.GetTimestamp());
+            _requested = MaxMessages / 2;
+        }
+
+        return PullAsync(cancellationToken);
+    }
+
+    private async ValueTask PullAsync(CancellationToken cancellationToken)
+    {
+        ConsumerGetnextRequest request = new()
+        {
+            Batch = MaxMessages / 2,
+
+            // The largest message must fit into one pull, or it would never be delivered.
+            MaxBytes = Math.Max(MaxHeldBytes, (Connection.ServerInfo?.MaxPayload ?? 0) + EnvelopeBytes),
+            Expires = s_expires,
+            IdleHeartbeat = s_heartbeat,
+        };
+        if (!_broker.IsOpen)
+        {
+            Fail("the connection was lost");
+            return;
+        }
+
+        await SendAsync(
+            token => Connection.PublishAsync(
+                _pullSubject,
+                request,
+                replyTo: Subject,
+                serializer: NatsJSJsonSerializer<ConsumerGetnextRequest>.Default,
+                cancellationToken: token),
+            cancellationToken);
+    }
+
+    private async ValueTask SendAsync(Func<CancellationToken, ValueTask> send, CancellationToken cancellationToken) =>
+        await _broker.SendAsync(
+            async token =>
+            {
+                await send(token);
+                return true;
+            },
+            BrokerConnection.ApiTimeout,
+            cancellationToken);
+
+    private void CheckHeartbeat()
+    {
+        if (Volatile.Read(ref _requested) > 0
+            && _broker.Time.GetElapsedTime(Volatile.Read(ref _lastReceived)) >= 2 * s_heartbeat)
+        {
+            Fail("the broker sent neither a message nor a heartbeat");
+        }
+    }
+
+    // The reader gets what is already queued, then the failure.
+    private void Fail(string reason) => _queue.Writer.TryComplete(new NatsException(reason));
+}

@@ -1,0 +1,63 @@
+using Microsoft.Extensions.Logging;
+using NATS.Client.Core;
+
+namespace Swarm.Agent.EventLog;
+
+/// <summary>Blocks appends while the broker's disk is nearly full, and unblocks them when space is freed.</summary>
+/// <remarks>
+/// On a completely full disk, nats-server 2.9.10 deadlocks while holding the stream's lock. A blocked stream rejects
+/// appends immediately and for all agents.
+/// </remarks>
+internal sealed class DiskSpaceGuard(LogStreams streams, string storeFolder, ILogger log, TimeProvider time)
+{
+    private const long MaxReserveBytes = 64L * 1024 * 1024;
+    private const int ReserveShare = 8;
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
+
+    // Initially unknown: a previous process may have left the streams in either state.
+    private bool? _closed;
+
+    /// <summary>Monitors the disk until canceled.</summary>
+    internal async Task RunAsync(CancellationToken cancellationToken)
+    {
+        using PeriodicTimer timer = new(CheckInterval, time);
+        while (await timer.WaitForNextTickAsync(cancellationToken))
+        {
+            try
+            {
+                await CheckAsync(cancellationToken);
+            }
+            catch (Exception e) when (e is NatsException or SwarmException or IOException)
+            {
+                Log.LimitsNotSet(log, e.Message);
+            }
+        }
+    }
+
+    /// <summary>The free space to reserve on a disk of this size.</summary>
+    internal static long ReserveOf(long totalBytes) => Math.Min(MaxReserveBytes, totalBytes / ReserveShare);
+
+    // Unblocks at twice the reserve, for hysteresis.
+    private async Task CheckAsync(CancellationToken cancellationToken)
+    {
+        DriveInfo disk = new(storeFolder);
+        long reserveBytes = ReserveOf(disk.TotalSize);
+        long freeBytes = disk.AvailableFreeSpace;
+        if (_closed != true && freeBytes < reserveBytes)
+        {
+            await streams.SetWritableAsync(false, cancellationToken);
+            _closed = true;
+            Log.DiskNearlyFull(log, freeBytes >> 20);
+        }
+        else if (_closed != false && freeBytes >= 2 * reserveBytes)
+        {
+            await streams.SetWritableAsync(true, cancellationToken);
+            if (_closed == true)
+            {
+                Log.SpaceReturned(log);
+            }
+
+            _closed = false;
+        }
+    }
+}

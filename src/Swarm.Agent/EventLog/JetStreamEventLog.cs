@@ -1,0 +1,252 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
+using NATS.Client.Core;
+using NATS.Client.JetStream.Models;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Wire;
+using Swarm.Core.Messages;
+
+namespace Swarm.Agent.EventLog;
+
+/// <summary>
+/// The event log on NATS JetStream: one stream for entries and an object store for small blobs. An acknowledged entry
+/// is stored, but takes effect only when it is read back.
+/// </summary>
+internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
+{
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(2);
+
+    // Consecutive unacknowledged appends before a warning. A single one can be lost in a broker reload.
+    private const int UnacknowledgedThreshold = 2;
+
+    private readonly LogLocation _location;
+    private readonly LogSubjects _subjects;
+    private readonly PoolOptions _options;
+    private readonly BrokerConnection _connection;
+    private readonly LogStreams _streams;
+    private readonly ILogger _log;
+    private readonly TimeProvider _time;
+    private readonly CancellationTokenSource _closing = new();
+
+    private BrokerBlobStore? _blobs;
+    private LogReader? _reader;
+    private Task _guarding = Task.CompletedTask;
+    private int _unacknowledged;
+    private volatile bool _disposed;
+
+    internal JetStreamEventLog(PoolOptions options, LogLocation location, ILoggerFactory loggers, TimeProvider time)
+    {
+        _location = location;
+        _log = loggers.CreateLogger<JetStreamEventLog>();
+        _time = time;
+        _subjects = new LogSubjects(location.Swarm);
+        _options = options;
+        _connection = new BrokerConnection(
+            location.Broker,
+            location.Self,
+            loggers.CreateLogger<BrokerConnection>(),
+            time,
+            location.Broker.StoreFolder is null ? StallGuard.WithFrequentPings : null);
+        _streams = new LogStreams(_connection, options, location, _subjects, _log);
+    }
+
+    /// <inheritdoc/>
+    public bool IsConnected => _connection.IsOpen;
+
+    /// <summary>How many entries could not be read.</summary>
+    internal long Malformed => _reader?.Malformed ?? 0;
+
+    private BrokerBlobStore Blobs => _blobs ?? throw NotStarted();
+
+    /// <summary>Connects, then creates the streams (the founder) or opens them (other agents).</summary>
+    /// <exception cref="SwarmException">The broker is unreachable, refuses, or holds another swarm's log.</exception>
+    internal async Task StartAsync(bool founding, CancellationToken cancellationToken)
+    {
+        await ConnectAsync(cancellationToken);
+        await (founding ? _streams.CreateAsync(cancellationToken) : _streams.FindAsync(cancellationToken));
+        _blobs = new BrokerBlobStore(_connection, _streams, _subjects);
+        _reader = new LogReader(_connection, _streams, _subjects, _options, _log);
+        StreamState state = await _streams.StateAsync(cancellationToken);
+        Log.Opened(_log, _subjects.Stream, _location.Broker.Address, state.LastSeq);
+        if (await ClockAheadAsync(cancellationToken) is { } ahead && BrokerClock.IsSkewed(ahead))
+        {
+            Log.ClockSkewed(_log, ahead.TotalSeconds);
+        }
+
+        // Monitor the disk of a local broker, or the connection to a remote one.
+        _guarding = _location.Broker.StoreFolder is { } store
+            ? new DiskSpaceGuard(_streams, store, _log, _time).RunAsync(_closing.Token)
+            : new StallGuard(_connection, _log, _time).RunAsync(_closing.Token);
+    }
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<AgentInput> ReadAsync(ulong after, CancellationToken cancellationToken) =>
+        (_reader ?? throw NotStarted()).ReadAsync(after, cancellationToken);
+
+    /// <inheritdoc/>
+    public ValueTask<AppendOutcome> AppendAsync(LogEntry entry, CancellationToken cancellationToken) =>
+        PublishAsync(_subjects.Of(_location.Self, entry), LogEntryCodec.Encode(entry), id: null, cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask<AppendOutcome> SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken)
+    {
+        byte[] entry;
+        if (campaign.Bytes.Length <= LogEntryCodec.MaxPartBytes)
+        {
+            entry = LogEntryCodec.EncodeSubmission(campaign.Bytes, campaign.Owner);
+        }
+        else
+        {
+            (ulong[] parts, AppendOutcome? failed) = await AppendPartsAsync(campaign, cancellationToken);
+            if (failed is not null)
+            {
+                return failed;
+            }
+
+            entry = LogEntryCodec.EncodeInParts(
+                new DecodedEntry.InParts(campaign.Digest, campaign.Bytes.Length, parts, campaign.Owner));
+        }
+
+        string id = $"{campaign.Graph.Id}:{campaign.Digest}:{campaign.Owner.Name}";
+        return await PublishAsync(_subjects.OfSubmission(_location.Self), entry, id, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask PutAsync(Digest digest, Stream content, CancellationToken cancellationToken) =>
+        await Blobs.PutAsync(digest, content, cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask<Stream?> OpenAsync(Digest digest, CancellationToken cancellationToken) =>
+        await Blobs.OpenAsync(digest, cancellationToken);
+
+    /// <summary>The log's last sequence number; 0 while the broker does not answer.</summary>
+    internal async Task<ulong> EndOfLogAsync(CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource timeout = new(QueryTimeout, _time);
+        using CancellationTokenSource either =
+            CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return IsConnected ? (await _streams.StateAsync(either.Token)).LastSeq : 0;
+        }
+        catch (Exception e) when (e is NatsException or SwarmException || IsTimeout(e, timeout))
+        {
+            return 0;
+        }
+    }
+
+    /// <summary>How far the broker's clock is ahead of this host's; null while the broker does not answer.</summary>
+    internal async Task<TimeSpan?> ClockAheadAsync(CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource timeout = new(QueryTimeout, _time);
+        using CancellationTokenSource either =
+            CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return IsConnected
+                ? await BrokerClock.AheadAsync(_connection, _subjects.Stream, _time, either.Token)
+                : null;
+        }
+        catch (Exception e) when (e is NatsException || IsTimeout(e, timeout))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Flushes pending writes and closes the connection.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (_disposed)
+        {
+            return;
+        }
+
+        _disposed = true;
+        await _closing.CancelAsync();
+        await _guarding.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _connection.DisposeAsync();
+        _closing.Dispose();
+    }
+
+    private async Task ConnectAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _connection.ConnectAsync(cancellationToken);
+        }
+        catch (NatsException e)
+        {
+            throw new SwarmException(
+                ErrorCode.BrokerUnavailable,
+                $"the broker {_location.Broker.Address} cannot be reached ({e.Message}): start it, or name another with "
+                + "pool.url",
+                e);
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<AppendOutcome> PublishAsync(
+        string subject, byte[] entry, string? id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return TrackOutcome(new AppendOutcome.Stored(
+                await _connection.PublishAsync(subject, entry, id, _options.AppendLimit, cancellationToken)));
+        }
+        catch (NatsException e)
+        {
+            return TrackOutcome(BrokerErrors.OutcomeOf(e));
+        }
+    }
+
+    // Logs once when acknowledgements stop and once when they resume. A leaderless cluster accepts connections but
+    // stores nothing.
+    private AppendOutcome TrackOutcome(AppendOutcome outcome)
+    {
+        if (outcome is not AppendOutcome.Unknown unknown)
+        {
+            if (Interlocked.Exchange(ref _unacknowledged, 0) >= UnacknowledgedThreshold)
+            {
+                Log.AppendsResumed(_log);
+            }
+        }
+        else if (Interlocked.Increment(ref _unacknowledged) == UnacknowledgedThreshold && !_disposed)
+        {
+            Log.AppendsUnacknowledged(_log, unknown.Message);
+        }
+
+        return outcome;
+    }
+
+    // Parts go into the log itself. A campaign stored elsewhere could arrive late or change, and agents that read it
+    // differently would diverge permanently.
+    private async Task<(ulong[] Parts, AppendOutcome? Failed)> AppendPartsAsync(
+        CampaignDocument campaign, CancellationToken cancellationToken)
+    {
+        ReadOnlyMemory<byte> rest = campaign.Bytes;
+        ulong[] sequences = new ulong[(rest.Length + LogEntryCodec.MaxPartBytes - 1) / LogEntryCodec.MaxPartBytes];
+        for (int i = 0; i < sequences.Length; i++)
+        {
+            ReadOnlyMemory<byte> part = rest[..Math.Min(rest.Length, LogEntryCodec.MaxPartBytes)];
+            rest = rest[part.Length..];
+            string id = $"{campaign.Digest}:{i}:{_location.Self}";
+            AppendOutcome outcome = await PublishAsync(
+                _subjects.OfPart(_location.Self), LogEntryCodec.EncodePart(part), id, cancellationToken);
+            if (outcome is not AppendOutcome.Stored stored)
+            {
+                return ([], outcome);
+            }
+
+            sequences[i] = stored.Sequence;
+        }
+
+        return (sequences, null);
+    }
+
+    private static bool IsTimeout(Exception e, CancellationTokenSource timeout) =>
+        e is OperationCanceledException && timeout.IsCancellationRequested;
+
+    private static InvalidOperationException NotStarted() => new("the pool was not started");
+}

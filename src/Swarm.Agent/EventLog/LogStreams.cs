@@ -1,0 +1,242 @@
+using Microsoft.Extensions.Logging;
+using NATS.Client.Core;
+using NATS.Client.JetStream;
+using NATS.Client.JetStream.Models;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog.Broker;
+using Swarm.Agent.EventLog.Connection;
+
+namespace Swarm.Agent.EventLog;
+
+/// <summary>Creates or validates the log stream and the object store.</summary>
+internal sealed class LogStreams(
+    BrokerConnection broker, PoolOptions options, LogLocation location, LogSubjects subjects, ILogger log)
+{
+    private const int Unlimited = -1;
+
+    // No entry is this small, so all appends are rejected. Lowering the byte limit instead would drop stored entries.
+    private const int ClosedMsgSize = 1;
+
+    // Only for an embedded broker, whose files this agent can access.
+    private readonly StreamUndo? _undo = location.Broker.StoreFolder is { } folder ? new(folder) : null;
+
+    /// <summary>Creates the streams if they do not exist. Called by the founder.</summary>
+    /// <exception cref="SwarmException">The log belongs to another swarm, or the broker refuses.</exception>
+    internal async Task CreateAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await CreateLogAsync(cancellationToken);
+            await CreateBlobsAsync(cancellationToken);
+        }
+        catch (NatsException e)
+        {
+            throw BrokerErrors.Explain("the pool cannot be created", e);
+        }
+    }
+
+    /// <summary>Validates the existing streams. Called by all other agents.</summary>
+    /// <exception cref="SwarmException">They are missing or misconfigured.</exception>
+    internal async Task FindAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            CheckRequiredSettings(await ConfigOfAsync(subjects.Stream, cancellationToken));
+            await ConfigOfAsync(subjects.BlobStream, cancellationToken);
+        }
+        catch (NatsException e)
+        {
+            throw BrokerErrors.Explain("the pool cannot be found", e);
+        }
+    }
+
+    /// <summary>Blocks or unblocks writes to both streams.</summary>
+    internal async Task SetWritableAsync(bool open, CancellationToken cancellationToken)
+    {
+        // Change the log last, so that a client that observes its new state finds the blob stream in the same state.
+        foreach (string name in (string[])[subjects.BlobStream, subjects.Stream])
+        {
+            StreamConfig found = await ConfigOfAsync(name, cancellationToken);
+            await ChangeAsync(
+                found, found with { MaxMsgSize = open ? Unlimited : ClosedMsgSize }, cancellationToken);
+        }
+    }
+
+    /// <summary>The log stream's state, including its last sequence and size.</summary>
+    internal async Task<StreamState> StateAsync(CancellationToken cancellationToken) =>
+        (await InfoOfAsync(subjects.Stream, cancellationToken)).State;
+
+    /// <summary>
+    /// The payload of a stored message, from the stream's leader; null when there is no such message.
+    /// </summary>
+    internal async Task<ReadOnlyMemory<byte>?> GetMessageAsync(
+        string stream, StreamMsgGetRequest request, CancellationToken cancellationToken)
+    {
+        string subject = $"{broker.JetStream.Opts.Prefix}.STREAM.MSG.GET.{stream}";
+        try
+        {
+            StreamMsgGetResponse found = await broker.QueryAsync(
+                token => broker.JetStream.JSRequestResponseAsync<StreamMsgGetRequest, StreamMsgGetResponse>(
+                    subject, request, token),
+                cancellationToken);
+            return found.Message.Data;
+        }
+        catch (NatsJSApiException none) when (none.Error.ErrCode == BrokerErrors.MessageNotFound)
+        {
+            return null;
+        }
+    }
+
+    private async Task CreateLogAsync(CancellationToken cancellationToken)
+    {
+        StreamConfig found = await GetOrCreateAsync(LogConfig(), cancellationToken);
+        CheckRequiredSettings(found);
+        CheckMarker(found);
+        StreamConfig wanted = found with
+        {
+            Description = Description ?? found.Description,
+            MaxBytes = Larger(found.MaxBytes),
+            DuplicateWindow = options.DuplicateWindow,
+            NumReplicas = options.Replicas,
+            DenyDelete = true,
+            DenyPurge = true,
+        };
+        await ChangeAsync(found, wanted, cancellationToken);
+    }
+
+    // Look the stream up first, so that on an external broker only one agent needs permission to create streams.
+    private async Task<StreamConfig> GetOrCreateAsync(StreamConfig config, CancellationToken cancellationToken)
+    {
+        string name = config.Name!;
+        try
+        {
+            return await ConfigOfAsync(name, cancellationToken);
+        }
+        catch (NatsJSApiException none) when (none.Error.ErrCode == BrokerErrors.StreamNotFound)
+        {
+            try
+            {
+                INatsJSStream made = await broker.ChangeAsync(
+                    token => broker.JetStream.CreateStreamAsync(config, token), cancellationToken);
+                ConfigEcho.Check(config, made.Info.Config);
+            }
+            catch (NatsJSApiException taken) when (taken.Error.ErrCode == BrokerErrors.StreamNameExists)
+            {
+                // Another agent created it first.
+            }
+
+            return await ConfigOfAsync(name, cancellationToken);
+        }
+    }
+
+    private async Task<StreamConfig> ConfigOfAsync(string name, CancellationToken cancellationToken) =>
+        (await InfoOfAsync(name, cancellationToken)).Config;
+
+    private async Task<StreamInfo> InfoOfAsync(string name, CancellationToken cancellationToken) =>
+        (await broker.QueryAsync(
+            token => broker.JetStream.GetStreamAsync(name, cancellationToken: token), cancellationToken)).Info;
+
+    // A server crash during an update can lose the stream, so skip needless updates, but finish an unconfirmed one.
+    private async Task ChangeAsync(StreamConfig found, StreamConfig wanted, CancellationToken cancellationToken)
+    {
+        string name = wanted.Name!;
+        if (found == wanted && _undo?.HasSaved(name) is not true)
+        {
+            return;
+        }
+
+        _undo?.Save(name);
+        NatsJSStream changed = await broker.ChangeAsync(
+            token => broker.JetStream.UpdateStreamAsync(wanted, token), cancellationToken);
+        ConfigEcho.Check(wanted, changed.Info.Config);
+        _undo?.Discard(name);
+    }
+
+    private async Task CreateBlobsAsync(CancellationToken cancellationToken)
+    {
+        StreamConfig found = await GetOrCreateAsync(BlobConfig(), cancellationToken);
+        await ChangeAsync(
+            found, found with { AllowRollupHdrs = false, DenyDelete = true, DenyPurge = true }, cancellationToken);
+    }
+
+    // A lower limit would make the server drop the oldest entries at once, whatever its discard policy says.
+    private long Larger(long present)
+    {
+        long asked = options.MaxBytes ?? Unlimited;
+        if (asked == Unlimited || (present != Unlimited && present <= asked))
+        {
+            return asked;
+        }
+
+        Log.LimitNotLowered(log, asked, present);
+        return present;
+    }
+
+    // On an embedded broker, a different marker means that the swarm's CA changed. On an external one it means another
+    // swarm.
+    private void CheckMarker(StreamConfig found)
+    {
+        bool isOurs = Description is null || string.IsNullOrEmpty(found.Description)
+            || found.Description == Description || location.Broker.StoreFolder is not null;
+        if (!isOurs)
+        {
+            throw new SwarmException(
+                ErrorCode.BrokerRefused,
+                $"the broker {location.Broker.Address} holds the log '{location.Swarm}' of another swarm: name one of its "
+                + "agents with --join, or set pool.name to found another swarm there");
+        }
+    }
+
+    // Checks the settings that the log depends on. Limits may differ, because the founder chooses them.
+    private void CheckRequiredSettings(StreamConfig found)
+    {
+        string? wrong = found switch
+        {
+            { Subjects: var kept } when kept?.Count != 1 || !kept.Contains(subjects.All) => "has the wrong subjects",
+            { Storage: not StreamConfigStorage.File } => "is kept in memory",
+            { Retention: not StreamConfigRetention.Limits } => "deletes entries that were read",
+            { Discard: not StreamConfigDiscard.New } => "discards old entries when it is full",
+            { MaxAge: var age } when age > TimeSpan.Zero => "expires entries by age",
+            _ => null,
+        };
+        if (wrong is not null)
+        {
+            throw new SwarmException(
+                ErrorCode.BrokerRefused,
+                $"the stream {subjects.Stream} {wrong}: delete it and found the swarm again");
+        }
+    }
+
+    private string? Description => location.SwarmMarker is { } mark ? $"The log of swarm {location.Swarm}, marked {mark}" : null;
+
+    private StreamConfig LogConfig() => new()
+    {
+        Name = subjects.Stream,
+        Description = Description,
+        Subjects = [subjects.All],
+        Retention = StreamConfigRetention.Limits,
+        Storage = StreamConfigStorage.File,
+        Discard = StreamConfigDiscard.New,
+        MaxBytes = options.MaxBytes ?? Unlimited,
+        MaxMsgs = Unlimited,
+        MaxAge = TimeSpan.Zero,
+        DuplicateWindow = options.DuplicateWindow,
+        NumReplicas = options.Replicas,
+        DenyDelete = true,
+        DenyPurge = true,
+    };
+
+    // An object store's stream, except that nothing can be removed: an agent that may remove some may remove all.
+    private StreamConfig BlobConfig() => new()
+    {
+        Name = subjects.BlobStream,
+        Subjects = [$"$O.{subjects.Blobs}.C.>", $"$O.{subjects.Blobs}.M.>"],
+        Storage = StreamConfigStorage.File,
+        Discard = StreamConfigDiscard.New,
+        MaxBytes = Unlimited,
+        NumReplicas = options.Replicas,
+        DenyDelete = true,
+        DenyPurge = true,
+        AllowDirect = true,
+    };
+}

@@ -1,0 +1,438 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Isolation;
+using Swarm.Agent.Execution.PluginCalls;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging;
+using Swarm.Agent.Staging.Reuse;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Messages;
+using Swarm.Core.Views;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Execution.Attempts;
+
+/// <summary>
+/// Runs the attempts assigned to this agent, each as its own task, and reports their outcomes to the core. Outputs are
+/// published if the log accepts the result and deleted otherwise.
+/// </summary>
+internal sealed class ActivityRunner : IAsyncDisposable
+{
+    private static readonly ActivityOutcome s_done =
+        new ActivityOutcome.Succeeded(OutputManifest.Empty, RunFigures.None);
+
+    private static readonly TimeSpan s_signalSkew = TimeSpan.FromSeconds(1);
+
+    private readonly DataFabric _fabric;
+    private readonly AgentId _agent;
+    private readonly PluginCatalog _plugins;
+    private readonly ProcessRunner _processes;
+    private readonly ReadOnlyMounts _mounts;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly AgentMailbox _mailbox;
+    private readonly RunEnvironment _environment;
+    private readonly WorkspaceRetention _kept;
+    private readonly DetachedJobs _detached;
+    private readonly ResumeServices _resume;
+    private readonly ConcurrentDictionary<(ActivityId, Attempt), RunState> _runs = new();
+    private readonly TaskSet _tasks = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly CancellationToken _stopToken;
+    private int _stopped;
+
+    internal ActivityRunner(
+        ExecutionOptions options,
+        AgentId agent,
+        PluginCatalog plugins,
+        ProcessRunner processes,
+        DataFabric fabric,
+        AgentMailbox mailbox,
+        TimeProvider time,
+        ILogger logger)
+    {
+        _stopToken = _stopping.Token;
+        _agent = agent;
+        _plugins = plugins;
+        _processes = processes;
+        _mounts = new ReadOnlyMounts(processes);
+        _time = time;
+        _logger = logger;
+        _fabric = fabric;
+        _mailbox = mailbox;
+        _environment = new RunEnvironment(options, agent);
+        _kept = new WorkspaceRetention(options, fabric.Folders, time);
+        InputDigests digests = new(fabric.Outside);
+        _resume = new ResumeServices(
+            digests, new ReuseChecker(fabric, digests, agent, time), (order, token) => CheckpointPeers(order, token));
+        _detached = new DetachedJobs(fabric.Folders);
+        _detached.Stale.ForEach(Abandon);
+    }
+
+    /// <summary>Lists the agents that may keep a copy of an attempt's checkpoint, best first.</summary>
+    internal Func<RunOrder, CancellationToken, Task<Member[]>> CheckpointPeers { get; init; } =
+        (_, _) => Task.FromResult<Member[]>([]);
+
+    /// <summary>Returns why an accepted campaign may no longer run, or null if it may.</summary>
+    internal Func<CampaignId, string?> GetRevocationReason { get; init; } = _ => null;
+
+    /// <summary>
+    /// Canceled when the batch system ends the job in which this agent runs, and with it all programs. It is never
+    /// canceled outside a pilot.
+    /// </summary>
+    internal CancellationToken AllocationEnding { get; init; }
+
+    /// <summary>The agent's socket and the folders of the agent and its user, which sandboxes hide.</summary>
+    internal IReadOnlyList<string> HiddenPaths { get; init; } = [];
+
+    /// <summary>The number of unfinished tasks: attempts, publishing and cleanup.</summary>
+    internal int PendingTasks => _tasks.Count;
+
+    /// <summary>Completes with the first unexpected exception, which is a bug and ends the process.</summary>
+    internal Task<Exception> Failed => _tasks.Failed;
+
+    /// <summary>Starts an attempt. Its outcome is posted as <see cref="AgentInput.RunEnded"/>.</summary>
+    internal void Start(RunOrder order)
+    {
+        AttemptRun run = new(order, _fabric, _agent, _plugins, _processes, _mounts, HiddenPaths, _time, _logger, _environment, _resume);
+        RunState state = new(run, _stopToken);
+        if (_runs.TryAdd((order.Activity, order.Attempt), state))
+        {
+            _tasks.Start(() => RunAsync(order, state));
+        }
+    }
+
+    /// <summary>
+    /// Cancels an attempt without reporting an outcome. Its files are deleted, except the elements of a map. With
+    /// <paramref name="leavesJobs"/>, its external job keeps running for the next attempt on this agent.
+    /// </summary>
+    internal void Cancel(ActivityId activity, Attempt attempt, string reason, bool leavesJobs = false)
+    {
+        if (!_runs.TryGetValue((activity, attempt), out RunState? state))
+        {
+            return;
+        }
+
+        Log.RunCanceled(_logger, activity, attempt, reason);
+        if (!state.TryCancel())
+        {
+            Discard(activity, attempt);
+            return;
+        }
+
+        if (leavesJobs && (state.Run.DetachedJob is not null || SavedJobHandle.IsIn(state.Run.Workspace.Root)))
+        {
+            state.Run.MayDetach = true;
+        }
+
+        if (state.Run.MayDetach || state.Run.Workspace.IsCreated)
+        {
+            // The next attempt may run here and take over the job, or the output of map elements that are still
+            // running.
+            _detached.Expect(activity, state.Settled.Task);
+        }
+
+        _tasks.Start(state.CancelAsync);
+    }
+
+    /// <summary>Interrupts an attempt, which saves its checkpoint and is released.</summary>
+    internal void Preempt(ActivityId activity, Attempt attempt)
+    {
+        if (_runs.TryGetValue((activity, attempt), out RunState? state))
+        {
+            _tasks.Start(state.PreemptAsync);
+        }
+    }
+
+    /// <summary>Handles an activity's state change by canceling a detached job that is no longer useful.</summary>
+    internal void OnChange(CampaignChange change)
+    {
+        Task known = _detached.WhenSettled(new ActivityId(change.Campaign, change.Activity));
+        if (known.IsCompleted)
+        {
+            AbandonObsolete(change);
+            return;
+        }
+
+        _tasks.Start(async () =>
+        {
+            await known;
+            AbandonObsolete(change);
+        });
+    }
+
+    /// <summary>Cancels detached jobs of campaigns that are not in the fully read log.</summary>
+    internal void AbandonUnknown(Func<CampaignId, bool> isKnown)
+    {
+        foreach (DetachedJobs.Job unknown in _detached.TakeUnknown(isKnown))
+        {
+            Abandon(unknown);
+        }
+    }
+
+    /// <summary>Publishes the outputs of an accepted result, even if a previous process ran the attempt.</summary>
+    internal void Publish(ActivityId activity, Attempt attempt)
+    {
+        bool isOwn = _runs.TryRemove((activity, attempt), out RunState? state);
+        if (isOwn ? state!.Run.Workspace.IsCreated : PublishItem.IsIn(_fabric.Folders.Run(activity, attempt)))
+        {
+            _tasks.Start(() => PublishAsync(activity, attempt, state));
+        }
+    }
+
+    /// <summary>Deletes the outputs of a rejected result, even if a previous process ran the attempt.</summary>
+    internal void Discard(ActivityId activity, Attempt attempt)
+    {
+        if (_runs.TryGetValue((activity, attempt), out RunState? running) && running.TryCancel())
+        {
+            // Still running, and it may need its folder to shut down; the folder is deleted when it ends.
+            return;
+        }
+
+        string folder = _fabric.Folders.Run(activity, attempt);
+        bool isOwn = _runs.TryRemove((activity, attempt), out RunState? state);
+        if (isOwn ? state!.Run.Workspace.IsCreated : PublishItem.IsIn(folder) && !_detached.Has(activity, attempt))
+        {
+            _tasks.Start(() => RemoveAsync(folder, state));
+        }
+    }
+
+    /// <summary>
+    /// Stops and releases all attempts (SIGTERM, then SIGKILL after the grace period), and waits for all tasks.
+    /// </summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _stopped, 1) != 0)
+        {
+            return;
+        }
+
+        await _stopping.CancelAsync();
+        await _tasks.WhenAllAsync();
+        _resume.Checker.Dispose();
+        _stopping.Dispose();
+    }
+
+    private async Task RunAsync(RunOrder order, RunState state)
+    {
+        ActivityOutcome outcome;
+        try
+        {
+            outcome = await RunToEndAsync(order, state);
+            await (outcome is ActivityOutcome.Failed ? ThrowIfJobEndsAsync() : Task.CompletedTask);
+        }
+        catch (OperationCanceledException)
+        {
+            bool isPreempted = state.Interruption.IsCancellationRequested && !state.Token.IsCancellationRequested;
+            outcome = new ActivityOutcome.Released(
+                ErrorCode.Draining, $"agent '{_agent}' {(isPreempted ? "is draining" : "was stopped")}");
+        }
+
+        if (!state.IsCanceled)
+        {
+            outcome = await state.Run.SaveCheckpointAsync(outcome, _stopToken.IsCancellationRequested);
+        }
+
+        if (outcome is not ActivityOutcome.Succeeded)
+        {
+            // Remove it before it is marked as ended, so that no other code deletes its files.
+            _runs.TryRemove((order.Activity, order.Attempt), out _);
+        }
+
+        bool isWanted = state.TryEnd();
+        SettleDetached(state.Run, isWanted);
+        Workspace workspace = state.Run.Workspace;
+        bool jobMayBeRunning = SavedJobHandle.IsIn(workspace.Root) && (state.Run.HasDetached || outcome is ActivityOutcome.Released
+            || (outcome is ActivityOutcome.Failed && !state.Run.IsDone));
+        if (!jobMayBeRunning && (outcome is not ActivityOutcome.Succeeded || !isWanted))
+        {
+            _runs.TryRemove((order.Activity, order.Attempt), out _);
+            outcome = _kept.WithLocation(workspace, outcome, _agent);
+            _kept.Settle(workspace, outcome);
+        }
+
+        if (jobMayBeRunning && outcome is ActivityOutcome.Failed)
+        {
+            // The next attempt may run here and must not overlap with this one's job.
+            _detached.Expect(order.Activity, state.Settled.Task);
+        }
+
+        if (isWanted)
+        {
+            await ReportAsync(new RunResult(order.Activity, order.Attempt, outcome)
+            {
+                Provenance = outcome is ActivityOutcome.Succeeded ? state.Run.Provenance : null,
+                Checkpoint = outcome is ActivityOutcome.Succeeded ? null : state.Run.Checkpoint,
+            });
+        }
+
+        // After reporting, because a plugin can take long to find that its batch system is unreachable.
+        if (jobMayBeRunning)
+        {
+            await SettleExternalJobAsync(state.Run, outcome);
+        }
+
+        state.Settled.SetResult();
+    }
+
+    // A batch system signals all processes of a job at once. A task that exits just before this agent gets the signal
+    // has not failed.
+    private async Task ThrowIfJobEndsAsync()
+    {
+        if (AllocationEnding.CanBeCanceled)
+        {
+            await Task.Delay(s_signalSkew, _time, AllocationEnding);
+        }
+    }
+
+    private async ValueTask<ActivityOutcome> RunToEndAsync(RunOrder order, RunState state)
+    {
+        if (GetRevocationReason(order.Activity.Campaign) is { } refusal)
+        {
+            return new ActivityOutcome.Failed(ErrorCode.NotAllowed, refusal, RunFigures.None);
+        }
+
+        await _detached.WhenSettled(order.Activity);
+        state.Token.ThrowIfCancellationRequested();
+        state.Run.DetachedJob = order.Reuse is null ? _detached.Take(order.Activity) : null;
+        return await state.Run.RunAsync(
+            (stage, note) => _mailbox.PostAsync(
+                new AgentInput.RunAdvanced(new RunReport(order.Activity, order.Attempt, stage, note)
+                {
+                    Checkpoint = state.Run.Checkpoint,
+                }),
+                state.Token),
+            state.Interruption,
+            state.Token);
+    }
+
+    private void SettleDetached(AttemptRun run, bool isWanted)
+    {
+        if (run.EndedElements is { } folder)
+        {
+            _kept.Keep(folder);
+        }
+
+        if (run is not { IsDetachedJobRunning: true, DetachedJob: { } left })
+        {
+            return;
+        }
+
+        if (isWanted || run.HasDetached)
+        {
+            _detached.Return(left);
+        }
+        else
+        {
+            Abandon(left);
+        }
+    }
+
+    private async Task SettleExternalJobAsync(AttemptRun run, ActivityOutcome outcome)
+    {
+        Workspace workspace = run.Workspace;
+        if (run.HasDetached && SavedJobHandle.Read(workspace.Root) is { } job)
+        {
+            RunOrder order = workspace.Order;
+            _detached.Return(new DetachedJobs.Job(order.Activity, order.Attempt, workspace.Root, job));
+            workspace.Pins.Dispose();
+        }
+        else if (await TryAbandonJobAsync(workspace))
+        {
+            _kept.Settle(workspace, outcome);
+        }
+        else
+        {
+            if (outcome is ActivityOutcome.Failed && SavedJobHandle.Invalidate(workspace.Root) is { } failed)
+            {
+                RunOrder order = workspace.Order;
+                _detached.Return(new DetachedJobs.Job(order.Activity, order.Attempt, workspace.Root, failed));
+            }
+
+            workspace.Pins.Dispose();
+        }
+    }
+
+    // A canceled run ends even if its plugin could not cancel the external job. The saved handle lets a restarted agent
+    // try again.
+    private async Task<bool> TryAbandonJobAsync(Workspace workspace)
+    {
+        if (!workspace.IsCreated
+            || SavedJobHandle.Read(workspace.Root) is not { } left
+            || _plugins.Find(left.Plugin) is not { } plugin
+            || await PluginCall.AbandonAsync(plugin, left.Handle, _time) is not { } reason)
+        {
+            return true;
+        }
+
+        Log.JobAbandoned(_logger, workspace.Order.Activity, workspace.Order.Attempt, reason);
+        return false;
+    }
+
+    private void AbandonObsolete(CampaignChange change)
+    {
+        if (_detached.TakeObsolete(change, _agent) is { } obsolete)
+        {
+            Abandon(obsolete);
+        }
+    }
+
+    private void Abandon(DetachedJobs.Job job) => _tasks.Start(async () =>
+    {
+        IActivityPlugin? plugin = _plugins.Find(job.Run.Plugin);
+        string? reason = plugin is null
+            ? $"there is no plugin '{job.Run.Plugin}' any more"
+            : await PluginCall.AbandonAsync(plugin, job.Run.Handle, _time);
+        Log.JobAbandoned(_logger, job.Activity, job.Attempt, reason ?? "done");
+
+        // A job that could not be canceled keeps its folder, so that a restarted agent tries again.
+        if ((plugin is null || reason is null) && !PublishItem.IsIn(job.Folder))
+        {
+            FolderRemoval.Remove(job.Folder);
+        }
+    });
+
+    private async Task ReportAsync(RunResult result)
+    {
+        try
+        {
+            await _mailbox.PostAsync(new AgentInput.RunEnded(result), CancellationToken.None);
+        }
+        catch (System.Threading.Channels.ChannelClosedException)
+        {
+            // The agent loop has stopped. The process is exiting and will be removed from the view.
+        }
+    }
+
+    private async Task PublishAsync(ActivityId activity, Attempt attempt, RunState? state)
+    {
+        string folder = _fabric.Folders.Run(activity, attempt);
+        try
+        {
+            await _fabric.PublishAsync(folder, CancellationToken.None);
+            await RemoveAsync(folder, state);
+        }
+        catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
+        {
+            Log.NotPublished(_logger, activity, attempt, failure.Message);
+        }
+    }
+
+    private Task RemoveAsync(string folder, RunState? state)
+    {
+        if (state is null)
+        {
+            FolderRemoval.Remove(folder);
+        }
+        else
+        {
+            _kept.Settle(state.Run.Workspace, s_done);
+        }
+
+        return Task.CompletedTask;
+    }
+}

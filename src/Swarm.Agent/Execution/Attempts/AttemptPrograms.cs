@@ -1,0 +1,255 @@
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Cgroups;
+using Swarm.Agent.Execution.Isolation;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Execution.Attempts;
+
+/// <summary>
+/// Starts the programs of one attempt within its resource limits, optionally in a sandbox or container, and sums their
+/// usage. Disposal kills all remaining processes, including daemons.
+/// </summary>
+internal sealed class AttemptPrograms(
+    ProcessRunner runner, ReadOnlyMounts mounts, Workspace workspace, IReadOnlyList<string> hidden)
+    : IProcessRunner, IAsyncDisposable
+{
+    private const string ImageFile = "image";
+    private const string InputFile = "stdin";
+
+    private readonly Lock _gate = new();
+    private Confinement? _confinement;
+    private Container? _container;
+    private SandboxNetwork? _network;
+    private IReadOnlyList<int> _gpus = [];
+
+    /// <summary>The total usage of the programs that have exited.</summary>
+    internal ProgramUsage Usage { get; private set; } = ProgramUsage.None;
+
+    /// <summary>
+    /// Whether the work runs in an external system that enforces its limits; only the client commands run here.
+    /// </summary>
+    internal bool IsExternal { get; init; }
+
+    /// <summary>Whether the external work is started through <see cref="EncloseExternal"/>.</summary>
+    internal bool IsExternallyEnclosed { get; init; }
+
+    /// <summary>Whether the programs communicate with each other over the network.</summary>
+    internal bool NeedsNetwork { get; init; }
+
+    /// <summary>Whether the programs run in a sandbox, without access to other hosts.</summary>
+    internal bool IsSandboxed { get; private set; }
+
+    /// <summary>How many threads each of them should start.</summary>
+    internal int Threads { get; init; } = 1;
+
+    /// <summary>The variables that show their GPUs. A batch system assigns those of its jobs itself.</summary>
+    internal IEnumerable<KeyValuePair<string, string>> GpuVariables =>
+        IsExternal ? [] : runner.Gpus.VariablesOf(_gpus);
+
+    /// <summary>The file for standard input; null for none.</summary>
+    internal string? StandardInputPath { get; private set; }
+
+    // The combined resource limit; null for none.
+    private Resources? Needs => IsExternal ? null : workspace.Order.Spec.Resources;
+
+    private ExecutionOptions Options => runner.Options;
+
+    /// <summary>
+    /// Prepares the GPUs and the sandbox or container. The image is one of the <paramref name="inputs"/>.
+    /// </summary>
+    /// <returns>The reason why the programs cannot run here; null if they can.</returns>
+    internal async ValueTask<PluginOutcome?> EncloseAsync(
+        IReadOnlyList<StagedInput> inputs, CancellationToken cancellationToken)
+    {
+        ActivitySpec spec = workspace.Order.Spec;
+        if (inputs.Count > 0 && spec.StandardInput is { } name && !TrySetInputAside(name))
+        {
+            return new PluginOutcome(
+                ErrorCode.BadReference,
+                $"its standard input '{Printable.Of(name)}' is a folder or was not written; name one file");
+        }
+
+        _gpus = IsExternal ? [] : await runner.Gpus.TakeAsync(spec.Resources.Gpus, cancellationToken);
+        if (IsExternal && !IsExternallyEnclosed)
+        {
+            return CheckExternalIsolation(spec);
+        }
+
+        if (spec.Options.TryGetValue(CommonOptions.Container, out string? image))
+        {
+            string normal = ArgumentExpansion.Normalize(image);
+            if (inputs.FirstOrDefault(input => input.Ref.ToString() == normal) is not { } found)
+            {
+                return new PluginOutcome(
+                    ErrorCode.PluginRefused, $"its image '{Printable.Of(image)}' is not one of its inputs; declare it with .Reads(…)");
+            }
+
+            _container = await Container.ChooseAsync(
+                runner, workspace, IsExternal ? SetAside(found) : found, cancellationToken);
+            string? refused = IsExternal
+                ? await _container.CheckAsync(cancellationToken) : await _container.PrepareAsync(cancellationToken);
+            return refused is { } why
+                ? new PluginOutcome(ErrorCode.CannotStart, why) : null;
+        }
+
+        bool isRequested = spec.Options.ContainsKey(CommonOptions.Sandbox);
+        if (isRequested && Options.Sandbox == SandboxUse.Never)
+        {
+            return new PluginOutcome(
+                ErrorCode.CannotStart, "it asks for a sandbox, and this agent has execution.sandbox: never");
+        }
+
+        IsSandboxed = Options.Sandbox == SandboxUse.Always || isRequested;
+        if (IsSandboxed && NeedsNetwork && !IsExternal)
+        {
+            _network = await SandboxNetwork.StartAsync(runner, workspace, cancellationToken);
+        }
+
+        return _network is { Holder: 0 }
+            ? new PluginOutcome(
+                ErrorCode.CannotStart,
+                "its programs need a network, and this host cannot create one for sandboxes; use a container")
+            : null;
+    }
+
+    /// <summary>
+    /// The sandbox or container wrapper for externally started programs (null for none), and their environment.
+    /// </summary>
+    internal (Enclosure? Enclosure, IReadOnlyDictionary<string, string> Environment) EncloseExternal(
+        IReadOnlyDictionary<string, string> environment)
+    {
+        if (!IsExternal || (_container is null && !IsSandboxed))
+        {
+            return (null, environment);
+        }
+
+        (string script, IReadOnlyDictionary<string, string> seen) = _container is { } container
+            ? container.ScriptOf(environment)
+            : Sandbox.ScriptOf(environment, hidden, workspace, Options);
+        Enclosure enclosure = new(JobEnclosure.Write(workspace, script), _container is { IsOutsideProcessTree: true })
+        {
+            IsRequired = Options.Sandbox == SandboxUse.Always,
+        };
+        return (enclosure, seen);
+    }
+
+    /// <summary>Adds details from the wrapper script, the output streams and script hints to an outcome.</summary>
+    internal PluginOutcome Explain(PluginOutcome outcome)
+    {
+        if (IsExternal)
+        {
+            outcome = JobStreams.Check(JobEnclosure.Explain(outcome, workspace), workspace, Options.MaxLogBytes) with
+            {
+                Usage = outcome.Usage.Plus(ConmonUsageSampler.Read(workspace)),
+            };
+        }
+
+        return ScriptHints.Add(outcome, workspace);
+    }
+
+    // The file is opened outside the sandbox, so it gets a name that no program can replace by a symbolic link.
+    private bool TrySetInputAside(string name)
+    {
+        string source = workspace.SourceOf(name);
+        string aside = Path.Combine(workspace.Root, InputFile);
+        if (!File.Exists(source))
+        {
+            return false;
+        }
+
+        bool isInWorkspace = source == workspace.PathOf(name);
+        if (isInWorkspace && !FileCalls.TryLink(source, aside))
+        {
+            File.Copy(source, aside);
+        }
+
+        StandardInputPath = isInWorkspace ? aside : source;
+        return true;
+    }
+
+    // Each node loads the image when a program starts there. Move it out of the programs' reach, or an earlier one
+    // could swap it and poison the image cache.
+    private StagedInput SetAside(StagedInput image)
+    {
+        if (image.Paths.Count != 1 || !File.Exists(image.Paths[0]))
+        {
+            return image;
+        }
+
+        string aside = Path.Combine(workspace.Root, ImageFile);
+        File.Move(image.Paths[0], aside);
+        return image with { Paths = [aside] };
+    }
+
+    // The plugin cannot isolate its programs, so refuse rather than silently run them without isolation.
+    private PluginOutcome? CheckExternalIsolation(ActivitySpec spec) =>
+        spec.Options.ContainsKey(CommonOptions.Container) || spec.Options.ContainsKey(CommonOptions.Sandbox)
+            ? new PluginOutcome(
+                ErrorCode.PluginRefused,
+                $"plugin '{Printable.Of(spec.Plugin)}' supports neither sandboxes nor containers; start one in the command")
+            : Options.Sandbox == SandboxUse.Always
+                ? new PluginOutcome(
+                    ErrorCode.CannotStart,
+                    $"this agent has execution.sandbox: always, and plugin '{Printable.Of(spec.Plugin)}' has none")
+                : null;
+
+    /// <inheritdoc/>
+    public async ValueTask<ProcessResult> RunAsync(ProcessSpec process, CancellationToken cancellationToken)
+    {
+        Confinement confinement;
+        lock (_gate)
+        {
+            // A container that runs outside our process tree has its own memory cgroup.
+            confinement = _confinement ??= runner.Limits.Take(
+                _container is { IsOutsideProcessTree: true } && Needs is { } needs ? needs with { MemoryBytes = 0 } : Needs);
+            confinement.Grace = IsExternal ? null : Checkpointer.GraceOf(workspace.Order.Spec, Options);
+        }
+
+        ValueTask<ProcessResult> Run(ProcessSpec one) => runner.RunAsync(one, confinement, cancellationToken);
+        ProcessResult result = IsExternal ? await Run(process)
+            : _container is { } container ? await container.RunAsync(process, Run)
+            : IsSandboxed ? await Run(Sandbox.Wrap(process, hidden, workspace, Options, _network))
+            : await Run(mounts.Wrap(process, workspace));
+        lock (_gate)
+        {
+            Usage = Usage.Plus(result.Usage);
+        }
+
+        return result;
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            await EndAsync();
+        }
+        finally
+        {
+            runner.Gpus.Release(Interlocked.Exchange(ref _gpus, []));
+        }
+    }
+
+    private async ValueTask EndAsync()
+    {
+        if (Interlocked.Exchange(ref _confinement, null) is { } confinement)
+        {
+            if (_container is { } container)
+            {
+                await container.RemoveAsync();
+            }
+
+            await runner.Limits.ReleaseAsync(confinement, workspace.Root);
+        }
+
+        if (Interlocked.Exchange(ref _network, null) is { } network)
+        {
+            await network.DisposeAsync();
+        }
+    }
+}

@@ -1,0 +1,443 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Execution.Isolation;
+using Swarm.Agent.Execution.PluginCalls;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
+using Swarm.Agent.Staging;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Staging.Reuse;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Agent.Telemetry;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Execution.Attempts;
+
+/// <summary>
+/// Runs one attempt: creates the workspace, stages the inputs, calls the plugin and collects the outputs. Every failure
+/// becomes an outcome.
+/// </summary>
+internal sealed class AttemptRun(
+    RunOrder order,
+    DataFabric fabric,
+    AgentId agent,
+    PluginCatalog plugins,
+    ProcessRunner processes,
+    ReadOnlyMounts mounts,
+    IReadOnlyList<string> hiddenPaths,
+    TimeProvider time,
+    ILogger logger,
+    RunEnvironment environment,
+    ResumeServices resume)
+{
+    private const int MaxReasonLength = 300;
+
+    private RunFigures _figures = RunFigures.None;
+    private StagingResult _staging = StagingResult.Empty;
+    private RunProgress _progress = null!;
+    private StagedDigests _digests = StagedDigests.None;
+    private Checkpointer? _checkpointer;
+    private string _startNote = "";
+    private bool _hasProgramStarted;
+
+    /// <summary>The attempt's workspace, which is created on disk only if needed.</summary>
+    internal Workspace Workspace { get; } = new(fabric.Folders, order, fabric.BeginPinScope());
+
+    /// <summary>The external job of an earlier attempt of the same activity on this agent, if any.</summary>
+    internal DetachedJobs.Job? DetachedJob { get; set; }
+
+    /// <summary>
+    /// Whether that job may still be running, because the plugin could not cancel it or detached from it again.
+    /// </summary>
+    internal bool IsDetachedJobRunning { get; private set; }
+
+    /// <summary>
+    /// That job's workspace, if it ended with some map elements complete. The plugin reuses their results.
+    /// </summary>
+    internal string? EndedElements { get; private set; }
+
+    /// <summary>Whether the plugin may leave its external job running when canceled.</summary>
+    internal bool MayDetach { get; set; }
+
+    /// <summary>Whether the plugin left its job running.</summary>
+    internal bool HasDetached { get; private set; }
+
+    /// <summary>Whether the plugin reported success, which implies that no external job remains.</summary>
+    internal bool IsDone { get; private set; }
+
+    /// <summary>What its result depends on outside the campaign, or null.</summary>
+    internal Provenance? Provenance => _digests.Provenance;
+
+    /// <summary>The checkpoint that it saved last, or null.</summary>
+    internal SavedCheckpoint? Checkpoint => _checkpointer?.Latest;
+
+    /// <summary>Runs the attempt.</summary>
+    /// <param name="advance">Receives state changes and progress.</param>
+    /// <param name="interruption">Cancels staging and the program, but not the storing of outputs.</param>
+    /// <param name="cancellationToken">Cancels everything.</param>
+    /// <exception cref="OperationCanceledException">The attempt was canceled and has stopped.</exception>
+    internal async ValueTask<ActivityOutcome> RunAsync(
+        Func<ActivityState, string, ValueTask> advance,
+        CancellationToken interruption,
+        CancellationToken cancellationToken)
+    {
+        if (order.Reuse is { } candidate)
+        {
+            return await resume.Checker.CheckAsync(
+                Workspace, candidate, () => advance(ActivityState.StagingIn, ""), cancellationToken);
+        }
+
+        if (plugins.Find(order.Spec.Plugin) is not { } plugin)
+        {
+            return Failed(ErrorCode.PluginRefused, $"agent '{agent}' has no plugin '{order.Spec.Plugin}'");
+        }
+
+        _progress = new RunProgress(advance, plugin.WaitsElsewhere, time, cancellationToken);
+        try
+        {
+            (bool isAttached, ActivityOutcome? ended) = DetachedJob is null
+                ? (false, null) : await AttachAsync(plugin, DetachedJob, interruption);
+            if (!isAttached)
+            {
+                ended = await TraceAsync("materialise", () => StageAsync(plugin, advance, interruption))
+                    ?? await ReuseAsync(cancellationToken)
+                    ?? await TraceAsync("execute", () => ExecuteAsync(plugin, advance, interruption));
+            }
+
+            return ended ?? (await TraceAsync("keep", async () => await CollectOutputsAsync(cancellationToken)))!;
+        }
+        catch (SwarmException failure)
+        {
+            return Failed(failure.Code, failure.Message);
+        }
+        catch (IOException failure)
+        {
+            SwarmException error = DiskFailure.Of(failure, Workspace.Root);
+            return Failed(error.Code, error.Message);
+        }
+        catch (UnauthorizedAccessException refused)
+        {
+            return Failed(
+                ErrorCode.TransferFailed,
+                $"the agent's user lacks a permission below '{fabric.Folders.Root}': "
+                + Printable.Of(refused.Message, MaxReasonLength));
+        }
+        finally
+        {
+            await _progress.EndAsync();
+        }
+    }
+
+    /// <summary>Saves the checkpoint of an attempt that was interrupted.</summary>
+    /// <param name="outcome">How the attempt ended.</param>
+    /// <param name="isStopping">Whether the agent's process is ending.</param>
+    /// <returns>The outcome, with whether a checkpoint was saved in its message.</returns>
+    internal async ValueTask<ActivityOutcome> SaveCheckpointAsync(ActivityOutcome outcome, bool isStopping)
+    {
+        if (_checkpointer is null || !_hasProgramStarted || outcome is not
+            (ActivityOutcome.Released { Code: ErrorCode.Draining }
+                or ActivityOutcome.Failed { Code: ErrorCode.TimedOut or ErrorCode.JobLost }))
+        {
+            return outcome;
+        }
+
+        string note = await _checkpointer.SaveLastAsync(CheckpointFilesOf(Workspace), isStopping) is { } problem
+            ? $"; no checkpoint was saved at its end: {problem}" : "; its checkpoint was saved";
+        return outcome switch
+        {
+            ActivityOutcome.Failed failed => failed with { Message = FailureMessage.AfterCause(failed.Message, note) },
+            ActivityOutcome.Released released => released with { Message = released.Message + note },
+            _ => outcome,
+        };
+    }
+
+    private CheckpointFiles CheckpointFilesOf(Workspace workspace, TransferTracker? transfers = null) =>
+        fabric.CheckpointFilesFor(
+            workspace, order.Spec.Checkpoint!.Paths, transfers ?? new TransferTracker(() => ValueTask.CompletedTask));
+
+    private void UseDigests(StagedDigests digests)
+    {
+        _digests = digests;
+        if (order.Spec.Checkpoint is not null && digests.AllInputs is { } inputs)
+        {
+            _checkpointer = new Checkpointer(order, inputs, fabric.ReplicatorFor(resume.Peers), time, logger);
+            fabric.CollectGarbage();
+        }
+    }
+
+    private async ValueTask<PluginOutcome?> RunPluginAsync(
+        IActivityPlugin plugin,
+        ActivityContext context,
+        Workspace workspace,
+        string? handle,
+        CancellationToken cancellationToken)
+    {
+        _hasProgramStarted = true;
+        if (_checkpointer is null)
+        {
+            return await PluginCall.RunInTimeAsync(plugin, context, _progress, handle, cancellationToken);
+        }
+
+        using CancellationTokenSource running = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task saving =
+            _checkpointer.SavePeriodicallyAsync(CheckpointFilesOf(workspace), _progress.Repeat, running.Token);
+        try
+        {
+            return await PluginCall.RunInTimeAsync(plugin, context, _progress, handle, cancellationToken);
+        }
+        finally
+        {
+            await running.CancelAsync();
+            await saving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await (saving.IsFaulted ? saving : Task.CompletedTask);
+        }
+    }
+
+    private async ValueTask<ActivityOutcome?> TraceAsync(string name, Func<ValueTask<ActivityOutcome?>> stage)
+    {
+        using SwarmTelemetry.Span span = SwarmTelemetry.Stage(name, order);
+        try
+        {
+            ActivityOutcome? ended = await stage();
+            if (ended is ActivityOutcome.Failed failed)
+            {
+                span.Fail(failed.Code, failed.Message);
+            }
+
+            return ended;
+        }
+        catch (SwarmException failure)
+        {
+            span.Fail(failure.Code, failure.Message);
+            throw;
+        }
+    }
+
+    private async ValueTask<ActivityOutcome?> StageAsync(
+        IActivityPlugin plugin, Func<ActivityState, string, ValueTask> advance, CancellationToken cancellationToken)
+    {
+        ActivitySpec spec = order.Spec;
+        if (spec.Inputs.Count > 0 || spec.Outputs.Count > 0 || plugin.NeedsFolder(spec)
+            || spec.Checkpoint is not null)
+        {
+            Workspace.Create();
+            Workspace.Sharing = await mounts.SharingOfAsync(plugin, spec, cancellationToken);
+            long start = time.GetTimestamp();
+            _staging = await fabric.MaterialiseAsync(
+                Workspace, () => advance(ActivityState.StagingIn, ""), cancellationToken);
+            _figures = _figures with { StagedBytes = _staging.StagedBytes, StagingMicros = MicrosSince(start) };
+            if (_staging.Ended is { } ended)
+            {
+                return ended is ActivityOutcome.Failed failed ? failed with { Figures = _figures } : ended;
+            }
+        }
+
+        UseDigests(await StagedDigests.OfAsync(spec, _staging.Plans, resume.Digests, cancellationToken));
+        if (_checkpointer is not null)
+        {
+            long start = time.GetTimestamp();
+            TransferTracker transfers = new(() => advance(ActivityState.StagingIn, ""));
+            _startNote = await _checkpointer.RestoreAsync(CheckpointFilesOf(Workspace, transfers), cancellationToken);
+            _figures = _figures with
+            {
+                StagedBytes = _figures.StagedBytes + transfers.Bytes,
+                StagingMicros = _figures.StagingMicros + MicrosSince(start),
+            };
+        }
+
+        return null;
+    }
+
+    private async ValueTask<ActivityOutcome?> ExecuteAsync(
+        IActivityPlugin plugin, Func<ActivityState, string, ValueTask> advance, CancellationToken cancellationToken)
+    {
+        await using AttemptPrograms programs = ProgramsOf(Workspace, plugin);
+        await using LogTruncator? cap = CapOf(Workspace, plugin);
+        if (await programs.EncloseAsync(_staging.Inputs, cancellationToken) is { } refusal)
+        {
+            return Failed(refusal.Code, refusal.Message);
+        }
+
+        ActivityContext context = ContextOf(Workspace, _staging.Inputs, programs);
+        PluginOutcome outcome = await PluginCall.PrepareAsync(plugin, context, cancellationToken);
+        if (!outcome.IsDone)
+        {
+            return Failed(outcome.Code, outcome.Message);
+        }
+
+        await advance(plugin.WaitsElsewhere ? ActivityState.StagingIn : ActivityState.Running, _startNote);
+        _progress.Restart();
+        outcome = (await RunPluginAsync(plugin, context, Workspace, null, cancellationToken))!;
+        return Evaluate(outcome, programs);
+    }
+
+    // Reattaches to an earlier attempt's job in its workspace, which this attempt takes over when the job ends. A job
+    // that cannot be resumed is canceled before the rerun, so that two never run at once.
+    private async ValueTask<(bool IsAttached, ActivityOutcome? Ended)> AttachAsync(
+        IActivityPlugin plugin, DetachedJobs.Job detached, CancellationToken cancellationToken)
+    {
+        PluginOutcome? outcome = null;
+        await using AttemptPrograms programs = ProgramsOf(Workspace, plugin);
+        await using LogTruncator? cap = CapOf(Workspace, plugin);
+        Workspace old = new(fabric.Folders, order with { Attempt = detached.Attempt }, Workspace.Pins);
+
+        // An external job already has its sandbox or container.
+        if (detached.Run.Matches(order)
+            && (plugin.WaitsElsewhere || await programs.EncloseAsync([], cancellationToken) is null))
+        {
+            FileCalls.TryLink(old.OutputLog, Workspace.OutputLog);
+            FileCalls.TryLink(old.ErrorLog, Workspace.ErrorLog);
+            ActivityContext context = ContextOf(old, [], programs);
+            UseDigests(StagedDigests.Read(old.Root));
+            bool isLost = false;
+            try
+            {
+                outcome = await RunPluginAsync(plugin, context, old, detached.Run.Handle, cancellationToken);
+                isLost = outcome is null;
+            }
+            finally
+            {
+                IsDetachedJobRunning = HasDetached;
+                if (!isLost && !HasDetached)
+                {
+                    Workspace.TakeOver(old);
+                }
+            }
+        }
+
+        if (outcome is null)
+        {
+            if (await PluginCall.AbandonAsync(plugin, detached.Run.Handle, time) is { } why)
+            {
+                IsDetachedJobRunning = true;
+                return (true, Failed(
+                    ErrorCode.JobLost, $"the job of attempt {detached.Attempt} may still be running: {why}"));
+            }
+
+            if (old.HasElements)
+            {
+                EndedElements = detached.Folder;
+                SavedJobHandle.Delete(detached.Folder);
+            }
+            else
+            {
+                FolderRemoval.Remove(detached.Folder);
+            }
+
+            _hasProgramStarted = false;
+            return (false, null);
+        }
+
+        return (true, Evaluate(outcome, programs));
+    }
+
+    private AttemptPrograms ProgramsOf(Workspace workspace, IActivityPlugin plugin) =>
+        new(processes, mounts, workspace, [.. hiddenPaths, fabric.Folders.Root])
+        {
+            IsExternal = plugin.WaitsElsewhere,
+            IsExternallyEnclosed = plugin.EnclosesElsewhere,
+            NeedsNetwork = plugin.ProgramsTalk,
+            Threads = plugin.ThreadsPerProgram(workspace.Order.Spec),
+        };
+
+    private LogTruncator? CapOf(Workspace workspace, IActivityPlugin plugin) => plugin.WaitsElsewhere
+        ? new LogTruncator(processes.Options.MaxLogBytes, time, workspace.OutputLog, workspace.ErrorLog) : null;
+
+    private ActivityContext ContextOf(
+        Workspace workspace, IReadOnlyList<StagedInput> inputs, AttemptPrograms programs)
+    {
+        ArgumentExpansion expansion = new(workspace, inputs);
+        (Enclosure? enclosure, IReadOnlyDictionary<string, string> variables) =
+            programs.EncloseExternal(environment.Of(workspace, programs.Threads, programs.GpuVariables));
+        return new ActivityContext
+        {
+            Id = order.Activity,
+            Attempt = workspace.Order.Attempt,
+            Spec = CommonOptions.Without(programs.IsExternal ? AttemptLimits.ForJob(order) : order.Spec),
+            Arguments = [.. order.Spec.Arguments.Select(expansion.Expand)],
+            Folder = workspace.Root,
+            WorkingDirectory = workspace.WorkingDir,
+            Inputs = inputs,
+            InputsKey = _staging.Key,
+            OutputPaths = [.. workspace.Outputs.Select(place => place.WorkPath)],
+            Environment = variables,
+            Enclosure = enclosure,
+            StandardInputPath = programs.StandardInputPath,
+            OutputLogPath = workspace.OutputLog,
+            ErrorLogPath = workspace.ErrorLog,
+            Processes = programs,
+            HasNetwork = !programs.IsSandboxed,
+            Time = time,
+            Progress = _progress,
+            RememberAsync = (handle, _) =>
+            {
+                SaveJobHandle(workspace.Root, handle);
+                return ValueTask.CompletedTask;
+            },
+            TryLeaveRunning = () => HasDetached = MayDetach,
+        };
+    }
+
+    private void SaveJobHandle(string folder, string handle)
+    {
+        if (handle.Length > 0)
+        {
+            SavedJobHandle.Write(folder, order, handle);
+            if (_digests != StagedDigests.None)
+            {
+                _digests.Write(folder);
+            }
+        }
+        else
+        {
+            SavedJobHandle.Delete(folder);
+        }
+    }
+
+    private ActivityOutcome.Failed? Evaluate(PluginOutcome outcome, AttemptPrograms programs)
+    {
+        outcome = programs.Explain(outcome);
+        _figures = _figures with
+        {
+            RunMicros = MicrosSince(_progress.Since),
+            Usage = programs.Usage.Plus(outcome.Usage),
+        };
+        IsDone = outcome.IsDone;
+        return IsDone ? null : Failed(
+            Cause(outcome),
+            AttemptLimits.Explain(AttemptLimits.ForJob(order), outcome.Code, outcome.Message, _figures.Usage));
+    }
+
+    // Reclassifies a failure as a full disk, which is not the program's fault and may not recur on another agent. If
+    // space has been freed since, only the program's error output shows it.
+    private ErrorCode Cause(PluginOutcome outcome) =>
+        outcome.Code is ErrorCode.ExitCode or ErrorCode.Signal
+            && Workspace.IsCreated
+            && (DiskFailure.IsNearlyFull(Workspace.Root) || DiskFailure.IsMentionedIn(outcome.Message))
+            ? ErrorCode.DiskFull
+            : outcome.Code;
+
+    private async ValueTask<ActivityOutcome?> ReuseAsync(CancellationToken cancellationToken) =>
+        await fabric.TryReuseAsync(Workspace, cancellationToken) is { } before
+            ? new ActivityOutcome.Succeeded(before, _figures with { IsReused = true }) : null;
+
+    private async ValueTask<ActivityOutcome> CollectOutputsAsync(CancellationToken cancellationToken)
+    {
+        long start = time.GetTimestamp();
+        OutputManifest manifest = await fabric.CollectOutputsAsync(Workspace, cancellationToken);
+        _figures = _figures with { KeepMicros = MicrosSince(start) };
+        if (processes.Limits.CheckOutputSize(manifest.TotalBytes) is { } tooMuch)
+        {
+            return Failed(ErrorCode.OutputRejected, tooMuch);
+        }
+
+        return new ActivityOutcome.Succeeded(manifest, _figures);
+    }
+
+    private ActivityOutcome.Failed Failed(ErrorCode code, string message) => new(code, message, _figures);
+
+    private long MicrosSince(long start) => (long)time.GetElapsedTime(start).TotalMicroseconds;
+}

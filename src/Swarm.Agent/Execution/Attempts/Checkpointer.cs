@@ -1,0 +1,148 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Staging.Reuse;
+using Swarm.Core.Messages;
+
+namespace Swarm.Agent.Execution.Attempts;
+
+/// <summary>
+/// Restores the checkpoint of one attempt, and saves new ones periodically and when it is interrupted.
+/// </summary>
+internal sealed class Checkpointer(
+    RunOrder order, Digest inputs, CheckpointReplicator replicator, TimeProvider time, ILogger logger)
+{
+    private const int MaxTries = 3;
+
+    private static readonly TimeSpan s_defaultInterval = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
+
+    // Below the 30 s that a stopping agent waits, so that time is left to save the files.
+    private static readonly TimeSpan s_defaultGrace = TimeSpan.FromSeconds(20);
+
+    // Below the ten minutes that the log allows an attempt beyond its time limit.
+    private static readonly TimeSpan s_replicationTimeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_replicationTimeoutAtStop = TimeSpan.FromSeconds(10);
+
+    private Digest? _replicated;
+
+    /// <summary>The checkpoint that this attempt saved last, or null.</summary>
+    internal SavedCheckpoint? Latest { get; private set; }
+
+    /// <summary>The time between SIGTERM and SIGKILL for an activity; null if it has no checkpoint policy.</summary>
+    internal static TimeSpan? GraceOf(ActivitySpec spec, ExecutionOptions options) => spec.Checkpoint is not { } policy
+        ? null : policy.Grace ?? (options.KillGrace > s_defaultGrace ? options.KillGrace : s_defaultGrace);
+
+    /// <summary>Restores the order's checkpoint.</summary>
+    /// <returns>A note on how the attempt starts; empty if there was no checkpoint.</returns>
+    /// <exception cref="SwarmException">A transfer failed or the disk is full; another attempt may succeed.</exception>
+    internal async Task<string> RestoreAsync(CheckpointFiles files, CancellationToken cancellationToken)
+    {
+        if (order.Checkpoint is not { } checkpoint)
+        {
+            return "";
+        }
+
+        string problem = "its inputs changed";
+        try
+        {
+            if (checkpoint.Inputs == inputs)
+            {
+                await files.RestoreAsync(checkpoint.Files, cancellationToken);
+                return "continues from a checkpoint";
+            }
+        }
+        catch (SwarmException missing) when (missing.Code == ErrorCode.InputMissing)
+        {
+            problem = "no agent holds the checkpoint";
+        }
+
+        Log.CheckpointNotRestored(logger, order.Activity, order.Attempt, problem);
+        return $"starts from the beginning: {problem}";
+    }
+
+    /// <summary>Saves at the policy's interval until it is canceled, and reports each new checkpoint.</summary>
+    internal async Task SavePeriodicallyAsync(CheckpointFiles files, Action report, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            await Task.Delay(order.Spec.Checkpoint!.Interval ?? s_defaultInterval, time, cancellationToken);
+            SavedCheckpoint? before = Latest;
+            await SaveAsync(files, isLast: false, s_replicationTimeout, cancellationToken);
+            if (!ReferenceEquals(before, Latest))
+            {
+                report();
+            }
+        }
+    }
+
+    /// <summary>Saves the files that the ended program left.</summary>
+    /// <returns>Why they were not saved; null if they were.</returns>
+    internal Task<string?> SaveLastAsync(CheckpointFiles files, bool isStopping) => SaveAsync(
+        files, isLast: true, isStopping ? s_replicationTimeoutAtStop : s_replicationTimeout, CancellationToken.None);
+
+    private async Task<string?> SaveAsync(
+        CheckpointFiles files, bool isLast, TimeSpan replicationTimeout, CancellationToken cancellationToken)
+    {
+        string problem = "";
+        for (int i = 0; i < (isLast ? 1 : MaxTries); i++)
+        {
+            await (i > 0 ? Task.Delay(s_pause, time, cancellationToken) : Task.CompletedTask);
+            try
+            {
+                if (await files.SnapshotAsync(isLast, cancellationToken) is not { } saved)
+                {
+                    problem = "the program was writing the files";
+                    continue;
+                }
+
+                if (saved.All(file => file.IsDirectory))
+                {
+                    return "the program has not created the files";
+                }
+
+                OutputManifest manifest = OutputManifest.Of(saved);
+                await ReplicateAsync(manifest, replicationTimeout, cancellationToken);
+                Latest = Latest?.Files.Digest == manifest.Digest ? Latest : new SavedCheckpoint(manifest, inputs);
+                return null;
+            }
+            catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
+            {
+                problem = Printable.Of(failure.Message, 300);
+            }
+        }
+
+        Log.CheckpointNotSaved(logger, order.Activity, order.Attempt, problem);
+        return problem;
+    }
+
+    private async Task ReplicateAsync(OutputManifest manifest, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        if (_replicated == manifest.Digest)
+        {
+            return;
+        }
+
+        using CancellationTokenSource deadline = new(limit, time);
+        using CancellationTokenSource either =
+            CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        string? problem;
+        try
+        {
+            problem = await replicator.ReplicateAsync(order, manifest, either.Token);
+        }
+        catch (Exception ended) when (!cancellationToken.IsCancellationRequested
+            && ended is OperationCanceledException or System.Threading.Channels.ChannelClosedException)
+        {
+            problem = "the copy did not finish in time";
+        }
+
+        if (problem is null)
+        {
+            _replicated = manifest.Digest;
+        }
+        else
+        {
+            Log.CheckpointNotReplicated(logger, order.Activity, order.Attempt, problem);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
+
+namespace Swarm.Agent.Execution.Attempts;
+
+/// <summary>
+/// At startup, kills the processes that a previous agent process left: recorded groups whose leader's start time still
+/// matches, and daemons whose environment names this root. Batch jobs on this machine are spared;
+/// <see cref="DetachedJobs"/> handles them.
+/// </summary>
+internal sealed class LeftoverSweep(AgentFolders folders, PidRegistry records, TimeProvider time, ILogger logger)
+{
+    private const int MaxPolls = 100;
+
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>Kills them and waits up to two seconds for them to exit.</summary>
+    /// <returns>The number of groups and processes killed.</returns>
+    internal async ValueTask<int> RunAsync(CancellationToken cancellationToken)
+    {
+        List<int> groups = [.. records.ReadLeftovers().Where(IsStillThere).Select(left => left.Pid)];
+        groups.ForEach(group => Libc.SignalGroup(group, Libc.SignalKill));
+        List<int> strays = Strays();
+        foreach (int pid in strays)
+        {
+            _ = Libc.Kill(pid, Libc.SignalKill);
+        }
+
+        for (int poll = 0; poll < MaxPolls && (groups.Any(ProcessTable.HasLiveMember) || Strays().Count > 0); poll++)
+        {
+            await Task.Delay(s_pollInterval, time, cancellationToken);
+        }
+
+        records.Clear();
+        int ended = groups.Count + strays.Count;
+        if (ended > 0)
+        {
+            Log.LeftoversEnded(logger, ended);
+        }
+
+        return ended;
+    }
+
+    private static bool IsStillThere((int Pid, long Start) left) =>
+        left.Start != 0 && ProcessTable.StartOf(left.Pid) == left.Start;
+
+    private List<int> Strays() =>
+        [
+            .. ProcessTable.WithVariable(
+                $"{RunEnvironment.WorkingDirVariable}={folders.Runs}/", without: $"{RunEnvironment.JobVariable}="),
+        ];
+}

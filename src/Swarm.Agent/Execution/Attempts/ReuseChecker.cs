@@ -1,0 +1,155 @@
+using Swarm.Agent.Platform;
+using Swarm.Agent.Staging;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Staging.Reuse;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Messages;
+
+namespace Swarm.Agent.Execution.Attempts;
+
+/// <summary>
+/// Checks what the log cannot know about an earlier result: that the outside inputs are unchanged and that the outputs
+/// still exist. If so, the attempt adopts the outputs. No input is copied and no program is started.
+/// </summary>
+internal sealed class ReuseChecker(
+    DataFabric fabric, InputDigests digests, AgentId agent, TimeProvider time) : IDisposable
+{
+    private const int MaxConcurrent = 16;
+
+    private readonly SemaphoreSlim _slots = new(MaxConcurrent);
+
+    /// <inheritdoc/>
+    public void Dispose() => _slots.Dispose();
+
+    /// <summary>Succeeds with the earlier outputs, or releases the attempt with the reason why it has to run.</summary>
+    internal async Task<ActivityOutcome> CheckAsync(
+        Workspace workspace, ReuseCandidate candidate, Func<ValueTask> announce, CancellationToken cancellationToken)
+    {
+        await _slots.WaitAsync(cancellationToken);
+        long start = time.GetTimestamp();
+        TransferTracker transfers = new(announce);
+        string? reason;
+        try
+        {
+            reason = CheckOwnerAndHost(workspace.Order.Spec, candidate)
+                ?? await FindChangedInputAsync(workspace, candidate, transfers, cancellationToken)
+                ?? await AdoptAsync(workspace, candidate, transfers, cancellationToken);
+        }
+        catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
+        {
+            reason = $"its earlier result could not be checked: {failure.Message}";
+        }
+        finally
+        {
+            _slots.Release();
+        }
+
+        if (!workspace.IsCreated)
+        {
+            // Nothing will be published, which is where the pins of an attempt are otherwise released.
+            workspace.Pins.Dispose();
+        }
+
+        long micros = (long)time.GetElapsedTime(start).TotalMicroseconds;
+        return reason is null
+            ? new ActivityOutcome.Succeeded(
+                candidate.Outputs, new RunFigures(transfers.Bytes, micros) { IsReused = true })
+            : new ActivityOutcome.Released(ErrorCode.InputMissing, Printable.Of(reason, 500));
+    }
+
+    private string? CheckOwnerAndHost(ActivitySpec spec, ReuseCandidate candidate) =>
+        candidate.VerificationError is { } doubt ? $"the owner of {candidate.Activity.Campaign} is not trusted: {doubt}"
+        : candidate.ChecksHost && InputDigests.HostOf(spec) != candidate.Provenance.Host
+            ? $"its program or environment on {agent} changed"
+        : null;
+
+    private async Task<string?> FindChangedInputAsync(
+        Workspace workspace, ReuseCandidate candidate, TransferTracker transfers, CancellationToken cancellationToken)
+    {
+        ActivitySpec spec = workspace.Order.Spec;
+        ActivityInput[] inputs = [.. spec.Inputs.Where(Provenance.IsOutside)];
+        InputPlanner planner = fabric.PlannerFor(workspace, transfers);
+        List<IReadOnlyList<PlannedFile>> plans = [];
+        foreach (ActivityInput input in inputs)
+        {
+            try
+            {
+                plans.Add(await planner.PlanAsync(input, cancellationToken));
+            }
+            catch (StagingEndedException)
+            {
+                return $"the input '{input.Name}' could not be read on {agent}";
+            }
+        }
+
+        IReadOnlyList<Digest> now = await digests.OfOutsideAsync(spec, plans, cancellationToken);
+        for (int i = 0; i < now.Count; i++)
+        {
+            if (i >= candidate.Provenance.Inputs.Count || now[i] != candidate.Provenance.Inputs[i])
+            {
+                bool coversMore = i == now.Count - 1 && inputs.Length > now.Count;
+                return $"the input '{inputs[i].Name}'{(coversMore ? " or a later one" : "")} changed";
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<string?> AdoptAsync(
+        Workspace workspace, ReuseCandidate candidate, TransferTracker transfers, CancellationToken cancellationToken)
+    {
+        RunOrder order = workspace.Order;
+        if (candidate.NeedsOutputs && candidate.Outputs.Count > 0)
+        {
+            ManifestFetcher fetcher = fabric.ManifestFetcherFor(workspace, transfers, candidate.Activity);
+            IReadOnlyList<OutputFile> files;
+            try
+            {
+                files = await fetcher.FetchAsync(candidate.Outputs, cancellationToken);
+            }
+            catch (SwarmException missing) when (missing.Code == ErrorCode.InputMissing)
+            {
+                return "no agent holds its outputs any more";
+            }
+
+            workspace.Create();
+            await fabric.AdoptAsync(files, workspace, cancellationToken);
+            await UploadAsync(workspace, files, fabric.Store, cancellationToken);
+        }
+
+        // The logs of the run that made the outputs, if it ran here.
+        AgentFolders folders = fabric.Folders;
+        folders.Prepare(order.Activity.Campaign);
+        FileCalls.TryLink(folders.OutputLog(candidate.Activity, candidate.Attempt), workspace.OutputLog);
+        FileCalls.TryLink(folders.ErrorLog(candidate.Activity, candidate.Attempt), workspace.ErrorLog);
+        return null;
+    }
+
+    // The copy outside the swarm may have been removed or overwritten since.
+    private async Task UploadAsync(
+        Workspace workspace,
+        IReadOnlyList<OutputFile> files,
+        DiskContentStore store,
+        CancellationToken cancellationToken)
+    {
+        foreach (OutputPlace place in workspace.Outputs.Where(place => place.Ref is DataRef.Uri))
+        {
+            foreach (OutputFile file in files.Where(file => RefPath.IsWithin(file.Path, place.Ref.BaseName)))
+            {
+                string target = SafePath.Prepare(Path.GetDirectoryName(place.WorkPath)!, file.Path);
+                if (file.IsDirectory)
+                {
+                    Directory.CreateDirectory(target);
+                }
+                else
+                {
+                    await store.LinkIntoAsync(file.Digest, target, file.Executable, cancellationToken);
+                }
+            }
+        }
+
+        await fabric.SendOutputsAsync(workspace, cancellationToken);
+    }
+}

@@ -1,0 +1,82 @@
+namespace Swarm.Agent.Execution.Attempts;
+
+/// <summary>The lifecycle of a started attempt: running, canceled or ended.</summary>
+internal sealed class RunState : IDisposable
+{
+    private readonly CancellationTokenSource _source;
+    private readonly CancellationTokenSource? _preemption;
+    private readonly Lock _gate = new();
+    private bool _canceled;
+    private bool _ended;
+
+    internal RunState(AttemptRun run, CancellationToken stopping)
+    {
+        Run = run;
+        _source = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        Token = _source.Token;
+        _preemption = run.Workspace.Order.Spec.Checkpoint is null
+            ? null : CancellationTokenSource.CreateLinkedTokenSource(Token);
+        Interruption = _preemption?.Token ?? Token;
+    }
+
+    internal AttemptRun Run { get; }
+
+    /// <summary>Cancels the attempt.</summary>
+    internal CancellationToken Token { get; }
+
+    /// <summary>Stops staging and the program, on cancellation or preemption.</summary>
+    internal CancellationToken Interruption { get; }
+
+    /// <summary>Whether it was canceled, in which case no outcome is reported.</summary>
+    internal bool IsCanceled => Volatile.Read(ref _canceled);
+
+    /// <summary>Completes when it has ended and any detached job is registered.</summary>
+    internal TaskCompletionSource Settled { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _preemption?.Dispose();
+        _source.Dispose();
+    }
+
+    /// <summary>Interrupts its program, unless it has ended meanwhile.</summary>
+    internal Task PreemptAsync()
+    {
+        lock (_gate)
+        {
+            return _ended || _preemption is null ? Task.CompletedTask : _preemption.CancelAsync();
+        }
+    }
+
+    /// <summary>Marks it as canceled; false if it has already ended.</summary>
+    internal bool TryCancel()
+    {
+        lock (_gate)
+        {
+            _canceled = true;
+            return !_ended;
+        }
+    }
+
+    /// <summary>Marks it as ended; false if it was canceled.</summary>
+    internal bool TryEnd()
+    {
+        lock (_gate)
+        {
+            _ended = true;
+            Dispose();
+            return !_canceled;
+        }
+    }
+
+    /// <summary>Cancels its token, unless it has already ended.</summary>
+    internal Task CancelAsync()
+    {
+        lock (_gate)
+        {
+            // Asynchronously, so that no callback of the attempt runs under the lock.
+            return _ended ? Task.CompletedTask : _source.CancelAsync();
+        }
+    }
+}

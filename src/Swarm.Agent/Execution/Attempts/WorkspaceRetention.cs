@@ -1,0 +1,115 @@
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage.Workspaces;
+
+namespace Swarm.Agent.Execution.Attempts;
+
+/// <summary>
+/// Retains a bounded number of finished workspaces, for inspection and for resuming maps. The oldest are deleted first.
+/// </summary>
+internal sealed class WorkspaceRetention
+{
+    // A previous process's results are published or deleted once the log is read. Only those unknown to the log, for
+    // example of a deleted swarm, reach this age.
+    private static readonly TimeSpan s_unpublished = TimeSpan.FromDays(30);
+
+    private readonly ExecutionOptions _options;
+    private readonly Queue<string> _kept = new();
+    private readonly Lock _gate = new();
+
+    /// <summary>Loads the workspaces of previous processes, oldest first.</summary>
+    internal WorkspaceRetention(ExecutionOptions options, AgentFolders folders, TimeProvider time)
+    {
+        _options = options;
+        if (Directory.Exists(folders.Runs))
+        {
+            DateTime old = time.GetUtcNow().UtcDateTime - s_unpublished;
+            foreach (DirectoryInfo left in new DirectoryInfo(folders.Runs).EnumerateDirectories()
+                .SelectMany(campaign => campaign.EnumerateDirectories())
+                .Where(run => run.LastWriteTimeUtc < old
+                    || !(PublishItem.IsIn(run.FullName) || SavedJobHandle.IsIn(run.FullName)))
+                .OrderBy(run => run.LastWriteTimeUtc))
+            {
+                _kept.Enqueue(left.FullName);
+            }
+
+            DropAllBut(options.MaxKeptWorkspaces);
+            foreach (string campaign in Directory.EnumerateDirectories(folders.Runs))
+            {
+                FileCalls.TryRemoveEmpty(campaign);
+            }
+        }
+    }
+
+    /// <summary>Appends the workspace's location to the message of a failure whose workspace is kept.</summary>
+    internal ActivityOutcome WithLocation(Workspace workspace, ActivityOutcome outcome, AgentId agent) =>
+        outcome is ActivityOutcome.Failed failed && workspace.IsCreated && Keeps(workspace, outcome)
+            && _options.MaxKeptWorkspaces > 0
+            ? failed with { Message = $"{failed.Message}\nworkspace kept on {agent}: {workspace.WorkingDir}" }
+            : outcome;
+
+    /// <summary>Finalizes an attempt: releases its pins, and keeps or deletes its workspace.</summary>
+    internal void Settle(Workspace workspace, ActivityOutcome outcome)
+    {
+        workspace.Pins.Dispose();
+        bool full = outcome is ActivityOutcome.Failed { Code: ErrorCode.DiskFull };
+        if (!workspace.IsCreated)
+        {
+            return;
+        }
+
+        if (full)
+        {
+            // On a full disk, running work takes priority over debugging.
+            DropAllBut(0);
+        }
+
+        if (Keeps(workspace, outcome))
+        {
+            Keep(workspace.Root);
+        }
+        else
+        {
+            workspace.Remove();
+        }
+    }
+
+    /// <summary>Keeps the workspace of an attempt whose external jobs have all ended.</summary>
+    internal void Keep(string folder)
+    {
+        SavedJobHandle.Delete(folder);
+        if (_options.KeepWorkspaces == KeepWorkspaces.Never)
+        {
+            FolderRemoval.Remove(folder);
+            return;
+        }
+
+        lock (_gate)
+        {
+            _kept.Enqueue(folder);
+        }
+
+        DropAllBut(_options.MaxKeptWorkspaces);
+    }
+
+    private bool Keeps(Workspace workspace, ActivityOutcome outcome) =>
+        outcome is not ActivityOutcome.Failed { Code: ErrorCode.DiskFull }
+        && (_options.KeepWorkspaces == KeepWorkspaces.Always
+            || (_options.KeepWorkspaces == KeepWorkspaces.Failed
+                && (outcome is ActivityOutcome.Failed
+                    || (outcome is ActivityOutcome.Released && workspace.HasElements))));
+
+    private void DropAllBut(int count)
+    {
+        List<string> dropped = [];
+        lock (_gate)
+        {
+            while (_kept.Count > count)
+            {
+                dropped.Add(_kept.Dequeue());
+            }
+        }
+
+        dropped.ForEach(old => FolderRemoval.Remove(old));
+    }
+}

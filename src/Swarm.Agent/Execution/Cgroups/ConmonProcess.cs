@@ -1,0 +1,110 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using Swarm.Agent.Execution.Spawning;
+using Swarm.Agent.Platform;
+
+namespace Swarm.Agent.Execution.Cgroups;
+
+/// <summary>
+/// Podman's conmon, which is the parent of a container's processes. It daemonizes and is reparented to this agent, and
+/// its resource usage includes that of the container.
+/// </summary>
+internal sealed class ConmonProcess : IDisposable
+{
+    private const int MaxPolls = 3000;
+
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(10);
+
+    // Shared by all runners in this process, because any of them may reap orphans.
+    private static readonly ConcurrentDictionary<ConmonProcess, bool> s_all = new();
+
+    private readonly string _file;
+    private readonly long _limitBytes;
+    private int _pid;
+    private long _peakBytes;
+
+    /// <summary>Registers an expected conmon.</summary>
+    /// <param name="file">The PID file, which is written before the process is reparented.</param>
+    /// <param name="limitBytes">The memory above which the agent kills the container; 0 if it does not.</param>
+    internal ConmonProcess(string file, long limitBytes = 0)
+    {
+        _limitBytes = limitBytes;
+        _file = file;
+        s_all[this] = true;
+    }
+
+    private int Pid => _pid != 0 ? _pid : _pid = Read();
+
+    /// <summary>Whether a process is a registered conmon, which other code must not reap.</summary>
+    internal static bool Has(int pid) => s_all.Any(one => one.Key.Pid == pid);
+
+    /// <summary>Measures the memory of each container, and kills those above their limit.</summary>
+    internal static void CheckAll()
+    {
+        foreach ((ConmonProcess one, _) in s_all)
+        {
+            long held = one.Pid == 0 ? 0 : MemoryMonitor.HeldBy(one.Pid);
+            one._peakBytes = Math.Max(one._peakBytes, held);
+            if (one._limitBytes > 0 && held > one._limitBytes
+                && MemoryMonitor.ProportionalHeldBy(one.Pid) > one._limitBytes)
+            {
+                one.KillContainer();
+            }
+        }
+    }
+
+    /// <summary>Unregisters it, so that the orphan reaper may take it.</summary>
+    public void Dispose()
+    {
+        s_all.TryRemove(this, out _);
+        File.Delete(_file);
+    }
+
+    /// <summary>Waits for conmon to exit after the container has ended.</summary>
+    /// <returns>The container's usage; none if there was no conmon or it does not exit.</returns>
+    internal async ValueTask<ProgramUsage> WaitAsync(TimeProvider time)
+    {
+        for (int poll = 0; poll < MaxPolls && ProcessStat.Read(Pid) is { } seen; poll++)
+        {
+            if (seen.IsGone)
+            {
+                ProgramUsage usage = ProgramExit.Reap(Pid).Usage;
+                return usage with { PeakMemoryBytes = Math.Max(usage.PeakMemoryBytes, _peakBytes) };
+            }
+
+            await Task.Delay(s_pollInterval, time, CancellationToken.None);
+        }
+
+        return ProgramUsage.None;
+    }
+
+    // The container ends with its first process, and conmon reports that as the kernel's own kill would be reported.
+    private void KillContainer()
+    {
+        try
+        {
+            foreach (int child in ProcessTable.ChildrenOf(Pid))
+            {
+                _ = Libc.Kill(child, Libc.SignalKill);
+            }
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            // It has just ended.
+        }
+    }
+
+    private int Read()
+    {
+        try
+        {
+            return File.Exists(_file)
+                && int.TryParse(File.ReadAllText(_file), CultureInfo.InvariantCulture, out int pid) ? pid : 0;
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            // It was just deleted, or is not readable.
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,160 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using Swarm.Agent.Execution.Spawning;
+using Swarm.Agent.Platform;
+
+namespace Swarm.Agent.Execution.Cgroups;
+
+/// <summary>
+/// Samples the memory of each running process tree four times a second and records the peak. Without a cgroup, it kills
+/// the largest program of an attempt that exceeds its limit.
+/// </summary>
+/// <remarks>
+/// The kernel's peak for an exited program includes the agent's memory, which it shared between fork and exec. That
+/// figure is reliable only if it exceeds the agent's own peak.
+/// </remarks>
+internal sealed class MemoryMonitor : IDisposable
+{
+    private const int MaxDepth = 32;
+    private const string PssKey = "Pss:";
+
+    private static readonly TimeSpan s_sampleInterval = TimeSpan.FromMilliseconds(250);
+
+    // Shared by all runners in this process, so that one does not treat another's program as an orphan.
+    private static readonly ConcurrentDictionary<int, bool> s_known = new();
+
+    private readonly ConcurrentDictionary<int, Watched> _programs = new();
+    private readonly ITimer _timer;
+    private int _sampling;
+
+    internal MemoryMonitor(TimeProvider time) => _timer = time.CreateTimer(_ => Sample(), null, s_sampleInterval, s_sampleInterval);
+
+    /// <inheritdoc/>
+    public void Dispose() => _timer.Dispose();
+
+    /// <summary>Starts monitoring a program.</summary>
+    internal void Add(ChildProcess program, Confinement confinement)
+    {
+        s_known[program.Pid] = true;
+        _programs[program.Pid] = new Watched(program, confinement);
+    }
+
+    /// <summary>Whether a process was started here and is still monitored.</summary>
+    internal static bool Has(int pid) => s_known.ContainsKey(pid);
+
+    /// <summary>A program's sampled peak, and whether it was killed for exceeding its limit.</summary>
+    internal (long PeakBytes, bool WasKilled) SampleOf(int pid) =>
+        _programs.TryGetValue(pid, out Watched? watched) ? (watched.PeakBytes, watched.WasKilled) : (0, false);
+
+    /// <summary>Stops monitoring a program.</summary>
+    internal void Remove(int pid)
+    {
+        _programs.TryRemove(pid, out _);
+        s_known.TryRemove(pid, out _);
+    }
+
+    /// <summary>A program's peak, from the kernel's figure and the sampled one.</summary>
+    internal static long PeakOf(long reportedBytes, long sampledBytes) =>
+        reportedBytes > ProgramExit.OwnPeakBytes() ? Math.Max(reportedBytes, sampledBytes) : sampledBytes;
+
+    /// <summary>The resident memory of a process tree.</summary>
+    internal static long HeldBy(int pid) => HeldBy(pid, MaxDepth, ResidentOf);
+
+    /// <summary>The same with shared pages counted once, which takes longer.</summary>
+    internal static long ProportionalHeldBy(int pid) => HeldBy(pid, MaxDepth, PssOf);
+
+    private void Sample()
+    {
+        if (_programs.IsEmpty || Interlocked.Exchange(ref _sampling, 1) != 0)
+        {
+            return;
+        }
+
+        try
+        {
+            ConmonProcess.CheckAll();
+            foreach (IGrouping<Confinement, (Watched Watched, long Bytes)> attempt in _programs
+                .Select(one => (one.Value, HeldBy(one.Key)))
+                .GroupBy(one => one.Value.Confinement))
+            {
+                Enforce(attempt.Key, [.. attempt]);
+            }
+        }
+        finally
+        {
+            Volatile.Write(ref _sampling, 0);
+        }
+    }
+
+    private static void Enforce(Confinement confinement, (Watched Watched, long Bytes)[] programs)
+    {
+        foreach ((Watched watched, long held) in programs)
+        {
+            watched.PeakBytes = Math.Max(watched.PeakBytes, held);
+        }
+
+        if (confinement is not { MemoryBytes: > 0, Cgroup: null }
+            || programs.Sum(one => one.Bytes) <= confinement.MemoryBytes)
+        {
+            return;
+        }
+
+        // RSS counts shared pages once per process. Confirm with PSS, which costs more to read.
+        programs =
+            [.. programs.Select(one => (one.Watched, HeldBy(one.Watched.Program.Pid, MaxDepth, PssOf)))];
+        if (programs.Sum(one => one.Bytes) > confinement.MemoryBytes)
+        {
+            Watched largest = programs.MaxBy(one => one.Bytes).Watched;
+            largest.WasKilled = true;
+            largest.Program.Signal(Libc.SignalKill);
+        }
+    }
+
+    private static long HeldBy(int pid, int depth, Func<int, long> read)
+    {
+        try
+        {
+            long held = read(pid);
+            return depth == 0
+                ? held : held + ProcessTable.ChildrenOf(pid).Sum(child => HeldBy(child, depth - 1, read));
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            return 0;
+        }
+    }
+
+    // The second field is the number of resident pages.
+    private static long ResidentOf(int pid) =>
+        long.Parse(File.ReadAllText($"/proc/{pid}/statm").Split(' ')[1], CultureInfo.InvariantCulture)
+            * Environment.SystemPageSize;
+
+    // The proportional set size, which the file gives in KiB.
+    private static long PssOf(int pid)
+    {
+        try
+        {
+            string line = File.ReadLines($"/proc/{pid}/smaps_rollup").First(
+                line => line.StartsWith(PssKey, StringComparison.Ordinal));
+            return long.Parse(line[PssKey.Length..^2], CultureInfo.InvariantCulture) << 10;
+        }
+        catch (Exception closed) when (
+            closed is IOException or UnauthorizedAccessException or InvalidOperationException)
+        {
+            // An old kernel, or a process that may not be inspected.
+            return ResidentOf(pid);
+        }
+    }
+
+    /// <summary>The state of one monitored program.</summary>
+    private sealed class Watched(ChildProcess program, Confinement confinement)
+    {
+        internal ChildProcess Program { get; } = program;
+
+        internal Confinement Confinement { get; } = confinement;
+
+        internal long PeakBytes { get; set; }
+
+        internal bool WasKilled { get; set; }
+    }
+}

@@ -1,0 +1,79 @@
+using System.Globalization;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
+
+namespace Swarm.Agent.Execution.Cgroups;
+
+/// <summary>
+/// Kills and reaps processes that left their group, such as daemons. The agent is a subreaper, so it only has to scan
+/// its own children.
+/// </summary>
+internal sealed class OrphanReaper(TimeProvider time)
+{
+    private const int MaxPolls = 100;
+
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(10);
+    private static readonly string s_ours = $"/proc/self/task/{Environment.ProcessId}/children";
+    private static readonly int s_session = ProcessStat.Read(Environment.ProcessId)?.Session ?? 0;
+
+    /// <summary>Makes this process a child subreaper.</summary>
+    internal static void BecomeSubreaper() => _ = Libc.ProcessControl(Libc.SetChildSubreaper, 1, 0, 0, 0);
+
+    /// <summary>Kills all orphans of an attempt and reaps zombies.</summary>
+    internal async ValueTask KillAllAsync(string runFolder)
+    {
+        for (int poll = 0; poll < MaxPolls && KillOnce(runFolder); poll++)
+        {
+            await Task.Delay(s_pollInterval, time, CancellationToken.None);
+        }
+    }
+
+    // Orphans become children of the main thread. Programs that we started are registered, and helper tools are in our
+    // session.
+    private static bool KillOnce(string runFolder)
+    {
+        bool any = false;
+        foreach (int pid in Read())
+        {
+            if (MemoryMonitor.Has(pid) || ConmonProcess.Has(pid) || ProcessStat.Read(pid) is not { } seen
+                || seen.Session == s_session)
+            {
+                continue;
+            }
+
+            if (seen.IsDead)
+            {
+                _ = Libc.WaitPid(pid, out _, Libc.DoNotWait);
+            }
+            else if (IsOf(runFolder, pid))
+            {
+                _ = Libc.Kill(pid, Libc.SignalKill);
+                any = true;
+            }
+            else
+            {
+                // A process in the middle of exec shows no environment, so check again.
+                any |= ProcessTable.IsBetweenPrograms(pid) || IsOf(runFolder, pid);
+            }
+        }
+
+        return any;
+    }
+
+    private static bool IsOf(string runFolder, int pid) => ProcessTable.HasVariable(
+        pid, $"{RunEnvironment.WorkingDirVariable}={runFolder}/", without: $"{RunEnvironment.JobVariable}=");
+
+    private static IEnumerable<int> Read()
+    {
+        try
+        {
+            return File.ReadAllText(s_ours).Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                .Select(pid => int.Parse(pid, CultureInfo.InvariantCulture));
+        }
+        catch (IOException)
+        {
+            // The kernel lacks this file; the sweep at the next start finds them.
+            return [];
+        }
+    }
+}

@@ -1,0 +1,139 @@
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Execution.Isolation;
+
+/// <summary>
+/// Runs containers with Apptainer. It has no image store, so the agent unpacks each image into a folder that all
+/// cluster nodes can see.
+/// </summary>
+internal sealed class Apptainer(
+    ProcessRunner runner, IReadOnlyList<string> command, Workspace workspace, StagedInput image)
+    : Container(runner, command, workspace, image)
+{
+    // Apptainer strips this prefix and passes the variable in. Unlike arguments, variables are hidden from other users.
+    private const string VariablePrefix = "APPTAINERENV_";
+
+    /// <summary>
+    /// A shell script that unpacks an image. Arguments: the image file, the target folder, a scratch folder and the
+    /// runtime command. On failure it prints the reason and exits nonzero.
+    /// </summary>
+    private const string LoadScript = """
+        image=$1 folder=$2 work=$3; shift 3
+        command -v "$1" >/dev/null || { echo "there is no '$1' to run containers with; install it"; exit 1; }
+        [ -e "$folder" ] && exit
+
+        # Concurrent jobs wait while one unpacks, if the file system supports locks.
+        mkdir -p "${folder%/*}" && exec 9>"$folder.lock" || exit
+        command -v flock >/dev/null && flock -w 1200 9
+        [ -e "$folder" ] && exit
+
+        # Unpack in the workspace, so that a partial image is deleted with it.
+        new=$(mktemp -d "$work/image-XXXXXX") || exit
+        export APPTAINER_TMPDIR="$new"
+        ln -s "$image" "$new/image" || exit
+        unpack() { "$@" --silent build --disable-cache --fix-perms --sandbox "$new/root" "$from"; }
+        case $(tar -tf "$image" 2>/dev/null | grep -xE 'manifest\.json|oci-layout') in
+          *manifest.json*) from=docker-archive:$new/image ;;
+          *oci-layout*) from=oci-archive:$new/image ;;
+          *)
+            # Ordinary users cannot create devices, and mounts need mount points.
+            unpack() {
+              mkdir "$new/root" && cd "$new/root" &&
+                tar --no-same-owner --exclude='./dev/*' --exclude='dev/*' -xf "$image" &&
+                chmod -R u+rwX . && mkdir -p dev etc proc sys tmp
+            }
+            # Copy SIF images as they are. A build would execute any file that looks like a recipe.
+            tar -tf "$image" >/dev/null 2>&1 || unpack() {
+              "$@" sif header "$image" >/dev/null 2>&1 && cp "$image" "$new/root" ||
+                { echo "it is neither a SIF file nor an archive from 'podman save' or 'tar'"; return 1; }
+            } ;;
+        esac
+        why=$(unpack "$@" 2>&1) || { echo "$1 cannot load its image: $why"; exit 1; }
+        mv -T "$new/root" "$folder" 2>/dev/null || [ -e "$folder" ]
+        """;
+
+    // Without --silent, Apptainer writes warnings about minimal images into the program's log.
+    private static readonly string[] s_exec = ["--silent", "exec", "--workdir"];
+
+    private int _started;
+
+    /// <inheritdoc/>
+    internal override bool IsOutsideProcessTree => false;
+
+    /// <inheritdoc/>
+    protected override IEnumerable<string> LoadImageArguments =>
+        [LoadScript, Shell, ImagePath, Folder, Workspace.Root, .. Command];
+
+    private string Folder => Path.Combine(Workspace.Images, ImageDigest);
+
+    /// <inheritdoc/>
+    internal override ValueTask<ProcessResult> RunAsync(
+        ProcessSpec process, Func<ProcessSpec, ValueTask<ProcessResult>> run) => run(Wrap(process));
+
+    private ProcessSpec Wrap(ProcessSpec process)
+    {
+        string scratch = Path.Combine(Workspace.Root, $"scratch-{Interlocked.Increment(ref _started)}");
+        try
+        {
+            Directory.CreateDirectory(scratch);
+        }
+        catch (IOException failure)
+        {
+            throw DiskFailure.Of(failure, scratch);
+        }
+
+        return process with
+        {
+            FileName = Command[0],
+            Arguments =
+            [
+                .. Command.Skip(1), .. s_exec, scratch, "--bind", $"{Workspace.Root}:{Workspace.Root}:ro",
+                .. GpuDevices.ForApptainer(Workspace.Order.Spec.Resources, Options),
+                .. ExecArguments(process.WorkingDirectory), process.FileName, .. process.Arguments,
+            ],
+            Environment = PrefixVariables(process.Environment),
+        };
+    }
+
+    /// <inheritdoc/>
+    internal override (string Script, IReadOnlyDictionary<string, string> Environment) ScriptOf(
+        IReadOnlyDictionary<string, string> environment)
+    {
+        string script = $$"""
+            why=$({{JobEnclosure.Quote([Shell, "-c", .. LoadImageArguments])}}) || fail {{ErrorCode.CannotStart}} "$why"
+            scratch=$(mktemp -d {{JobEnclosure.Quote(Path.Combine(Workspace.Root, "scratch-XXXXXX"))}}) ||
+              fail {{ErrorCode.CannotStart}} 'there is no room for its temporary files'
+
+            # Also pass in the variables that the batch system sets.
+            for name in $(env | sed -n 's/^\([A-Za-z_][A-Za-z0-9_]*\)=.*/\1/p'); do
+              case $name in {{string.Join('|', JobVariables)}}) eval "export {{VariablePrefix}}$name=\"\$$name\"" ;; esac
+            done
+            {{GpuDevices.ScriptForApptainer(Workspace.Order.Spec.Resources, Options)}}
+            exec {{JobEnclosure.Quote([.. Command, .. s_exec])}} "$scratch" $swarm_gpus \
+              {{JobEnclosure.Quote(ExecArguments(Workspace.WorkingDir))}} "$@"
+            """;
+        return (script, PrefixVariables(environment));
+    }
+
+    private Dictionary<string, string> PrefixVariables(IReadOnlyDictionary<string, string> environment)
+    {
+        Dictionary<string, string> all = new(RuntimeEnvironment);
+        foreach ((string name, string value) in ContainerVariables(environment))
+        {
+            all[VariablePrefix + name] = value;
+        }
+
+        return all;
+    }
+
+    private IEnumerable<string> ExecArguments(string workingDirectory) =>
+    [
+        "--containall", "--no-eval", .. Workspace.WorkFolders.SelectMany(folder => new[] { "--bind", folder }),
+        .. Mounts.SelectMany(mount => new[] { "--bind", mount }),
+        "--pwd", workingDirectory, .. Options.ContainerRun, Folder,
+    ];
+}

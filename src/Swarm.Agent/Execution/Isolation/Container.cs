@@ -1,0 +1,159 @@
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Execution.Isolation;
+
+/// <summary>
+/// Runs the programs of one attempt in containers. The image is an ordinary input: it is transferred once per agent,
+/// verified, and loaded once under its digest.
+/// </summary>
+/// <param name="runner">Runs the container runtime.</param>
+/// <param name="command">The runtime's command with its global options.</param>
+/// <param name="workspace">The attempt's workspace.</param>
+/// <param name="image">The input that is the image.</param>
+internal abstract class Container(
+    ProcessRunner runner, IReadOnlyList<string> command, Workspace workspace, StagedInput image)
+{
+    /// <summary>The shell that runs the scripts.</summary>
+    protected const string Shell = "/bin/sh";
+
+    // Includes the time spent waiting for other images to load.
+    private static readonly TimeSpan s_loadTimeout = TimeSpan.FromMinutes(30);
+
+    // The image defines these itself.
+    private static readonly string[] s_imageVariables = ["PATH", "HOME", "USER", "TMPDIR"];
+
+    // Batch systems also name a job's GPUs by these, for HIP, OpenCL and Intel's Level Zero.
+    private static readonly string[] s_jobGpuVariables =
+        ["CUDA_DEVICE_ORDER", "HIP_VISIBLE_DEVICES", "GPU_DEVICE_ORDINAL", "ZE_AFFINITY_MASK"];
+
+    /// <summary>The variables that a batch system sets for a job, or a job for its elements.</summary>
+    protected IReadOnlyList<string> JobVariables =>
+    [
+        "SWARM_ELEMENT", RunEnvironment.JobVariable, "SLURM_*", "LSB_*", "PBS_*", "FLUX_*", "_CONDOR_*",
+        .. GpuPool.Variables.Concat(s_jobGpuVariables)
+            .Where(name => !workspace.Order.Spec.Environment.ContainsKey(name)),
+    ];
+
+    /// <summary>The read-only mounts of inputs, as both runtimes describe them.</summary>
+    protected IEnumerable<string> Mounts => workspace.Mounts.Select(mount => $"{mount.Source}:{mount.Target}:ro");
+
+    /// <summary>
+    /// Whether the container runs outside the starter's process tree, so that the starter cannot limit it.
+    /// </summary>
+    internal abstract bool IsOutsideProcessTree { get; }
+
+    /// <summary>The shell arguments that load the image if needed, or print why it is unusable.</summary>
+    protected abstract IEnumerable<string> LoadImageArguments { get; }
+
+    /// <summary>The runtime's command with its global options.</summary>
+    protected IReadOnlyList<string> Command => command;
+
+    protected Workspace Workspace => workspace;
+
+    protected TimeProvider Time => runner.Time;
+
+    protected ExecutionOptions Options => runner.Options;
+
+    protected string ImagePath => image.Paths[0];
+
+    /// <summary>The image's digest; empty until <see cref="CheckAsync"/> has run.</summary>
+    protected string ImageDigest { get; private set; } = "";
+
+    /// <summary>
+    /// The environment of the runtime itself, which runs outside the container. The working directory variable lets the
+    /// leftover sweep attribute it.
+    /// </summary>
+    protected IReadOnlyDictionary<string, string> RuntimeEnvironment { get; } =
+        new Dictionary<string, string>(RunEnvironment.Read(runner.Options, []))
+        {
+            [RunEnvironment.WorkingDirVariable] = workspace.WorkingDir,
+        };
+
+    /// <summary>Creates a container with the configured runtime, or else the one that this host has.</summary>
+    internal static async ValueTask<Container> ChooseAsync(
+        ProcessRunner runner, Workspace workspace, StagedInput image, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<string> command = runner.Options.Containers is { Count: > 0 } named ? named
+            : [await ContainerChoice.OfAsync(runner, RunEnvironment.Read(runner.Options, []), cancellationToken)];
+        return Path.GetFileName(command[0]) == ContainerChoice.Apptainer
+            ? new Apptainer(runner, command, workspace, image)
+            : new Podman(runner, command, workspace, image);
+    }
+
+    /// <summary>Loads the image if it is not loaded yet.</summary>
+    /// <returns>The reason why it is unusable; null on success.</returns>
+    internal virtual async ValueTask<string?> PrepareAsync(CancellationToken cancellationToken)
+    {
+        if (await CheckAsync(cancellationToken) is { } why)
+        {
+            return why;
+        }
+
+        ProcessResult taken = await CallAsync(Shell, ["-c", .. LoadImageArguments], s_loadTimeout, cancellationToken);
+        return taken is { End: ProcessEnd.Exited, ExitCode: 0 } ? null
+            : taken.End == ProcessEnd.TimedOut
+                ? $"{Command[0]} did not load its image within {s_loadTimeout.TotalMinutes} minutes"
+            : Printable.Of((taken.OutputTail + taken.ErrorTail).Trim(), 300);
+    }
+
+    /// <summary>Validates the environment and the image file, and computes the image's digest.</summary>
+    /// <returns>The reason why it is unusable; null on success.</returns>
+    internal async ValueTask<string?> CheckAsync(CancellationToken cancellationToken)
+    {
+        if (workspace.Order.Spec.Environment.FirstOrDefault(one => one.Value.AsSpan().ContainsAny('\r', '\n'))
+            is { Key: { } several })
+        {
+            return $"its variable '{Printable.Of(several, 60)}' has several lines, which containers do not support; read "
+                + "them from an input";
+        }
+
+        if (image.Paths.Count != 1 || !File.Exists(image.Paths[0]))
+        {
+            return "its image is not a single file; use an archive from 'podman save' or 'tar'";
+        }
+
+        // A local file is staged without a digest.
+        Digest digest = image.Digest ?? (await FileHasher.HashAsync(image.Paths[0], cancellationToken)).Digest;
+        ImageDigest = digest.ToString();
+        return null;
+    }
+
+    /// <summary>Runs a program in a new container. <paramref name="run"/> executes the runtime command.</summary>
+    /// <returns>The program's result and usage.</returns>
+    /// <exception cref="SwarmException">The disk is full.</exception>
+    internal abstract ValueTask<ProcessResult> RunAsync(
+        ProcessSpec process, Func<ProcessSpec, ValueTask<ProcessResult>> run);
+
+    /// <summary>
+    /// A shell script that runs its arguments in a container on another machine, and the script's environment.
+    /// </summary>
+    /// <exception cref="SwarmException">The disk is full.</exception>
+    internal abstract (string Script, IReadOnlyDictionary<string, string> Environment) ScriptOf(
+        IReadOnlyDictionary<string, string> environment);
+
+    /// <summary>Removes the containers, which kills their remaining processes.</summary>
+    internal virtual ValueTask RemoveAsync() => ValueTask.CompletedTask;
+
+    /// <summary>The variables passed into the container.</summary>
+    protected static IEnumerable<KeyValuePair<string, string>> ContainerVariables(
+        IReadOnlyDictionary<string, string> environment) => environment.Where(one => !s_imageVariables.Contains(one.Key));
+
+    /// <summary>Runs a program outside of containers.</summary>
+    protected ValueTask<ProcessResult> CallAsync(
+        string program, IReadOnlyList<string> arguments, TimeSpan limit, CancellationToken cancellationToken) =>
+        runner.RunAsync(
+            new ProcessSpec
+            {
+                FileName = program,
+                Arguments = arguments,
+                WorkingDirectory = workspace.WorkingDir,
+                Environment = RuntimeEnvironment,
+                TimeLimit = limit,
+            },
+            cancellationToken);
+}

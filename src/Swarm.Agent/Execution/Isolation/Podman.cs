@@ -1,0 +1,223 @@
+using System.Globalization;
+using System.Runtime.CompilerServices;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Cgroups;
+using Swarm.Agent.Execution.Processes;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Execution.Isolation;
+
+/// <summary>Runs containers with podman, which manages their images, memory limits and lifetime.</summary>
+internal sealed class Podman(
+    ProcessRunner runner, IReadOnlyList<string> command, Workspace workspace, StagedInput image)
+    : Container(runner, command, workspace, image)
+{
+    private const int Killed = 128 + Libc.SignalKill;
+
+    private static readonly TimeSpan s_removeTimeout = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan s_infoTimeout = TimeSpan.FromSeconds(30);
+
+    // For each agent's options: whether its podman has the memory controller.
+    private static readonly ConditionalWeakTable<ExecutionOptions, StrongBox<bool>> s_hasController = [];
+
+    private int _started;
+    private bool _limitsMemory = true;
+
+    /// <inheritdoc/>
+    internal override bool IsOutsideProcessTree => true;
+
+    /// <inheritdoc/>
+    protected override IEnumerable<string> LoadImageArguments => [PodmanImageLoader.Script, Shell, ImagePath, Tag, .. Command];
+
+    private string Tag => $"{PodmanImageLoader.Repository}:{ImageDigest}";
+
+    /// <inheritdoc/>
+    internal override async ValueTask<string?> PrepareAsync(CancellationToken cancellationToken)
+    {
+        string? refusal = await base.PrepareAsync(cancellationToken);
+        _limitsMemory = refusal is not null || Workspace.Order.Spec.Resources.MemoryBytes == 0
+            || await HasMemoryControllerAsync(cancellationToken);
+        return refusal;
+    }
+
+    /// <inheritdoc/>
+    internal override async ValueTask<ProcessResult> RunAsync(
+        ProcessSpec process, Func<ProcessSpec, ValueTask<ProcessResult>> run)
+    {
+        int number = Interlocked.Increment(ref _started);
+        string file = Path.Combine(Workspace.Root, $"keeper-{number}");
+        bool isWatched = !_limitsMemory && Options.MemoryLimits != MemoryLimits.Off;
+        using ConmonProcess conmon = new(file, isWatched ? Workspace.Order.Spec.Resources.MemoryBytes : 0);
+        ProcessResult result = await run(Wrap(process, number, file));
+        if (result.End is ProcessEnd.TimedOut or ProcessEnd.Signaled)
+        {
+            // Podman was killed, but the container may still be running.
+            await RemoveAsync([number]);
+        }
+
+        ProgramUsage usage = await conmon.WaitAsync(Time);
+        return DetectOutOfMemory(usage == ProgramUsage.None ? result : result with { Usage = usage });
+    }
+
+    // Rootless podman has none with cgroups v1, or with v2 without delegation. It then ignores or refuses --memory.
+    private async ValueTask<bool> HasMemoryControllerAsync(CancellationToken cancellationToken)
+    {
+        if (s_hasController.TryGetValue(Options, out StrongBox<bool>? known))
+        {
+            return known.Value;
+        }
+
+        ProcessResult info = await CallAsync(
+            Command[0],
+            [.. Command.Skip(1), "info", "--format", "{{.Host.CgroupControllers}}"],
+            s_infoTimeout,
+            cancellationToken);
+        if (info is not { End: ProcessEnd.Exited, ExitCode: 0 } || !info.OutputTail.StartsWith('['))
+        {
+            return true;
+        }
+
+        bool hasMemory = info.OutputTail.Contains("memory", StringComparison.Ordinal);
+        s_hasController.AddOrUpdate(Options, new StrongBox<bool>(hasMemory));
+        return hasMemory;
+    }
+
+    private ProcessSpec Wrap(ProcessSpec process, int number, string conmon)
+    {
+        string variables = Write(process.Environment, VariablesOf(number));
+        return process with
+        {
+            FileName = Command[0],
+            Arguments =
+            [
+                .. Command.Skip(1), "run", "--rm", "--name", Name(number), "--conmon-pidfile", conmon,
+                "--volume", $"{Workspace.Root}:{Workspace.Root}:ro",
+                .. GpuDevices.ForPodman(Workspace.Order.Spec.Resources, Options),
+                .. RunArguments(variables, process.WorkingDirectory, Workspace.WorkFolders),
+                process.FileName, .. process.Arguments,
+            ],
+            Environment = RuntimeEnvironment,
+        };
+    }
+
+    /// <inheritdoc/>
+    internal override (string Script, IReadOnlyDictionary<string, string> Environment) ScriptOf(
+        IReadOnlyDictionary<string, string> environment)
+    {
+        // Variables without a value are those of the job itself, and of its element.
+        string variables = Write(environment, VariablesOf(0), JobVariables);
+        string podman = JobEnclosure.Quote(Command);
+        string run = JobEnclosure.Quote(RunArguments(variables, Workspace.WorkingDir, Workspace.WorkFolders));
+        string killed = Workspace.Order.Spec.Resources.MemoryBytes == 0 ? "" : $"""
+            [ $code = {Killed} ] && fail {ErrorCode.OutOfMemory} 'held more memory than it asked for and was killed'
+            """;
+        string script = $$"""
+            why=$({{JobEnclosure.Quote([Shell, "-c", .. LoadImageArguments])}}) || fail {{ErrorCode.CannotStart}} "$why"
+
+            # The container is not a child of this script, so killing the job would miss it.
+            name={{JobEnclosure.Quote(Name(0))}}-$$
+            swarm_keeper=$(mktemp) || fail {{ErrorCode.CannotStart}} 'no temporary file can be created'
+            trap 'rm -f "$swarm_keeper"' EXIT
+            {{ConmonUsageSampler.Script}}
+            end() {
+              kill -KILL $! $swarm_podman
+              wait
+              {{podman}} rm --force --ignore --time 0 "$name"
+              exit 143
+            }
+            trap 'end >/dev/null 2>&1' TERM INT
+            {{GpuDevices.ScriptForPodman(Workspace.Order.Spec.Resources, Options)}}
+            # A background command would read /dev/null.
+            exec 3<&0
+            {{podman}} run --rm --name "$name" --conmon-pidfile "$swarm_keeper" $swarm_gpus {{run}} "$@" <&3 3<&- &
+            swarm_podman=$!
+            watch_keeper "$swarm_keeper" $swarm_podman {{JobEnclosure.Quote(ConmonUsageSampler.FileOf(Workspace))}} &
+            wait $swarm_podman
+            code=$?
+            wait
+            {{killed}}
+            exit $code
+            """;
+        return (script, RuntimeEnvironment);
+    }
+
+    /// <inheritdoc/>
+    internal override async ValueTask RemoveAsync()
+    {
+        foreach (int[] some in Enumerable.Range(1, _started).Chunk(100))
+        {
+            Array.ForEach(some, number => File.Delete(VariablesOf(number)));
+            await RemoveAsync(some);
+        }
+    }
+
+    private ValueTask<ProcessResult> RemoveAsync(int[] numbers) => CallAsync(
+        Command[0],
+        [.. Command.Skip(1), "rm", "--force", "--ignore", "--time", "0", .. numbers.Select(Name)],
+        s_removeTimeout,
+        CancellationToken.None);
+
+    // Podman reports a signal only through the exit code. With a memory limit and no cancellation, SIGKILL means the
+    // OOM killer.
+    private ProcessResult DetectOutOfMemory(ProcessResult result) =>
+        result is { End: ProcessEnd.Exited, ExitCode: Killed } && Workspace.Order.Spec.Resources.MemoryBytes > 0
+            ? result with { End = ProcessEnd.OutOfMemory } : result;
+
+    private IEnumerable<string> RunArguments(string variables, string workingDirectory, IEnumerable<string> writable)
+    {
+        long memory = _limitsMemory ? Workspace.Order.Spec.Resources.MemoryBytes : 0;
+        return
+        [
+            // The image's ENTRYPOINT would run first, with the activity's command as its arguments.
+            "--entrypoint", "",
+            "--network", "host", .. writable.SelectMany(folder => new[] { "--volume", $"{folder}:{folder}" }),
+            .. Mounts.SelectMany(mount => new[] { "--volume", mount }),
+            .. Workspace.Order.Spec.StandardInput is null ? Array.Empty<string>() : ["--interactive"],
+            "--workdir", workingDirectory,
+            .. memory > 0 ? ["--memory", memory.ToString(CultureInfo.InvariantCulture)] : Array.Empty<string>(),
+            "--env-file", variables, .. Options.ContainerRun, Tag,
+        ];
+    }
+
+    private string VariablesOf(int number) => Path.Combine(Workspace.Root, $"variables-{number}");
+
+    // Use an owner-only file, because variables may be secrets and arguments are visible to all users.
+    private static string Write(
+        IReadOnlyDictionary<string, string> environment, string path, params IEnumerable<string> passed)
+    {
+        FileStreamOptions ownerOnly = new()
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+        };
+        try
+        {
+            using StreamWriter file = new(path, ownerOnly);
+            foreach ((string name, string value) in ContainerVariables(environment))
+            {
+                file.Write($"{name}={value}\n");
+            }
+
+            foreach (string name in passed)
+            {
+                file.Write($"{name}\n");
+            }
+
+            return path;
+        }
+        catch (IOException failure)
+        {
+            throw DiskFailure.Of(failure, path);
+        }
+    }
+
+    private string Name(int number)
+    {
+        ActivityId activity = Workspace.Order.Activity;
+        return $"swarm-{activity.Campaign}-{activity.Index}-{Workspace.Order.Attempt}-{number}";
+    }
+}

@@ -1,0 +1,246 @@
+using Microsoft.Win32.SafeHandles;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Execution.Cgroups;
+using Swarm.Agent.Execution.Spawning;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Programs;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Execution.Processes;
+
+/// <summary>Starts programs on Linux, each in its own session and process group, and waits for them.</summary>
+internal sealed class ProcessRunner(ExecutionOptions options, PidRegistry records, TimeProvider time)
+    : IProcessRunner, IDisposable
+{
+    private const int TailSizeBytes = 64 * 1024;
+    private const int MaxPolls = 100;
+    private const int MaxPause = 10;
+    private const int MaxFastPolls = 10;
+
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan s_fastPollInterval = TimeSpan.FromMilliseconds(1);
+
+    // Longer limits exceed the timer range and are treated as infinite.
+    private static readonly TimeSpan s_maxTimeLimit = TimeSpan.FromDays(49);
+
+    private readonly ChildWatcher _watcher = new();
+    private readonly Spawner _spawner = new();
+
+    internal ExecutionOptions Options => options;
+
+    internal TimeProvider Time => time;
+
+    /// <summary>Enforces resource limits.</summary>
+    internal ProgramLimits Limits { get; } = new(options, time);
+
+    /// <summary>The agent's GPUs.</summary>
+    internal GpuPool Gpus { get; init; } = GpuPool.OfHost(0);
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        Limits.Dispose();
+        _watcher.Dispose();
+        _spawner.Dispose();
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<ProcessResult> RunAsync(ProcessSpec process, CancellationToken cancellationToken) =>
+        RunAsync(process, Confinement.None, cancellationToken);
+
+    /// <summary>Runs a program to completion within resource limits.</summary>
+    internal async ValueTask<ProcessResult> RunAsync(
+        ProcessSpec process, Confinement confinement, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (ProgramFinder.Find(process) is not { } path)
+        {
+            return NotStarted(ProgramFinder.NotFound(process));
+        }
+
+        using ProgramStreams streams = new(process);
+        streams.Open();
+        int slot = records.Reserve();
+        ChildProcess? child = null;
+        try
+        {
+            (child, int refused) = await StartWithRetryAsync(
+                path, process, streams, confinement, cancellationToken);
+            if (child is null)
+            {
+                return NotStarted(ProgramFinder.Explain(refused, path, process));
+            }
+
+            await RecordAsync(slot, child);
+            bool inTime = await WaitWithTimeoutAsync(
+                child, process.TimeLimit, confinement.Grace ?? options.KillGrace, cancellationToken);
+            ProgramExit exit = await child.Ended;
+            await WaitForGroupExitAsync(child.Pid);
+            return streams.Complete(Result(exit, inTime, child, confinement), cancellationToken);
+        }
+        finally
+        {
+            Limits.Watch.Remove(child?.Pid ?? 0);
+            records.Free(slot);
+        }
+    }
+
+    private static ProcessResult NotStarted(string why) => new(ProcessEnd.NotStarted, 0, "", why);
+
+    private ProcessResult Result(ProgramExit exit, bool inTime, ChildProcess child, Confinement confinement)
+    {
+        (long seenBytes, bool wasKilled) = Limits.Watch.SampleOf(child.Pid);
+        ProcessEnd end = !inTime ? ProcessEnd.TimedOut
+            : wasKilled || confinement.HasNewOomKills() ? ProcessEnd.OutOfMemory
+            : exit.Signal == 0 ? ProcessEnd.Exited
+            : ProcessEnd.Signaled;
+        return new ProcessResult(end, exit.Signal == 0 ? exit.Code : exit.Signal, child.OutputTail, child.ErrorTail)
+        {
+            Usage = exit.Usage with { PeakMemoryBytes = MemoryMonitor.PeakOf(exit.Usage.PeakMemoryBytes, seenBytes) },
+            IsOutputCut = child.IsOutputCut,
+        };
+    }
+
+    // Retries on ETXTBSY. Between fork and exec, another child holds copies of the agent's descriptors, including one
+    // to a file just written, which cannot be executed until then.
+    private async ValueTask<(ChildProcess? Child, int Refused)> StartWithRetryAsync(
+        string path,
+        ProcessSpec process,
+        ProgramStreams streams,
+        Confinement confinement,
+        CancellationToken cancellationToken)
+    {
+        ChildProcess? child = Start(path, process, streams, confinement, out int refused);
+        for (int poll = 0; refused == Libc.TextBusy && poll < MaxPolls; poll++)
+        {
+            await Task.Delay(s_pollInterval, time, cancellationToken);
+            child = Start(path, process, streams, confinement, out refused);
+        }
+
+        return (child, refused);
+    }
+
+    // Returns null if the spawn fails. The descriptors opened for it are closed on every path.
+    private ChildProcess? Start(
+        string path, ProcessSpec process, ProgramStreams streams, Confinement confinement, out int refused)
+    {
+        Stack<int> opened = new();
+        try
+        {
+            (OutputPipe output, int outputEnd) = Open(process.OutputPath, streams.OutputLines, opened);
+            (OutputPipe error, int errorEnd) = Open(process.ErrorPath, streams.ErrorLines, opened);
+            int pid = 0;
+            (int toOutput, int toError) = (EndOf(streams.Output, outputEnd), EndOf(streams.Error, errorEnd));
+            refused = confinement.Start(
+                group => _spawner.Start(path, process, new SpawnDescriptors(toOutput, toError, group), out pid));
+            if (refused != 0)
+            {
+                return null;
+            }
+
+            confinement.ApplyProcessLimits(pid);
+
+            ChildProcess child = ChildProcess.Adopt(pid, output, error, _watcher);
+            opened = new Stack<int>([outputEnd, errorEnd]);
+            child.Watch();
+            Limits.Watch.Add(child, confinement);
+            return child;
+        }
+        finally
+        {
+            while (opened.TryPop(out int descriptor))
+            {
+                _ = Libc.Close(descriptor);
+            }
+        }
+    }
+
+    private static int EndOf(SafeFileHandle? file, int pipe) => file is null ? pipe : (int)file.DangerousGetHandle();
+
+    private (OutputPipe Pipe, int WriteEnd) Open(string? path, LineMatcher? lines, Stack<int> opened)
+    {
+        (int read, int write) = Libc.OpenPipe();
+        opened.Push(read);
+        opened.Push(write);
+        return (new OutputPipe(read, path, options.MaxLogBytes, TailSizeBytes) { Lines = lines }, write);
+    }
+
+    // Kill a program that cannot be recorded, because a restarted agent would not find it.
+    private async Task RecordAsync(int slot, ChildProcess child)
+    {
+        try
+        {
+            records.Set(slot, child.Pid);
+        }
+        catch (IOException)
+        {
+            child.Signal(Libc.SignalKill);
+            await child.Ended;
+            throw;
+        }
+    }
+
+    private async Task<bool> WaitWithTimeoutAsync(
+        ChildProcess child, TimeSpan? limit, TimeSpan grace, CancellationToken cancellationToken)
+    {
+        TimeSpan wait = limit is { } some && some < s_maxTimeLimit ? some : Timeout.InfiniteTimeSpan;
+        try
+        {
+            await child.Ended.WaitAsync(wait, time, cancellationToken);
+            return true;
+        }
+        catch (TimeoutException)
+        {
+            await TerminateAsync(child, grace);
+            return false;
+        }
+        catch (OperationCanceledException)
+        {
+            await TerminateAsync(child, grace);
+            await WaitForGroupExitAsync(child.Pid);
+            throw;
+        }
+    }
+
+    // A shell usually exits on SIGTERM at once while its children handle the signal, so the grace period covers the
+    // whole group.
+    private async Task TerminateAsync(ChildProcess child, TimeSpan wait)
+    {
+        using CancellationTokenSource grace = new(wait, time);
+        child.Terminate();
+        try
+        {
+            await child.LeaderExited.WaitAsync(grace.Token);
+            for (int poll = 1; !child.Ended.IsCompleted && ProcessTable.HasLiveMember(child.Pid); poll++)
+            {
+                await Task.Delay(s_pollInterval * Math.Min(poll, MaxPause), time, grace.Token);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The grace period is over.
+        }
+
+        child.Kill();
+        await child.Ended;
+    }
+
+    // The group was killed when its leader exited, but members may take a moment to disappear. Usually there are none.
+    private async Task WaitForGroupExitAsync(int group)
+    {
+        // A sandbox's init process lingers while the kernel unmounts. It is this agent's child by then, and reaping it
+        // is faster than scanning all processes.
+        for (int fastPoll = 0; fastPoll < MaxFastPolls && Libc.SignalGroup(group, 0); fastPoll++)
+        {
+            if (Libc.WaitPid(-group, out _, Libc.DoNotWait) <= 0)
+            {
+                await Task.Delay(s_fastPollInterval, time, CancellationToken.None);
+            }
+        }
+
+        for (int poll = 0; poll < MaxPolls && ProcessTable.HasLiveMember(group); poll++)
+        {
+            await Task.Delay(s_pollInterval, time, CancellationToken.None);
+        }
+    }
+}

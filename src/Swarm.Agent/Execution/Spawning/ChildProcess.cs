@@ -1,0 +1,203 @@
+using Swarm.Agent.Platform;
+
+namespace Swarm.Agent.Execution.Spawning;
+
+/// <summary>A running program: the leader of a process group, with its output pipes and exit status.</summary>
+internal sealed class ChildProcess
+{
+    private const long Closed = -1;
+    private const int BufferSizeBytes = 64 * 1024;
+
+    private readonly ChildWatcher _watcher;
+    private readonly OutputPipe _output;
+    private readonly OutputPipe _error;
+    private readonly int _pidFd;
+    private readonly Lock _gate = new();
+    private readonly TaskCompletionSource<ProgramExit> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _leaderExited = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private long _outputWatch;
+    private long _errorWatch;
+    private long _endWatch;
+    private bool _hasGrace;
+    private bool _reaped;
+
+    private ChildProcess(int pid, int pidFd, OutputPipe output, OutputPipe error, ChildWatcher watcher)
+    {
+        Pid = pid;
+        _pidFd = pidFd;
+        _output = output;
+        _error = error;
+        _watcher = watcher;
+    }
+
+    /// <summary>The process id, which is also the group id.</summary>
+    internal int Pid { get; }
+
+    /// <summary>The tail of its standard output.</summary>
+    internal string OutputTail => _output.Tail;
+
+    /// <summary>Whether its standard output file was truncated.</summary>
+    internal bool IsOutputCut => _output.IsFileCut;
+
+    /// <summary>The tail of its standard error.</summary>
+    internal string ErrorTail => _error.Tail;
+
+    /// <summary>Completes when the process has been reaped and the group's output has been read.</summary>
+    internal Task<ProgramExit> Ended => _ended.Task;
+
+    /// <summary>Completes when the leader exits. Other group members may still be saving their state.</summary>
+    internal Task LeaderExited => _leaderExited.Task;
+
+    /// <summary>Takes ownership of a newly started process, and kills it on failure.</summary>
+    /// <exception cref="IOException">No file descriptor is available.</exception>
+    internal static ChildProcess Adopt(int pid, OutputPipe output, OutputPipe error, ChildWatcher watcher)
+    {
+        try
+        {
+            return new ChildProcess(pid, Libc.OpenProcess(pid), output, error, watcher);
+        }
+        catch (IOException)
+        {
+            Libc.SignalGroup(pid, Libc.SignalKill);
+            _ = Libc.WaitPid(pid, out _, 0);
+            throw;
+        }
+    }
+
+    /// <summary>Starts reading its output and waiting for its exit, and kills it on failure.</summary>
+    /// <exception cref="IOException">The epoll registration failed.</exception>
+    internal void Watch()
+    {
+        lock (_gate)
+        {
+            // Under the lock, so that no callback runs before all watch ids are set.
+            try
+            {
+                _outputWatch = _watcher.Watch(_output.Descriptor, OnOutput);
+                _errorWatch = _watcher.Watch(_error.Descriptor, OnError);
+                _endWatch = _watcher.Watch(_pidFd, OnEnd);
+            }
+            catch (IOException)
+            {
+                Reap([]);
+                throw;
+            }
+        }
+    }
+
+    /// <summary>Signals the process group, unless the leader has been reaped.</summary>
+    internal void Signal(int signal)
+    {
+        lock (_gate)
+        {
+            // After the leader is reaped, the group id may be reused.
+            if (!_reaped)
+            {
+                Libc.SignalGroup(Pid, signal);
+            }
+        }
+    }
+
+    /// <summary>Sends SIGTERM to the group, which may then outlive its leader until <see cref="Kill"/>.</summary>
+    internal void Terminate()
+    {
+        lock (_gate)
+        {
+            if (!_reaped)
+            {
+                _hasGrace = true;
+                Libc.SignalGroup(Pid, Libc.SignalTerminate);
+            }
+        }
+    }
+
+    /// <summary>Kills the rest of the group after <see cref="Terminate"/>.</summary>
+    internal void Kill()
+    {
+        ProgramExit exit;
+        lock (_gate)
+        {
+            _hasGrace = false;
+            if (_reaped)
+            {
+                return;
+            }
+
+            if (!_leaderExited.Task.IsCompleted)
+            {
+                Libc.SignalGroup(Pid, Libc.SignalKill);
+                return;
+            }
+
+            exit = Reap(new byte[BufferSizeBytes]);
+        }
+
+        _ended.SetResult(exit);
+    }
+
+    private void OnOutput(byte[] buffer) => Read(_output, ref _outputWatch, buffer);
+
+    private void OnError(byte[] buffer) => Read(_error, ref _errorWatch, buffer);
+
+    private void Read(OutputPipe pipe, ref long watch, byte[] buffer)
+    {
+        lock (_gate)
+        {
+            if (watch >= 0 && !pipe.TryRead(buffer))
+            {
+                Close(pipe.Descriptor, ref watch);
+            }
+        }
+    }
+
+    private void OnEnd(byte[] buffer)
+    {
+        ProgramExit exit;
+        lock (_gate)
+        {
+            _leaderExited.TrySetResult();
+            if (_hasGrace)
+            {
+                // The group id cannot be reused while the leader is a zombie.
+                Close(_pidFd, ref _endWatch);
+                return;
+            }
+
+            exit = Reap(buffer);
+        }
+
+        _ended.SetResult(exit);
+    }
+
+    // The leader is not reaped yet, so the group id is still valid: kill the whole group first.
+    private ProgramExit Reap(byte[] buffer)
+    {
+        Libc.SignalGroup(Pid, Libc.SignalKill);
+        Finish(_output, ref _outputWatch, buffer);
+        Finish(_error, ref _errorWatch, buffer);
+        ProgramExit exit = ProgramExit.Reap(Pid);
+        _reaped = true;
+        Close(_pidFd, ref _endWatch);
+        return exit;
+    }
+
+    private void Finish(OutputPipe pipe, ref long watch, byte[] buffer)
+    {
+        if (watch >= 0)
+        {
+            pipe.Drain(buffer);
+            Close(pipe.Descriptor, ref watch);
+        }
+
+        pipe.Dispose();
+    }
+
+    private void Close(int descriptor, ref long watch)
+    {
+        if (watch != Closed)
+        {
+            _watcher.Close(watch, descriptor);
+            watch = Closed;
+        }
+    }
+}

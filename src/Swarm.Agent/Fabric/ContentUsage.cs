@@ -1,4 +1,0 @@
-namespace Swarm.Agent.Fabric;
-
-/// <summary>The number and total size of the files in the content store.</summary>
-internal readonly record struct ContentUsage(long Files, long Bytes);

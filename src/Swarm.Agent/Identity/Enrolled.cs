@@ -1,7 +1,0 @@
-namespace Swarm.Agent.Identity;
-
-/// <summary>The result of an enrolment.</summary>
-/// <param name="Certificates">The certificate and its intermediates, in PEM.</param>
-/// <param name="Delegation">The delegation certificate in PEM; null if none was issued.</param>
-/// <param name="Trust">The trust list, as <see cref="SignedTrust.Text"/>.</param>
-internal sealed record Enrolled(string Certificates, string? Delegation, string Trust);

@@ -1,7 +1,0 @@
-namespace Swarm.Agent.Identity;
-
-/// <summary>A request to enrol.</summary>
-/// <param name="Name">The requested name.</param>
-/// <param name="Request">A certificate signing request.</param>
-/// <param name="DelegationRequest">A signing request for a delegation key; null if none is wanted.</param>
-internal sealed record EnrolmentRequest(string Name, byte[] Request, byte[]? DelegationRequest);

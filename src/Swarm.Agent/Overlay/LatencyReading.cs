@@ -1,8 +1,0 @@
-namespace Swarm.Agent.Overlay;
-
-/// <summary>How to interpret the cells of a latency file.</summary>
-/// <param name="IsRoundTrip">Whether they are round-trip times rather than one-way latencies.</param>
-/// <param name="IsMended">
-/// Whether asymmetric pairs are averaged and missing ones estimated, instead of being rejected.
-/// </param>
-public sealed record LatencyReading(bool IsRoundTrip, bool IsMended);

@@ -1,0 +1,32 @@
+using Swarm.Agent.Security.Certificates;
+using Swarm.Core.Messages;
+
+namespace Swarm.Agent.Peers.Contracts;
+
+/// <summary>The callbacks through which an agent serves its peers.</summary>
+internal sealed record PeerHandlers
+{
+    /// <summary>Receives a peer's message.</summary>
+    internal required Action<AgentInput.Peer> Receive { get; init; }
+
+    /// <summary>The swarm information for joiners; null until this agent has joined.</summary>
+    internal required Func<PeerWelcome?> Welcome { get; init; }
+
+    /// <summary>Grants a peer access to the broker, if this agent hosts it.</summary>
+    internal Func<CertificateVerdict, CancellationToken, Task> AdmitAsync { get; init; } =
+        (_, _) => Task.CompletedTask;
+
+    /// <summary>
+    /// Opens a blob positioned at an offset; the stream's length is the whole blob's. Null if it is not stored.
+    /// </summary>
+    internal required Func<Digest, long, Stream?> OpenBlob { get; init; }
+
+    /// <summary>Opens those of the given small blobs that are stored here.</summary>
+    internal required Func<IReadOnlyList<Digest>, IEnumerable<Stream>> OpenSmall { get; init; }
+
+    /// <summary>Fetches and stores a replica of a blob of the given length.</summary>
+    internal required Func<Digest, long, CancellationToken, ValueTask> StoreReplica { get; init; }
+
+    /// <summary>Streams a task's output; null if it did not run here or the output is no longer stored.</summary>
+    internal required Func<PeerLogQuery, CancellationToken, IAsyncEnumerable<TaskOutputChunk>?> OpenLogs { get; init; }
+}

@@ -1,0 +1,6 @@
+namespace Swarm.Agent.Peers.Contracts;
+
+/// <summary>A chunk of a task's output.</summary>
+/// <param name="Content">The bytes.</param>
+/// <param name="IsError">Whether they are from standard error.</param>
+internal sealed record TaskOutputChunk(ReadOnlyMemory<byte> Content, bool IsError);

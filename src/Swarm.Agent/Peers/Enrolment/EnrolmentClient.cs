@@ -1,0 +1,123 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Security.Ca;
+using Swarm.Agent.Security.Identity;
+using Swarm.Agent.Security.Tls;
+using Swarm.Agent.Security.Trust;
+using Swarm.Protocol.Rpc;
+using Swarm.Protocol.V1;
+using Digest = Swarm.Model.Digest;
+using ErrorCode = Swarm.Model.ErrorCode;
+
+namespace Swarm.Agent.Peers.Enrolment;
+
+/// <summary>
+/// Requests a certificate from an agent. Before any credential is sent, the server must chain to the token's CA or
+/// prove that it knows the secret.
+/// </summary>
+internal sealed class EnrolmentClient : IDisposable
+{
+    private readonly string _endpoint;
+    private readonly TimeProvider _time;
+    private readonly TimeSpan _timeout;
+    private readonly ServerCertificateValidator _validator = ServerCertificateValidator.PinFirst();
+    private readonly AgentChannel _channel;
+    private readonly Peer.PeerClient _client;
+
+    internal EnrolmentClient(string endpoint, PeerOptions options, TimeProvider time)
+    {
+        _endpoint = endpoint;
+        _time = time;
+        _timeout = options.IntroductionLimit;
+        _channel = new AgentChannel(
+            PeerAddress.Of(endpoint),
+            new AgentChannelOptions { ConnectTimeout = _timeout, ValidateServer = _validator.Accepts });
+        _client = new Peer.PeerClient(_channel.Invoker);
+    }
+
+    /// <summary>Enrols with a token.</summary>
+    /// <exception cref="SwarmException">
+    /// The server is unreachable or belongs to another CA, or the token is invalid.
+    /// </exception>
+    internal Task<EnrolmentResult> EnrolAsync(
+        EnrolmentToken token, EnrolmentRequest request, CancellationToken cancellationToken) =>
+        TranslateErrorsAsync(async () =>
+        {
+            TrustList offered = await _client.TrustAsync(new TrustList(), WithDeadline(cancellationToken));
+            TrustStore trust = EnrolmentValidator.Pin(offered.Text, token.Authority, _time);
+            if (trust.Validate(_validator.Presented[0], [.. _validator.Presented.Skip(1)]).Reason is { } reason)
+            {
+                throw Refuse($"the server at {_endpoint} does not belong to the authority that the token names: {reason}");
+            }
+
+            EnrolRequest wire = EnrolmentWire.Write(request);
+            wire.Token = ByteString.CopyFrom(token.Secret.Span);
+            return EnrolmentWire.Read(await _client.EnrolAsync(wire, WithDeadline(cancellationToken)));
+        });
+
+    /// <summary>Enrols with the swarm's secret.</summary>
+    /// <exception cref="SwarmException">
+    /// The server is unreachable, has another secret, or does not enrol by secret.
+    /// </exception>
+    internal Task<EnrolmentResult> EnrolAsync(
+        AgentId self, SwarmSecret secret, EnrolmentRequest request, CancellationToken cancellationToken) =>
+        TranslateErrorsAsync(async () =>
+        {
+            HelloRequest hello = new()
+            {
+                NonceA = UnsafeByteOperations.UnsafeWrap(RandomBytes.New(Digest.SizeBytes)),
+                Agent = self.Text,
+                Version = PeerVersion.Text,
+                Protocol = PeerVersion.Protocol,
+            };
+            HelloReply reply = await _client.HelloAsync(hello, WithDeadline(cancellationToken));
+            SecretHandshake handshake = Check(hello, reply, self, secret);
+            EnrolRequest wire = EnrolmentWire.Write(request);
+            wire.NonceB = reply.NonceB;
+            wire.ProofA = UnsafeByteOperations.UnsafeWrap(handshake.ProveEnter(secret));
+            return EnrolmentWire.Read(await _client.EnrolAsync(wire, WithDeadline(cancellationToken)));
+        });
+
+    public void Dispose() => _channel.Dispose();
+
+    private CallOptions WithDeadline(CancellationToken cancellationToken) =>
+        new(deadline: AgentChannel.DeadlineIn(_timeout), cancellationToken: cancellationToken);
+
+    private async Task<EnrolmentResult> TranslateErrorsAsync(Func<Task<EnrolmentResult>> call)
+    {
+        try
+        {
+            return await call();
+        }
+        catch (RpcException e)
+        {
+            throw PeerErrors.Explain(_endpoint, e);
+        }
+    }
+
+    private SecretHandshake Check(HelloRequest hello, HelloReply reply, AgentId self, SwarmSecret secret)
+    {
+        if (PeerVersion.GetMismatch(reply.Agent, reply.Version, reply.Protocol) is { } reason)
+        {
+            throw Refuse(reason);
+        }
+
+        if (!AgentId.TryParse(reply.Agent, out AgentId callee) || reply.NonceB.Length != Digest.SizeBytes)
+        {
+            throw Refuse($"the server at {_endpoint} does not identify itself as an agent: check the address");
+        }
+
+        SecretHandshake handshake = new(
+            new Digest(hello.NonceA.Span), new Digest(reply.NonceB.Span), _validator.Fingerprint, self, callee);
+        return handshake.AcceptsHello(secret, reply.ProofB.Span)
+            ? handshake
+            : throw Refuse(
+                $"agent {callee} at {_endpoint} does not know the secret that this agent was given: copy its secret "
+                + "file here and name it with --secret-file");
+    }
+
+    private static SwarmException Refuse(string message) => new(ErrorCode.PeerRefused, message);
+}

@@ -1,0 +1,11 @@
+namespace Swarm.Agent.Peers.Enrolment;
+
+/// <summary>The parameters of an enrolment.</summary>
+/// <param name="Token">The token.</param>
+/// <param name="Name">The name of the agent or user.</param>
+/// <param name="Folder">The agent's state folder, or the user's folder.</param>
+public sealed record EnrolmentOrder(string Token, string Name, string Folder)
+{
+    /// <summary>Omits the token.</summary>
+    public override string ToString() => $"enrolment of {Name}";
+}

@@ -1,0 +1,54 @@
+using Polly;
+using Polly.Retry;
+
+namespace Swarm.Agent.Peers.Enrolment;
+
+/// <summary>Tries a swarm's seed agents, or its broker, in turn, retrying transient failures for up to 15 s.</summary>
+internal static class SeedRetry
+{
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>Calls <paramref name="ask"/> for each seed until one succeeds.</summary>
+    /// <exception cref="SwarmException">All seeds refuse, or none responds in time.</exception>
+    internal static async Task<T> TryAsync<T>(
+        IReadOnlyList<string> seeds, Func<string, Task<T>> ask, TimeProvider time, CancellationToken cancellationToken)
+    {
+        long began = time.GetTimestamp();
+        ResiliencePipeline rounds = new ResiliencePipelineBuilder { TimeProvider = time }
+            .AddRetry(new RetryStrategyOptions
+            {
+                ShouldHandle = new PredicateBuilder().Handle<SwarmException>(refusal =>
+                    refusal.Code is ErrorCode.BrokerUnavailable or ErrorCode.PeerUnreachable or ErrorCode.NotReady
+                    && time.GetElapsedTime(began) <= s_timeout),
+                MaxRetryAttempts = int.MaxValue,
+                Delay = s_pause,
+            })
+            .Build();
+        try
+        {
+            return await rounds.ExecuteAsync(async _ => await TryEachAsync(seeds, ask), cancellationToken);
+        }
+        catch (SwarmException refusal) when (refusal.Code == ErrorCode.BrokerUnavailable)
+        {
+            // A remote broker may come back, unlike one that this host cannot start, so report it as unreachable.
+            throw new SwarmException(ErrorCode.PeerUnreachable, refusal.Message, refusal);
+        }
+    }
+
+    // The first answer, or the refusal of the last seed.
+    private static async Task<T> TryEachAsync<T>(IReadOnlyList<string> seeds, Func<string, Task<T>> ask)
+    {
+        for (int i = 0; ; i++)
+        {
+            try
+            {
+                return await ask(seeds[i]);
+            }
+            catch (SwarmException) when (i < seeds.Count - 1)
+            {
+                // The next seed may answer.
+            }
+        }
+    }
+}

@@ -1,0 +1,269 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using Grpc.Core;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Peers.Blobs;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Peers.Enrolment;
+using Swarm.Agent.Peers.Links;
+using Swarm.Agent.Security.Ca;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Tls;
+using Swarm.Agent.Security.Trust;
+using Swarm.Core.Primitives;
+using Swarm.Protocol;
+using Swarm.Protocol.Rpc;
+using Swarm.Protocol.V1;
+using Digest = Swarm.Model.Digest;
+using ErrorCode = Swarm.Model.ErrorCode;
+using MemberKey = Swarm.Core.Primitives.MemberKey;
+
+namespace Swarm.Agent.Peers;
+
+/// <summary>The mutual TLS connections to one peer, and the cached result of the handshake with it.</summary>
+internal sealed class PeerConnection : IDisposable
+{
+    private readonly PeerIdentity _identity;
+    private readonly PeerOptions _options;
+    private readonly TimeProvider _time;
+    private readonly Uri _address;
+    private readonly ServerCertificateValidator _validator;
+    private readonly SemaphoreSlim _handshakeLock = new(1);
+    private readonly List<AgentChannel> _channels = [];
+    private BlobClient _blobs;
+    private SslStreamCertificateContext? _channelCertificate;
+    private PeerSession? _session;
+
+    internal PeerConnection(
+        string endpoint, AgentId? expected, PeerIdentity identity, PeerOptions options, TimeProvider time)
+    {
+        Endpoint = endpoint;
+        _address = PeerAddress.Of(endpoint);
+        _identity = identity;
+        _options = options;
+        _time = time;
+        _validator = ServerCertificateValidator.OfMember(identity.Credentials.Trust, expected);
+        _blobs = NewBlobs();
+        RefreshChannel();
+    }
+
+    /// <summary>The peer's address, as <c>host:port</c>.</summary>
+    internal string Endpoint { get; }
+
+    /// <summary>The gRPC client. It uses a new channel after this agent's certificate is renewed.</summary>
+    internal Peer.PeerClient Client => new(_channels[^1].Invoker);
+
+    /// <summary>Performs the handshake, or returns its cached result.</summary>
+    /// <exception cref="SwarmException">The peer is unreachable, refuses, or is not the expected agent.</exception>
+    internal async Task<PeerSession> EnterAsync(CancellationToken cancellationToken)
+    {
+        await _handshakeLock.WaitAsync(cancellationToken);
+        try
+        {
+            RefreshChannel();
+            return _session ??= await CompleteHandshakeAsync(
+                await Client.EnterAsync(Greeting, WithDeadline(cancellationToken)), cancellationToken);
+        }
+        catch (RpcException e)
+        {
+            throw Explain(e);
+        }
+        finally
+        {
+            _handshakeLock.Release();
+        }
+    }
+
+    /// <summary>Opens a link and performs the handshake on it.</summary>
+    /// <exception cref="SwarmException">The peer is unreachable, refuses, or is not the expected agent.</exception>
+    internal async Task<LinkConnection> LinkAsync(CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource timeout = new(_options.IntroductionLimit, _time);
+        using CancellationTokenSource limit =
+            CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        await _handshakeLock.WaitAsync(cancellationToken);
+        LinkConnection? link = null;
+        try
+        {
+            RefreshChannel();
+            link = await LinkConnection.OpenAsync(_address, _identity.Credentials.Context, _validator, limit.Token);
+            await CompleteHandshakeAsync(await link.EnterAsync(Greeting, limit.Token), limit.Token);
+            (LinkConnection open, link) = (link, null);
+            return open;
+        }
+        catch (RpcException e)
+        {
+            throw Explain(e);
+        }
+        catch (SocketException e)
+        {
+            throw Explain(new RpcException(new Status(StatusCode.Unavailable, e.Message)));
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw Explain(new RpcException(new Status(StatusCode.Unavailable, "the connection timed out")));
+        }
+        finally
+        {
+            _handshakeLock.Release();
+            await (link?.DisposeAsync() ?? ValueTask.CompletedTask);
+        }
+    }
+
+    /// <summary>Opens a byte range of a blob; a length of 0 reads to the end.</summary>
+    /// <exception cref="SwarmException">The peer is unreachable, refuses, or no longer has the blob.</exception>
+    internal async Task<Stream> OpenBlobAsync(
+        Digest digest, long offsetBytes, long lengthBytes, CancellationToken cancellationToken)
+    {
+        await EnterAsync(cancellationToken);
+        try
+        {
+            return await _blobs.OpenAsync(digest, offsetBytes, lengthBytes, cancellationToken);
+        }
+        catch (RpcException e)
+        {
+            throw Explain(e);
+        }
+    }
+
+    /// <summary>Exchanges trust lists, so that both sides have the newer one.</summary>
+    /// <exception cref="SwarmException">The peer is unreachable or refuses.</exception>
+    internal async Task ShareTrustAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ExchangeTrustAsync(cancellationToken);
+        }
+        catch (RpcException e)
+        {
+            throw Explain(e);
+        }
+    }
+
+    /// <summary>Asks the peer to renew this agent's certificate.</summary>
+    /// <exception cref="SwarmException">The peer is unreachable or cannot issue certificates.</exception>
+    internal async Task<EnrolmentResult> RenewAsync(byte[] request, CancellationToken cancellationToken)
+    {
+        RenewRequest renew = new() { Request = Google.Protobuf.ByteString.CopyFrom(request) };
+        try
+        {
+            return EnrolmentWire.Read(await Client.RenewAsync(renew, WithDeadline(cancellationToken)));
+        }
+        catch (RpcException e)
+        {
+            throw Explain(e);
+        }
+    }
+
+    /// <summary>Translates a failed call into a user-facing exception.</summary>
+    internal SwarmException Explain(RpcException failed)
+    {
+        if (failed.StatusCode == StatusCode.Unauthenticated)
+        {
+            _session = null;
+        }
+
+        return _validator.Refusal is { } reason
+            ? new SwarmException(ErrorCode.PeerRefused, $"the server at {Endpoint} was rejected: {reason}", failed)
+            : PeerErrors.Explain(Endpoint, failed);
+    }
+
+    public void Dispose()
+    {
+        _channels.ForEach(channel => channel.Dispose());
+        _blobs.Dispose();
+        _handshakeLock.Dispose();
+    }
+
+    private CallOptions WithDeadline(CancellationToken cancellationToken) =>
+        new(deadline: AgentChannel.DeadlineIn(_options.IntroductionLimit), cancellationToken: cancellationToken);
+
+    // Opens a new channel when either certificate changes. After our own renewal (every few weeks) the old channel
+    // stays open until disposal, so that running calls finish. If the peer's certificate became invalid, all channels
+    // close and it must present a valid one.
+    private void RefreshChannel()
+    {
+        SslStreamCertificateContext context = _identity.Credentials.Context;
+        bool isPeerInvalid = _validator.Result is { } found && _identity.Credentials.Trust.GetRejectionReason(found) is not null;
+        if (!ReferenceEquals(context, _channelCertificate) || isPeerInvalid)
+        {
+            if (isPeerInvalid)
+            {
+                _channels.ForEach(channel => channel.Dispose());
+                _channels.Clear();
+                _blobs.Dispose();
+                _blobs = NewBlobs();
+                _validator.Reset();
+            }
+
+            _channels.Add(new AgentChannel(_address, new AgentChannelOptions
+            {
+                ConnectTimeout = _options.IntroductionLimit,
+                PingDelay = _options.PingDelay,
+                PingTimeout = _options.PingLimit,
+                Certificate = context,
+                ValidateServer = _validator.Accepts,
+            }));
+            _channelCertificate = context;
+            _session = null;
+        }
+    }
+
+    private BlobClient NewBlobs() => new(_address, _options.IntroductionLimit, async cancellationToken =>
+        (await PeerDialer.OpenAsync(
+            _address, SslApplicationProtocol.Http11, _identity.Credentials.Context, _validator, cancellationToken)).Stream);
+
+    private EnterRequest Greeting => new()
+    {
+        Version = PeerVersion.Text,
+        Protocol = _identity.Protocols.Active,
+        MaxProtocol = _identity.Protocols.Highest,
+    };
+
+    private async Task<PeerSession> CompleteHandshakeAsync(EnterReply entered, CancellationToken cancellationToken)
+    {
+        CertificateVerdict host = _validator.Result!;
+        if (_identity.Protocols.GetMismatch(host.Who!.Name, entered.Version, entered.Protocol, entered.MaxProtocol)
+            is { } reason)
+        {
+            throw Refuse(reason);
+        }
+
+        if (entered.TrustVersion != _identity.Credentials.Trust.Bundle.Version)
+        {
+            await ExchangeTrustAsync(cancellationToken);
+        }
+
+        return new PeerSession(Read(CallerAuthenticator.AgentOf(host), entered), host);
+    }
+
+    private async Task ExchangeTrustAsync(CancellationToken cancellationToken)
+    {
+        TrustStore trust = _identity.Credentials.Trust;
+        TrustList theirs = await Client.TrustAsync(new TrustList { Text = trust.Text }, WithDeadline(cancellationToken));
+        trust.TryAdopt(theirs.Text);
+    }
+
+    private PeerWelcome Read(AgentId host, EnterReply entered)
+    {
+        try
+        {
+            KnownPeer[] members = [.. entered.Members.Select(Read)];
+            string? token = entered.BrokerToken.Length == 0 ? null : entered.BrokerToken;
+            return new PeerWelcome(
+                host, ModelCodec.Decode(entered.Swarm), entered.BrokerUrl, token, entered.Log, members)
+            {
+                BrokerHost = entered.BrokerHost.Length == 0 ? null : AgentId.Parse(entered.BrokerHost),
+            };
+        }
+        catch (FormatException e)
+        {
+            throw Refuse($"agent {host} at {Endpoint} sent a malformed handshake ({e.Message}): update it or this agent");
+        }
+    }
+
+    private static KnownPeer Read(KnownMember member) => new(
+        new MemberKey(AgentId.Parse(member.Agent), new Incarnation(member.Incarnation)), member.Endpoint);
+
+    private static SwarmException Refuse(string message) => new(ErrorCode.PeerRefused, message);
+}

@@ -1,0 +1,158 @@
+using System.IO.Pipelines;
+using System.Net;
+using System.Net.Sockets;
+using System.Threading.Channels;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Agent.Security.Tls;
+
+namespace Swarm.Agent.Peers.Relay;
+
+/// <summary>
+/// Relays connections to agents that can only dial out. Each such agent has a port here and keeps idle tunnels open; an
+/// incoming connection is spliced to one of them. TLS is end to end, so the relay cannot read or alter the traffic.
+/// </summary>
+internal sealed class RelayServer : IAsyncDisposable
+{
+    private const int MaxTunnels = 16;
+    private const int MaxCallers = 1024;
+
+    private static readonly TimeSpan s_tunnelTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
+
+    private readonly CallerAuthenticator _callers;
+    private readonly ILogger _log;
+    private readonly TimeProvider _time;
+    private readonly Dictionary<AgentId, Channel<Tunnel>> _tunnels = [];
+    private readonly List<TcpListener> _ports = [];
+    private readonly TaskSet _work = new();
+    private readonly CancellationTokenSource _stopping = new();
+
+    /// <summary>Opens a port for each relayed agent.</summary>
+    /// <exception cref="SwarmException">A port is in use.</exception>
+    internal RelayServer(
+        IPAddress listen, IEnumerable<RelayedAgent> agents, CallerAuthenticator callers, ILogger log, TimeProvider time)
+    {
+        _callers = callers;
+        _log = log;
+        _time = time;
+        foreach (RelayedAgent one in agents)
+        {
+            Channel<Tunnel> tunnels = Channel.CreateBounded<Tunnel>(MaxTunnels);
+            _tunnels[one.Agent] = tunnels;
+            TcpListener port = new(listen, one.Port);
+            try
+            {
+                port.Start();
+            }
+            catch (SocketException taken)
+            {
+                throw new SwarmException(
+                    ErrorCode.CannotStart,
+                    $"port {one.Port}, which 'relays' assigns to {one.Agent}, cannot be opened ({taken.Message}): name "
+                        + "another",
+                    taken);
+            }
+
+            _ports.Add(port);
+            _work.Start(() => ListenAsync(port, tunnels.Reader));
+        }
+    }
+
+    /// <summary>Holds an agent's tunnel until it has been used and closed.</summary>
+    internal async Task ServeAsync(ConnectionContext connection)
+    {
+        string address = $"{connection.RemoteEndPoint}";
+        if (!_callers.TryAuthenticate(
+            new IncomingRequest(connection.Items, address, "a relay tunnel"),
+            PrincipalKind.Agent,
+            out CertificateVerdict? caller,
+            out _))
+        {
+            return;
+        }
+
+        AgentId agent = CallerAuthenticator.AgentOf(caller);
+        Tunnel tunnel = new(connection.Transport);
+        if (!_tunnels.TryGetValue(agent, out Channel<Tunnel>? tunnels))
+        {
+            Log.NotRelayed(_log, agent, address);
+            return;
+        }
+
+        if (tunnels.Writer.TryWrite(tunnel))
+        {
+            using CancellationTokenRegistration closed = connection.ConnectionClosed.Register(tunnel.End);
+            using CancellationTokenRegistration stopping = _stopping.Token.Register(tunnel.End);
+            await tunnel.Ended;
+        }
+    }
+
+    /// <summary>Closes the ports and all relayed connections.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        _ports.ForEach(port => port.Dispose());
+        await _work.WhenAllAsync();
+        _stopping.Dispose();
+    }
+
+    private async Task ListenAsync(TcpListener port, ChannelReader<Tunnel> tunnels)
+    {
+        while (true)
+        {
+            try
+            {
+                Socket caller = await port.AcceptSocketAsync(_stopping.Token);
+                if (_work.Count > MaxCallers)
+                {
+                    caller.Dispose();
+                    continue;
+                }
+
+                _work.Start(() => ForwardAsync(caller, tunnels));
+            }
+            catch (SocketException)
+            {
+                // The caller disconnected before the accept, or file descriptors ran out.
+                await Task.Delay(s_pause, _time, _stopping.Token);
+            }
+        }
+    }
+
+    private async Task ForwardAsync(Socket socket, ChannelReader<Tunnel> tunnels)
+    {
+        socket.NoDelay = true;
+        await using NetworkStream caller = new(socket, ownsSocket: true);
+        using CancellationTokenSource timeout = new(s_tunnelTimeout, _time);
+        using CancellationTokenSource limit =
+            CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
+        Tunnel tunnel = await tunnels.ReadAsync(limit.Token);
+        while (tunnel.Ended.IsCompleted)
+        {
+            tunnel = await tunnels.ReadAsync(limit.Token);
+        }
+
+        await tunnel.Transport.Output.WriteAsync(RelayClient.ConnectSignal, _stopping.Token);
+        await RelayClient.SpliceAsync(
+            token => tunnel.Transport.Input.CopyToAsync(caller, token),
+            token => caller.CopyToAsync(tunnel.Transport.Output, token),
+            _stopping.Token);
+        tunnel.End();
+    }
+
+    /// <summary>A connection that a relayed agent keeps open for the next caller.</summary>
+    private sealed class Tunnel(IDuplexPipe transport)
+    {
+        private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        internal IDuplexPipe Transport => transport;
+
+        internal Task Ended => _ended.Task;
+
+        internal void End() => _ended.TrySetResult();
+    }
+}

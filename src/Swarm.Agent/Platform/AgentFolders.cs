@@ -1,0 +1,92 @@
+namespace Swarm.Agent.Platform;
+
+/// <summary>
+/// The directory layout below an agent's root. Users see <c>campaigns/ID</c> and published <c>AGENT://path</c> files;
+/// internal data is in one hidden folder that references may not enter.
+/// </summary>
+internal sealed class AgentFolders(string root)
+{
+    /// <summary>The name of the internal folder, and the prefix of temporary names during publishing.</summary>
+    internal const string Hidden = ".swarm";
+
+    private volatile string? _prepared;
+
+    /// <summary>The agent's root, absolute.</summary>
+    internal string Root { get; } = Path.GetFullPath(root);
+
+    /// <summary>The internal folder.</summary>
+    internal string Own => Path.Combine(Root, Hidden);
+
+    /// <summary>The content store.</summary>
+    internal string Content => Path.Combine(Own, "content");
+
+    /// <summary>Partial downloads.</summary>
+    internal string Partial => Path.Combine(Own, "partial");
+
+    /// <summary>The marks of uploads that are too large for the broker.</summary>
+    internal string Uploads => Path.Combine(Own, "uploads");
+
+    /// <summary>The result cache of repeatable activities.</summary>
+    internal string Reuse => Path.Combine(Own, "reuse");
+
+    /// <summary>Blobs that no longer match their digests.</summary>
+    internal string Quarantine => Path.Combine(Own, "quarantine");
+
+    /// <summary>The attempts' workspaces.</summary>
+    internal string Runs => Path.Combine(Own, "runs");
+
+    /// <summary>Unpacked container images, by digest.</summary>
+    internal string Images => Path.Combine(Own, "images");
+
+    /// <summary>The plugins' private files.</summary>
+    internal string Plugins => Path.Combine(Own, "plugins");
+
+    /// <summary>The enrolment credentials of pilots.</summary>
+    internal string Pilots => Path.Combine(Own, "pilots");
+
+    /// <summary>The records of running processes.</summary>
+    internal string RunRecords => Path.Combine(Own, "running");
+
+    /// <summary>Whether a path enters an agent's internal data: tokens, workspaces or partly published files.</summary>
+    internal static bool IsOwn(string path) => path.Split('/').Any(
+        name => name == Hidden || name.StartsWith($"{Hidden}-", StringComparison.Ordinal));
+
+    /// <summary>Whether the path from a folder down to a real path enters the campaign folder of any agent.</summary>
+    internal static bool EntersCampaigns(string from, string real) =>
+        real.Length > from.Length && Path.GetDirectoryName(real) is { } above
+        && ((Path.GetFileName(real) == RefPath.Campaigns && Directory.Exists(Path.Combine(above, Hidden)))
+            || EntersCampaigns(from, above));
+
+    /// <summary>Creates the folders that all attempts of a campaign share.</summary>
+    internal void Prepare(CampaignId campaign)
+    {
+        // Consecutive attempts usually belong to the same campaign, so skip the repeated system calls.
+        if (_prepared != campaign.Text)
+        {
+            Directory.CreateDirectory(Path.Combine(Runs, campaign.Text));
+            Directory.CreateDirectory(Logs(campaign));
+            _prepared = campaign.Text;
+        }
+    }
+
+    /// <summary>
+    /// A campaign's user-visible folder, which holds the <c>@agentdir</c> outputs of successful attempts.
+    /// </summary>
+    internal string Campaign(CampaignId campaign) => Path.Combine(Root, RefPath.Campaigns, campaign.Text);
+
+    /// <summary>An attempt's workspace.</summary>
+    internal string Run(ActivityId activity, Attempt attempt) =>
+        Path.Combine(Runs, activity.Campaign.Text, $"{activity.Index}.{attempt.Number}");
+
+    /// <summary>An attempt's standard output. The file exists only if there was output.</summary>
+    internal string OutputLog(ActivityId activity, Attempt attempt) => Log(activity, attempt, "out");
+
+    /// <summary>An attempt's standard error. The file exists only if there was output.</summary>
+    internal string ErrorLog(ActivityId activity, Attempt attempt) => Log(activity, attempt, "err");
+
+    /// <summary>A campaign's log folder.</summary>
+    internal string Logs(CampaignId campaign) => Path.Combine(Own, "logs", campaign.Text);
+
+    private string Log(ActivityId activity, Attempt attempt, string kind) =>
+        Path.Combine(Logs(activity.Campaign), $"{activity.Index}.{attempt.Number}.{kind}");
+}

@@ -1,0 +1,54 @@
+using System.Runtime.InteropServices;
+
+namespace Swarm.Agent.Platform;
+
+/// <summary>Translates disk errors into user-facing exceptions.</summary>
+internal static class DiskFailure
+{
+    private const int NoSpace = 28;
+    private const int OverQuota = 122;
+    private const long MinFreeBytes = 1 << 20;
+
+    /// <summary>Whether the error is ENOSPC or EDQUOT.</summary>
+    internal static bool IsFull(IOException failure) => failure.HResult is NoSpace or OverQuota;
+
+    /// <summary>Whether the disk of a path has less than 1 MiB free.</summary>
+    internal static bool IsNearlyFull(string path) => FreeBytes(path) < MinFreeBytes;
+
+    /// <summary>Whether a program's output contains the C library's message for ENOSPC or EDQUOT.</summary>
+    internal static bool IsMentionedIn(string output) =>
+        output.Contains(Marshal.GetPInvokeErrorMessage(NoSpace), StringComparison.OrdinalIgnoreCase)
+        || output.Contains(Marshal.GetPInvokeErrorMessage(OverQuota), StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Creates an exception that names the path and the remedy.</summary>
+    internal static SwarmException Of(IOException failure, string path) =>
+        IsFull(failure)
+            ? new SwarmException(
+                ErrorCode.DiskFull,
+                $"the disk of '{Printable.Of(path)}' is full (errno {failure.HResult}, {FreeBytes(path)} bytes free); "
+                + "free some, or move fabric.root to another disk",
+                failure)
+            : new SwarmException(
+                ErrorCode.TransferFailed,
+                $"'{Printable.Of(path)}' cannot be written: {Printable.Of(failure.Message)}",
+                failure);
+
+    /// <summary>How many bytes are free on the disk of a path.</summary>
+    internal static long FreeBytes(string path)
+    {
+        try
+        {
+            string? folder = path;
+            while (folder is not null && !Directory.Exists(folder))
+            {
+                folder = Path.GetDirectoryName(folder);
+            }
+
+            return new DriveInfo(folder ?? "/").AvailableFreeSpace;
+        }
+        catch (IOException)
+        {
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,158 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Swarm.Agent.Platform;
+
+/// <summary>File system calls that .NET does not offer.</summary>
+internal static class FileCalls
+{
+    private const int Exists = 17;
+    private const int WriteAccess = 2;
+    private const int NoFollow = 0x100;
+    private const uint NoReplace = 1;
+    private const int CurrentFolder = -100;
+    private const uint BasicFields = 0x7ff;
+    private const int StatusSizeBytes = 256;
+    private const long UtimeOmit = (1 << 30) - 2;
+    private const nuint CloneRequest = 0x40049409;
+
+    /// <summary>The status of a path; null if it does not exist.</summary>
+    internal static FileStat? Stat(string path, bool follow)
+    {
+        byte[] status = new byte[StatusSizeBytes];
+        if (StatX(CurrentFolder, path, follow ? 0 : NoFollow, BasicFields, status) != 0)
+        {
+            return null;
+        }
+
+        return new FileStat(
+            BinaryPrimitives.ReadUInt16LittleEndian(status.AsSpan(28)),
+            BinaryPrimitives.ReadUInt32LittleEndian(status.AsSpan(16)),
+            BinaryPrimitives.ReadUInt64LittleEndian(status.AsSpan(32)),
+            BinaryPrimitives.ReadInt64LittleEndian(status.AsSpan(40)),
+            Nanoseconds(status.AsSpan(112)),
+            Nanoseconds(status.AsSpan(96)));
+    }
+
+    /// <summary>The path with all links resolved; null if it does not exist.</summary>
+    internal static string? RealPath(string path)
+    {
+        nint resolved = RealPath(path, 0);
+        if (resolved == 0)
+        {
+            return null;
+        }
+
+        string? text = Marshal.PtrToStringUTF8(resolved);
+        Free(resolved);
+        return text;
+    }
+
+    /// <summary>Creates a hard link; false on failure, for example across file systems.</summary>
+    internal static bool TryLink(string existing, string newPath) => Link(existing, newPath) == 0;
+
+    /// <summary>
+    /// Renames without replacing; false if the target exists or the file system cannot do this atomically.
+    /// </summary>
+    internal static bool TryRename(string old, string newPath) =>
+        Rename(CurrentFolder, old, CurrentFolder, newPath, NoReplace) == 0;
+
+    /// <summary>Creates a reflink; false if the file system cannot.</summary>
+    internal static bool TryClone(SafeFileHandle source, SafeFileHandle target) =>
+        CloneFile(target, CloneRequest, source) == 0;
+
+    /// <summary>Creates one directory; false if the path already exists.</summary>
+    /// <exception cref="IOException">It cannot be created.</exception>
+    internal static bool TryMakeFolder(string path)
+    {
+        if (MakeFolder(path, FileStat.DefaultFolder) == 0)
+        {
+            return true;
+        }
+
+        int error = Marshal.GetLastPInvokeError();
+        return error == Exists
+            ? false
+            : throw new IOException($"mkdir '{path}': {Marshal.GetPInvokeErrorMessage(error)}", error);
+    }
+
+    /// <summary>Removes one folder; false when it is not empty.</summary>
+    internal static bool TryRemoveEmpty(string path) => RemoveFolder(path) == 0;
+
+    /// <summary>Sets the permissions of a file or folder, following links.</summary>
+    /// <exception cref="IOException">They cannot be set.</exception>
+    internal static void SetMode(string path, ushort mode)
+    {
+        if (ChangeMode(path, mode) != 0)
+        {
+            int error = Marshal.GetLastPInvokeError();
+            throw new IOException($"chmod '{path}': {Marshal.GetPInvokeErrorMessage(error)}", error);
+        }
+    }
+
+    /// <summary>Sets only the access time, because the modification time is the seal.</summary>
+    internal static void SetAccessTime(string path, DateTimeOffset time)
+    {
+        long ticks = time.UtcTicks - DateTimeOffset.UnixEpoch.Ticks;
+        long[] times =
+        [
+            ticks / TimeSpan.TicksPerSecond,
+            ticks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick,
+            0,
+            UtimeOmit,
+        ];
+
+        // A failure only affects the eviction order.
+        _ = SetTimes(CurrentFolder, path, times, NoFollow);
+    }
+
+    /// <summary>Sets a file's modification time in nanoseconds since 1970; false when that is refused.</summary>
+    internal static bool TrySetWriteTime(string path, long nanos) =>
+        SetTimes(CurrentFolder, path, [0, UtimeOmit, nanos / 1_000_000_000, nanos % 1_000_000_000], NoFollow) == 0;
+
+    /// <summary>Whether this process may write to a file.</summary>
+    internal static bool MayWrite(string path) => Libc.Access(path, WriteAccess) == 0;
+
+    private static long Nanoseconds(ReadOnlySpan<byte> stamp) =>
+        (BinaryPrimitives.ReadInt64LittleEndian(stamp) * 1_000_000_000)
+        + BinaryPrimitives.ReadUInt32LittleEndian(stamp[8..]);
+
+    [DllImport("libc", EntryPoint = "statx", SetLastError = true)]
+    private static extern int StatX(
+        int folder, [MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags, uint mask, byte[] status);
+
+    [DllImport("libc", EntryPoint = "realpath", SetLastError = true)]
+    private static extern nint RealPath([MarshalAs(UnmanagedType.LPUTF8Str)] string path, nint buffer);
+
+    [DllImport("libc", EntryPoint = "free")]
+    private static extern void Free(nint memory);
+
+    [DllImport("libc", EntryPoint = "link", SetLastError = true)]
+    private static extern int Link(
+        [MarshalAs(UnmanagedType.LPUTF8Str)] string existing, [MarshalAs(UnmanagedType.LPUTF8Str)] string newPath);
+
+    [DllImport("libc", EntryPoint = "renameat2", SetLastError = true)]
+    private static extern int Rename(
+        int oldFolder,
+        [MarshalAs(UnmanagedType.LPUTF8Str)] string old,
+        int newFolder,
+        [MarshalAs(UnmanagedType.LPUTF8Str)] string newPath,
+        uint flags);
+
+    [DllImport("libc", EntryPoint = "mkdir", SetLastError = true)]
+    private static extern int MakeFolder([MarshalAs(UnmanagedType.LPUTF8Str)] string path, uint mode);
+
+    [DllImport("libc", EntryPoint = "rmdir", SetLastError = true)]
+    private static extern int RemoveFolder([MarshalAs(UnmanagedType.LPUTF8Str)] string path);
+
+    [DllImport("libc", EntryPoint = "chmod", SetLastError = true)]
+    private static extern int ChangeMode([MarshalAs(UnmanagedType.LPUTF8Str)] string path, uint mode);
+
+    [DllImport("libc", EntryPoint = "utimensat", SetLastError = true)]
+    private static extern int SetTimes(
+        int folder, [MarshalAs(UnmanagedType.LPUTF8Str)] string path, long[] times, int flags);
+
+    [DllImport("libc", EntryPoint = "ioctl", SetLastError = true)]
+    private static extern int CloneFile(SafeFileHandle target, nuint request, SafeFileHandle source);
+}

@@ -1,0 +1,81 @@
+using Microsoft.Win32.SafeHandles;
+
+namespace Swarm.Agent.Platform;
+
+/// <summary>Duplicates files by the cheapest safe method that the file system supports.</summary>
+internal sealed class FileSharing
+{
+    private const int AlreadyExists = 17;
+
+    // Smaller files are copied faster than a thread switch.
+    private const int SmallBytes = 64 * 1024;
+
+    /// <summary>
+    /// Whether tasks run as root, which ignores file modes and could modify a blob through a hard link.
+    /// </summary>
+    internal static bool IgnoresModes { get; } = Environment.IsPrivilegedProcess;
+
+    // Cleared at the first failure, because the agent's root is on one file system.
+    private volatile bool _canClone = true;
+
+    /// <summary>Creates an independent copy, by reflink if possible.</summary>
+    internal async ValueTask CopyAsync(string source, string target, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (TryClone(source, target))
+            {
+                return;
+            }
+
+            if (new FileInfo(source).Length <= SmallBytes)
+            {
+                File.Copy(source, target);
+                return;
+            }
+
+            await Task.Run(() => File.Copy(source, target), cancellationToken);
+        }
+        catch (IOException failure)
+        {
+            if (failure.HResult != AlreadyExists)
+            {
+                File.Delete(target);
+            }
+
+            throw DiskFailure.Of(failure, target);
+        }
+    }
+
+    /// <summary>A reflink, else a hard link, else a copy.</summary>
+    internal async ValueTask LinkAsync(string source, string target, CancellationToken cancellationToken)
+    {
+        if (!TryClone(source, target) && !FileCalls.TryLink(source, target))
+        {
+            await CopyAsync(source, target, cancellationToken);
+        }
+    }
+
+    private bool TryClone(string source, string target)
+    {
+        if (!_canClone)
+        {
+            return false;
+        }
+
+        bool cloned;
+        using (SafeFileHandle from = File.OpenHandle(source))
+        using (SafeFileHandle to = File.OpenHandle(target, FileMode.CreateNew, FileAccess.Write))
+        {
+            cloned = FileCalls.TryClone(from, to);
+        }
+
+        if (!cloned)
+        {
+            File.Delete(target);
+            _canClone = false;
+        }
+
+        return cloned;
+    }
+}

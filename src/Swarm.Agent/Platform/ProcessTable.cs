@@ -1,0 +1,111 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
+
+namespace Swarm.Agent.Platform;
+
+/// <summary>Queries processes through <c>/proc</c>.</summary>
+internal static class ProcessTable
+{
+    // Linux's default limit for the environment and arguments together.
+    private const int MaxEnvironmentBytes = 2 << 20;
+
+    /// <summary>A process's start time in clock ticks since boot; 0 if there is no such process.</summary>
+    internal static long StartOf(int pid) => ProcessStat.Read(pid)?.Start ?? 0;
+
+    /// <summary>Whether a process group has a live member. Zombies do not count.</summary>
+    internal static bool HasLiveMember(int group) =>
+        Libc.SignalGroup(group, 0)
+        && All().Any(pid => ProcessStat.Read(pid) is { IsDead: false } seen && seen.Group == group);
+
+    /// <summary>The other processes for which <see cref="HasVariable"/> is true.</summary>
+    internal static IEnumerable<int> WithVariable(string start, string? without = null) =>
+        All().Where(pid => HasVariable(pid, start, without));
+
+    /// <summary>A process's children, including adopted orphans.</summary>
+    internal static IEnumerable<int> ChildrenOf(int pid)
+    {
+        try
+        {
+            return
+            [
+                .. Directory.EnumerateDirectories($"/proc/{pid}/task")
+                    .SelectMany(thread => File.ReadAllText($"{thread}/children").Split(
+                        ' ', StringSplitOptions.RemoveEmptyEntries))
+                    .Select(child => int.Parse(child, CultureInfo.InvariantCulture)),
+            ];
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>
+    /// Whether a process has an environment entry with the prefix <paramref name="start"/> and none with
+    /// <paramref name="without"/>.
+    /// </summary>
+    internal static bool HasVariable(int pid, string start, string? without = null)
+    {
+        if (pid == Environment.ProcessId || ProcessStat.Read(pid) is not { IsDead: false })
+        {
+            return false;
+        }
+
+        try
+        {
+            // Use a single read: an exec between two reads would truncate the result.
+            using IMemoryOwner<byte> buffer = MemoryPool<byte>.Shared.Rent(MaxEnvironmentBytes);
+            using SafeFileHandle file = File.OpenHandle($"/proc/{pid}/environ");
+            Span<byte> bytes = buffer.Memory.Span;
+            string variables = $"\0{Encoding.UTF8.GetString(bytes[..RandomAccess.Read(file, bytes, 0)])}";
+            return variables.Contains($"\0{start}", StringComparison.Ordinal)
+                && (without is null || !variables.Contains($"\0{without}", StringComparison.Ordinal));
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Whether a process has no command line, because it is in exec or is exiting.</summary>
+    internal static bool IsBetweenPrograms(int pid)
+    {
+        try
+        {
+            return File.ReadAllBytes($"/proc/{pid}/cmdline").Length == 0;
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    private static IEnumerable<int> All()
+    {
+        foreach (string folder in Directory.EnumerateDirectories("/proc"))
+        {
+            if (int.TryParse(Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out int pid))
+            {
+                yield return pid;
+            }
+        }
+    }
+
+    /// <summary>The bytes read and written by a process and its reaped children. Works for zombies too.</summary>
+    internal static (long ReadBytes, long WrittenBytes) IoOf(int pid)
+    {
+        try
+        {
+            // The first two lines are rchar and wchar.
+            string[] fields = File.ReadAllText($"/proc/{pid}/io").Split([' ', '\n'], 5);
+            return (
+                long.Parse(fields[1], CultureInfo.InvariantCulture), long.Parse(fields[3], CultureInfo.InvariantCulture));
+        }
+        catch (Exception closed) when (closed is IOException or UnauthorizedAccessException)
+        {
+            return (0, 0);
+        }
+    }
+}

@@ -1,0 +1,32 @@
+using System.Net.Sockets;
+
+namespace Swarm.Agent.Platform;
+
+/// <summary>
+/// Caps TCP's retransmission timeout at one second. At 30 % packet loss, a link is then silent for over 2.5 s about 5 %
+/// of the time, compared with a third of the time under exponential backoff.
+/// </summary>
+internal static class TcpTuning
+{
+    private const int TcpLevel = 6;
+    private const int TcpRtoMaxMsOption = 44;
+
+    /// <summary>
+    /// Disables Nagle's algorithm and sets the socket option TCP_RTO_MAX_MS (number 44, Linux 6.15 and later).
+    /// </summary>
+    internal static void Apply(Socket socket)
+    {
+        socket.NoDelay = true;
+        if (OperatingSystem.IsLinux())
+        {
+            try
+            {
+                socket.SetRawSocketOption(TcpLevel, TcpRtoMaxMsOption, BitConverter.GetBytes(1_000));
+            }
+            catch (SocketException)
+            {
+                // The kernel does not support the option.
+            }
+        }
+    }
+}

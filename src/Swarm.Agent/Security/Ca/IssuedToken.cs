@@ -1,0 +1,25 @@
+using Swarm.Agent.Security.Certificates;
+
+namespace Swarm.Agent.Security.Ca;
+
+/// <summary>The issuer's record of a token. Only the digest of the secret is stored.</summary>
+/// <param name="Hash">The hexadecimal digest of the secret.</param>
+/// <param name="Kind">The role it enrols.</param>
+/// <param name="Name">The name it is for; null for any free name.</param>
+/// <param name="Until">When the token expires.</param>
+/// <param name="Valid">The validity of the certificates it yields.</param>
+internal sealed record IssuedToken(
+    string Hash, PrincipalKind Kind, string? Name, DateTimeOffset Until, TimeSpan Valid)
+{
+    /// <summary>When the token was created. It cannot enrol a name that was revoked later.</summary>
+    public DateTimeOffset MadeAt { get; init; }
+
+    /// <summary>The groups of the user that it enrols.</summary>
+    public IReadOnlyList<string> Groups { get; init; } = [];
+
+    /// <summary>How many enrolments it allows.</summary>
+    public int Uses { get; init; } = 1;
+
+    /// <summary>The enrolments so far. The same key and name may retry, because the reply may have been lost.</summary>
+    public IReadOnlyList<TokenBearer> Bearers { get; init; } = [];
+}

@@ -1,0 +1,88 @@
+using Swarm.Agent.Security.Certificates;
+
+namespace Swarm.Agent.Security.Trust;
+
+/// <summary>
+/// Cancels sessions, such as peer links, when the peer's certificate expires or is revoked.
+/// <c>IdentityMaintenance</c> runs the check once a second.
+/// </summary>
+internal sealed class CertificateMonitor(TrustStore trust)
+{
+    private readonly Lock _gate = new();
+    private readonly List<Registration> _watched = [];
+
+    internal Registration Register(CertificateVerdict verdict, CancellationToken cancellationToken)
+    {
+        Registration watched = new(this, verdict, cancellationToken);
+        lock (_gate)
+        {
+            _watched.Add(watched);
+        }
+
+        return watched;
+    }
+
+    /// <summary>Cancels the sessions whose certificates are no longer valid.</summary>
+    internal void CancelInvalid()
+    {
+        Registration[] all;
+        lock (_gate)
+        {
+            all = [.. _watched];
+        }
+
+        foreach (Registration one in all)
+        {
+            if (one.Reason is null && trust.GetRejectionReason(one.Verdict) is { } reason)
+            {
+                one.Cancel(reason);
+            }
+        }
+    }
+
+    /// <summary>A monitored session. Dispose of it when the session ends.</summary>
+    internal sealed class Registration : IDisposable
+    {
+        private readonly CertificateMonitor _owner;
+        private readonly CancellationTokenSource _ending;
+        private volatile string? _reason;
+
+        internal Registration(CertificateMonitor owner, CertificateVerdict verdict, CancellationToken cancellationToken)
+        {
+            _owner = owner;
+            Verdict = verdict;
+            _ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            Token = _ending.Token;
+        }
+
+        internal CertificateVerdict Verdict { get; }
+
+        /// <summary>Canceled when the session must end.</summary>
+        internal CancellationToken Token { get; }
+
+        /// <summary>Why the session was canceled; null while the certificate is valid.</summary>
+        internal string? Reason => _reason;
+
+        /// <inheritdoc/>
+        public void Dispose()
+        {
+            lock (_owner._gate)
+            {
+                _owner._watched.Remove(this);
+                _ending.Dispose();
+            }
+        }
+
+        internal void Cancel(string reason)
+        {
+            _reason = reason;
+            lock (_owner._gate)
+            {
+                if (_owner._watched.Contains(this))
+                {
+                    _ending.CancelAfter(TimeSpan.Zero);
+                }
+            }
+        }
+    }
+}

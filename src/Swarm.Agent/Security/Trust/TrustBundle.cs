@@ -1,0 +1,36 @@
+using System.Security.Cryptography.X509Certificates;
+
+namespace Swarm.Agent.Security.Trust;
+
+/// <summary>
+/// A swarm's trust list: its root certificates (two during a key rotation) and revocations. It is public, signed by the
+/// CA and spread by gossip.
+/// </summary>
+internal sealed record TrustBundle
+{
+    /// <summary>The maximum number of revocations.</summary>
+    internal const int MaxRevocations = 10_000;
+
+    /// <summary>The trust domain.</summary>
+    internal required string Swarm { get; init; }
+
+    /// <summary>The swarm's display name.</summary>
+    internal required string Title { get; init; }
+
+    /// <summary>The version, starting at 1. The highest version wins.</summary>
+    internal required long Version { get; init; }
+
+    /// <summary>
+    /// Whether the founder generated the CA for itself. Such a CA is valid on one host, among agents that know the
+    /// swarm's secret.
+    /// </summary>
+    internal required bool IsThrowaway { get; init; }
+
+    /// <summary>The root certificates, newest last.</summary>
+    internal required IReadOnlyList<X509Certificate2> Roots { get; init; }
+
+    internal required IReadOnlyList<Revocation> Revocations { get; init; }
+
+    /// <summary>A certificate's digest, which tokens use to pin the CA.</summary>
+    internal static Digest FingerprintOf(X509Certificate2 certificate) => Digest.Of(certificate.RawDataMemory.Span);
+}

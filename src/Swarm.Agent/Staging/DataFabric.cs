@@ -1,0 +1,414 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Staging.Outputs;
+using Swarm.Agent.Staging.Reuse;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Staging;
+
+/// <summary>
+/// The data plane: stages inputs, stores outputs and serves content to peers. Data moves lazily, only when an attempt
+/// assigned to this agent needs it.
+/// </summary>
+internal sealed class DataFabric : IAsyncDisposable
+{
+    /// <summary>Smaller transfers fit into network buffers and do not measure bandwidth.</summary>
+    private const long MinServedBytes = 8L << 20;
+
+    private readonly LocalAgentInfo _self;
+    private readonly DiskContentStore _store;
+    private readonly IBlobSource _peers;
+    private readonly AgentMailbox _mailbox;
+    private readonly MoverCatalog _movers;
+    private readonly ManifestFormat _format;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly LocalFiles _local;
+    private readonly ContentLocator _locator;
+    private readonly ContentFetcher _fetcher;
+    private readonly SmallBlobFetcher _small;
+    private readonly OutputCollector _collector;
+    private readonly OutputPublisher _publisher;
+    private readonly RemoteFetcher _remote;
+    private readonly RemoteSender _sender;
+    private readonly ResultCache _resultCache;
+    private readonly IntermediateCollector _intermediates;
+    private readonly FileDigestCache _outside = new();
+    private readonly TaskSet _background = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private int _served;
+
+    public DataFabric(
+        FabricOptions options,
+        LocalAgentInfo facts,
+        DiskContentStore store,
+        IEventLog eventLog,
+        IBlobSource peers,
+        AgentMailbox mailbox,
+        MoverCatalog movers,
+        ManifestFormat format,
+        TimeProvider time,
+        ILogger<DataFabric> logger)
+    {
+        _self = facts;
+        _store = store;
+        _peers = peers;
+        _mailbox = mailbox;
+        _movers = movers;
+        _format = format;
+        _time = time;
+        _logger = logger;
+        _local = new LocalFiles(options, store.Folders.Root);
+        Traffic = new TransferLimiter(options, time);
+        _locator = new ContentLocator(options, mailbox, time, logger);
+        _fetcher = new ContentFetcher(store, eventLog, peers, mailbox, time, logger, _locator, Traffic, _stopping.Token);
+        _small = new SmallBlobFetcher(store, peers, logger, _locator, Traffic);
+        _collector = new OutputCollector(store, format, time);
+        _publisher = new OutputPublisher(store);
+        _remote = new RemoteFetcher(store, movers, logger, Traffic, _stopping.Token);
+        _sender = new RemoteSender(movers, logger, Traffic);
+        _resultCache = new ResultCache(store, _outside, time);
+        _intermediates = new IntermediateCollector(store, time, logger, _background, _stopping.Token);
+        // A previous process may have left spent intermediates.
+        _intermediates.Start();
+    }
+
+    /// <summary>The directory layout below the agent's root.</summary>
+    internal AgentFolders Folders => _store.Folders;
+
+    /// <summary>Transfer limits and statistics.</summary>
+    internal TransferLimiter Traffic { get; }
+
+    /// <summary>The movers for external locations.</summary>
+    internal IReadOnlyList<IDataMover> Movers => _movers.Movers;
+
+    /// <summary>Starts the pin scope of an attempt.</summary>
+    internal ContentPins.Scope BeginPinScope() => _store.BeginPinScope();
+
+    /// <summary>How many contents are being served to peers and clients.</summary>
+    internal int ActiveTransfers => Volatile.Read(ref _served);
+
+    /// <summary>Completes with the first unexpected exception, which is a bug and ends the process.</summary>
+    internal Task<Exception> Failed => _background.Failed;
+
+    /// <summary>The digests of files that are read in place.</summary>
+    internal FileDigestCache Outside => _outside;
+
+    /// <summary>Creates the planner that resolves and fetches the inputs of an attempt.</summary>
+    internal InputPlanner PlannerFor(Workspace workspace, TransferTracker transfers)
+    {
+        RunOrder order = workspace.Order;
+        RemoteInputs remote = new(
+            _self, _store, _fetcher, _remote, _movers, transfers, workspace.Pins, order.Activity.Campaign.Text,
+            MoverCatalog.OwnerOf(order));
+        return new InputPlanner(order, _self, _local, _store, _fetcher, _small, remote, _mailbox, transfers, workspace.Pins);
+    }
+
+    /// <summary>Creates the fetcher of a manifest and its files for an attempt.</summary>
+    internal ManifestFetcher ManifestFetcherFor(Workspace workspace, TransferTracker transfers, ActivityId? producer) =>
+        new(_store, _fetcher, _small, transfers, workspace.Pins, workspace.Order.Activity.Campaign, producer);
+
+    /// <summary>Creates the reader and writer of an attempt's checkpoint files.</summary>
+    internal CheckpointFiles CheckpointFilesFor(Workspace workspace, IReadOnlyList<string> paths, TransferTracker transfers) =>
+        new(workspace, paths, _store, ManifestFetcherFor(workspace, transfers, null), _time);
+
+    /// <summary>Creates the replicator that copies checkpoints to one of the listed peers.</summary>
+    internal CheckpointReplicator ReplicatorFor(Func<RunOrder, CancellationToken, Task<Member[]>> listPeers) =>
+        new(_store, _peers, listPeers);
+
+    /// <summary>The content store.</summary>
+    internal DiskContentStore Store => _store;
+
+    /// <summary>Makes stored files the outputs of an attempt that did not run.</summary>
+    internal ValueTask<OutputManifest> AdoptAsync(
+        IReadOnlyList<OutputFile> files, Workspace workspace, CancellationToken cancellationToken) =>
+        _collector.RecordAsync(files, workspace, cancellationToken);
+
+    /// <summary>Uploads the outputs that belong outside the swarm.</summary>
+    internal ValueTask SendOutputsAsync(Workspace workspace, CancellationToken cancellationToken) =>
+        _sender.SendAsync(workspace, cancellationToken);
+
+    /// <summary>Starts removing superseded checkpoints and spent intermediate outputs.</summary>
+    internal void CollectGarbage() => _intermediates.Start();
+
+    /// <summary>Stages an attempt's inputs in its workspace.</summary>
+    /// <param name="workspace">The workspace, which must exist on disk.</param>
+    /// <param name="announce">Called once if a transfer is needed.</param>
+    /// <param name="cancellationToken">Cancels staging; shared transfers continue.</param>
+    /// <exception cref="SwarmException">The disk is full, or a reference is not allowed here.</exception>
+    internal async ValueTask<StagingResult> MaterialiseAsync(
+        Workspace workspace, Func<ValueTask> announce, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<ActivityInput> inputs = workspace.Order.Spec.Inputs;
+        workspace.BeganNanos = workspace.Order.Inputs.Count > 0 ? WriteWindow.Now(_time) : 0;
+        if (inputs.Count == 0)
+        {
+            workspace.ReuseKey = await _resultCache.KeyOfAsync(workspace.Order.Spec, [], cancellationToken);
+            return StagingResult.Empty;
+        }
+
+        CampaignGraph graph = workspace.Order.Graph;
+        if (workspace.Order.Inputs.Keys.Any(producer => graph.Activities[producer].IsIntermediate))
+        {
+            _intermediates.Start();
+        }
+
+        TransferTracker transfers = new(announce);
+        InputPlanner planner = PlannerFor(workspace, transfers);
+        try
+        {
+            IReadOnlyList<PlannedFile>[] plans =
+                await Task.WhenAll(inputs.Select(input => planner.PlanAsync(input, cancellationToken)));
+            workspace.ReuseKey = await _resultCache.KeyOfAsync(workspace.Order.Spec, plans, cancellationToken);
+            IReadOnlyList<StagedInput> staged =
+                await new InputPlacer(workspace, _store, plans, _time).PlaceAsync(cancellationToken);
+            return new StagingResult(staged, transfers.Bytes, null)
+            {
+                Key = StagingResult.KeyOf(plans.SelectMany(files => files)),
+                Plans = plans,
+            };
+        }
+        catch (StagingEndedException ended)
+        {
+            return new StagingResult([], transfers.Bytes, ended.Outcome);
+        }
+    }
+
+    /// <summary>Imports an attempt's outputs into the store and uploads those with external destinations.</summary>
+    /// <exception cref="SwarmException">
+    /// An output is missing or of an unsupported type, an upload failed, or the disk is full.
+    /// </exception>
+    internal async ValueTask<OutputManifest> CollectOutputsAsync(Workspace workspace, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<OutputFile> outputs = await _collector.CollectAsync(workspace, cancellationToken);
+        OutputManifest manifest = await _collector.RecordAsync(outputs, workspace, cancellationToken);
+        await _sender.SendAsync(workspace, cancellationToken);
+        if (workspace.ReuseKey is { } key)
+        {
+            _resultCache.Add(key, outputs);
+        }
+
+        if (workspace.Order.Spec.IsIntermediate)
+        {
+            _intermediates.Start();
+        }
+
+        return manifest;
+    }
+
+    /// <summary>Reuses the cached outputs of an identical activity; null if it must run.</summary>
+    /// <exception cref="SwarmException">The disk is full.</exception>
+    internal async ValueTask<OutputManifest?> TryReuseAsync(Workspace workspace, CancellationToken cancellationToken)
+    {
+        if (workspace.ReuseKey is not { } key || _resultCache.Find(key, workspace.Pins) is not { } outputs)
+        {
+            return null;
+        }
+
+        Log.Reused(_logger, workspace.Order.Spec.Name, workspace.Order.Activity.Campaign.Text);
+        return await _collector.RecordAsync(outputs, workspace, cancellationToken);
+    }
+
+    /// <summary>Publishes an attempt's stored outputs at their paths below the agent's root.</summary>
+    /// <exception cref="SwarmException">A path escapes the root or is taken, or the disk is full.</exception>
+    internal ValueTask PublishAsync(string runFolder, CancellationToken cancellationToken) =>
+        _publisher.PublishAsync(PublishItem.Read(runFolder), cancellationToken);
+
+    /// <summary>Receives the core's offers for a request, best first; possibly none.</summary>
+    internal void OnFetch(Effect.Fetch fetch) => _locator.OnOffers(fetch);
+
+    /// <summary>Fetches a blob by digest from a peer or the broker, on a client's request.</summary>
+    internal async Task<FetchOutcome> FetchAsync(Digest digest, long sizeBytes, CancellationToken cancellationToken)
+    {
+        FetchOutcome outcome = await _fetcher.FetchAsync(digest, sizeBytes, "", cancellationToken);
+        return outcome.Code == ErrorCode.InputMissing
+            ? await _fetcher.FetchFromPoolAsync(digest, BlobReceiver.UnknownSize, cancellationToken)
+            : outcome;
+    }
+
+    /// <summary>Fetches and retains a replica of an under-replicated blob.</summary>
+    /// <exception cref="SwarmException">No holder delivered it, or there is no space.</exception>
+    internal async ValueTask StoreReplicaAsync(Digest digest, long sizeBytes, CancellationToken cancellationToken)
+    {
+        using ContentPins.Scope pins = _store.BeginPinScope();
+        pins.Pin(digest);
+        if (_store.SizeOf(digest) is null)
+        {
+            FetchOutcome outcome = await _fetcher.FetchAsync(digest, sizeBytes, "", cancellationToken);
+            if (!outcome.Succeeded)
+            {
+                throw new SwarmException(outcome.Code, outcome.Reason);
+            }
+        }
+
+        _store.MarkUpload(digest);
+
+        // The copy may be a checkpoint that is superseded later.
+        _intermediates.Start();
+    }
+
+    /// <summary>Resolves a path at an agent for a client, fetching the content unless it is local.</summary>
+    /// <exception cref="SwarmException">The path is local and is forbidden or unreadable.</exception>
+    internal async Task<FetchOutcome> FetchAsync(DataRef.At at, CancellationToken cancellationToken)
+    {
+        DataRequest need = new(0, null, at, 0);
+        DataOffer? own;
+        try
+        {
+            own = await OfferAsync(need);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new SwarmException(
+                ErrorCode.InputMissing, $"'{Printable.Of(at.ToString())}' cannot be read: {failure.Message}", failure);
+        }
+
+        return own is null
+            ? await _fetcher.FetchAsync(need, "", cancellationToken)
+            : new FetchOutcome(ErrorCode.None, own.Digest, own.SizeBytes, "");
+    }
+
+    /// <summary>
+    /// Checks in the background whether this agent can offer what a peer needs, and posts the result.
+    /// </summary>
+    internal void StartLookup(MemberKey requester, DataRequest need)
+    {
+        Log.Asked(_logger, requester.Agent, need);
+        _background.Start(() => LookupAsync(requester, need));
+    }
+
+    /// <summary>Opens a blob at an offset for a peer or client; null if it is not stored.</summary>
+    internal Stream? OpenBlob(Digest digest, long offsetBytes)
+    {
+        Stream? content = _store.TryOpen(digest) ?? _outside.TryOpen(digest);
+        if (content is null || offsetBytes < 0 || offsetBytes > content.Length)
+        {
+            content?.Dispose();
+            return null;
+        }
+
+        content.Position = offsetBytes;
+        Interlocked.Increment(ref _served);
+        return new ServedStream(content, _ => Interlocked.Decrement(ref _served));
+    }
+
+    /// <summary>Opens those of the given small blobs that are stored here.</summary>
+    internal IEnumerable<Stream> ServeSmall(IReadOnlyList<Digest> digests) =>
+        digests.Select(digest => OpenBlob(digest, 0)).OfType<Stream>();
+
+    /// <summary>Opens a blob for a peer and measures the upload bandwidth.</summary>
+    internal Stream? ServeBlob(Digest digest, long offsetBytes)
+    {
+        long start = _time.GetTimestamp();
+        return OpenBlob(digest, offsetBytes) is not { } content ? null : new ServedStream(content, bytes =>
+        {
+            long micros = (long)_time.GetElapsedTime(start).TotalMicroseconds;
+            if (bytes >= MinServedBytes)
+            {
+                _mailbox.PostOrDrop(new AgentInput.TransferMeasured(_self.Agent, bytes, micros));
+            }
+        });
+    }
+
+    /// <summary>Cancels transfers and pending lookups.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (_stopping.IsCancellationRequested)
+        {
+            return;
+        }
+
+        await _stopping.CancelAsync();
+        await _fetcher.WhenAllAsync();
+        await _remote.WhenAllAsync();
+        _locator.Dispose();
+        await _background.WhenAllAsync();
+        _stopping.Dispose();
+    }
+
+    private async Task LookupAsync(MemberKey requester, DataRequest need)
+    {
+        DataOffer? offer;
+        try
+        {
+            offer = await OfferAsync(need);
+        }
+        catch (Exception failure) when (failure is SwarmException or IOException or UnauthorizedAccessException)
+        {
+            Log.NotOffered(_logger, need.At?.ToString() ?? need.Digest.ToString()!, failure.Message);
+            if (need.At is not null && !IsDenial(failure))
+            {
+                // The file may exist, and a denial would permanently fail the activity that needs it.
+                return;
+            }
+
+            offer = null;
+        }
+
+        await _mailbox.PostAsync(new AgentInput.DataLookupCompleted(requester, need.Number, offer), _stopping.Token);
+    }
+
+    // All other failures are transient: a full or failing disk, or a file that changes while it is read.
+    private static bool IsDenial(Exception failure) =>
+        failure is UnauthorizedAccessException or SwarmException { Code: ErrorCode.BadReference };
+
+    private async ValueTask<DataOffer?> OfferAsync(DataRequest need)
+    {
+        if (need.Digest is { } digest)
+        {
+            // A need without a size or a producer comes from a digest in a reference, which any owner can write.
+            if (need is { SizeBytes: 0, Producer: null } && !_remote.Protected.Allows(digest, ProtectedContent.Public))
+            {
+                return null;
+            }
+
+            using Stream? content = _store.TryOpen(digest) ?? _outside.TryOpen(digest);
+            return content is null
+                ? null : Offer(digest, content.Length) with { Executable = _store.IsRunnable(digest) };
+        }
+
+        if (need.At is not { } at || !_self.Matches(at.Place) || _local.Find(at) is not { } path)
+        {
+            return null;
+        }
+
+        if (need.IsSizeOnly)
+        {
+            return Offer(default, LocalFiles.Walk(path).Sum(file => file.Stat.SizeBytes));
+        }
+
+        FileStat? facts = FileCalls.Stat(path, follow: false);
+        if (facts is { IsFolder: true })
+        {
+            return await OfferFolderAsync(path);
+        }
+
+        (Digest found, long sizeBytes) = await _outside.DescribeAsync(path, _stopping.Token);
+        return Offer(found, sizeBytes) with { Executable = facts is { IsExecutable: true } };
+    }
+
+    private async ValueTask<DataOffer> OfferFolderAsync(string path)
+    {
+        ILookup<bool, FoundFile> found = LocalFiles.WalkWithFolders(path).Files(path).ToLookup(one => one.Stat.IsFile);
+        IReadOnlyList<OutputFile> files = await _outside.DescribeAsync([.. found[true]], _stopping.Token);
+        byte[] list = FolderList.Encode(_format.ForActiveProtocol(
+        [
+            .. WriteOrder.Ranked([.. files.Zip(found[true].Select(file => file.Stat.WrittenNanos))]),
+            .. found[false].Select(folder => OutputFile.EmptyDirectory(folder.RelativePath)),
+        ]));
+        return Offer(await _store.ImportAsync(list, _stopping.Token), list.Length);
+    }
+
+    private DataOffer Offer(Digest digest, long sizeBytes) =>
+        new(_self.Agent, _self.Endpoint, sizeBytes, digest, ActiveTransfers);
+}

@@ -1,0 +1,220 @@
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Staging.Inputs;
+
+/// <summary>Places the files of an attempt's inputs in its working directory.</summary>
+internal sealed class InputPlacer(
+    Workspace workspace, DiskContentStore store, IReadOnlyList<IReadOnlyList<PlannedFile>> plans, TimeProvider time)
+{
+    private readonly ReadOnlyInputs _readOnly = new(workspace, plans);
+
+    private IReadOnlyList<ActivityInput> Inputs => workspace.Order.Spec.Inputs;
+
+    /// <summary>Puts the files of all inputs there, with modification times in the order of writing.</summary>
+    /// <exception cref="SwarmException">
+    /// A path leaves the working directory, two inputs collide, or the disk is full.
+    /// </exception>
+    /// <exception cref="StagingEndedException">An input has another digest than its reference names.</exception>
+    internal async ValueTask<IReadOnlyList<StagedInput>> PlaceAsync(CancellationToken cancellationToken)
+    {
+        // Local files keep their own times, and what activities wrote comes after them.
+        WriteWindow window = WriteWindow.Since(
+            plans.SelectMany(files => files).Select(file => file.WrittenNanos).DefaultIfEmpty().Max(), time);
+        bool hasOrder = plans.Sum(files => files.Count) > 1;
+        if (hasOrder)
+        {
+            // Before any link exists: attempts that waited for the same transfer link at the same moment.
+            store.WriteOrder.Prepare(
+                Ordered(file => WriteOrder.IsLarge(file.SizeBytes)
+                    ? store.PathOf(file.Digest!.Value, file.Executable) : null),
+                window,
+                isInStore: true);
+        }
+
+        List<StagedInput> staged = [];
+        for (int i = 0; i < plans.Count; i++)
+        {
+            staged.Add(await PlaceAsync(Inputs[i], plans[i], cancellationToken));
+        }
+
+        if (hasOrder)
+        {
+            await store.WriteOrder.ApplyAsync(
+                Ordered(file => workspace.PathOf(file.Target)), window, cancellationToken);
+        }
+
+        workspace.NoteInputs(plans.SelectMany(files => files).Select(file => file.Target));
+        return staged;
+    }
+
+    // Files without a known order form one group of one rank, so none looks older than another.
+    private List<OrderedFile> Ordered(Func<PlannedFile, string?> pathOf)
+    {
+        CampaignGraph graph = workspace.Order.Graph;
+        List<OrderedFile> ordered = [];
+        for (int i = 0; i < plans.Count; i++)
+        {
+            (int level, int group) =
+                Inputs[i].Ref is DataRef.Output output && graph.TryFind(output.Activity, out int by)
+                ? (ActivityDepths.Of(graph, by), by)
+                : (0, plans[i].Any(file => file.WriteOrder > 0) ? i : -1);
+            foreach (PlannedFile file in plans[i])
+            {
+                if (file is { Digest: { } digest, IsDirectory: false } && pathOf(file) is { } path)
+                {
+                    ordered.Add(new OrderedFile(path, digest, level, group, file.WriteOrder));
+                }
+            }
+        }
+
+        return ordered;
+    }
+
+    private async ValueTask<StagedInput> PlaceAsync(
+        ActivityInput input, IReadOnlyList<PlannedFile> files, CancellationToken cancellationToken)
+    {
+        string[] tops = TopsOf(input, files);
+        ReadOnlyInputs.Method method = _readOnly.Choose(input, files, tops);
+        if (method == ReadOnlyInputs.Method.MountOriginal)
+        {
+            MountOriginal(input, files.First(file => !file.IsDirectory).MountSource!);
+        }
+        else
+        {
+            // Group by folder, so that each is resolved once.
+            foreach (IGrouping<string, PlannedFile> folder in files.GroupBy(FolderOf, StringComparer.Ordinal))
+            {
+                string place = Path.GetDirectoryName(SafePath.Prepare(workspace.WorkingDir, folder.First().Target))!;
+                await Parallel.ForEachAsync(
+                    folder, cancellationToken, (file, token) => PutIntoAsync(place, file, input, method, token));
+            }
+        }
+
+        if (method == ReadOnlyInputs.Method.MountStored)
+        {
+            workspace.Mounts.AddRange(tops.Select(top => new InputMount(top, top)));
+        }
+
+        if (files.Count == 0 && input is { Ref: DataRef.Output { Path.Length: 0 }, Name.Length: > 0 })
+        {
+            // A renamed whole output is a folder, also when the producer wrote nothing.
+            FileCalls.TryMakeFolder(SafePath.Prepare(workspace.WorkingDir, input.Name));
+        }
+
+        if (input.Ref.Digest is not null)
+        {
+            await CheckDigestAsync(input, files, cancellationToken);
+        }
+
+        return new StagedInput(input.Ref, tops)
+        {
+            Digest = files is [{ IsDirectory: false } only] ? only.Digest : null,
+        };
+    }
+
+    private void MountOriginal(ActivityInput input, string source)
+    {
+        string placeholder = SafePath.Prepare(workspace.WorkingDir, input.Name);
+        if (Directory.Exists(source))
+        {
+            Directory.CreateDirectory(placeholder);
+        }
+        else
+        {
+            File.WriteAllBytes(placeholder, []);
+        }
+
+        workspace.Mounts.Add(new InputMount(source, workspace.PathOf(input.Name)));
+    }
+
+    // For a file that is read in place, hash the copy, because its owner may modify the original at any time.
+    private async ValueTask CheckDigestAsync(
+        ActivityInput input, IReadOnlyList<PlannedFile> files, CancellationToken cancellationToken)
+    {
+        if (files is not [{ IsDirectory: false } file] || file.Target != input.Name)
+        {
+            throw StagingEndedException.Failed(
+                ErrorCode.BadReference,
+                $"'{Printable.Of(input.Ref.Redacted, 200)}' is a folder and has no digest; remove '#sha256=…'");
+        }
+
+        Digest found = file.Digest
+            ?? (await FileHasher.HashAsync(workspace.SourceOf(file.Target), cancellationToken)).Digest;
+        if (input.Ref.WhyNot(found) is { } why)
+        {
+            // Another agent may have the right file at this place.
+            throw StagingEndedException.Failed(
+                file.Digest is null ? ErrorCode.ChecksumMismatch : ErrorCode.BadReference, why);
+        }
+    }
+
+    private static string FolderOf(PlannedFile file) =>
+        file.Target[..Math.Max(0, file.Target.LastIndexOf('/'))];
+
+    private async ValueTask PutIntoAsync(
+        string folder,
+        PlannedFile file,
+        ActivityInput input,
+        ReadOnlyInputs.Method method,
+        CancellationToken cancellationToken)
+    {
+        SafePath.Check(file.Target);
+        string target = Path.Combine(folder, RefPath.BaseName(file.Target));
+        if (FileCalls.Stat(target, follow: false) is { } there && !(there.IsFolder && file.IsDirectory))
+        {
+            throw new SwarmException(
+                ErrorCode.BadReference,
+                $"two inputs provide '{Printable.Of(file.Target)}'; give one another name with .As(\"name\")");
+        }
+
+        if (file.IsDirectory)
+        {
+            FileCalls.TryMakeFolder(target);
+        }
+        else if (file.Digest is { } digest)
+        {
+            await (method == ReadOnlyInputs.Method.MountStored
+                ? store.ShareIntoAsync(digest, target, file.Executable, cancellationToken)
+                : store.LinkIntoAsync(digest, target, file.Executable, cancellationToken));
+        }
+        else if (method == ReadOnlyInputs.Method.Link)
+        {
+            File.CreateSymbolicLink(target, file.LocalPath!);
+        }
+        else
+        {
+            await CopyAsync(file, target, input.IsReadOnly, cancellationToken);
+        }
+    }
+
+    // A program that writes to its copy leaves the original intact.
+    private async ValueTask CopyAsync(
+        PlannedFile file, string target, bool isReadOnly, CancellationToken cancellationToken)
+    {
+        await store.CopyAsync(file.LocalPath!, target, cancellationToken);
+
+        // A reflink does not keep the time.
+        FileCalls.TrySetWriteTime(target, file.WrittenNanos);
+        if (isReadOnly)
+        {
+            FileCalls.SetMode(target, file.Executable ? FileStat.Runnable : FileStat.ReadOnly);
+        }
+        else if (file.Executable && FileCalls.Stat(target, follow: false) is { } facts)
+        {
+            FileCalls.SetMode(target, facts.ExecutableMode);
+        }
+    }
+
+    private string[] TopsOf(ActivityInput input, IReadOnlyList<PlannedFile> files)
+    {
+        bool isAbsent = files.Count == 0 && input.Ref is DataRef.Output { Path.Length: > 0 };
+        IEnumerable<string> tops = input.Name.Length > 0 && !isAbsent
+            ? [input.Name]
+            : files.Select(file => file.Target.Split('/')[0]).Distinct(StringComparer.Ordinal);
+        return [.. tops.Select(top => Path.Combine(workspace.WorkingDir, top))];
+    }
+}

@@ -1,0 +1,335 @@
+using Swarm.Agent.Platform;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging.Outputs;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Content;
+using Swarm.Core.Messages;
+
+namespace Swarm.Agent.Staging.Inputs;
+
+/// <summary>
+/// Resolves the inputs of one attempt to files, fetches the missing ones and assigns their target paths. An unavailable
+/// input throws <see cref="StagingEndedException"/>.
+/// </summary>
+internal sealed class InputPlanner(
+    RunOrder order,
+    LocalAgentInfo self,
+    LocalFiles local,
+    DiskContentStore store,
+    ContentFetcher fetcher,
+    SmallBlobFetcher small,
+    RemoteInputs remoteInputs,
+    AgentMailbox mailbox,
+    TransferTracker travel,
+    ContentPins.Scope pins)
+{
+    private const int MaxListBytes = 256 << 20;
+
+    private readonly CampaignGraph _graph = order.Graph;
+    private readonly string _campaign = order.Activity.Campaign.Text;
+    private readonly TransferTracker _transfers = travel;
+
+    /// <summary>The files of an input; those named by a digest are in the store.</summary>
+    internal async Task<IReadOnlyList<PlannedFile>> PlanAsync(ActivityInput input, CancellationToken cancellationToken)
+    {
+        switch (input.Ref)
+        {
+            case DataRef.Relative relative:
+                return await PlanBundledAsync(relative, input, cancellationToken);
+            case DataRef.Output output:
+                return await PlanOutputAsync(output, input, cancellationToken);
+            case DataRef.At at when self.Matches(at.Place) && local.Find(at) is { } path:
+                return PlanLocal(path, input);
+            case DataRef.At at:
+                return await PlanAtPeerAsync(at with { Digest = null }, input, cancellationToken);
+            case DataRef.Uri { Scheme: "file" or "local" } uri:
+                return PlanLocal(local.Find(uri) ?? throw NotFound(input.Ref), input);
+            case DataRef.Folder folder:
+                return PlanLocal(FindInCampaign(folder) ?? throw NotFound(folder), input);
+            case DataRef.Uri uri:
+                return await remoteInputs
+                    .PlanAsync(uri, input, cancellationToken);
+            default:
+                throw Invariant.Unreachable(input.Ref);
+        }
+    }
+
+    private static List<PlannedFile> PlanLocal(string path, ActivityInput input)
+    {
+        TreeWalk walk = LocalFiles.WalkWithFolders(path);
+        FoundFile[] found = [.. walk.Files(path)];
+        return [.. found.Select(file => Plan(file, RefPath.Join(input.Name, file.RelativePath)))];
+
+        PlannedFile Plan(FoundFile file, string target) => file.Stat.IsFolder
+            ? PlannedFile.Of(OutputFile.EmptyDirectory(target), target, input)
+            : new PlannedFile(
+                target, null, file.Stat.SizeBytes, input.Executable || file.Stat.IsExecutable, file.Path)
+            {
+                WrittenNanos = file.Stat.WrittenNanos,
+                MountSource = walk.IsRelocatable ? path : null,
+            };
+    }
+
+    private StagingEndedException NotFound(DataRef reference) => StagingEndedException.Failed(
+        ErrorCode.InputMissing,
+        $"'{Printable.Of(reference.ToString())}' does not exist on agent '{self.Agent}'; create it there, or let the "
+        + "activity run where it is");
+
+    private string? FindInCampaign(DataRef.Folder folder)
+    {
+        string path = folder.Root == NamedFolder.AgentDir
+            ? folder.Path
+            : RefPath.Join(Slug.Of(order.Spec.Name), folder.Path);
+        return SafePath.Find(store.Folders.Campaign(order.Activity.Campaign), path);
+    }
+
+    private async Task<IReadOnlyList<PlannedFile>> PlanBundledAsync(
+        DataRef.Relative relative, ActivityInput input, CancellationToken cancellationToken)
+    {
+        CarriedFile[] files = [.. FilesAt(relative.Path)];
+        await Task.WhenAll(files.Select(file => EnsureBundledAsync(file, cancellationToken)));
+        return
+        [
+            .. files.Select(file => new PlannedFile(
+                RefPath.Join(input.Name, Rest(file.Path, relative.Path)),
+                file.Digest,
+                file.SizeBytes,
+                input.Executable || file.Executable)),
+        ];
+    }
+
+    // The files are in ordinal order, so those of a folder are contiguous, starting at its name plus '/'.
+    private IEnumerable<CarriedFile> FilesAt(string path)
+    {
+        int exact = LowerBound(path);
+        return exact < _graph.Files.Count && _graph.Files[exact].Path == path
+            ? [_graph.Files[exact]]
+            : _graph.Files.Skip(LowerBound(path + "/")).TakeWhile(file => RefPath.IsWithin(file.Path, path));
+    }
+
+    private int LowerBound(string path)
+    {
+        int low = 0;
+        int high = _graph.Files.Count;
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            bool isBefore = string.CompareOrdinal(_graph.Files[middle].Path, path) < 0;
+            (low, high) = isBefore ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
+    private Task<bool> EnsureBundledAsync(CarriedFile file, CancellationToken cancellationToken) => EnsureAsync(
+        file.Digest,
+        $"the campaign's file '{Printable.Of(file.Path)}' (content {file.Digest.Short})",
+        -1,
+        () => fetcher.FetchBundledAsync(file, _campaign, cancellationToken));
+
+    // Returns whether the blob had to be fetched.
+    private async Task<bool> EnsureAsync(Digest digest, string what, int producer, Func<Task<FetchOutcome>> fetch)
+    {
+        pins.Pin(digest);
+        if (store.SizeOf(digest) is not null)
+        {
+            return false;
+        }
+
+        await _transfers.BeginAsync();
+        RequireFetched(await fetch(), what, producer);
+        return true;
+    }
+
+    private async Task<IReadOnlyList<PlannedFile>> PlanOutputAsync(
+        DataRef.Output output, ActivityInput input, CancellationToken cancellationToken)
+    {
+        int producer = _graph.TryFind(output.Activity, out int index) ? index : -1;
+        if (!order.Inputs.TryGetValue(producer, out ProducedOutput? produced))
+        {
+            throw StagingEndedException.Released(
+                ErrorCode.InputMissing, $"'{Printable.Of(output.Activity)}' produced no outputs", producer);
+        }
+
+        IReadOnlyList<OutputFile> all = produced.Manifest.Files ?? await ReadManifestAsync(produced, producer, cancellationToken);
+        bool fetched = produced.Manifest.Files is null;
+        List<PlannedFile> planned = SelectFiles(output, input, all, _graph.Activities[producer]);
+        await store.EnsureEmptyBlobAsync(all, pins, cancellationToken);
+        await FetchSmallAsync(
+            planned.Select(file => (file.Digest!.Value, file.SizeBytes)),
+            order.Activity with { Index = producer },
+            cancellationToken);
+        fetched |= (await Task.WhenAll(planned.Select(file => EnsureOutputAsync(file, produced, producer, cancellationToken))))
+            .Any(wasFetched => wasFetched);
+        if (fetched && all.All(file => store.SizeOf(file.Digest) is not null))
+        {
+            await mailbox.PostAsync(
+                new AgentInput.OutputsHeld(order.Activity with { Index = producer }), cancellationToken);
+        }
+
+        return planned;
+    }
+
+    private async Task<IReadOnlyList<OutputFile>> ReadManifestAsync(
+        ProducedOutput produced, int producer, CancellationToken cancellationToken)
+    {
+        PlannedFile list = new("", produced.Manifest.Digest, 0, false);
+        await EnsureOutputAsync(list, produced, producer, cancellationToken);
+        using Stream content = store.TryOpen(produced.Manifest.Digest)
+            ?? throw new SwarmException(ErrorCode.InputMissing, "a manifest is no longer in the store");
+        if (content.Length > MaxListBytes)
+        {
+            throw BadList(producer, $"has {content.Length} bytes");
+        }
+
+        byte[] bytes = new byte[content.Length];
+        await content.ReadExactlyAsync(bytes, cancellationToken);
+        try
+        {
+            return OutputManifest.Decode(bytes);
+        }
+        catch (FormatException bad)
+        {
+            throw BadList(producer, bad.Message);
+        }
+    }
+
+    private StagingEndedException BadList(int producer, string why) => StagingEndedException.Failed(
+        ErrorCode.InputMissing,
+        $"the output manifest of '{Printable.Of(_graph.Activities[producer].Name)}' is unusable: {why}");
+
+    private static List<PlannedFile> SelectFiles(
+        DataRef.Output output, ActivityInput input, IReadOnlyList<OutputFile> all, ActivitySpec producer)
+    {
+        // A path may begin with the declared output's name or leave it out, as in results/loss.csv or loss.csv.
+        List<PlannedFile> chosen = Matching(output.Path, input, all);
+        if (chosen.Count == 0 && !IsOptional(output.Path, producer))
+        {
+            IEnumerable<string> tops = all.Select(file => file.Path.Split('/')[0]).Distinct(StringComparer.Ordinal);
+            chosen = tops.Select(top => Matching(RefPath.Join(top, output.Path), input, all))
+                .FirstOrDefault(found => found.Count > 0, []);
+        }
+
+        return chosen.Count > 0 || output.Path.Length == 0 || IsOptional(output.Path, producer)
+            ? chosen
+            : throw StagingEndedException.Failed(
+                ErrorCode.BadReference,
+                $"'{Printable.Of(output.Activity)}' did not produce '{Printable.Of(output.Path)}'; it produced "
+                + Printable.Of(string.Join(", ", all.Take(5).Select(file => file.Path)), 200));
+    }
+
+    // An input that names an optional output is absent when that was not written.
+    private static bool IsOptional(string path, ActivitySpec producer) =>
+        producer.OptionalOutputs.Any(output => RefPath.IsWithin(path, output.BaseName))
+        || producer.OutputPatterns.Any(pattern => pattern.IsOptional && new OutputGlob(pattern.Glob).Covers(path));
+
+    private static List<PlannedFile> Matching(string path, ActivityInput input, IReadOnlyList<OutputFile> all) =>
+    [
+        .. all.Where(file => RefPath.IsWithin(file.Path, path))
+            .Select(file => PlannedFile.Of(file, RefPath.Join(input.Name, Rest(file.Path, path)), input)),
+    ];
+
+    private Task<bool> EnsureOutputAsync(
+        PlannedFile file, ProducedOutput produced, int producer, CancellationToken cancellationToken)
+    {
+        Digest digest = file.Digest!.Value;
+        DataRequest need = new(0, digest, null, file.SizeBytes) { Producer = order.Activity with { Index = producer } };
+        return EnsureAsync(
+            digest,
+            $"'{Printable.Of(file.Target)}' of activity '{Printable.Of(_graph.Activities[producer].Name)}' "
+            + $"(content {digest.Short}), made by agent '{produced.Holder}'",
+            producer,
+            () => fetcher.FetchAsync(need, _campaign, cancellationToken));
+    }
+
+    private async Task<IReadOnlyList<PlannedFile>> PlanAtPeerAsync(
+        DataRef.At at, ActivityInput input, CancellationToken cancellationToken)
+    {
+        await _transfers.BeginAsync();
+        FetchOutcome outcome = await fetcher.FetchAsync(
+            new DataRequest(0, null, at, 0), _campaign, cancellationToken);
+        if (outcome.IsDenied)
+        {
+            throw StagingEndedException.Failed(
+                ErrorCode.BadReference,
+                $"'{Printable.Of(at.ToString())}' does not exist on '{at.Place}', or may not be read there; write the "
+                + "path as it is below that agent's root");
+        }
+
+        if (outcome.Code == ErrorCode.InputMissing)
+        {
+            throw StagingEndedException.Failed(
+                ErrorCode.InputMissing,
+                $"no agent offers '{Printable.Of(at.ToString())}'; check that it is below the root of an agent called "
+                + $"'{at.Place}' and that this agent is running");
+        }
+
+        RequireFetched(outcome, $"'{Printable.Of(at.ToString())}'", -1);
+        pins.Pin(outcome.Digest);
+        IReadOnlyList<OutputFile>? folder = await ReadFolderListAsync(outcome.Digest, at, cancellationToken);
+        if (folder is null)
+        {
+            bool executable = input.Executable || outcome.Executable;
+            return [new PlannedFile(input.Name, outcome.Digest, outcome.Bytes, executable)];
+        }
+
+        await store.EnsureEmptyBlobAsync(folder, pins, cancellationToken);
+        await FetchSmallAsync(folder.Select(file => (file.Digest, file.SizeBytes)), null, cancellationToken);
+        await Task.WhenAll(folder.Select(file => EnsureFromPeerAsync(file, at, cancellationToken)));
+        return [.. folder.Select(file => PlannedFile.Of(file, RefPath.Join(input.Name, file.Path), input))];
+    }
+
+    private async Task<IReadOnlyList<OutputFile>?> ReadFolderListAsync(
+        Digest digest, DataRef.At at, CancellationToken cancellationToken)
+    {
+        using Stream content = store.TryOpen(digest)
+            ?? throw new SwarmException(ErrorCode.InputMissing, $"'{at}' is no longer in the store");
+        try
+        {
+            return await FolderList.ReadAsync(content, cancellationToken);
+        }
+        catch (FormatException bad)
+        {
+            throw StagingEndedException.Failed(
+                ErrorCode.InputMissing, $"the list of '{at}' is unusable: {bad.Message}");
+        }
+    }
+
+    private Task<bool> EnsureFromPeerAsync(OutputFile file, DataRef.At at, CancellationToken cancellationToken) => EnsureAsync(
+        file.Digest,
+        $"'{Printable.Of(file.Path)}' of '{Printable.Of(at.ToString())}'",
+        -1,
+        () => fetcher.FetchAsync(file.Digest, file.SizeBytes, _campaign, cancellationToken));
+
+    private Task FetchSmallAsync(
+        IEnumerable<(Digest Digest, long SizeBytes)> contents, ActivityId? madeBy, CancellationToken cancellationToken)
+    {
+        (Digest Digest, long SizeBytes)[] all = [.. contents];
+        Array.ForEach(all, one => pins.Pin(one.Digest));
+        return small.FetchAsync(all, madeBy, _transfers, _campaign, cancellationToken);
+    }
+
+    private void RequireFetched(FetchOutcome outcome, string what, int producer)
+    {
+        if (outcome.Succeeded)
+        {
+            _transfers.Add(outcome.Moved.Claim());
+            return;
+        }
+
+        if (outcome.Code == ErrorCode.DiskFull)
+        {
+            throw StagingEndedException.Failed(outcome.Code, outcome.Reason);
+        }
+
+        bool hasNoHolder = outcome.Code == ErrorCode.InputMissing;
+        throw StagingEndedException.Released(
+            outcome.Code,
+            hasNoHolder ? $"no reachable agent holds {what}" : $"{what} could not be fetched: {outcome.Reason}",
+            hasNoHolder ? producer : -1);
+    }
+
+    private static string Rest(string path, string root) =>
+        path.Length == root.Length ? "" : root.Length == 0 ? path : path[(root.Length + 1)..];
+}

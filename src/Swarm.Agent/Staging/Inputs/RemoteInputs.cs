@@ -1,0 +1,96 @@
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Content;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Staging.Inputs;
+
+/// <summary>
+/// Stages inputs from external locations. An input with a declared digest is fetched from a peer if one has it, before
+/// the external source is contacted.
+/// </summary>
+internal sealed class RemoteInputs(
+    LocalAgentInfo self,
+    DiskContentStore store,
+    ContentFetcher fetcher,
+    RemoteFetcher remote,
+    MoverCatalog movers,
+    TransferTracker travel,
+    ContentPins.Scope pins,
+    string campaign,
+    DataOwner owner)
+{
+    /// <summary>The files of an input, all in the store.</summary>
+    /// <exception cref="StagingEndedException">They are unavailable.</exception>
+    internal async Task<IReadOnlyList<PlannedFile>> PlanAsync(
+        DataRef.Uri reference, ActivityInput input, CancellationToken cancellationToken)
+    {
+        RequireMover(reference);
+        if (reference.Digest is { } digest && remote.Protected.Allows(digest, ProtectedContent.ScopeOf(owner))
+            && await FindAsync(digest, input, cancellationToken) is { } found)
+        {
+            return [found];
+        }
+
+        await travel.BeginAsync();
+        RemoteOutcome outcome = await remote.FetchAsync(
+            reference with { Digest = null }, campaign, owner, cancellationToken);
+        RequireFetched(outcome);
+        return [.. outcome.Files.Select(file => Plan(file, input))];
+    }
+
+    private PlannedFile Plan(OutputFile file, ActivityInput input)
+    {
+        pins.Pin(file.Digest);
+        return store.SizeOf(file.Digest) is not null
+            ? new PlannedFile(
+                RefPath.Join(input.Name, file.Path), file.Digest, file.SizeBytes, input.Executable || file.Executable)
+            : throw StagingEndedException.Released(
+                ErrorCode.TransferFailed, $"'{Printable.Of(file.Path)}' was evicted from the content store", -1);
+    }
+
+    private void RequireMover(DataRef.Uri reference)
+    {
+        if (movers.Fetching(reference, 1).Count == 0)
+        {
+            throw StagingEndedException.Failed(
+                ErrorCode.BadReference,
+                $"no plugin of agent '{self.Agent}' can transfer '{Printable.Of(reference.Redacted)}'; "
+                + (reference.Scheme == "s3" ? "configure movers.s3, or " : "")
+                + "put the data below an agent's root and write AGENT://path");
+        }
+    }
+
+    // The external source is not consulted, so the executable bit comes from the copy that was found.
+    private async Task<PlannedFile?> FindAsync(
+        Digest digest, ActivityInput input, CancellationToken cancellationToken)
+    {
+        pins.Pin(digest);
+        if (store.SizeOf(digest) is { } sizeBytes)
+        {
+            return new PlannedFile(
+                input.Name, digest, sizeBytes, input.Executable || store.IsRunnable(digest));
+        }
+
+        await travel.BeginAsync();
+        FetchOutcome outcome = await fetcher.FetchAsync(digest, 0, campaign, cancellationToken);
+        travel.Add(outcome.Moved.Claim());
+        return outcome.Succeeded
+            ? new PlannedFile(input.Name, digest, outcome.Bytes, input.Executable || outcome.Executable) : null;
+    }
+
+    private void RequireFetched(RemoteOutcome outcome)
+    {
+        travel.Add(outcome.Moved.Claim());
+        switch (outcome.Code)
+        {
+            case ErrorCode.None:
+                return;
+            case ErrorCode.BadReference or ErrorCode.NotAllowed or ErrorCode.DiskFull or ErrorCode.InputMissing:
+                throw StagingEndedException.Failed(outcome.Code, outcome.Reason);
+            default:
+                throw StagingEndedException.Released(outcome.Code, outcome.Reason, -1);
+        }
+    }
+}

@@ -1,0 +1,15 @@
+namespace Swarm.Agent.Staging.Inputs;
+
+/// <summary>Aborts staging because an input is unavailable, and carries the attempt's outcome.</summary>
+internal sealed class StagingEndedException(ActivityOutcome outcome) : Exception
+{
+    internal ActivityOutcome Outcome { get; } = outcome;
+
+    /// <summary>The attempt fails.</summary>
+    internal static StagingEndedException Failed(ErrorCode code, string message) =>
+        new(new ActivityOutcome.Failed(code, message, RunFigures.None));
+
+    /// <summary>The attempt is released for requeueing.</summary>
+    internal static StagingEndedException Released(ErrorCode code, string message, int producer) =>
+        new(new ActivityOutcome.Released(code, message, producer));
+}

@@ -1,0 +1,133 @@
+using Swarm.Agent.Platform;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Staging.Outputs;
+
+/// <summary>Finds an attempt's outputs in its workspace: the declared ones and those that patterns match.</summary>
+internal sealed class OutputFinder(Workspace workspace)
+{
+    private const int MaxNamed = 10;
+    private const int MaxScanned = 100_000;
+    private const string Wildcards = "*?[";
+
+    private static readonly string[] s_mapOptions = ["each", "count", "elements"];
+    private static readonly EnumerationOptions s_allBelow = new()
+    {
+        RecurseSubdirectories = true,
+        IgnoreInaccessible = true,
+        AttributesToSkip = FileAttributes.ReparsePoint,
+    };
+
+    private readonly ActivitySpec _spec = workspace.Order.Spec;
+
+    /// <summary>The files and empty folders, by their paths in the manifest.</summary>
+    /// <exception cref="SwarmException">A required output is missing, or one has an unsupported file type.</exception>
+    internal Dictionary<string, FoundFile> Find()
+    {
+        // An output that links to the empty placeholder of a mount must not pass for the input.
+        foreach (InputMount mount in workspace.Mounts.Where(mount => mount.Source != mount.Target))
+        {
+            if (SafePath.Find(workspace.Root, Path.GetRelativePath(workspace.Root, mount.Target)) is not null
+                && !FileCalls.TryRemoveEmpty(mount.Target))
+            {
+                File.Delete(mount.Target);
+            }
+        }
+
+        ILookup<bool, OutputPlace> exist =
+            workspace.Outputs.ToLookup(place => FileCalls.Stat(place.WorkPath, follow: true) is not null);
+        (OutputPattern Pattern, (string Path, FoundFile File)[] Files)[] matched =
+            [.. _spec.OutputPatterns.Select(pattern => (pattern, Match(pattern).ToArray()))];
+        RefuseMissing(
+            [.. exist[false].Where(place => !_spec.OptionalOutputs.Contains(place.Ref)).Select(place => place.Ref)],
+            [.. matched.Where(one => !one.Pattern.IsOptional && one.Files.Length == 0)
+                .Select(one => one.Pattern.Glob)]);
+
+        Dictionary<string, FoundFile> found = new(StringComparer.Ordinal);
+        foreach ((string path, FoundFile file) in exist[true]
+            .SelectMany(place => Walk(place.WorkPath, place.Ref.BaseName, _ => false))
+            .Concat(matched.SelectMany(one => one.Files)))
+        {
+            found.TryAdd(path, file);
+        }
+
+        return found;
+    }
+
+    private static string Quoted(IEnumerable<string> names) =>
+        string.Join(", ", names.Select(name => $"'{Printable.Of(name)}'"));
+
+    private IEnumerable<(string Path, FoundFile File)> Walk(string start, string name, Predicate<string> skips) =>
+        new TreeWalk(workspace.Root, ErrorCode.OutputRejected) { FindsEmptyFolders = true, Skips = skips }
+            .Files(start).Select(file => (RefPath.Join(name, file.RelativePath), file));
+
+    private IEnumerable<(string Path, FoundFile File)> Match(OutputPattern pattern)
+    {
+        foreach (string match in new OutputGlob(pattern.Glob).Find(workspace.OutputDir))
+        {
+            string full = Path.Combine(workspace.OutputDir, match);
+            if (!IsOwn(full))
+            {
+                continue;
+            }
+
+            foreach ((string Path, FoundFile File) file
+                in Walk(full, match, below => !IsOwn(RefPath.Join(full, below))))
+            {
+                RefuseClash(match.Split('/')[0], pattern);
+                yield return file;
+            }
+        }
+    }
+
+    // Whether the activity's program created it.
+    private bool IsOwn(string path) => !workspace.IsInput(path)
+        && !(path == workspace.PathOf(ActivityContext.ElementsFile) && s_mapOptions.Any(_spec.Options.ContainsKey));
+
+    private void RefuseClash(string top, OutputPattern pattern)
+    {
+        if (workspace.Outputs.FirstOrDefault(place => place.Ref.BaseName == top) is { } declared
+            && declared.WorkPath != Path.Combine(workspace.OutputDir, top))
+        {
+            throw new SwarmException(
+                ErrorCode.OutputRejected,
+                $"the pattern '{Printable.Of(pattern.Glob)}' matches '{Printable.Of(top)}', which is also the name of "
+                + $"the output '{Printable.Of(declared.Ref.ToString())}'; rename one of them");
+        }
+    }
+
+    private void RefuseMissing(DataRef[] outputs, string[] patterns)
+    {
+        if (outputs.Length + patterns.Length == 0)
+        {
+            return;
+        }
+
+        string[] names = [.. outputs.Select(output => output.ToString())];
+        string what = string.Join(" or ", new[]
+        {
+            names.Length > 0 ? Quoted(names) : null,
+            patterns.Length > 0 ? $"a file that matches {Quoted(patterns)}" : null,
+        }.OfType<string>());
+        string remedy = names.Any(name => name.AsSpan().ContainsAny(Wildcards))
+            ? "Writes takes a name literally: use .WritesMatching(...) for a pattern"
+            : names.Length > 0 ? "correct the name, or use .MayWrite(...) for an optional output"
+            : "correct the pattern, or pass optional: true";
+        throw new SwarmException(
+            ErrorCode.OutputMissing, $"the command succeeded but did not create {what}; {remedy}\n{Created()}");
+    }
+
+    private string Created()
+    {
+        string[] files =
+        [
+            .. workspace.WorkFolders.SelectMany(folder => Directory.EnumerateFiles(folder, "*", s_allBelow))
+                .Take(MaxScanned).Where(IsOwn).Select(path => Path.GetRelativePath(workspace.OutputDir, path))
+                .OrderBy(path => path.Count(c => c == '/')).ThenBy(path => path, StringComparer.Ordinal),
+        ];
+        string more = files.Length > MaxNamed ? $" and {files.Length - MaxNamed} more" : "";
+        return files.Length == 0 ? "it created no file" : $"it created {Quoted(files.Take(MaxNamed))}{more}";
+    }
+}

@@ -1,0 +1,160 @@
+using Microsoft.Win32.SafeHandles;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Staging.Transfers;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Content;
+using Swarm.Agent.Storage.Workspaces;
+
+namespace Swarm.Agent.Staging.Reuse;
+
+/// <summary>Copies the checkpoint paths of one attempt into the content store, and out of it.</summary>
+internal sealed class CheckpointFiles(
+    Workspace workspace,
+    IReadOnlyList<string> paths,
+    DiskContentStore store,
+    ManifestFetcher manifests,
+    TimeProvider time)
+{
+    private const string CopyName = "checkpoint-copy";
+    private const int MaxAgeSeconds = 10_000_000;
+
+    private Dictionary<string, (FileStat Facts, OutputFile File)> _stored = [];
+
+    /// <summary>Writes the files of a checkpoint into the workspace, in place of inputs of the same name.</summary>
+    /// <exception cref="SwarmException">No agent holds them, a transfer failed, or the disk is full.</exception>
+    internal async Task RestoreAsync(OutputManifest manifest, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<OutputFile> files = await manifests.FetchAsync(manifest, cancellationToken);
+        DateTime now = time.GetUtcNow().UtcDateTime;
+        int lastRank = files.Select(file => file.WriteOrder).DefaultIfEmpty().Max();
+        foreach (OutputFile file in files.Where(file => paths.Any(path => RefPath.IsWithin(file.Path, path))))
+        {
+            (string folder, string below) = Locate(file.Path);
+            string target = below.Length > 0 ? SafePath.Prepare(folder, below) : folder;
+            if (file.IsDirectory)
+            {
+                Directory.CreateDirectory(target);
+                continue;
+            }
+
+            File.Delete(target);
+            await manifests.CopyAsync(file, target, cancellationToken);
+
+            // Programs often pick the newest of several checkpoint files. Some compare whole seconds only.
+            double age = Math.Min(lastRank - (double)file.WriteOrder, MaxAgeSeconds);
+            File.SetLastWriteTimeUtc(target, now.AddSeconds(-age));
+        }
+    }
+
+    /// <summary>
+    /// Stores the files as they are now. The stored contents are marked to stay until the log names them.
+    /// </summary>
+    /// <param name="rereadsAll">Whether to read also the files whose size and times are unchanged.</param>
+    /// <param name="cancellationToken">Ends it.</param>
+    /// <returns>The files; null if the program changed them meanwhile.</returns>
+    internal async Task<IReadOnlyList<OutputFile>?> SnapshotAsync(bool rereadsAll, CancellationToken cancellationToken)
+    {
+        using ContentPins.Scope use = store.BeginPinScope();
+        SortedDictionary<string, FoundFile> found = Find();
+        Dictionary<string, (FileStat Facts, OutputFile File)> stored = [];
+        foreach ((string path, FoundFile file) in found)
+        {
+            if (file.Stat.IsFolder)
+            {
+                stored[path] = (file.Stat, OutputFile.EmptyDirectory(path));
+                continue;
+            }
+
+            OutputFile? known = !rereadsAll && _stored.TryGetValue(path, out (FileStat Facts, OutputFile File) old)
+                && old.Facts == file.Stat ? old.File : null;
+            if (known is not null)
+            {
+                use.Pin(known.Digest);
+            }
+
+            stored[path] = (file.Stat, known is not null && store.SizeOf(known.Digest) is not null
+                ? known : await StoreAsync(file, use, cancellationToken) with { Path = path });
+        }
+
+        _stored = stored;
+        if (!Find().SequenceEqual(found))
+        {
+            return null;
+        }
+
+        OutputFile[] files =
+            [.. WriteOrder.Ranked([.. found.Select(one => (stored[one.Key].File, one.Value.Stat.WrittenNanos))])];
+        await store.EnsureEmptyBlobAsync(files, use, cancellationToken);
+        Array.ForEach(files, file => store.MarkUpload(file.Digest));
+        if (files.Length > OutputManifest.MaxInline)
+        {
+            byte[] list = OutputManifest.Encode(files);
+            store.MarkUpload(Digest.Of(list));
+            await store.ImportAsync(list, cancellationToken);
+        }
+
+        return files;
+    }
+
+    private (string Folder, string Below) Locate(string path) => path.Split('/', 2) switch
+    {
+        ["@agentdir", .. var rest] => (workspace.AgentDir, rest.FirstOrDefault("")),
+        ["@workingdir", .. var rest] => (workspace.WorkingDir, rest.FirstOrDefault("")),
+        ["@outputdir", .. var rest] => (workspace.OutputDir, rest.FirstOrDefault("")),
+        _ => (workspace.WorkingDir, path),
+    };
+
+    private SortedDictionary<string, FoundFile> Find()
+    {
+        SortedDictionary<string, FoundFile> found = new(StringComparer.Ordinal);
+        TreeWalk walk = new(workspace.Root, ErrorCode.OutputRejected) { FindsEmptyFolders = true };
+        foreach (string path in paths)
+        {
+            (string folder, string below) = Locate(path);
+            string start = Path.Combine(folder, below);
+            foreach (FoundFile file in FileCalls.Stat(start, follow: true) is null ? [] : walk.Files(start))
+            {
+                string name = RefPath.Join(path, file.RelativePath);
+                found[name] = RefPath.IsPlain(name) ? file : throw new SwarmException(
+                    ErrorCode.OutputRejected, $"the path '{Printable.Of(name, 60)}' is too long");
+            }
+        }
+
+        return found;
+    }
+
+    // The program still runs. The file is opened without the advisory lock that .NET takes, which could fail the
+    // program's own lock, and is checked after opening: a folder on its path may have become a link meanwhile.
+    private async Task<OutputFile> StoreAsync(FoundFile file, ContentPins.Scope use, CancellationToken cancellationToken)
+    {
+        int descriptor = Libc.Open(file.Path, Libc.ReadOnly | Libc.CloseOnExec | Libc.NonBlocking);
+        using SafeFileHandle source = descriptor >= 0 ? new SafeFileHandle(descriptor, ownsHandle: true)
+            : throw new IOException($"'{Printable.Of(file.Path)}' cannot be read: {Libc.LastError()}");
+        string opened = $"/proc/self/fd/{descriptor}";
+        if (FileCalls.RealPath(opened) != file.Path || FileCalls.Stat(opened, follow: true) is not { IsFile: true })
+        {
+            throw new IOException($"'{Printable.Of(file.Path)}' was replaced while it was read");
+        }
+
+        string copy = Path.Combine(workspace.Root, CopyName);
+        try
+        {
+            File.Delete(copy);
+            await using (FileStream target = new(copy, FileMode.CreateNew, FileAccess.Write))
+            {
+                if (!FileCalls.TryClone(source, target.SafeFileHandle))
+                {
+                    await using FileStream content = new(source, FileAccess.Read);
+                    await content.CopyToAsync(target, cancellationToken);
+                }
+            }
+
+            OutputFile taken = await store.ImportFileAsync(copy, use, cancellationToken);
+            return taken with { Executable = file.Stat.IsExecutable };
+        }
+        finally
+        {
+            File.Delete(copy);
+        }
+    }
+}

@@ -1,0 +1,129 @@
+using System.Text;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Storage;
+using Swarm.Agent.Storage.Content;
+
+namespace Swarm.Agent.Staging.Reuse;
+
+/// <summary>
+/// Caches the outputs of repeatable activities, keyed by a digest of the command, input contents, environment and
+/// programs.
+/// </summary>
+internal sealed class ResultCache
+{
+    private static readonly TimeSpan s_maxAge = TimeSpan.FromDays(90);
+
+    private readonly DiskContentStore _store;
+    private readonly FileDigestCache _outside;
+
+    internal ResultCache(DiskContentStore store, FileDigestCache outside, TimeProvider time)
+    {
+        _store = store;
+        _outside = outside;
+        foreach (FileInfo old in Directory.CreateDirectory(store.Folders.Reuse).EnumerateFiles())
+        {
+            if (time.GetUtcNow().UtcDateTime - old.LastWriteTimeUtc > s_maxAge)
+            {
+                old.Delete();
+            }
+        }
+    }
+
+    /// <summary>The cache key of an attempt; null if its outputs are not reusable.</summary>
+    internal async ValueTask<Digest?> KeyOfAsync(
+        ActivitySpec spec, IReadOnlyList<IReadOnlyList<PlannedFile>> inputs, CancellationToken cancellationToken)
+    {
+        if (!spec.IsRepeatable || spec.Outputs.Count + spec.OutputPatterns.Count == 0
+            || spec.Outputs.Any(output => output is DataRef.Uri))
+        {
+            return null;
+        }
+
+        StringBuilder all = new("swarm reuse 1");
+        void Add(string kind, IEnumerable<string> values) =>
+            all.Append('\0').Append(kind).Append('\0').AppendJoin('\0', values);
+        Add("plugin", [spec.Plugin, .. spec.Arguments]);
+        Add("options", PairsOf(spec.Options));
+        Add("variables", PairsOf(spec.Environment));
+        Add("outputs", spec.Outputs.Select(output => output.ToString()));
+        Add("folders", [spec.WorkingDirectory?.ToString() ?? "", spec.OutputDirectory?.ToString() ?? ""]);
+        Add("cores", [spec.Resources.ToString()]);
+        Add("site", HostFingerprint.Of(spec));
+
+        // Only when they are used, so that the keys of earlier releases stay valid.
+        void AddIfAny(string kind, string[] values) => Array.ForEach(values, value => Add(kind, [value]));
+        AddIfAny("optional", [.. spec.OptionalOutputs.Select(output => output.ToString())]);
+        AddIfAny("pattern", [.. spec.OutputPatterns.Select(pattern => $"{pattern.IsOptional} {pattern.Glob}")]);
+        AddIfAny("stdin", spec.StandardInput is { } input ? [input] : []);
+        AddIfAny("stdout", spec.StandardOutput is { } result ? [result] : []);
+        AddIfAny("stderr", spec.StandardError is { } error ? [error] : []);
+        AddIfAny("fails on", [.. spec.FailurePatterns]);
+        foreach (PlannedFile file in inputs.SelectMany(files => files))
+        {
+            Digest digest = file.Digest ?? (await _outside.DescribeAsync(file.LocalPath!, cancellationToken)).Digest;
+            Add("input", [file.Target, digest.ToString(), file.IsDirectory ? "d" : file.Executable ? "x" : ""]);
+        }
+
+        return Digest.Of(Encoding.UTF8.GetBytes(all.ToString()));
+    }
+
+    /// <summary>The cached outputs, pinned; null on a miss or if a blob was evicted.</summary>
+    internal IReadOnlyList<OutputFile>? Find(Digest key, ContentPins.Scope pins)
+    {
+        string path = PathOf(key);
+        if (!File.Exists(path))
+        {
+            return null;
+        }
+
+        IReadOnlyList<OutputFile> files = Read(path);
+        foreach (OutputFile file in files)
+        {
+            pins.Pin(file.Digest);
+        }
+
+        if (files.Count > 0 && files.All(file => _store.SizeOf(file.Digest) is not null))
+        {
+            return files;
+        }
+
+        File.Delete(path);
+        return null;
+    }
+
+    /// <summary>Caches an attempt's outputs.</summary>
+    /// <exception cref="SwarmException">The disk is full.</exception>
+    internal void Add(Digest key, IReadOnlyList<OutputFile> files)
+    {
+        string path = PathOf(key);
+        string temporary = $"{path}.{Guid.NewGuid():N}";
+        try
+        {
+            File.WriteAllBytes(temporary, OutputManifest.Encode(files));
+            File.Move(temporary, path, overwrite: true);
+        }
+        catch (IOException failure)
+        {
+            File.Delete(temporary);
+            throw DiskFailure.Of(failure, path);
+        }
+    }
+
+    private static IReadOnlyList<OutputFile> Read(string path)
+    {
+        try
+        {
+            return OutputManifest.Decode(File.ReadAllBytes(path));
+        }
+        catch (Exception torn) when (torn is FormatException or IOException)
+        {
+            return [];
+        }
+    }
+
+    private static IEnumerable<string> PairsOf(IReadOnlyDictionary<string, string> pairs) =>
+        pairs.OrderBy(pair => pair.Key, StringComparer.Ordinal).SelectMany(pair => new[] { pair.Key, pair.Value });
+
+    private string PathOf(Digest key) => Path.Combine(_store.Folders.Reuse, key.ToString());
+}

@@ -1,0 +1,125 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Storage.Content;
+using Swarm.Core.Messages;
+
+namespace Swarm.Agent.Staging.Transfers;
+
+/// <summary>
+/// Fetches blobs from peers. The core answers each request with offers, best first, and holders are tried until one
+/// delivers the right bytes. Concurrent requests for the same blob share one transfer.
+/// </summary>
+internal sealed class ContentFetcher(
+    DiskContentStore store,
+    IEventLog eventLog,
+    IBlobSource peers,
+    AgentMailbox mailbox,
+    TimeProvider time,
+    ILogger logger,
+    ContentLocator locator,
+    TransferLimiter traffic,
+    CancellationToken stopping)
+{
+    private readonly SingleFlight<string, FetchOutcome> _inFlight = new();
+
+    /// <summary>Fetches content.</summary>
+    /// <param name="need">The request; its number is assigned here.</param>
+    /// <param name="campaign">The campaign to charge; a shared transfer is charged to the first.</param>
+    /// <param name="cancellationToken">Cancels the wait; the transfer continues.</param>
+    internal Task<FetchOutcome> FetchAsync(DataRequest need, string campaign, CancellationToken cancellationToken) =>
+        _inFlight.GetAsync(
+            need.Digest?.ToString() ?? need.At!.ToString(), () => TransferAsync(need, campaign), cancellationToken);
+
+    /// <summary>Fetches a blob by digest and, if known, length.</summary>
+    internal Task<FetchOutcome> FetchAsync(
+        Digest digest, long sizeBytes, string campaign, CancellationToken cancellationToken) =>
+        FetchAsync(new DataRequest(0, digest, null, sizeBytes), campaign, cancellationToken);
+
+    /// <summary>
+    /// Fetches a file bundled with a campaign: from the broker, which stores it durably, or else from a peer.
+    /// </summary>
+    internal async Task<FetchOutcome> FetchBundledAsync(
+        CarriedFile file, string campaign, CancellationToken cancellationToken)
+    {
+        // A peer that ran an activity of the campaign has it too.
+        FetchOutcome outcome = await FetchFromPoolAsync(file.Digest, file.SizeBytes, cancellationToken);
+        return outcome.Code == ErrorCode.InputMissing
+            ? await FetchAsync(file.Digest, file.SizeBytes, campaign, cancellationToken)
+            : outcome;
+    }
+
+    /// <summary>Fetches a blob from the broker. A broker failure is reported as a missing input.</summary>
+    internal Task<FetchOutcome> FetchFromPoolAsync(
+        Digest digest, long sizeBytes, CancellationToken cancellationToken) =>
+        _inFlight.GetAsync(
+            $"pool {digest}",
+            () => traffic.InSlotAsync(
+                sizeBytes is >= 0 and <= SmallBlobFetcher.MaxBytes, () => TransferFromPoolAsync(digest, sizeBytes), stopping),
+            cancellationToken);
+
+    /// <summary>Waits for all transfers to end. Partial downloads are kept for the next process.</summary>
+    internal Task WhenAllAsync() => _inFlight.WhenAllAsync();
+
+    private async Task<FetchOutcome> TransferFromPoolAsync(Digest digest, long sizeBytes)
+    {
+        // It may have arrived since the caller checked.
+        if (store.SizeOf(digest) is not null)
+        {
+            return new FetchOutcome(ErrorCode.None, digest, 0, "");
+        }
+
+        try
+        {
+            await using Stream? content = await eventLog.OpenAsync(digest, stopping);
+            if (content is not null)
+            {
+                long bytes = content.Length;
+                await store.ReceiveAsync(
+                    digest,
+                    sizeBytes,
+                    (offset, _) =>
+                    {
+                        content.Position = offset;
+                        return ValueTask.FromResult(content);
+                    },
+                    stopping);
+                return new FetchOutcome(ErrorCode.None, digest, bytes, "") { Moved = new MovedBytes(bytes) };
+            }
+        }
+        catch (SwarmException full) when (full.Code == ErrorCode.DiskFull)
+        {
+            return new FetchOutcome(full.Code, default, 0, full.Message);
+        }
+        catch (SwarmException failure)
+        {
+            Log.PoolFailed(logger, digest.ToString(), failure.Message);
+        }
+
+        return new FetchOutcome(
+            ErrorCode.InputMissing, default, 0, "no reachable agent offers it, and the broker cannot provide it");
+    }
+
+    private async Task<FetchOutcome> TransferAsync(DataRequest need, string campaign)
+    {
+        using IDisposable slot = await locator.EnterAsync(stopping);
+        Effect.Fetch answer = await locator.LocateAsync(need, stopping);
+        if (answer.Offers.Count == 0)
+        {
+            return new FetchOutcome(ErrorCode.InputMissing, default, 0, "no reachable agent offers it")
+            {
+                IsDenied = answer.IsDenied,
+            };
+        }
+
+        try
+        {
+            HolderTransfer transfer = new(store, peers, mailbox, time, logger, traffic, campaign, stopping);
+            return await traffic.InSlotAsync(isSmall: false, () => transfer.RunAsync(answer.Offers), stopping);
+        }
+        catch (SwarmException failure)
+        {
+            return new FetchOutcome(failure.Code, default, 0, failure.Message);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Storage.Workspaces;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Staging.Transfers;
+
+/// <summary>
+/// Uploads outputs with external destinations. This precedes reporting the result, so an accepted result implies that
+/// they arrived.
+/// </summary>
+internal sealed class RemoteSender(MoverCatalog movers, ILogger logger, TransferLimiter traffic)
+{
+    /// <summary>Uploads all external outputs of an attempt.</summary>
+    /// <exception cref="SwarmException">An upload failed.</exception>
+    internal async ValueTask SendAsync(Workspace workspace, CancellationToken cancellationToken)
+    {
+        string campaign = workspace.Order.Activity.Campaign.Text;
+        IReadOnlyList<PublishItem>? kept = null;
+        foreach (OutputPlace place in workspace.Outputs)
+        {
+            if (place.Ref is DataRef.Uri remote)
+            {
+                kept ??= PublishItem.Read(workspace.Root);
+                PublishItem[] items = [.. kept.Where(item => item.Place == place.PublishedPath)];
+                if (items.Length == 0 && workspace.Order.Spec.OptionalOutputs.Contains(remote))
+                {
+                    continue;
+                }
+
+                using TransferLimiter.Flow flow = await traffic.BeginAsync(
+                    remote, isUpload: true, campaign, cancellationToken);
+                MoveRequest move = new()
+                {
+                    Remote = remote,
+                    Files = [.. items.Where(item => !item.IsDirectory).Select(FileOf)],
+                    LocalPath = place.WorkPath,
+                    Moved = flow.Add,
+                    MaxBytesPerSecond = traffic.ShareBytesPerSecond,
+                };
+                await SendByAnyAsync(move, MoverCatalog.OwnerOf(workspace.Order), cancellationToken);
+            }
+        }
+    }
+
+    private static RemoteFile FileOf(PublishItem item) => new(item.Below, -1)
+    {
+        Digest = Digest.TryParse(item.Content, out Digest digest) ? digest : null,
+        Executable = item.Executable,
+    };
+
+    private async ValueTask SendByAnyAsync(MoveRequest move, DataOwner owner, CancellationToken cancellationToken)
+    {
+        List<string> reasons = [];
+        foreach (IDataMover mover in movers.Sending(move.Remote, move.Files.Count))
+        {
+            try
+            {
+                await mover.ForOwner(owner).SendAsync(move, cancellationToken);
+                return;
+            }
+            catch (SwarmException missing) when (missing.Code == ErrorCode.CannotStart)
+            {
+                Log.RemoteFailed(logger, move.Remote.ToString(), mover.Name, missing.Message);
+                reasons.Add(missing.Message);
+            }
+        }
+
+        throw new SwarmException(
+            reasons.Count == 0 ? ErrorCode.BadReference : ErrorCode.TransferFailed,
+            reasons.Count == 0 ? $"no plugin of this agent sends to '{Printable.Of(move.Remote.ToString())}'"
+                : string.Join("; ", reasons));
+    }
+}

@@ -1,0 +1,227 @@
+using Microsoft.Extensions.Logging;
+using Microsoft.Win32.SafeHandles;
+using Swarm.Agent.Platform;
+
+namespace Swarm.Agent.Storage.Content;
+
+/// <summary>
+/// The content store's directory: looks up files by digest, adds them atomically and tracks their total size.
+/// </summary>
+internal sealed class BlobDirectory
+{
+    // Bounds the memory of an LRU scan to a few MiB, regardless of the store's size.
+    private const int MaxLeastUsed = 65_536;
+    private const string Plain = "";
+    private const string Runnable = ".x";
+
+    private static readonly string[] s_suffixes = [Plain, Runnable];
+
+    private readonly AgentFolders _folders;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private long _files;
+    private long _bytes;
+
+    internal BlobDirectory(AgentFolders folders, TimeProvider time, ILogger logger)
+    {
+        _folders = folders;
+        _time = time;
+        _logger = logger;
+        Directory.CreateDirectory(folders.Content);
+        Directory.CreateDirectory(folders.Quarantine);
+        foreach (FileInfo file in new DirectoryInfo(folders.Content).EnumerateFiles("*", SearchOption.AllDirectories))
+        {
+            if (TryRead(file, out StoredBlob blob))
+            {
+                Count(blob.SizeBytes);
+            }
+            else
+            {
+                // A temporary file left by a process that was killed.
+                file.Delete();
+            }
+        }
+    }
+
+    /// <summary>The number and total size of the stored files.</summary>
+    internal ContentUsage Usage => new(Interlocked.Read(ref _files), Interlocked.Read(ref _bytes));
+
+    /// <summary>The path of a blob, after an integrity check; null if it is not stored.</summary>
+    /// <param name="digest">The blob.</param>
+    /// <param name="runnable">Whether to prefer the executable copy if there are two.</param>
+    internal string? Find(Digest digest, bool runnable = false)
+    {
+        foreach (string suffix in runnable ? [Runnable, Plain] : s_suffixes)
+        {
+            string path = PathOf(digest, suffix);
+            if (FileCalls.Stat(path, follow: false) is { } facts
+                && (ContentSeal.IsIntact(facts, digest) || VerifyOrQuarantine(path, digest)))
+            {
+                return path;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Rehashes a blob regardless of its seal, and quarantines it if it is corrupt.</summary>
+    internal void Verify(Digest digest)
+    {
+        foreach (string path in s_suffixes.Select(suffix => PathOf(digest, suffix)).Where(File.Exists))
+        {
+            VerifyOrQuarantine(path, digest);
+        }
+    }
+
+    /// <summary>The quarantined blobs with their detection times, newest last.</summary>
+    internal IReadOnlyList<(Digest Digest, DateTimeOffset Found)> Quarantined()
+    {
+        List<(Digest, DateTimeOffset Found)> damaged = [];
+        foreach (FileInfo file in new DirectoryInfo(_folders.Quarantine).EnumerateFiles())
+        {
+            if (ContentSeal.TryReadQuarantine(file.Name, out Digest digest, out DateTimeOffset found))
+            {
+                damaged.Add((digest, found));
+            }
+        }
+
+        return [.. damaged.OrderBy(one => one.Found)];
+    }
+
+    /// <summary>Whether a blob has a hard link outside the store.</summary>
+    internal bool IsShared(Digest digest) =>
+        s_suffixes.Any(suffix => FileCalls.Stat(PathOf(digest, suffix), follow: false) is { Links: > 1 });
+
+    /// <summary>Updates the access time used for LRU eviction.</summary>
+    internal void Touch(string path) => FileCalls.SetAccessTime(path, _time.GetUtcNow());
+
+    /// <summary>The evictable files, least recently used first.</summary>
+    internal IEnumerable<StoredBlob> LeastUsed(Predicate<Digest> isEvictable)
+    {
+        // The queue drops the most recently used first, so the least recently used remain.
+        PriorityQueue<StoredBlob, long> least = new();
+        DirectoryInfo root = new(_folders.Content);
+        foreach (FileInfo file in root.EnumerateFiles("*", SearchOption.AllDirectories))
+        {
+            if (TryRead(file, out StoredBlob blob) && isEvictable(blob.Digest))
+            {
+                least.Enqueue(blob, -blob.UsedTicks);
+                if (least.Count > MaxLeastUsed)
+                {
+                    least.Dequeue();
+                }
+            }
+        }
+
+        return least.UnorderedItems.Select(item => item.Element).OrderBy(file => file.UsedTicks);
+    }
+
+    /// <summary>Deletes all copies of a blob.</summary>
+    /// <returns>Their total size.</returns>
+    internal long Remove(Digest digest) => s_suffixes.Sum(suffix =>
+        new FileInfo(PathOf(digest, suffix)) is { Exists: true } file
+            ? Remove(new StoredBlob(digest, suffix == Runnable, file.Length, 0)) : 0);
+
+    /// <summary>Deletes one file.</summary>
+    /// <returns>Its size; 0 if it was already gone.</returns>
+    internal long Remove(StoredBlob file)
+    {
+        string path = PathOf(file.Digest, file.IsRunnable ? Runnable : Plain);
+        if (!File.Exists(path))
+        {
+            return 0;
+        }
+
+        File.Delete(path);
+        Interlocked.Decrement(ref _files);
+        Interlocked.Add(ref _bytes, -file.SizeBytes);
+        return file.SizeBytes;
+    }
+
+    /// <summary>Adds a blob by creating it under a temporary name and renaming it.</summary>
+    internal async ValueTask<string> AddAsync(Digest digest, string suffix, Func<string, ValueTask> make)
+    {
+        string path = PathOf(digest, suffix);
+        if (File.Exists(path))
+        {
+            return path;
+        }
+
+        string temporary = $"{path}.{Guid.NewGuid():N}";
+        try
+        {
+            FileCalls.TryMakeFolder(Path.GetDirectoryName(path)!);
+            await make(temporary);
+            long sizeBytes = new FileInfo(temporary).Length;
+            if (FileCalls.TryRename(temporary, path))
+            {
+                Count(sizeBytes);
+            }
+            else if (!File.Exists(path))
+            {
+                File.Move(temporary, path);
+                Count(sizeBytes);
+            }
+        }
+        catch (IOException failure)
+        {
+            throw DiskFailure.Of(failure, path);
+        }
+        finally
+        {
+            File.Delete(temporary);
+        }
+
+        return path;
+    }
+
+    private static bool TryRead(FileInfo file, out StoredBlob blob)
+    {
+        bool isContent = Digest.TryParse(Path.GetFileNameWithoutExtension(file.Name), out Digest digest)
+            && s_suffixes.Contains(file.Extension, StringComparer.Ordinal);
+        blob = isContent && file.Exists
+            ? new StoredBlob(digest, file.Extension == Runnable, file.Length, file.LastAccessTimeUtc.Ticks)
+            : default;
+        return isContent;
+    }
+
+    private string PathOf(Digest digest, string suffix)
+    {
+        string name = digest.ToString();
+        return Path.Combine(_folders.Content, name[..2], name + suffix);
+    }
+
+    private bool VerifyOrQuarantine(string path, Digest digest)
+    {
+        try
+        {
+            using (SafeFileHandle file = File.OpenHandle(path))
+            {
+                if (FileHasher.Hash(file).Digest == digest)
+                {
+                    ContentSeal.Apply(path, digest);
+                    return true;
+                }
+            }
+
+            long sizeBytes = new FileInfo(path).Length;
+            string name = ContentSeal.QuarantineName(digest, _time.GetUtcNow());
+            File.Move(path, Path.Combine(_folders.Quarantine, name), overwrite: true);
+            Interlocked.Decrement(ref _files);
+            Interlocked.Add(ref _bytes, -sizeBytes);
+            Log.ContentQuarantined(_logger, digest.ToString(), _folders.Quarantine);
+        }
+        catch (IOException)
+        {
+            // Another thread quarantined it concurrently.
+        }
+
+        return false;
+    }
+
+    private void Count(long sizeBytes)
+    {
+        Interlocked.Increment(ref _files);
+        Interlocked.Add(ref _bytes, sizeBytes);
+    }
+}

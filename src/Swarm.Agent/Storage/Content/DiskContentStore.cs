@@ -1,0 +1,342 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Runtime;
+
+namespace Swarm.Agent.Storage.Content;
+
+/// <summary>
+/// The content store on the agent's local disk. Blobs are read-only, sealed files that are checked before each use; a
+/// modified one is quarantined and never served.
+/// </summary>
+/// <remarks>
+/// File systems with reflinks (btrfs, XFS) need no hard links. Elsewhere an output is stored and published by hard
+/// link, so nothing is stored twice. The file mode stops writes except by root, whose edits break the seal. Inputs are
+/// hard links too, but tasks that run as root get copies. A blob that reaches the link limit (65,000 on ext4) is
+/// copied.
+/// </remarks>
+internal sealed class DiskContentStore : IContentStore
+{
+    private const string RunnableSuffix = ".x";
+
+    // Creates the file with its final mode, because each extra system call matters with many small files.
+    private static readonly FileStreamOptions s_small = new()
+    {
+        Mode = FileMode.CreateNew,
+        Access = FileAccess.Write,
+        Share = FileShare.ReadWrite | FileShare.Delete,
+        BufferSize = 0,
+        UnixCreateMode = (UnixFileMode)FileStat.ReadOnly,
+    };
+
+    private readonly TimeProvider _time;
+    private readonly string _own;
+    private readonly BlobDirectory _blobs;
+    private readonly BlobReceiver _receiver;
+    private readonly ContentBudget _budget;
+    private readonly ContentProtection _protection;
+    private readonly FileSharing _sharing = new();
+    private readonly Action<Digest>? _verifyOnPin;
+
+    internal DiskContentStore(FabricOptions options, IContentNeeds needs, TimeProvider time, ILogger logger)
+    {
+        _time = time;
+        Folders = new AgentFolders(options.Root);
+        _blobs = new BlobDirectory(Folders, time, logger);
+        _verifyOnPin = options.Verify == VerifyContent.Always ? _blobs.Verify : null;
+        _protection = new ContentProtection(Folders, needs, time);
+        _budget = new ContentBudget(options, _blobs, _protection, time, logger);
+        _own = FileCalls.RealPath(Folders.Own) ?? Folders.Own;
+        _receiver = new BlobReceiver(Folders.Partial, options.StallTimeout, time);
+        WriteOrder = new WriteOrder(_sharing);
+    }
+
+    /// <summary>The directory layout.</summary>
+    internal AgentFolders Folders { get; }
+
+    /// <summary>Orders the modification times of files that come from here.</summary>
+    internal WriteOrder WriteOrder { get; }
+
+    /// <summary>The number and total size of the stored files.</summary>
+    internal ContentUsage Usage => _blobs.Usage;
+
+    /// <summary>Corrupt blobs, which are no longer used but are kept for inspection.</summary>
+    internal IReadOnlyList<(Digest Digest, DateTimeOffset Found)> Quarantined => _blobs.Quarantined();
+
+    /// <summary>Starts a pin scope. A blob that is found after being pinned stays until the scope ends.</summary>
+    internal ContentPins.Scope BeginPinScope() => _protection.Pins.Begin(_verifyOnPin);
+
+    /// <summary>Protects an uploaded blob from eviction until the log refers to it.</summary>
+    /// <exception cref="SwarmException">The disk is full.</exception>
+    internal void MarkUpload(Digest digest) => _protection.Uploads.Add(digest);
+
+    /// <summary>Reserves space until the result is disposed of.</summary>
+    /// <exception cref="SwarmException">There is no space.</exception>
+    internal ValueTask<IDisposable?> ReserveAsync(long sizeBytes, CancellationToken cancellationToken) =>
+        _budget.ReserveAsync(sizeBytes, cancellationToken);
+
+    /// <summary>Locks a partial download, which also protects it from cleanup.</summary>
+    internal ValueTask<IDisposable> EnterPartialAsync(Digest name, CancellationToken cancellationToken) =>
+        _receiver.EnterAsync(name, cancellationToken);
+
+    /// <summary>Deletes intermediate outputs that have no remaining consumers.</summary>
+    /// <returns>The number and total size of the deleted files, and whether more will become deletable.</returns>
+    internal ValueTask<(int Files, long Bytes, bool IsMoreLeft)> RemoveSpentAsync(
+        CancellationToken cancellationToken) => _budget.RemoveSpentAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public long? SizeOf(Digest digest) => Find(digest) is { } path ? new FileInfo(path).Length : null;
+
+    /// <summary>Whether the store has an executable copy of a blob.</summary>
+    internal bool IsRunnable(Digest digest) =>
+        Find(digest, executable: true)?.EndsWith(RunnableSuffix, StringComparison.Ordinal) == true;
+
+    /// <inheritdoc/>
+    public Stream? TryOpen(Digest digest)
+    {
+        try
+        {
+            return Find(digest) is { } path
+                ? new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete)
+                : null;
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<Digest> ImportAsync(string path, CancellationToken cancellationToken)
+    {
+        using ContentPins.Scope pins = BeginPinScope();
+        return (await ImportFileAsync(path, pins, cancellationToken)).Digest;
+    }
+
+    /// <summary>Imports a blob from memory.</summary>
+    internal async ValueTask<Digest> ImportAsync(byte[] content, CancellationToken cancellationToken)
+    {
+        Digest digest = Digest.Of(content);
+        await ReceiveAsync(
+            digest,
+            content.Length,
+            (offset, _) => ValueTask.FromResult<Stream>(new MemoryStream(content[(int)offset..])),
+            cancellationToken);
+        return digest;
+    }
+
+    /// <summary>Stores a small, already verified blob from memory.</summary>
+    /// <exception cref="SwarmException">The disk is full.</exception>
+    internal async ValueTask AddSmallAsync(
+        Digest digest, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
+    {
+        using IDisposable? reservation = await _budget.ReserveAsync(content.Length, cancellationToken);
+        await AddAsync(digest, "", place =>
+        {
+            using FileStream file = new(place, s_small);
+            file.Write(content.Span);
+            ContentSeal.Apply(file.SafeFileHandle, content.Length, digest, _time.GetUtcNow());
+            return ValueTask.CompletedTask;
+        });
+    }
+
+    /// <summary>
+    /// Imports and pins a file. A file in a workspace stays there, read-only, and shares its data with the store.
+    /// </summary>
+    internal async ValueTask<OutputFile> ImportFileAsync(
+        string path, ContentPins.Scope pins, CancellationToken cancellationToken)
+    {
+        try
+        {
+            (Digest digest, long sizeBytes) = await FileHasher.HashAsync(path, cancellationToken);
+            bool executable = FileCalls.Stat(path, follow: false) is { IsExecutable: true };
+            pins.Pin(digest);
+            if (Find(digest) is null)
+            {
+                using IDisposable? reservation = await _budget.ReserveAsync(sizeBytes, cancellationToken);
+                await AddAsync(
+                    digest,
+                    executable ? RunnableSuffix : "",
+                    place => PutAsync(path, place, digest, executable, cancellationToken));
+            }
+
+            return new OutputFile(path, sizeBytes, digest, executable);
+        }
+        catch (IOException failure)
+        {
+            throw DiskFailure.Of(failure, path);
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask ReceiveAsync(
+        Digest digest, Func<long, CancellationToken, ValueTask<Stream>> openAt, CancellationToken cancellationToken) =>
+        ReceiveAsync(digest, BlobReceiver.UnknownSize, openAt, cancellationToken);
+
+    /// <summary>Receives a blob of known length. A shorter stream counts as an interrupted transfer.</summary>
+    internal async ValueTask ReceiveAsync(
+        Digest digest,
+        long sizeBytes,
+        Func<long, CancellationToken, ValueTask<Stream>> openAt,
+        CancellationToken cancellationToken)
+    {
+        using IDisposable gate = await _receiver.EnterAsync(digest, cancellationToken);
+        if (Find(digest) is not null)
+        {
+            return;
+        }
+
+        using IDisposable? reservation = await _budget.ReserveAsync(Math.Max(0, sizeBytes), cancellationToken);
+        string partial = await _receiver.ReceiveAsync(digest, sizeBytes, openAt, cancellationToken);
+        long unreservedBytes = sizeBytes < 0 ? new FileInfo(partial).Length : 0;
+        using IDisposable? more = await _budget.ReserveAsync(unreservedBytes, cancellationToken);
+        await AddAsync(digest, "", place =>
+        {
+            File.Move(partial, place, overwrite: true);
+            Seal(place, digest, executable: false);
+            return ValueTask.CompletedTask;
+        });
+
+        // The partial file remains if the same blob was added concurrently.
+        File.Delete(partial);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask LinkIntoAsync(
+        Digest digest, string path, bool executable, CancellationToken cancellationToken)
+    {
+        string source = await WithMode(digest, executable, cancellationToken);
+        if (FileSharing.IgnoresModes)
+        {
+            await _sharing.CopyAsync(source, path, cancellationToken);
+        }
+        else
+        {
+            await _sharing.LinkAsync(source, path, cancellationToken);
+        }
+
+        FileCalls.SetMode(path, executable ? FileStat.Runnable : FileStat.ReadOnly);
+    }
+
+    /// <summary>
+    /// Links a blob even for tasks that run as root; the caller must protect it with a read-only mount.
+    /// </summary>
+    internal async ValueTask ShareIntoAsync(
+        Digest digest, string path, bool executable, CancellationToken cancellationToken)
+    {
+        await _sharing.LinkAsync(await WithMode(digest, executable, cancellationToken), path, cancellationToken);
+        FileCalls.SetMode(path, executable ? FileStat.Runnable : FileStat.ReadOnly);
+    }
+
+    /// <summary>The path of a blob; null if it is not stored.</summary>
+    internal string? PathOf(Digest digest, bool executable) => Find(digest, executable);
+
+    /// <summary>Stores the empty content if a list has empty folders, so every digest in the list is here.</summary>
+    internal async ValueTask EnsureEmptyBlobAsync(
+        IEnumerable<OutputFile> files, ContentPins.Scope pins, CancellationToken cancellationToken)
+    {
+        if (files.FirstOrDefault(file => file.IsDirectory) is { } folder)
+        {
+            pins.Pin(folder.Digest);
+            await ImportAsync(Array.Empty<byte>(), cancellationToken);
+        }
+    }
+
+    /// <summary>Copies a file that its owner may still modify: by reflink if possible.</summary>
+    internal ValueTask CopyAsync(string source, string target, CancellationToken cancellationToken) =>
+        _sharing.CopyAsync(source, target, cancellationToken);
+
+    /// <summary>Atomically creates or replaces a path with a blob.</summary>
+    internal async ValueTask PublishAsync(
+        Digest digest, string path, bool executable, CancellationToken cancellationToken)
+    {
+        string source = await WithMode(digest, executable, cancellationToken);
+        string temporary = TemporarySiblingOf(path);
+        try
+        {
+            await _sharing.LinkAsync(source, temporary, cancellationToken);
+            FileCalls.SetMode(temporary, executable ? FileStat.Runnable : FileStat.ReadOnly);
+            File.Move(temporary, path, overwrite: true);
+        }
+        catch (IOException failure)
+        {
+            throw DiskFailure.Of(failure, path);
+        }
+        finally
+        {
+            // Renaming one hard link over another of the same file does nothing and leaves both.
+            File.Delete(temporary);
+        }
+    }
+
+    /// <summary>
+    /// A hidden temporary name in the same directory, so that the rename works even if that directory is a separate
+    /// mount.
+    /// </summary>
+    internal static string TemporarySiblingOf(string place) =>
+        Path.Combine(Path.GetDirectoryName(place)!, $"{AgentFolders.Hidden}-{Guid.NewGuid():N}");
+
+    private string? Find(Digest digest, bool executable = false)
+    {
+        string? path = _blobs.Find(digest, executable);
+        if (path is not null && _budget.IsLimited)
+        {
+            _blobs.Touch(path);
+        }
+
+        return path;
+    }
+
+    private async ValueTask<string> AddAsync(Digest digest, string suffix, Func<string, ValueTask> make)
+    {
+        string path = await _blobs.AddAsync(digest, suffix, make);
+        if (_budget.IsLimited)
+        {
+            _blobs.Touch(path);
+        }
+
+        return path;
+    }
+
+    private static void Seal(string path, Digest digest, bool executable)
+    {
+        ContentSeal.Apply(path, digest);
+        FileCalls.SetMode(path, executable ? FileStat.Runnable : FileStat.ReadOnly);
+    }
+
+    private async ValueTask PutAsync(
+        string path, string place, Digest digest, bool executable, CancellationToken cancellationToken)
+    {
+        // A file outside the agent's directory, or with another hard link, is not ours to seal or share.
+        if (!RefPath.IsWithin(path, _own) || FileCalls.Stat(path, follow: false) is { Links: > 1 })
+        {
+            await _sharing.CopyAsync(path, place, cancellationToken);
+        }
+        else
+        {
+            await _sharing.LinkAsync(path, place, cancellationToken);
+        }
+
+        Seal(place, digest, executable);
+    }
+
+    // Hard links share their mode, so a blob may be stored twice: once executable and once not.
+    private async ValueTask<string> WithMode(Digest digest, bool executable, CancellationToken cancellationToken)
+    {
+        string suffix = executable ? RunnableSuffix : "";
+        string source = Find(digest, executable)
+            ?? throw new SwarmException(ErrorCode.InputMissing, $"content {digest.Short} is no longer in the store");
+        if (source.EndsWith(RunnableSuffix, StringComparison.Ordinal) != executable)
+        {
+            long sizeBytes = new FileInfo(source).Length;
+            using IDisposable? reservation = await _budget.ReserveAsync(sizeBytes, cancellationToken);
+            source = await AddAsync(digest, suffix, async place =>
+            {
+                await _sharing.CopyAsync(source, place, cancellationToken);
+                Seal(place, digest, executable);
+            });
+        }
+
+        return source;
+    }
+}

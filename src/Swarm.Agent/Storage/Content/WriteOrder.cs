@@ -1,0 +1,208 @@
+using Swarm.Agent.Platform;
+
+namespace Swarm.Agent.Storage.Content;
+
+/// <summary>Sets modification times so that a file never looks older than one that was written before it.</summary>
+/// <remarks>
+/// A private copy can get any time. A hard link to stored content shares its time with the store, where the fraction of
+/// the second is the <see cref="ContentSeal"/>: only the whole seconds can change, and only while no other workspace or
+/// published output links to it. Otherwise the link is replaced by a copy. Small files yield to large ones.
+/// </remarks>
+internal sealed class WriteOrder(FileSharing sharing)
+{
+    private const long StepNanos = 1000;
+
+    // Files up to this size are copied rather than moving a larger one.
+    private const long SmallBytes = 1L << 20;
+
+    // The largest files that are copied to enter their window, and to keep their order among the others.
+    private const long MaxWindowCopyBytes = 16L << 20;
+    private const long MaxOrderCopyBytes = 1L << 30;
+
+    // A caller links first and reads the times under this lock. So it either is counted as a link by a caller that
+    // would change a time, or sees the changed time.
+    private readonly Lock _gate = new();
+
+    private enum Ownership
+    {
+        Private,
+        Exclusive,
+        Shared,
+    }
+
+    /// <summary>Gives files their rank by modification time.</summary>
+    internal static IReadOnlyList<OutputFile> Ranked(IReadOnlyList<(OutputFile File, long WrittenNanos)> files)
+    {
+        long[] times =
+            [.. files.Where(one => !one.File.IsDirectory).Select(one => one.WrittenNanos).Distinct().Order()];
+        return
+        [
+            .. files.Select(one => one.File.IsDirectory
+                ? one.File : one.File with { WriteOrder = Array.BinarySearch(times, one.WrittenNanos) }),
+        ];
+    }
+
+    /// <summary>Whether a file is large enough to be worth ordering in the store before it is linked.</summary>
+    internal static bool IsLarge(long sizeBytes) => sizeBytes > SmallBytes;
+
+    /// <summary>Orders files that were linked or copied from the store.</summary>
+    /// <exception cref="SwarmException">The disk is full.</exception>
+    internal async ValueTask ApplyAsync(
+        IEnumerable<OrderedFile> files, WriteWindow window, CancellationToken cancellationToken)
+    {
+        foreach ((Entry entry, long nanos) in Order(files, window, isInStore: false, mayCopy: true))
+        {
+            string copy = DiskContentStore.TemporarySiblingOf(entry.File.Path);
+            try
+            {
+                await sharing.CopyAsync(entry.File.Path, copy, cancellationToken);
+                FileCalls.SetMode(copy, entry.Facts.IsExecutable ? FileStat.Runnable : FileStat.ReadOnly);
+                FileCalls.TrySetWriteTime(copy, nanos);
+                File.Move(copy, entry.File.Path, overwrite: true);
+            }
+            finally
+            {
+                File.Delete(copy);
+            }
+        }
+    }
+
+    /// <summary>Orders files as far as that needs no copy, so that later links to them are in order already.</summary>
+    /// <param name="files">The files.</param>
+    /// <param name="window">Where their times should lie.</param>
+    /// <param name="isInStore">Whether the paths are those of the store itself.</param>
+    internal void Prepare(IEnumerable<OrderedFile> files, WriteWindow window, bool isInStore) =>
+        Order(files, window, isInStore, mayCopy: false);
+
+    private List<(Entry Entry, long Nanos)> Order(
+        IEnumerable<OrderedFile> files, WriteWindow window, bool isInStore, bool mayCopy)
+    {
+        lock (_gate)
+        {
+            Step[][][] levels =
+            [
+                .. files.Select(file => Read(file, isInStore)).OfType<Entry>()
+                    .GroupBy(entry => entry.File.Level).OrderBy(level => level.Key)
+                    .Select(level => level.GroupBy(entry => entry.File.Group).Select(StepsOf).ToArray()),
+            ];
+            long ceiling = Math.Max(SetFloors(levels), Math.Max(window.NotBefore, window.NotAfter));
+            Pass pass = new(window.NotBefore, mayCopy);
+            foreach (Step[][] level in levels.AsEnumerable().Reverse())
+            {
+                long above = ceiling;
+                ceiling = level.Min(steps => steps.AsEnumerable().Reverse().Aggregate(above, pass.Settle));
+            }
+
+            return pass.Copies;
+        }
+    }
+
+    private static Entry? Read(OrderedFile file, bool isInStore) =>
+        FileCalls.Stat(file.Path, follow: false) is not { IsFile: true } facts ? null : new Entry(
+            file,
+            facts,
+            facts.Links == 1 && !isInStore ? Ownership.Private
+            : facts.Links == (isInStore ? 1 : 2) && ContentSeal.IsIntact(facts, file.Digest) ? Ownership.Exclusive
+            : Ownership.Shared);
+
+    // Files of one rank get one time. Large links cannot share a time without a copy: of those, the larger counts as
+    // the earlier, as data precedes its index.
+    private static Step[] StepsOf(IEnumerable<Entry> group) =>
+    [
+        .. group.GroupBy(entry => entry.File.Rank).OrderBy(rank => rank.Key).SelectMany(rank =>
+        {
+            Entry[] all =
+            [
+                .. rank.OrderBy(entry => entry.Ownership == Ownership.Private)
+                    .ThenByDescending(entry => entry.Facts.SizeBytes)
+                    .ThenBy(entry => entry.File.Digest.Prefix),
+            ];
+            int last = Math.Max(0, all.Count(entry => entry.IsLargeLink) - 1);
+            return all[..last].Select(entry => new Step([entry])).Append(new Step(all[last..]));
+        }),
+    ];
+
+    // A large file whose time cannot change is a lower bound for all that follows it.
+    private static long SetFloors(Step[][][] levels)
+    {
+        long highest = 0;
+        foreach (Step[][] level in levels)
+        {
+            long below = highest;
+            foreach (Step[] steps in level)
+            {
+                long floor = below;
+                foreach (Step step in steps)
+                {
+                    step.Floor = floor;
+                    floor = step.Entries[0] is { IsLargeLink: true, Ownership: Ownership.Shared } fixedTime
+                        ? Math.Max(floor, fixedTime.Facts.WrittenNanos) : floor;
+                }
+
+                highest = Math.Max(highest, floor);
+            }
+        }
+
+        return highest;
+    }
+
+    private sealed record Entry(OrderedFile File, FileStat Facts, Ownership Ownership)
+    {
+        internal bool IsLargeLink => Ownership != Ownership.Private && IsLarge(Facts.SizeBytes);
+    }
+
+    /// <summary>Files that get one time: that of the first.</summary>
+    private sealed record Step(Entry[] Entries)
+    {
+        internal long Floor { get; set; }
+    }
+
+    /// <summary>One walk from the latest file to the earliest.</summary>
+    private sealed class Pass(long notBefore, bool mayCopy)
+    {
+        internal List<(Entry Entry, long Nanos)> Copies { get; } = [];
+
+        /// <summary>Gives a step its time, and returns the upper bound for the step before it.</summary>
+        internal long Settle(long ceiling, Step step)
+        {
+            Entry first = step.Entries[0];
+            long floor = Math.Min(ceiling, step.Floor);
+            long wanted = Math.Min(ceiling, Math.Max(floor, first.File.Level > 0 ? notBefore : 0));
+            long time = first.Facts.WrittenNanos;
+            if (first.Ownership == Ownership.Exclusive && (time > ceiling || time < wanted))
+            {
+                long sealedTime = ContentSeal.LatestTime(ceiling, first.File.Digest, first.Facts.SizeBytes);
+                time = FileCalls.TrySetWriteTime(first.File.Path, sealedTime) ? sealedTime : time;
+            }
+
+            bool isCheap = first.Ownership == Ownership.Private || first.Facts.SizeBytes <= MaxWindowCopyBytes;
+            if ((time > ceiling || time < (isCheap ? wanted : floor)) && TryMove(first, ceiling))
+            {
+                time = ceiling;
+            }
+
+            foreach (Entry other in step.Entries.Skip(1).Where(other => other.Facts.WrittenNanos != time))
+            {
+                TryMove(other, time);
+            }
+
+            return Math.Min(Math.Min(time, ceiling), Math.Max(time - StepNanos, wanted));
+        }
+
+        private bool TryMove(Entry entry, long nanos)
+        {
+            if (entry.Ownership == Ownership.Private)
+            {
+                return FileCalls.TrySetWriteTime(entry.File.Path, nanos);
+            }
+
+            if (!mayCopy || entry.Facts.SizeBytes > MaxOrderCopyBytes)
+            {
+                return false;
+            }
+
+            Copies.Add((entry, nanos));
+            return true;
+        }
+    }
+}

@@ -1,0 +1,9 @@
+namespace Swarm.Agent.Storage;
+
+/// <summary>A file on disk and its position in the order in which files were written.</summary>
+/// <param name="Path">Its absolute path.</param>
+/// <param name="Digest">Its content.</param>
+/// <param name="Level">Files of a higher level were written later; 0 for data that no activity wrote.</param>
+/// <param name="Group">Files of one level and different groups have no known order.</param>
+/// <param name="Rank">Within a group, files of a higher rank were written later.</param>
+internal sealed record OrderedFile(string Path, Digest Digest, int Level, int Group, int Rank);

@@ -1,0 +1,244 @@
+using System.Text.Json;
+using Swarm.Agent.Platform;
+using Swarm.Core.Messages;
+using Swarm.Plugins;
+
+namespace Swarm.Agent.Storage.Workspaces;
+
+/// <summary>
+/// An attempt's private folder, which contains its <c>@agentdir</c>, <c>@workingdir</c> and <c>@outputdir</c>. Its
+/// files become visible only when its result is accepted.
+/// </summary>
+/// <remarks>
+/// It exists on disk only after <see cref="Create"/>, so an activity that needs no folder pays nothing.
+/// </remarks>
+internal sealed class Workspace
+{
+    /// <summary>The subfolder that stands for the campaign's folder.</summary>
+    private const string View = "view";
+
+    /// <summary>The subfolder for outputs that are published at the agent's root.</summary>
+    private const string Out = "out";
+
+    private const string InputsFile = "inputs.json";
+
+    private readonly AgentFolders _folders;
+    private HashSet<string>? _inputs;
+
+    internal Workspace(AgentFolders folders, RunOrder order, ContentPins.Scope pins)
+    {
+        ActivitySpec spec = order.Spec;
+        _folders = folders;
+        Order = order;
+        Pins = pins;
+        Root = folders.Run(order.Activity, order.Attempt);
+        AgentDir = Path.Combine(Root, View);
+        WorkingDir = Below(AgentDir, spec.WorkingDirectory is DataRef.Folder work ? work.Path : Slug.Of(spec.Name));
+        OutputDir = spec.OutputDirectory switch
+        {
+            null => WorkingDir,
+            DataRef.Relative below => Below(WorkingDir, below.Path),
+            DataRef other => PathOf(other),
+        };
+        Outputs = [.. spec.Outputs.Select(Place)];
+    }
+
+    internal RunOrder Order { get; }
+
+    /// <summary>Pins the attempt's inputs and outputs until its result is accepted or rejected.</summary>
+    internal ContentPins.Scope Pins { get; }
+
+    /// <summary>The folder that contains all files of the attempt.</summary>
+    internal string Root { get; }
+
+    /// <summary>What <c>@agentdir</c> means in this attempt.</summary>
+    internal string AgentDir { get; }
+
+    /// <summary>What <c>@workingdir</c> means in this attempt.</summary>
+    internal string WorkingDir { get; }
+
+    /// <summary>What <c>@outputdir</c> means in this attempt.</summary>
+    internal string OutputDir { get; }
+
+    /// <summary>
+    /// The folders that hold inputs and outputs. The agent's and job scripts' own files are outside them.
+    /// </summary>
+    internal IEnumerable<string> WorkFolders =>
+        new[] { AgentDir, Path.Combine(Root, Out) }.Where(Directory.Exists);
+
+    /// <summary>The working and published paths of its outputs, in declaration order.</summary>
+    internal IReadOnlyList<OutputPlace> Outputs { get; }
+
+    /// <summary>The result cache key; null if the outputs are not reusable.</summary>
+    internal Digest? ReuseKey { get; set; }
+
+    /// <summary>How its read-only inputs may be shared.</summary>
+    internal InputSharing Sharing { get; set; }
+
+    /// <summary>The read-only mounts that its programs need.</summary>
+    internal List<InputMount> Mounts { get; } = [];
+
+    /// <summary>When it began, in nanoseconds since 1970, if it waited for other activities; otherwise 0.</summary>
+    internal long BeganNanos { get; set; }
+
+    /// <summary>Where the agent keeps the images of containers.</summary>
+    internal string Images => _folders.Images;
+
+    /// <summary>The file that stores the program's standard output.</summary>
+    internal string OutputLog => _folders.OutputLog(Order.Activity, Order.Attempt);
+
+    /// <summary>The file that stores the program's standard error.</summary>
+    internal string ErrorLog => _folders.ErrorLog(Order.Activity, Order.Attempt);
+
+    /// <summary>Whether it is on disk.</summary>
+    internal bool IsCreated { get; private set; }
+
+    /// <summary>Whether it has finished map elements that another attempt can reuse.</summary>
+    internal bool HasElements => File.Exists(Path.Combine(WorkingDir, ActivityContext.ElementsFile));
+
+    /// <summary>Creates the folders, clearing any left by a previous process.</summary>
+    /// <exception cref="SwarmException">
+    /// The disk is full, or a reference leads into the agent's internal folder.
+    /// </exception>
+    internal void Create()
+    {
+        if (Outputs.FirstOrDefault(place => RefPath.IsWithin(place.PublishedPath, AgentFolders.Hidden)) is { } own)
+        {
+            throw new SwarmException(
+                ErrorCode.BadReference, $"'{own.Ref}' leads into the agent's own folder; publish elsewhere");
+        }
+
+        try
+        {
+            _folders.Prepare(Order.Activity.Campaign);
+            if (!FileCalls.TryMakeFolder(Root))
+            {
+                FolderRemoval.Remove(Root);
+                Directory.CreateDirectory(Root);
+            }
+
+            FileCalls.TryMakeFolder(AgentDir);
+            Make(WorkingDir);
+            Make(OutputDir);
+            foreach (OutputPlace place in Outputs)
+            {
+                Make(Path.GetDirectoryName(place.WorkPath)!);
+            }
+
+            IsCreated = true;
+        }
+        catch (IOException failure)
+        {
+            throw DiskFailure.Of(failure, Root);
+        }
+    }
+
+    /// <summary>The absolute path of a path below the working directory.</summary>
+    internal string PathOf(string path) => Below(WorkingDir, path);
+
+    /// <summary>Where the agent itself finds a file that programs see below the working directory.</summary>
+    internal string SourceOf(string path) => PathOf(path) is var full
+        && Mounts.Find(mount => RefPath.IsWithin(full, mount.Target)) is { } mounted
+            ? mounted.Source + full[mounted.Target.Length..] : full;
+
+    /// <summary>The place of a file or folder of the output directory that a pattern matched.</summary>
+    internal OutputPlace PlaceOf(string name) => Place(new DataRef.Relative(name));
+
+    /// <summary>Records the paths of its input files, from the working directory.</summary>
+    internal void NoteInputs(IEnumerable<string> paths)
+    {
+        _inputs = new HashSet<string>(paths, StringComparer.Ordinal);
+        if (Order.Spec.OutputPatterns.Count > 0)
+        {
+            // Patterns leave inputs out, also when a restarted agent collects the outputs of a batch job.
+            File.WriteAllBytes(Path.Combine(Root, InputsFile), JsonSerializer.SerializeToUtf8Bytes(_inputs));
+        }
+    }
+
+    /// <summary>Whether an absolute path is that of an input file.</summary>
+    internal bool IsInput(string path) => (_inputs ??= ReadInputs()).Contains(Path.GetRelativePath(WorkingDir, path));
+
+    /// <summary>Takes over an earlier attempt's folders and their contents.</summary>
+    internal void TakeOver(Workspace earlier)
+    {
+        if (Directory.Exists(earlier.Root))
+        {
+            FolderRemoval.Remove(Root);
+            Directory.Move(earlier.Root, Root);
+            IsCreated = true;
+        }
+    }
+
+    /// <summary>Removes the folders, whatever the program did to their modes.</summary>
+    internal void Remove()
+    {
+        if (!IsCreated)
+        {
+            return;
+        }
+
+        IsCreated = false;
+        bool wasEmpty = FileCalls.TryRemoveEmpty(WorkingDir)
+            && FileCalls.TryRemoveEmpty(AgentDir)
+            && FileCalls.TryRemoveEmpty(Root);
+        if (!wasEmpty)
+        {
+            FolderRemoval.Remove(Root);
+        }
+    }
+
+    // Directory.CreateDirectory checks every ancestor; skip that when the parent is known to exist.
+    private void Make(string folder)
+    {
+        if (folder == AgentDir || folder == Root)
+        {
+            return;
+        }
+
+        if (Path.GetDirectoryName(folder) is { } above && (above == AgentDir || above == Root))
+        {
+            FileCalls.TryMakeFolder(folder);
+        }
+        else
+        {
+            Directory.CreateDirectory(folder);
+        }
+    }
+
+    private HashSet<string> ReadInputs()
+    {
+        string path = Path.Combine(Root, InputsFile);
+        try
+        {
+            return File.Exists(path) ? JsonSerializer.Deserialize<HashSet<string>>(File.ReadAllBytes(path)) ?? [] : [];
+        }
+        catch (JsonException damaged)
+        {
+            throw new IOException($"'{path}' is damaged", damaged);
+        }
+    }
+
+    private static string Below(string folder, string path) => path.Length == 0 ? folder : Path.Combine(folder, path);
+
+    private string PathOf(DataRef reference) => reference switch
+    {
+        DataRef.Folder { Root: NamedFolder.AgentDir } folder => Below(AgentDir, folder.Path),
+        DataRef.Folder { Root: NamedFolder.WorkingDir } folder => Below(WorkingDir, folder.Path),
+        DataRef.Folder { Root: NamedFolder.OutputDir } folder => Below(OutputDir, folder.Path),
+        DataRef.Relative relative => Below(OutputDir, relative.Path),
+        DataRef.At at => Path.Combine(Root, Out, at.BaseName),
+        DataRef.Uri remote => Below(OutputDir, remote.BaseName),
+        _ => throw Invariant.Unreachable(reference),
+    };
+
+    private OutputPlace Place(DataRef reference)
+    {
+        string work = PathOf(reference);
+        string published = reference is DataRef.At at
+            ? at.Path
+            : Path.Combine(
+                Path.GetRelativePath(_folders.Root, _folders.Campaign(Order.Activity.Campaign)),
+                Path.GetRelativePath(AgentDir, work));
+        return new OutputPlace(reference, work, published);
+    }
+}

@@ -1,0 +1,148 @@
+using Swarm.Core.Messages;
+using Swarm.Protocol;
+using Raw = Swarm.Protocol.V1.PoolEntry.Types;
+
+namespace Swarm.Agent.Wire;
+
+/// <summary>
+/// Encodes and decodes the log entries for assignments, progress and results, which are the hot path.
+/// </summary>
+internal static class RunEntryCodec
+{
+    internal static Raw.CampaignRetried Write(LogEntry.CampaignRetried retried)
+    {
+        Raw.CampaignRetried wire = new()
+        {
+            CampaignId = retried.Campaign.Text,
+            Asker = OwnerCodec.Write(retried.Requester),
+        };
+        wire.Activities.AddRange(retried.Activities);
+        return wire;
+    }
+
+    internal static LogEntry.CampaignRetried Read(Raw.CampaignRetried wire) => new(
+        CampaignId.Parse(wire.CampaignId),
+        [.. wire.Activities.Select(index => WireCheck.NonNegative(index, "an activity's index"))])
+    {
+        Requester = OwnerCodec.Read(wire.Asker),
+    };
+
+    internal static Raw.ActivitiesCanceled Write(LogEntry.ActivitiesCanceled canceled) => new()
+    {
+        CampaignId = canceled.Campaign.Text,
+        Activities = { canceled.Activities },
+        Reason = canceled.Reason,
+        Asker = OwnerCodec.Write(canceled.Requester),
+    };
+
+    internal static LogEntry.ActivitiesCanceled Read(Raw.ActivitiesCanceled wire) => new(
+        CampaignId.Parse(wire.CampaignId),
+        [.. wire.Activities.Select(index => WireCheck.NonNegative(index, "an activity's index"))],
+        wire.Reason)
+    {
+        Requester = OwnerCodec.Read(wire.Asker),
+    };
+
+    internal static Raw.Assigned Write(LogEntry.Assigned assigned)
+    {
+        Invariant.That(assigned.Slot == assigned.Certificate.Slot, "a certificate is for the slot it decides");
+        return new Raw.Assigned
+        {
+            Batch = BatchCodec.Write(assigned.Batch),
+            Certificate = ConsensusCodec.Write(assigned.Certificate),
+        };
+    }
+
+    internal static LogEntry.Assigned Read(Raw.Assigned wire)
+    {
+        Certificate certificate = ConsensusCodec.Read(wire.Certificate);
+        return new LogEntry.Assigned(certificate.Slot, BatchCodec.Read(wire.Batch), certificate);
+    }
+
+    internal static Raw.Running Write(LogEntry.Running running)
+    {
+        Raw.Running wire = new() { Author = MembershipCodec.Write(running.Author) };
+        ColumnsOf(wire).Write(running.Runs, run => (run.Activity, run.Attempt));
+        wire.State.AddRange(running.Runs.Select(run => ModelCodec.Encode(run.State)));
+        if (running.Runs.Any(run => run.Note.Length > 0))
+        {
+            wire.Note.AddRange(running.Runs.Select(run => run.Note));
+        }
+
+        for (int i = 0; i < running.Runs.Count; i++)
+        {
+            if (ResumeCodec.Write(running.Runs[i].Checkpoint) is { } checkpoint)
+            {
+                wire.Checkpoints[i] = checkpoint;
+            }
+        }
+
+        return wire;
+    }
+
+    internal static LogEntry.Running Read(Raw.Running wire)
+    {
+        (ActivityId Activity, Attempt Attempt)[] rows = ColumnsOf(wire).Read();
+        WireCheck.Columns(rows.Length, wire.State.Count);
+        if (wire.Note.Count > 0)
+        {
+            WireCheck.Columns(rows.Length, wire.Note.Count);
+        }
+
+        RunReport[] runs = new RunReport[rows.Length];
+        for (int i = 0; i < runs.Length; i++)
+        {
+            ActivityState state = ModelCodec.Decode(wire.State[i]);
+            runs[i] = state.IsOpen()
+                ? new RunReport(
+                    rows[i].Activity, rows[i].Attempt, state, wire.Note.Count > 0 ? wire.Note[i] : "")
+                {
+                    Checkpoint = ResumeCodec.Read(wire.Checkpoints.GetValueOrDefault(i)),
+                }
+                : throw new FormatException($"a run does not report {state}");
+        }
+
+        return new LogEntry.Running(MembershipCodec.Read(wire.Author), runs);
+    }
+
+    internal static Raw.Finished Write(LogEntry.Finished finished)
+    {
+        Raw.Finished wire = new() { Author = MembershipCodec.Write(finished.Author) };
+        Dictionary<CampaignId, int> indexes = [];
+        foreach (RunResult run in finished.Runs)
+        {
+            wire.Runs.Add(new Raw.Run
+            {
+                Campaign = ActivityColumns.IndexOf(run.Activity.Campaign, indexes, wire.Campaigns),
+                Index = run.Activity.Index,
+                Attempt = run.Attempt.Number,
+                Outcome = OutcomeCodec.Encode(run.Outcome),
+                Provenance = ResumeCodec.Write(run.Provenance),
+                Checkpoint = ResumeCodec.Write(run.Checkpoint),
+            });
+        }
+
+        return wire;
+    }
+
+    internal static LogEntry.Finished Read(Raw.Finished wire)
+    {
+        CampaignId[] campaigns = ActivityColumns.ReadTable(wire.Campaigns);
+        RunResult[] runs = [.. wire.Runs.Select(run => Read(run, campaigns))];
+        return new LogEntry.Finished(MembershipCodec.Read(wire.Author), runs);
+    }
+
+    private static RunResult Read(Raw.Run run, CampaignId[] campaigns)
+    {
+        ActivityId activity = new(
+            ActivityColumns.At(campaigns, run.Campaign), WireCheck.NonNegative(run.Index, "an activity's index"));
+        return new RunResult(activity, WireCheck.Attempt(run.Attempt), OutcomeCodec.Decode(run.Outcome))
+        {
+            Provenance = ResumeCodec.Read(run.Provenance),
+            Checkpoint = ResumeCodec.Read(run.Checkpoint),
+        };
+    }
+
+    private static ActivityColumns ColumnsOf(Raw.Running wire) =>
+        new(wire.Campaigns, wire.Campaign, wire.Index, wire.Attempt);
+}

@@ -1,0 +1,8 @@
+using Swarm.Cli.Configuration;
+
+namespace Swarm.Cli.Agent;
+
+/// <summary>The configuration sources given on an agent's command line.</summary>
+/// <param name="ConfigFile">The full path of the YAML file, or null.</param>
+/// <param name="Flags">The settings given by flags.</param>
+internal sealed record AgentCommandLine(string? ConfigFile, IReadOnlyList<Setting> Flags);

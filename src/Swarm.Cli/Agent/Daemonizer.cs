@@ -1,0 +1,92 @@
+using System.ComponentModel;
+using System.Globalization;
+using System.Runtime.InteropServices;
+
+namespace Swarm.Cli.Agent;
+
+/// <summary>Detaches a process from its terminal: starts a new session and redirects output to a log file.</summary>
+internal static partial class Daemonizer
+{
+    private const string LogVariable = "SWARM_DETACHED_LOG";
+    private const int Terminate = 15;
+    private const long MaxLogBytes = 16 << 20;
+
+    /// <summary>Sets the variable that makes a child process detach and log to the file.</summary>
+    internal static void Request(IDictionary<string, string?> variables, string logFile) =>
+        variables[LogVariable] = logFile;
+
+    /// <summary>Sends SIGTERM to a detached process, which Ctrl-C does not reach.</summary>
+    internal static void Stop(int processId) => _ = Signal(processId, Terminate);
+
+    /// <summary>Detaches this process if its parent requested that.</summary>
+    internal static void DetachIfRequested()
+    {
+        if (Environment.GetEnvironmentVariable(LogVariable) is { Length: > 0 } logFile)
+        {
+            Environment.SetEnvironmentVariable(LogVariable, null);
+            Detach(logFile);
+        }
+    }
+
+    private static void Detach(string logFile)
+    {
+        Rotate(logFile);
+        using FileStream log = new(logFile, FileMode.Append, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
+        using FileStream devNull = new("/dev/null", FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+
+        // A process group leader cannot start a session. It then stays in its group, which is harmless.
+        _ = StartSession();
+        string?[] outputs = [LinkOf(1), LinkOf(2)];
+        string[] callers = [.. outputs.OfType<string>().Where(IsPipe)];
+        Redirect(devNull, 0);
+        Redirect(log, 1);
+        Redirect(log, 2);
+        ClosePipes(callers, devNull);
+    }
+
+    // A reader of the command's output blocks until every write end of the pipe is closed, and this process may have
+    // inherited several.
+    private static void ClosePipes(IReadOnlyCollection<string> pipes, FileStream devNull)
+    {
+        foreach (string entry in Directory.GetFileSystemEntries("/proc/self/fd"))
+        {
+            int descriptor = int.Parse(Path.GetFileName(entry), CultureInfo.InvariantCulture);
+            if (descriptor > 2 && LinkOf(descriptor) is { } link && pipes.Contains(link))
+            {
+                Redirect(devNull, descriptor);
+            }
+        }
+    }
+
+    private static string? LinkOf(int descriptor) => new FileInfo($"/proc/self/fd/{descriptor}").LinkTarget;
+
+    private static bool IsPipe(string link) => link.StartsWith("pipe:", StringComparison.Ordinal);
+
+    /// <summary>Rotates a large log, keeping one old file.</summary>
+    private static void Rotate(string logFile)
+    {
+        if (new FileInfo(logFile) is { Exists: true, Length: > MaxLogBytes })
+        {
+            File.Move(logFile, logFile + ".1", overwrite: true);
+        }
+    }
+
+    private static void Redirect(FileStream to, int descriptor)
+    {
+        if (Duplicate(to.SafeFileHandle.DangerousGetHandle().ToInt32(), descriptor) < 0)
+        {
+            throw new HostConfigurationException(
+                $"Cannot detach: {new Win32Exception(Marshal.GetLastPInvokeError()).Message}. Start it without "
+                    + "--detach.");
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "setsid", SetLastError = true)]
+    private static partial int StartSession();
+
+    [LibraryImport("libc", EntryPoint = "kill")]
+    private static partial int Signal(int processId, int signal);
+
+    [LibraryImport("libc", EntryPoint = "dup2", SetLastError = true)]
+    private static partial int Duplicate(int from, int to);
+}

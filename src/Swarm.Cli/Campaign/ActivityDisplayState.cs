@@ -1,0 +1,71 @@
+using Swarm.Model;
+using Swarm.Sdk;
+
+namespace Swarm.Cli.Campaign;
+
+/// <summary>An activity's state for the progress display, built from its events.</summary>
+internal sealed class ActivityDisplayState(string name)
+{
+    private DateTimeOffset? _ready;
+    private DateTimeOffset? _begun;
+    private DateTimeOffset? _running;
+
+    internal string Name { get; } = name;
+
+    internal string Series { get; } = NameSeries.Of(name);
+
+    internal ActivityState State { get; private set; } = ActivityState.Created;
+
+    internal string Agent { get; private set; } = "";
+
+    internal int Attempt { get; private set; }
+
+    internal string Message { get; private set; } = "";
+
+    /// <summary>The resource usage of the last finished attempt.</summary>
+    internal RunFigures Cost { get; private set; } = RunFigures.None;
+
+    /// <summary>The time from ready to started, excluding staging once that is known.</summary>
+    internal TimeSpan Waited
+    {
+        get
+        {
+            TimeSpan staging = State.IsFinal() ? TimeSpan.FromMicroseconds(Cost.StagingMicros) : TimeSpan.Zero;
+            return _ready is { } ready && _begun is { } begun && begun > ready + staging
+                ? begun - ready - staging
+                : TimeSpan.Zero;
+        }
+    }
+
+    /// <summary>How long it ran, or has been running.</summary>
+    internal TimeSpan RanAt(DateTimeOffset now) => State.IsFinal() ? TimeSpan.FromMicroseconds(Cost.RunMicros)
+        : State == ActivityState.Running && _running is { } running && now > running ? now - running
+        : TimeSpan.Zero;
+
+    internal void Apply(CampaignEvent change)
+    {
+        State = change.State;
+        Attempt = Math.Max(Attempt, change.Attempt);
+        Agent = change.Agent.Length > 0 || change.State == ActivityState.Queued ? change.Agent : Agent;
+        Message = change.Message;
+        switch (change.State)
+        {
+            case ActivityState.Queued:
+                _ready = change.Time;
+                _begun = _running = null;
+                break;
+            case ActivityState.StagingIn or ActivityState.Running:
+                _begun ??= change.Time;
+                _running ??= change.State == ActivityState.Running ? change.Time : null;
+                break;
+            case ActivityState.Completed or ActivityState.Failed:
+                _begun ??= change.Time - TimeSpan.FromMicroseconds(change.Cost.RunMicros + change.Cost.StagingMicros);
+                break;
+        }
+
+        if (change.Cost != RunFigures.None)
+        {
+            Cost = change.Cost;
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Cli.Campaign;
+
+/// <summary>A running campaign's state for the progress display: an initial report, updated by each event.</summary>
+internal sealed class CampaignDisplayState
+{
+    private readonly List<ActivityDisplayState> _activities = [];
+    private readonly Dictionary<string, ActivityDisplayState> _byName = new(StringComparer.Ordinal);
+
+    internal CampaignDisplayState(CampaignReport report)
+    {
+        Id = report.Summary.Id;
+        Name = report.Summary.Name;
+        Submitted = report.Summary.Submitted;
+        Total = report.Summary.Activities;
+        foreach (ActivitySummary activity in Waves.InOrder(report.Activities))
+        {
+            Add(new ActivityDisplayState(activity.Name));
+        }
+    }
+
+    internal string Id { get; }
+
+    internal string Name { get; }
+
+    internal DateTimeOffset Submitted { get; }
+
+    /// <summary>How many activities the campaign has; more than are shown when there are very many.</summary>
+    internal int Total { get; }
+
+    /// <summary>The activities, each after those it depends on.</summary>
+    internal IReadOnlyList<ActivityDisplayState> Activities => _activities;
+
+    /// <summary>When the last change was made, by the broker's clock.</summary>
+    internal DateTimeOffset LastChange { get; private set; }
+
+    /// <summary>How many activities are in each state.</summary>
+    internal IReadOnlyDictionary<ActivityState, int> Counts()
+    {
+        Dictionary<ActivityState, int> counts = _activities.GroupBy(a => a.State).ToDictionary(
+            g => g.Key, g => g.Count());
+        counts[ActivityState.Created] = counts.GetValueOrDefault(ActivityState.Created) + Math.Max(
+            0, Total - _activities.Count);
+        return counts;
+    }
+
+    internal void Apply(CampaignEvent change)
+    {
+        LastChange = change.Time;
+        if (change.Activity is { } name)
+        {
+            if (!_byName.TryGetValue(name, out ActivityDisplayState? activity))
+            {
+                activity = Add(new ActivityDisplayState(name));
+            }
+
+            activity.Apply(change);
+        }
+    }
+
+    private ActivityDisplayState Add(ActivityDisplayState activity)
+    {
+        _activities.Add(activity);
+        _byName[activity.Name] = activity;
+        return activity;
+    }
+}

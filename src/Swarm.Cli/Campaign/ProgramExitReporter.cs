@@ -1,0 +1,39 @@
+using Swarm.Sdk;
+
+namespace Swarm.Cli.Campaign;
+
+/// <summary>Explains why a campaign program exited without dispatching a campaign.</summary>
+internal static class ProgramExitReporter
+{
+    // How the dotnet host exits when it finds no SDK, or none that global.json accepts.
+    private const int NoSdk = 145;
+    private const int NoFittingSdk = 155;
+
+    /// <summary>Prints the explanation and returns the exit code.</summary>
+    internal static int WithoutCampaign(int programExitCode, FileInfo file, CommandContext context)
+    {
+        switch (programExitCode)
+        {
+            case ExitCode.Done:
+                context.Terminal.WriteMessage(
+                    $"'{file.Name}' exited without dispatching a campaign. Call 'await campaign.DispatchAsync()'.");
+                return ExitCode.Usage;
+            case ExitCode.Failed:
+                context.Terminal.WriteMessage(
+                    $"'{file.Name}' does not compile, or exited with 1 before it dispatched a campaign; see above.");
+                return ExitCode.Usage;
+            case NoSdk or NoFittingSdk:
+                context.Terminal.WriteMessage(
+                    $"'{file.Name}' cannot be compiled: a campaign in C# needs the .NET SDK 10, and 'dotnet' found "
+                    + "none. Install it; the runtime alone is not enough.");
+                return ExitCode.HostUnfit;
+            case > ExitCode.Interrupted:
+                context.Terminal.WriteMessage(
+                    $"'{file.Name}' crashed ({programExitCode}) before it dispatched a campaign; see above.");
+                return ExitCode.Usage;
+            default:
+                // The program has printed its error and exited with the code that swarm itself would use.
+                return programExitCode;
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using System.Text;
+using Swarm.Model;
+using Swarm.Sdk.Formats;
+using Swarm.Sdk.Formats.Documents;
+
+namespace Swarm.Cli.Campaign;
+
+/// <summary>Imports a campaign file that is a workflow document rather than a C# program.</summary>
+internal static class WorkflowFileImporter
+{
+    /// <summary>The help text of the campaign file argument.</summary>
+    internal const string ArgumentDescription = "Campaign file: a C# program (.cs) or a WfFormat instance (.json)";
+
+    private const string Extension = ".json";
+
+    /// <summary>Whether a file is a document to import rather than a program to run.</summary>
+    internal static bool IsDocument(FileInfo file) =>
+        file.Exists && file.Extension.Equals(Extension, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Imports the document and prints the import notes.</summary>
+    /// <exception cref="FormatException">The format is unknown.</exception>
+    /// <exception cref="CampaignInvalidException">The document is invalid; all problems are listed.</exception>
+    internal static async Task<Sdk.Campaign> ReadAsync(
+        FileInfo file, WfFormatOptions options, CommandContext context, CancellationToken cancellationToken)
+    {
+        byte[] document = await Task.Run(() => AsUtf8(file), cancellationToken);
+        ICampaignImporter[] importers = [new WfFormatImporter(options)];
+        ICampaignImporter importer = importers.FirstOrDefault(known => known.Recognizes(document))
+            ?? throw new FormatException(
+                $"'{file.Name}' is not in a known workflow format ({string.Join(", ", importers.Select(
+                    known => known.Format))}). Name another file.");
+        ImportReport report = importer.Import(document, file.FullName);
+        foreach (ImportNote note in report.Notes)
+        {
+            context.Terminal.WriteMessage($"{file.Name}: {Printable.Of(note.ToString(), 400)}");
+        }
+
+        return report.Campaign;
+    }
+
+    // PowerShell saves redirected output as UTF-16.
+    private static byte[] AsUtf8(FileInfo file)
+    {
+        using FileStream bytes = file.OpenRead();
+        try
+        {
+            return Encoding.UTF8.GetBytes(TextDecoding.Read(bytes, DocumentParser.MaxBytes));
+        }
+        catch (FormatException unusable)
+        {
+            throw new FormatException(
+                $"'{file.Name}' {unusable.Message}. Name a WfFormat instance in plain JSON.", unusable);
+        }
+    }
+}

@@ -1,4 +1,0 @@
-namespace Swarm.Core.Consensus;
-
-/// <summary>A batch digest and a ballot in which the batch received a vote.</summary>
-public readonly record struct BallotMark(Digest Batch, int Ballot);

@@ -1,0 +1,419 @@
+using Swarm.Core.Local.Appends;
+using Swarm.Core.Messages;
+using Swarm.Core.Policies;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.State;
+using Swarm.Core.State.Ledger;
+
+namespace Swarm.Core.Local.Runs;
+
+/// <summary>
+/// This agent's runs: those that are queued, those that are running, and results that are not yet in the log. Resources
+/// are reserved before a run starts and freed when it ends.
+/// </summary>
+internal sealed class LocalRunQueue(CoreSettings settings, ReplicatedState state, AppendTracker appends, WorkAuthorizer authorizer)
+{
+    private const int MaxResults = 512;
+
+    // Without this limit, backfilled small runs would starve a large one.
+    private const long MaxBackfillMicros = 30_000_000;
+
+    private readonly SortedDictionary<ActivityId, Run> _runs = [];
+    private readonly List<Run> _queue = [];
+    private readonly List<RunResult> _results = [];
+    private readonly SortedDictionary<long, List<RunResult>> _sent = [];
+
+    // Ended runs whose result may make more urgent work ready, until the log has that result.
+    private readonly Dictionary<(ActivityId, Attempt), Resources> _unconfirmed = [];
+    private ResourceSum _withheld;
+    private Resources _used = new(0);
+    private ResourceSum _queued;
+    private long _meanMicros = settings.UnknownRunMicros;
+    private Resources _reserved = new(0);
+
+    /// <summary>The moving average of recent run times, in microseconds.</summary>
+    internal long MeanMicros => _meanMicros;
+
+    // The work to prefetch in order to hide decision latency, if runs stay as short as the recent ones.
+    private long PrefetchMilliCores =>
+        Math.Min(settings.MaxAhead, Lanes * settings.AheadMicros / Math.Max(1, _meanMicros)) * 1000;
+
+    private int Lanes => Math.Max(1, settings.Capabilities.Resources.MilliCores / 1000);
+
+    /// <summary>The number of started runs.</summary>
+    internal int Running => _runs.Count - _queue.Count;
+
+    /// <summary>The number of queued runs.</summary>
+    internal int Queued => _queue.Count;
+
+    /// <summary>The resources of the started runs.</summary>
+    internal Resources Used => _used;
+
+    /// <summary>What neither running nor queued activities need; negative where the queue exceeds it.</summary>
+    internal ResourceSum Free => new ResourceSum(
+            -_queued.MilliCores, -_queued.MemoryBytes - _withheld.MemoryBytes, -_queued.Gpus - _withheld.Gpus)
+        .Plus(settings.Capabilities.Resources).Minus(_used);
+
+    /// <summary>Whether the budget differs for long work.</summary>
+    internal bool DependsOnLength => PrefetchMilliCores > 0 || _withheld.MilliCores > 0;
+
+    /// <summary>All runs with their state and its start time, for status output.</summary>
+    internal IEnumerable<(ActivityId Activity, Attempt Attempt, ActivityState State, Instant Since)> Held =>
+        _runs.Values.Select(run => (run.Order.Activity, run.Order.Attempt, run.State, run.Since));
+
+    /// <summary>Whether all runs have ended and their results are in the log.</summary>
+    internal bool IsIdle => _runs.Count == 0 && _results.Count == 0 && _sent.Count == 0;
+
+    /// <summary>
+    /// How much more work to accept: the free cores, plus enough prefetch to stay busy during the next decision.
+    /// </summary>
+    /// <param name="isForLongWork">
+    /// Whether long activities are next. They are not prefetched, and do not use the cores of a run whose successors
+    /// are about to become ready.
+    /// </param>
+    internal int BudgetMilliCores(bool isForLongWork)
+    {
+        if (_reserved.MilliCores > 0)
+        {
+            return 0;
+        }
+
+        long ahead = isForLongWork ? -_withheld.MilliCores : PrefetchMilliCores;
+        return (int)(settings.Capabilities.Resources.MilliCores + ahead - _used.MilliCores - QueuedMilliCores());
+    }
+
+    // A run that waits for memory or a GPU does not count against the cores.
+    private long QueuedMilliCores() => _used.MemoryBytes == 0 && _used.Gpus == 0 ? _queued.MilliCores
+        : _queue.Select(run => run.Order.Spec.Resources).Where(HasRoomFor).Sum(needs => (long)needs.MilliCores);
+
+    /// <summary>When the cores become free, counting the started runs and then the queue in order.</summary>
+    internal LaneSchedule LanesAt(Instant now)
+    {
+        LaneSchedule lanes = new(settings.Capabilities.Resources.MilliCores);
+        foreach (Run run in _runs.Values.Where(run => run.State != ActivityState.Assigned))
+        {
+            lanes.Take(run.Order.Spec.Resources.MilliCores, run.RemainingMicros(now));
+        }
+
+        foreach (Run run in _queue)
+        {
+            lanes.Take(run.Order.Spec.Resources.MilliCores, run.ExpectedMicros);
+        }
+
+        return lanes;
+    }
+
+    /// <summary>When the running and queued activities release their resources.</summary>
+    internal ResourceTimeline TimelineAt(Instant now)
+    {
+        ResourceTimeline timeline = new(settings.Capabilities.Resources);
+        foreach (Run run in _runs.Values.Where(run => run.State != ActivityState.Assigned))
+        {
+            timeline.Add(run.Order.Spec.Resources, run.ExpectedMicros, Math.Max(0, now.Since(run.Since)));
+        }
+
+        foreach (Run run in _queue)
+        {
+            Resources needs = run.Order.Spec.Resources;
+            timeline.Add(needs, timeline.WindowFor(needs).StartMicros + run.ExpectedMicros, 0);
+        }
+
+        return timeline;
+    }
+
+    // Whether the running activities leave the memory and accelerators for another.
+    private bool HasRoomFor(Resources needs)
+    {
+        Resources free = settings.Capabilities.Resources.Minus(_used);
+        return (needs.MemoryBytes == 0 || (needs.MemoryBytes <= free.MemoryBytes && _reserved.MemoryBytes == 0))
+            && (needs.Gpus == 0 || (needs.Gpus <= free.Gpus && _reserved.Gpus == 0));
+    }
+
+    private static Resources LackingIn(Resources free, Resources needs) => new(
+        needs.MilliCores > free.MilliCores ? 1 : 0,
+        needs.MemoryBytes > free.MemoryBytes ? 1 : 0,
+        needs.Gpus > free.Gpus ? 1 : 0);
+
+    private bool IsReserved(Resources needs) => _reserved.MilliCores > 0 || !HasRoomFor(needs);
+
+    /// <summary>Queues an assignment.</summary>
+    internal void Add(ActivityId activity, Attempt attempt, Instant now)
+    {
+        CampaignRecord campaign = state.Ledger.Find(activity.Campaign)!;
+        long expected = state.History.ExpectedMicros(campaign.Graph, activity.Index, settings.Capabilities.SpeedPermille);
+        RunOrder order = campaign.OrderOf(activity.Index, attempt);
+        Run run = new(order, expected) { Since = now, ReportedAt = now };
+        _runs[activity] = run;
+
+        // A reuse check needs no resources, so it waits for no other run.
+        _queue.Insert(order.Reuse is null ? _queue.Count : 0, run);
+        _queued = _queued.Plus(order.Spec.Resources);
+    }
+
+    /// <summary>
+    /// Starts the queued runs that fit, in FIFO order, and releases those that this agent may not run. Later runs may
+    /// backfill past a blocked run for max(its expected run time, 30 s); then the resources that it lacks are reserved.
+    /// </summary>
+    internal void StartWhatFits(MemberKey self, Instant now, Outbox outbox)
+    {
+        _reserved = new Resources(0);
+        for (int i = 0; i < _queue.Count;)
+        {
+            Run run = _queue[i];
+            Resources needs = run.Order.Spec.Resources;
+            Resources free = settings.Capabilities.Resources.Minus(_used);
+            if (!needs.FitsIn(free) || IsReserved(needs))
+            {
+                i++;
+                if (free.MilliCores <= 0)
+                {
+                    return;
+                }
+
+                if (now.Since(run.Since) > Math.Max(MaxBackfillMicros, run.ExpectedMicros))
+                {
+                    _reserved = _reserved.Plus(LackingIn(free, needs));
+                }
+
+                continue;
+            }
+
+            CampaignRecord campaign = state.Ledger.Find(run.Order.Activity.Campaign)!;
+            long brokerMicros = state.Clock.EstimateMicros(now);
+            if (authorizer.GetRefusalReason(campaign, run.Order.Activity.Index, self.Agent, brokerMicros) is { } refusal)
+            {
+                Release(run, ErrorCode.NotAllowed, refusal);
+                continue;
+            }
+
+            _queue.RemoveAt(i);
+            _queued = _queued.Minus(needs);
+            _used = _used.Plus(needs);
+            run.State = ActivityState.StagingIn;
+            run.Since = now;
+            outbox.Add(new Effect.Run(run.Order));
+        }
+    }
+
+    /// <summary>Records a run's progress.</summary>
+    internal void OnAdvanced(RunReport report)
+    {
+        if (Find(report.Activity, report.Attempt) is { } run)
+        {
+            run.State = report.State;
+            run.Note = report.Note;
+            run.Checkpoint = report.Checkpoint ?? run.Checkpoint;
+        }
+    }
+
+    /// <summary>Records a run's result, unless its attempt is no longer assigned to this agent.</summary>
+    internal void OnEnded(RunResult result, Outbox outbox)
+    {
+        if (Find(result.Activity, result.Attempt) is not { } run)
+        {
+            outbox.Observe(new AgentEvent.ResultRefused(result.Activity, result.Attempt));
+            outbox.Add(new Effect.Discard(result.Activity, result.Attempt));
+            return;
+        }
+
+        Remove(run);
+        _results.Add(result);
+        if (run.Order.Spec.Limits.Count > 0 || !run.Order.Graph.Children(result.Activity.Index).IsEmpty)
+        {
+            _unconfirmed[(result.Activity, result.Attempt)] = run.Order.Spec.Resources;
+            _withheld = _withheld.Plus(run.Order.Spec.Resources);
+        }
+
+        if (result.Outcome is ActivityOutcome.Succeeded { Figures.IsReused: false } succeeded)
+        {
+            _meanMicros += (succeeded.Figures.RunMicros - _meanMicros) / 8;
+        }
+    }
+
+    /// <summary>Handles an attempt of this agent that the log closed.</summary>
+    internal void OnClosed(ActivityId activity, Attempt attempt, bool accepted, Outbox outbox)
+    {
+        if (Find(activity, attempt) is { } run)
+        {
+            if (run.State != ActivityState.Assigned)
+            {
+                outbox.Add(new Effect.Cancel(activity, attempt, "the attempt is no longer assigned to this agent"));
+            }
+
+            Remove(run);
+        }
+
+        if (_unconfirmed.Remove((activity, attempt), out Resources? withheld))
+        {
+            _withheld = _withheld.Minus(withheld);
+        }
+
+        Forget(activity, attempt);
+        outbox.Add(accepted ? new Effect.Publish(activity, attempt) : new Effect.Discard(activity, attempt));
+    }
+
+    /// <summary>Appends pending results and progress reports.</summary>
+    internal void Report(MemberKey self, Instant now, Outbox outbox)
+    {
+        if (_results.Count > 0)
+        {
+            List<RunResult> batch = [.. _results.Take(MaxResults)];
+            long number = appends.TryAppend(
+                new AppendKey(AppendPurpose.Results), new LogEntry.Finished(self, [.. batch]), now, outbox);
+            if (number > 0)
+            {
+                _results.RemoveRange(0, batch.Count);
+                _sent[number] = batch;
+            }
+        }
+
+        ReportProgress(self, now, outbox);
+    }
+
+    /// <summary>Handles the broker's response. Results that were not stored are sent again.</summary>
+    internal void OnAppendCompleted(long number, AppendOutcome outcome)
+    {
+        if (outcome is not AppendOutcome.Stored && _sent.Remove(number, out List<RunResult>? results))
+        {
+            _results.InsertRange(0, results);
+        }
+    }
+
+    /// <summary>Releases the runs that have not started.</summary>
+    internal void ReleaseQueued(string reason)
+    {
+        foreach (Run run in _queue.ToArray())
+        {
+            Release(run, ErrorCode.Draining, reason);
+        }
+    }
+
+    /// <summary>Cancels all runs, for a new incarnation.</summary>
+    internal void Clear(string reason, Outbox outbox)
+    {
+        foreach (Run run in _runs.Values.Where(run => run.State != ActivityState.Assigned))
+        {
+            outbox.Add(new Effect.Cancel(run.Order.Activity, run.Order.Attempt, reason) { LeavesJobs = true });
+        }
+
+        // A finished run keeps its outputs until the log accepts its result, which can no longer happen.
+        foreach (RunResult result in _results.Concat(_sent.Values.SelectMany(results => results)))
+        {
+            outbox.Add(new Effect.Discard(result.Activity, result.Attempt));
+        }
+
+        _runs.Clear();
+        _queue.Clear();
+        _results.Clear();
+        _sent.Clear();
+        _used = new Resources(0);
+        _queued = default;
+        _unconfirmed.Clear();
+        _withheld = default;
+        _reserved = new Resources(0);
+    }
+
+    private void Release(Run run, ErrorCode code, string reason)
+    {
+        Remove(run);
+        _results.Add(new RunResult(
+            run.Order.Activity, run.Order.Attempt, new ActivityOutcome.Released(code, reason)));
+    }
+
+    private void ReportProgress(MemberKey self, Instant now, Outbox outbox)
+    {
+        if (appends.IsInFlight(new AppendKey(AppendPurpose.Progress), now))
+        {
+            return;
+        }
+
+        List<RunReport> reports = [];
+        foreach (Run run in _runs.Values)
+        {
+            bool hasChanged = run.Reported < run.State && now.Since(run.Since) >= settings.ReportAfterMicros;
+            long silent = now.Since(run.ReportedAt);
+            hasChanged |= run.ReportedNote != run.Note && silent >= settings.NoteMicros;
+            hasChanged |= !ReferenceEquals(run.Checkpoint, run.ReportedCheckpoint);
+            if (reports.Count < MaxResults && (hasChanged || silent >= settings.ProgressMicros))
+            {
+                run.Reported = run.State;
+                run.ReportedNote = run.Note;
+                run.ReportedAt = now;
+                run.ReportedCheckpoint = run.Checkpoint;
+                reports.Add(new RunReport(run.Order.Activity, run.Order.Attempt, run.State, run.Note)
+                {
+                    Checkpoint = run.Checkpoint,
+                });
+            }
+        }
+
+        if (reports.Count > 0)
+        {
+            appends.TryAppend(new AppendKey(AppendPurpose.Progress), new LogEntry.Running(self, reports), now, outbox);
+        }
+    }
+
+    private Run? Find(ActivityId activity, Attempt attempt) =>
+        _runs.TryGetValue(activity, out Run? run) && run.Order.Attempt == attempt ? run : null;
+
+    private void Forget(ActivityId activity, Attempt attempt)
+    {
+        _results.RemoveAll(result => result.Activity == activity && result.Attempt == attempt);
+        foreach ((long number, List<RunResult> results) in _sent.ToArray())
+        {
+            results.RemoveAll(result => result.Activity == activity && result.Attempt == attempt);
+            if (results.Count == 0)
+            {
+                _sent.Remove(number);
+            }
+        }
+    }
+
+    private void Remove(Run run)
+    {
+        _runs.Remove(run.Order.Activity);
+        if (_queue.Remove(run))
+        {
+            _queued = _queued.Minus(run.Order.Spec.Resources);
+        }
+        else
+        {
+            _used = _used.Minus(run.Order.Spec.Resources);
+        }
+    }
+
+    /// <summary>One run.</summary>
+    private sealed class Run(RunOrder order, long expectedMicros)
+    {
+        internal RunOrder Order { get; } = order;
+
+        internal long ExpectedMicros { get; } = expectedMicros;
+
+        internal ActivityState State { get; set; } = ActivityState.Assigned;
+
+        internal Instant Since { get; set; }
+
+        internal string Note { get; set; } = "";
+
+        internal string ReportedNote { get; set; } = "";
+
+        internal ActivityState Reported { get; set; } = ActivityState.Assigned;
+
+        internal Instant ReportedAt { get; set; }
+
+        internal SavedCheckpoint? Checkpoint { get; set; }
+
+        internal SavedCheckpoint? ReportedCheckpoint { get; set; }
+
+        /// <summary>
+        /// The expected remaining run time. It is at least a quarter of the elapsed time, so that the scheduler does
+        /// not wait for a hung run.
+        /// </summary>
+        internal long RemainingMicros(Instant now)
+        {
+            long ran = Math.Max(0, now.Since(Since));
+            return Math.Max(ExpectedMicros - ran, ran / 4);
+        }
+    }
+}

@@ -1,0 +1,249 @@
+using Swarm.Core.Local.Appends;
+using Swarm.Core.Local.Consensus;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.State;
+using Swarm.Core.State.Ledger;
+using Swarm.Core.Views;
+
+namespace Swarm.Core.Local.Scheduling;
+
+/// <summary>
+/// Schedules work by auction. It sends this agent's bids, collects other members' bids for the buckets that it proposes
+/// in, opens rounds, and appends decisions. It waits for a tick only if a message was lost or a member is slow.
+/// </summary>
+internal sealed class AuctionScheduler(
+    CoreSettings settings, ReplicatedState state, BidBuilder bids, ConsensusReplica consensus, AppendTracker appends)
+{
+    private readonly SlotPipeline _pipeline = new(settings, state, consensus);
+    private readonly DecisionWriter _writer = new(settings, state, consensus, appends);
+    private readonly SortedDictionary<int, BidCollector> _collectors = [];
+    private readonly SortedDictionary<int, SentBid> _sent = [];
+    private bool _isDirty;
+    private long _readySeen;
+    private long _readyAnswered;
+
+    /// <summary>Marks the bids for recomputation.</summary>
+    internal void Invalidate() => _isDirty = true;
+
+    /// <summary>Marks the bids for recomputation if an applied entry affects this member or made work ready.</summary>
+    internal void OnApplied(ApplyResult news, MemberKey self)
+    {
+        _isDirty |= news.AffectsBidsOf(self, bids.BidsForAll) || state.Ledger.Ready.Revision != _readySeen;
+        _readySeen = state.Ledger.Ready.Revision;
+    }
+
+    /// <summary>The activity for which this agent keeps memory or accelerators, if any.</summary>
+    internal ActivityId? Reserved => bids.Reservation?.Activity;
+
+    /// <summary>The bids known here for a bucket.</summary>
+    internal IEnumerable<(MemberKey Bidder, Bid Bid)> BidsIn(int bucket) =>
+        _collectors.GetValueOrDefault(bucket)?.Bids ?? [];
+
+    /// <summary>Resets the state for a new view.</summary>
+    internal void Reset()
+    {
+        _collectors.Clear();
+        _sent.Clear();
+        _pipeline.Reset();
+        _isDirty = true;
+    }
+
+    /// <summary>Handles a bid, and reports the bidder if the bid is provably false.</summary>
+    internal void OnBid(MemberKey bidder, PeerMessage.BidSubmitted message, Instant now, Outbox outbox)
+    {
+        Bid bid = message.Bid;
+        if ((uint)bid.Bucket >= (uint)state.View.Buckets)
+        {
+            return;
+        }
+
+        if (CollectorOf(bid.Bucket).Add(bidder, bid) is { } falseClaim)
+        {
+            outbox.Observe(new AgentEvent.PeerMisbehaved(bidder, falseClaim));
+        }
+        else if (message.IsPassedOver && bid.Items.Any(item => IsComplaintValid(item, bidder, now)))
+        {
+            // Start the ballot timer. Few members wait for work that few can run, and a reachable proposer is replaced
+            // only when f + 1 time out.
+            consensus.Next(bid.Bucket)?.StartTimer(now);
+        }
+    }
+
+    /// <summary>Handles a holder's reply to a size query. Replies to other data requests are ignored.</summary>
+    internal void OnDataReply(AgentId from, PeerMessage.DataReply offered, Instant now) =>
+        _isDirty |= bids.Costs.Sizes.OnReply(from, offered, now);
+
+    /// <summary>Records that the inputs of an activity were staged at this agent.</summary>
+    internal void OnStaged(ActivityId activity) =>
+        bids.Costs.OnStaged(state.Ledger.Find(activity.Campaign)!, activity.Index);
+
+    /// <summary>Records an applied assignment.</summary>
+    internal void OnOpened(ActivityId activity, MemberKey winner, MemberKey self)
+    {
+        int bucket = RendezvousHash.Bucket(activity, state.View);
+        CampaignRecord campaign = state.Ledger.Find(activity.Campaign)!;
+        if (campaign.IsReuseCheck(activity.Index))
+        {
+            return;
+        }
+
+        Resources needs = campaign.Spec(activity.Index).Resources;
+        _collectors.GetValueOrDefault(bucket)?.OnOpened(activity, winner, needs);
+        _sent.GetValueOrDefault(bucket)?.OnOpened(winner == self, needs.MilliCores);
+        if (winner == self)
+        {
+            bids.OnAssigned();
+        }
+    }
+
+    /// <summary>Bids, proposes and appends whatever is due.</summary>
+    internal void Work(MemberKey self, bool acceptsWork, Func<AgentId, bool> isLost, Instant now, Outbox outbox)
+    {
+        bids.Costs.Expire(now);
+        if (_isDirty && bids.HasWork(self, now) && !AreSentBidsCurrent(acceptsWork, now))
+        {
+            _readyAnswered = state.Ledger.Ready.Revision;
+            Func<int, int> promised = bucket => PromisedTo(bucket, now);
+            foreach (OwnBid own in bids.Build(self, acceptsWork, promised, now))
+            {
+                // Without biddable work, send a bid only to withdraw budget that the bucket still counts on.
+                if (own.IsAwaited || PromisedTo(own.Bid.Bucket, now) > own.Bid.BudgetMilliCores)
+                {
+                    SendBid(own, self, now, outbox);
+                }
+            }
+
+            bids.Costs.Sizes.Send(outbox);
+        }
+
+        SlotPipeline.BatchFactory make = (bucket, open) => CollectorOf(bucket).BuildBatch(bucket, open, isLost, now);
+        foreach (int bucket in consensus.Buckets)
+        {
+            _pipeline.Propose(bucket, make, now, outbox);
+        }
+
+        _isDirty = false;
+        _writer.Write(self, now, outbox);
+    }
+
+    // Whether the bids already sent suffice. Many short runs end between two decisions, and the cores that they free do
+    // not matter while most of the offered budget is unused.
+    private bool AreSentBidsCurrent(bool acceptsWork, Instant now)
+    {
+        if (!bids.AreRunsBrief || !acceptsWork || _readyAnswered != state.Ledger.Ready.Revision)
+        {
+            return false;
+        }
+
+        for (int bucket = 0; bucket < state.View.Buckets; bucket++)
+        {
+            if (state.Ledger.Ready.HasAdmittedIn(bucket)
+                && (!_sent.TryGetValue(bucket, out SentBid? sent)
+                    || !sent.IsMostlyUnused
+                    || sent.Proposer != ProposerOf(bucket)
+                    || now.Since(sent.At) >= settings.RepeatMicros))
+            {
+                return false;
+            }
+        }
+
+        foreach ((int bucket, SentBid sent) in _sent)
+        {
+            if (sent.ExpectsProposal && state.Ledger.Ready.HasAdmittedIn(bucket))
+            {
+                consensus.Next(bucket)?.StartTimer(now);
+            }
+        }
+
+        return true;
+    }
+
+    private MemberKey ProposerOf(int bucket) =>
+        state.CommitteeOf(bucket).Proposer(consensus.Next(bucket)?.Ballot ?? 0);
+
+    private void SendBid(OwnBid own, MemberKey self, Instant now, Outbox outbox)
+    {
+        int bucket = own.Bid.Bucket;
+        MemberKey proposer = ProposerOf(bucket);
+
+        // In a large swarm most decisions concern other members, and the proposer knows its own assignments.
+        (Slot, int, long, long) news = bids.BidsForAll
+            ? (state.NextSlot(bucket), own.Bid.Items.Count, own.Revision, own.PriceRevision) : (default, 0, own.Revision, own.PriceRevision);
+        SentBid? before = _sent.GetValueOrDefault(bucket);
+        Instant? owedSince = own.ExpectsAssignment ? before?.OverdueSince ?? now : null;
+        bool isPassedOver = owedSince is { } since && now.Since(since) >= settings.RepeatMicros;
+        if (before is not null && before.IsSameAs(proposer, own.Bid, news)
+            && !isPassedOver && now.Since(before.At) < settings.RepeatMicros)
+        {
+            return;
+        }
+
+        Bid bid = own.Bid with { Items = [.. own.Bid.Items] };
+        SentBid sent = new(proposer, bid)
+        {
+            At = now,
+            Revision = news,
+            IsComplete = own.IsComplete,
+            ExpectsProposal = own.ExpectsProposal,
+            OverdueSince = isPassedOver ? now : owedSince,
+        };
+        if (before is not null)
+        {
+            sent.Replace(before, state.Ledger, now);
+        }
+
+        _sent[bucket] = sent;
+        foreach (MemberKey recipient in isPassedOver ? state.CommitteeOf(bucket).Members : [proposer])
+        {
+            if (recipient == self)
+            {
+                CollectorOf(bucket).Add(self, bid);
+            }
+            else
+            {
+                outbox.Send(recipient.Agent, new PeerMessage.BidSubmitted(bid, isPassedOver));
+            }
+        }
+
+        if (own.ExpectsProposal)
+        {
+            consensus.Next(bucket)?.StartTimer(now);
+        }
+    }
+
+    private BidCollector CollectorOf(int bucket)
+    {
+        if (!_collectors.TryGetValue(bucket, out BidCollector? collector))
+        {
+            _collectors[bucket] = collector = new BidCollector(settings, state);
+        }
+
+        return collector;
+    }
+
+    private int PromisedTo(int bucket, Instant now) =>
+        _sent.GetValueOrDefault(bucket)?.PromisedAt(now, state.Ledger) ?? 0;
+
+    // Whether the log confirms that the bidder could have been assigned this by now. Otherwise one Byzantine complaint
+    // could depose every proposer.
+    private bool IsComplaintValid(BidItem item, MemberKey bidder, Instant now)
+    {
+        if (!state.Ledger.IsReady(item.Activity, item.Attempt)
+            || state.Ledger.GetQuarantineReason(item.Activity, bidder.Agent) is not null
+            || state.View.Find(bidder.Agent) is not { } member)
+        {
+            return false;
+        }
+
+        CampaignRecord campaign = state.Ledger.Find(item.Activity.Campaign)!;
+        ActivitySpec spec = campaign.Spec(item.Activity.Index);
+        long waited = state.Clock.EstimateMicros(now) - campaign.Activities[item.Activity.Index].ReadyMicros;
+        long free = member.Capabilities.Resources.MilliCores - state.Ledger.HeldMilliCores(bidder.Agent);
+        return waited >= settings.RepeatMicros / 2
+            && state.Ledger.Ready.Limits.HasRoom(campaign, item.Activity.Index)
+            && free >= spec.Resources.MilliCores
+            && member.Capabilities.CanRun(bidder.Agent, campaign.Owner, spec);
+    }
+}

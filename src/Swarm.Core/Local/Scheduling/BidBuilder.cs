@@ -1,0 +1,407 @@
+using Swarm.Core.Local.Runs;
+using Swarm.Core.Messages;
+using Swarm.Core.Policies;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.State;
+using Swarm.Core.State.Ledger;
+
+namespace Swarm.Core.Local.Scheduling;
+
+/// <summary>Builds this agent's bids: its budget, and the local cost of each ready activity.</summary>
+internal sealed class BidBuilder(
+    CoreSettings settings, WorkAuthorizer authorizer, ReplicatedState state, CostModel costs, LocalRunQueue runs)
+{
+    /// <summary>
+    /// The maximum number of ready activities evaluated per bucket, which bounds the cost of a long queue.
+    /// </summary>
+    internal const int MaxEvaluated = 4096;
+
+    /// <summary>
+    /// The maximum number scanned to find them, so that work for other agents does not hide work for this one.
+    /// </summary>
+    internal const int MaxScanned = 1 << 17;
+
+    private const int MaxItems = 512;
+    private const int Spare = 16;
+
+    // How many resend intervals a bucket is offered cores without result. It is long enough to notify its whole
+    // committee.
+    private const int TurnRepeats = 3;
+
+    /// <summary>No correct proposer holds work this long for a busy agent.</summary>
+    private const long MaxProposalWaitMicros = 10_000_000;
+
+    // A longer activity gains nothing from being prefetched.
+    private const long LongMicros = 300_000;
+
+    // How long a pessimistic guess counts against an idle agent.
+    private const long GuessMicros = 300_000;
+
+    // The move time while a holder's first answer is on its way: the input may be huge, so the holder is preferred.
+    private const long PendingSizeMicros = 3_600_000_000;
+
+    private readonly ReservationPlanner _reservations = new(settings, authorizer, state, runs);
+    private readonly BiddableWork _biddable = new(settings, state, costs);
+    private readonly List<BidItem> _items = [];
+    private long _number;
+    private Instant? _freeSince;
+    private Instant? _idleSince;
+    private (long Epoch, int Cores, int SlowestPermille) _view = (-1, 0, 0);
+
+    /// <summary>Whether the mean run time is within the prefetch time.</summary>
+    internal bool AreRunsBrief => runs.MeanMicros <= settings.AheadMicros;
+
+    /// <summary>Whether this agent bids for all ready work, as in a small swarm.</summary>
+    internal bool BidsForAll => _biddable.IsAll;
+
+    internal CostModel Costs => costs;
+
+    /// <summary>The activity for which this agent keeps memory or accelerators, if any.</summary>
+    internal Reservation? Reservation => _reservations.Current;
+
+    /// <summary>Records that this agent received an assignment.</summary>
+    internal void OnAssigned() => _idleSince = null;
+
+    /// <summary>Whether there is anything to bid for.</summary>
+    internal bool HasWork(MemberKey self, Instant now)
+    {
+        bool isAsked = _biddable.Refresh(self, now);
+        _idleSince = isAsked ? _idleSince : null;
+        return isAsked;
+    }
+
+    /// <summary>
+    /// Builds the bids for all buckets with ready work. An agent without budget declines with an empty list, unless it
+    /// may be worth waiting for. Most bids are never sent, so they share one item list that the next bid overwrites.
+    /// </summary>
+    /// <param name="self">This agent.</param>
+    /// <param name="acceptsWork">Whether it accepts work.</param>
+    /// <param name="promised">The millicores that a bucket may still assign under earlier bids.</param>
+    /// <param name="now">The current time.</param>
+    internal IEnumerable<OwnBid> Build(MemberKey self, bool acceptsWork, Func<int, int> promised, Instant now)
+    {
+        LaneSchedule lanes = runs.LanesAt(now);
+        int budget = runs.BudgetMilliCores(isForLongWork: runs.DependsOnLength && IsLongWorkNext(self.Agent));
+        _freeSince = budget > 0 ? _freeSince ?? now : null;
+        _idleSince = _freeSince is null ? null : _idleSince ?? now;
+        long idleMicros = _freeSince is { } since ? now.Since(since) : 0;
+        long turns = _idleSince is { } given ? now.Since(given) / (TurnRepeats * settings.RepeatMicros) : 0;
+        _reservations.Plan(self.Agent, acceptsWork, now);
+        Func<CampaignRecord, int, bool> canBegin = (campaign, index) => CanBegin(campaign, index, self);
+        BudgetSplit split = BudgetSplit.Of(state, self.Agent, new BudgetSplit.Budget(budget, canBegin, promised, turns));
+        for (int bucket = 0; bucket < state.View.Buckets; bucket++)
+        {
+            if (_biddable.HasIn(bucket))
+            {
+                LaneSchedule seen = split.LanesFor(bucket, lanes, settings.Capabilities.SpeedPermille);
+                int? share = acceptsWork ? split.ShareOf(bucket) : null;
+                BidContext context = new(seen, idleMicros, state.Clock.EstimateMicros(now), now);
+                yield return Build(bucket, self, share, context);
+            }
+        }
+    }
+
+    // Long activities that are taken early wait here while other agents idle, or pass more urgent ones.
+    private bool IsLongWorkNext(AgentId self)
+    {
+        ReadyScan scan = state.Ledger.Ready.ScanAll();
+        (CampaignRecord?, int, TimeSpan?) lastShort = default;
+        foreach (ReadyActivity ready in scan.Activities.Take(MaxItems))
+        {
+            CampaignRecord campaign = state.Ledger.Find(ready.Campaign)!;
+            ActivitySpec spec = campaign.Spec(ready.Index);
+            scan.Charge(campaign, ready.Index);
+            (CampaignRecord?, int, TimeSpan?) kind = (campaign, campaign.Graph.Kind(ready.Index), spec.ExpectedTime);
+            if (kind == lastShort)
+            {
+                continue;
+            }
+
+            if (KnownMicros(campaign, ready.Index) is { } micros
+                ? micros <= LongMicros : state.History.HasRunsOf(campaign.Graph))
+            {
+                lastShort = kind;
+            }
+            else if (settings.Capabilities.CanRun(self, campaign.Owner, spec))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private OwnBid Build(int bucket, MemberKey self, int? budget, BidContext context)
+    {
+        int room = budget ?? 0;
+        _items.Clear();
+        Listing listing = budget is not null && (room > 0 || state.Policy.BindsEarly || !AreRunsBrief)
+            ? ListItems(_biddable.Scan(bucket), self, room, context) : default;
+        ResourceSum free = runs.Free;
+        Bid bid = new(state.View.Epoch, bucket, ++_number, state.AppliedSequence, room, context.Lanes.BusyMicros, _items)
+        {
+            FreeMemoryBytes = long.CreateSaturating(Int128.Max(0, free.MemoryBytes)),
+            FreeGpus = int.CreateSaturating(Math.Max(0, free.Gpus)),
+        };
+        return new OwnBid(bid, listing.ExpectsProposal, !listing.IsPartial, listing.HasWork)
+        {
+            ExpectsAssignment = listing.ExpectsAssignment,
+            Revision = _biddable.IsAll ? (long)state.AppliedSequence : _biddable.Found + state.Ledger.Ready.Limits.Releases,
+            PriceRevision = _items.Count > 0 ? _items[0].MoveMicros : 0,
+        };
+    }
+
+    private Listing ListItems(ReadyScan scan, MemberKey self, int room, BidContext context)
+    {
+        int ahead = state.View.Members.Count * (Math.Max(0, room) / 1000 + 1);
+        int window = Math.Min(MaxItems, Math.Max(ahead, ViewStats().Cores) + Spare);
+        ResourceSum free = runs.Free;
+        BackfillWindow backfill = Reservation?.WindowFor(free with { MilliCores = room }) ?? default;
+        Listing listing = default;
+        Evaluation? last = null;
+        foreach ((CampaignRecord campaign, int index) in RunnableIn(scan, self).Take(MaxEvaluated))
+        {
+            listing.HasWork = true;
+            bool isBehind = IsBehindReservation(campaign, index);
+            if (last is null || last.IsBehindReservation != isBehind || !last.Covers(campaign, index))
+            {
+                last = Evaluate(campaign, index, room, context, self) with { IsBehindReservation = isBehind };
+            }
+
+            // What is refused here or cannot start now does not use up the window.
+            listing.IsPartial |= last.IsPermitted && !last.HasRoom;
+            if (!last.HasRoom || campaign.Activities[index].RemainingBackoffMicros(context.BrokerMicros) > 0
+                || IsLeftToOthers(campaign, index, self.Agent, context))
+            {
+                continue;
+            }
+
+            Resources needs = campaign.Spec(index).Resources;
+            if (isBehind)
+            {
+                listing.IsPartial = true;
+                long? micros = KnownMicros(campaign, index) + (last.Item?.MoveMicros ?? 0);
+                if (!backfill.Admits(needs, micros))
+                {
+                    continue;
+                }
+
+                backfill = backfill.After(needs, micros);
+            }
+
+            if (--window < 0)
+            {
+                break;
+            }
+
+            scan.Charge(campaign, index);
+            if (last.Item is { } item)
+            {
+                _items.Add(item with
+                {
+                    Activity = new ActivityId(campaign.Graph.Id, index),
+                    Attempt = campaign.Activities[index].Attempt,
+                });
+
+                // If memory may run out before the items do, the proposer needs a new bid after every run.
+                listing.IsPartial |= !free.CoversMemoryAndGpus(needs);
+                free = free.Minus(needs);
+                if (room > 0 && !listing.ExpectsAssignment)
+                {
+                    (bool expects, listing.ExpectsAssignment) = GetExpectation(last, campaign, index, context, self.Agent);
+                    listing.ExpectsProposal |= expects;
+                }
+            }
+        }
+
+        return listing;
+    }
+
+    // The most urgent first.
+    private IEnumerable<(CampaignRecord Campaign, int Index)> RunnableIn(ReadyScan scan, MemberKey self)
+    {
+        CampaignRecord? last = null;
+        bool isServed = false;
+        foreach (ReadyActivity ready in _biddable.In(scan).Take(MaxScanned))
+        {
+            CampaignRecord campaign = state.Ledger.Find(ready.Activity.Campaign)!;
+            int index = ready.Activity.Index;
+            if (campaign != last)
+            {
+                (last, isServed) = (campaign, authorizer.GetOwnerRefusalReason(campaign.Owner, self.Agent) is null);
+            }
+
+            if (isServed && settings.Capabilities.CanRun(self.Agent, campaign.Owner, campaign.Spec(index)))
+            {
+                yield return (campaign, index);
+            }
+        }
+    }
+
+    // Computes the part of a bid that similar activities share.
+    private Evaluation Evaluate(CampaignRecord campaign, int index, int room, BidContext context, MemberKey self)
+    {
+        bool isPermitted = authorizer.GetRefusalReason(campaign, index, self.Agent, context.BrokerMicros) is null;
+        bool hasRoom = isPermitted && CanBegin(campaign, index, self);
+        BidItem? item = hasRoom ? Price(campaign, index, context, self) : null;
+        bool isOffered = item is { } terms && (room > 0 || IsWorthWaitingFor(campaign, terms, context.Lanes, self));
+        return new Evaluation(campaign, index, isPermitted, isOffered ? item : null)
+        {
+            HasRoom = hasRoom,
+            IsBest = isOffered && IsBestPlaced(campaign, item!.Value, self.Agent),
+        };
+    }
+
+    // A guess must not keep cores idle: after a short wait it is replaced by the most favourable plausible value.
+    private BidItem Price(CampaignRecord campaign, int index, BidContext context, MemberKey self)
+    {
+        if (campaign.Graph.Activities[index].Inputs.Count == 0)
+        {
+            return costs.Terms(campaign, index, self);
+        }
+
+        if (costs.WantSizes(campaign, index, self, context.Now))
+        {
+            return costs.Terms(campaign, index, self) with { MoveMicros = PendingSizeMicros };
+        }
+
+        long waited = Math.Min(context.IdleMicros, context.BrokerMicros - campaign.Activities[index].ReadyMicros);
+        return costs.Terms(campaign, index, self, isOptimistic: waited >= GuessMicros);
+    }
+
+    // The activity failed here before and other members go first, or the replicated rules would reject the assignment
+    // now.
+    private bool IsLeftToOthers(CampaignRecord campaign, int index, AgentId self, BidContext context) =>
+        state.Ledger.IsLeftToOthers(campaign, index, self, context.BrokerMicros)
+        || state.Ledger.GetQuarantineReason(new ActivityId(campaign.Graph.Id, index), self) is not null;
+
+    // Whether waiting here could beat a free agent that is the slowest or has to fetch data stored here.
+    private bool IsWorthWaitingFor(CampaignRecord campaign, BidItem item, LaneSchedule lanes, MemberKey self)
+    {
+        int index = item.Activity.Index;
+        long here = lanes.WaitMicros(campaign.Spec(index).Resources.MilliCores)
+            + item.MoveMicros + item.RunMicros;
+        long elsewhere = state.History.ExpectedMicros(campaign.Graph, index, ViewStats().SlowestPermille)
+            + costs.SparedMicros(campaign, index, self);
+        return state.Policy.BindsEarly || here < elsewhere || costs.ReadsOwnPath(campaign, index, self);
+    }
+
+    // Whether no other member could run it sooner, or at all.
+    private bool IsBestPlaced(CampaignRecord campaign, BidItem item, AgentId self)
+    {
+        ActivitySpec spec = campaign.Spec(item.Activity.Index);
+        bool needsNoTransfer = item.MoveMicros == 0 && item.ShipMicros == 0;
+        return state.View.Members.All(member =>
+            member.Agent == self
+            || (needsNoTransfer && !state.Performance.IsFaster(member, settings.Capabilities.SpeedPermille))
+            || !member.Capabilities.CanRun(member.Agent, campaign.Owner, spec));
+    }
+
+    private bool CanBegin(CampaignRecord campaign, int index, MemberKey self)
+    {
+        ActivitySpec spec = campaign.Spec(index);
+        return runs.Free.CoversMemoryAndGpus(spec.Resources)
+            && settings.Capabilities.CanRun(self.Agent, campaign.Owner, spec)
+            && (!IsBehindReservation(campaign, index)
+                || Reservation!.Window.Admits(spec.Resources, KnownMicros(campaign, index)));
+    }
+
+    private bool IsBehindReservation(CampaignRecord campaign, int index) =>
+        Reservation is { } kept && !kept.Ahead.Contains(new ActivityId(campaign.Graph.Id, index));
+
+    // The expected run time here; null when it is only the default.
+    private long? KnownMicros(CampaignRecord campaign, int index) => state.History.IsKnown(campaign.Graph, index)
+        ? state.History.ExpectedMicros(campaign.Graph, index, settings.Capabilities.SpeedPermille) : null;
+
+    // An agent that is slower or has to fetch inputs may be passed over although it is free. It expects a proposal only
+    // after waiting as long as the work would take here, up to a cap. It expects the assignment only after that full
+    // time, because the proposer may be waiting for a better agent.
+    private (bool IsHopeful, bool IsOwed) GetExpectation(
+        Evaluation evaluation, CampaignRecord campaign, int index, BidContext context, AgentId self)
+    {
+        if (state.Backoff.RemainingMicros(self, campaign.Graph.Id, context.BrokerMicros) > 0)
+        {
+            return (false, false);
+        }
+
+        BidItem item = evaluation.Item!.Value;
+        long waited = Math.Min(context.IdleMicros, context.BrokerMicros - campaign.Activities[index].ReadyMicros);
+        long here = item.MoveMicros + item.RunMicros + item.ShipMicros;
+        bool expectsAssignment = evaluation.IsBest || waited > here
+            || (waited > settings.RepeatMicros && AreOthersIdle(campaign, index, self));
+        return (expectsAssignment || waited > Math.Min(MaxProposalWaitMicros, here), expectsAssignment);
+    }
+
+    // If so, no proposer has a reason to wait for another agent.
+    private bool AreOthersIdle(CampaignRecord campaign, int index, AgentId self) =>
+        state.View.Members.All(member =>
+            member.Agent == self || state.Ledger.HeldMilliCores(member.Agent) == 0
+            || !member.Capabilities.CanRun(member.Agent, campaign.Owner, campaign.Spec(index)));
+
+    // The cores per bucket and the slowest speed, cached per view because every bid needs them.
+    private (long Epoch, int Cores, int SlowestPermille) ViewStats()
+    {
+        if (_view.Epoch != state.View.Epoch)
+        {
+            long milliCores = state.View.Members.Sum(member => (long)member.Capabilities.Resources.MilliCores);
+            _view = (
+                state.View.Epoch,
+                (int)(milliCores / 1000 / state.View.Buckets),
+                state.View.Members.Min(member => member.Capabilities.SpeedPermille));
+        }
+
+        return _view;
+    }
+
+    /// <summary>The agent's state while it builds a bid.</summary>
+    /// <param name="Lanes">When its cores become free.</param>
+    /// <param name="IdleMicros">How long it has had free cores.</param>
+    /// <param name="BrokerMicros">The estimated broker time.</param>
+    /// <param name="Now">The local time.</param>
+    private readonly record struct BidContext(LaneSchedule Lanes, long IdleMicros, long BrokerMicros, Instant Now);
+
+    /// <summary>The flags found while listing a bid's items; see <see cref="OwnBid"/>.</summary>
+    private record struct Listing(bool HasWork, bool ExpectsProposal, bool ExpectsAssignment, bool IsPartial);
+
+    /// <summary>This agent's evaluation of an activity, reused for similar ones.</summary>
+    /// <param name="Campaign">Its campaign.</param>
+    /// <param name="Index">The activity.</param>
+    /// <param name="IsPermitted">Whether this agent may run it.</param>
+    /// <param name="Item">Its local cost; null if this agent does not bid for it.</param>
+    private sealed record Evaluation(CampaignRecord Campaign, int Index, bool IsPermitted, BidItem? Item)
+    {
+        /// <summary>Whether memory and accelerators for it are free and not reserved.</summary>
+        internal bool HasRoom { get; init; }
+
+        /// <summary>Whether it may only use what a reservation leaves.</summary>
+        internal bool IsBehindReservation { get; init; }
+
+        /// <summary>Whether no other member could run it sooner.</summary>
+        internal bool IsBest { get; init; }
+
+        /// <summary>Whether the evaluation also applies to another activity.</summary>
+        internal bool Covers(CampaignRecord campaign, int index)
+        {
+            if (campaign != Campaign)
+            {
+                return false;
+            }
+
+            CampaignGraph graph = campaign.Graph;
+            ActivitySpec one = campaign.Spec(Index);
+            ActivitySpec other = campaign.Spec(index);
+            return graph.Kind(index) == graph.Kind(Index)
+                && one.Inputs.Count == 0 && other.Inputs.Count == 0
+                && !one.Outputs.Any(IsAtAgent) && !other.Outputs.Any(IsAtAgent)
+                && graph.Children(Index).IsEmpty && graph.Children(index).IsEmpty
+                && one.Resources == other.Resources && one.Placement == other.Placement
+                && one.TimeLimit == other.TimeLimit && one.ExpectedTime == other.ExpectedTime
+                && one.Environment.Count == 0 && other.Environment.Count == 0
+                && one.Options.Count == other.Options.Count
+                && one.Options.All(option => other.Options.GetValueOrDefault(option.Key) == option.Value);
+        }
+
+        private static bool IsAtAgent(DataRef output) => output is DataRef.At;
+    }
+}

@@ -1,0 +1,306 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Policies;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.State;
+using Swarm.Core.State.Ledger;
+using Swarm.Core.Views;
+
+namespace Swarm.Core.Local.Scheduling;
+
+/// <summary>
+/// A proposer's bids for one bucket. It keeps each member's newest bid and builds batches from them, with the policy
+/// choosing each winner.
+/// </summary>
+internal sealed class BidCollector(CoreSettings settings, ReplicatedState state)
+{
+    private readonly SortedDictionary<AgentId, ReceivedBid> _offers = [];
+    private readonly Dictionary<ActivityId, Instant> _waiting = [];
+    private readonly Dictionary<ActivityId, ulong> _collected = [];
+    private readonly BidderSampler _sampler = new(settings, state);
+    private readonly Assigner _assigner = new(state.Policy);
+    private readonly List<Candidate> _candidates = [];
+    private readonly HashSet<MemberKey> _falseBidders = [];
+    private long _brokerMicros;
+    private ulong _openedAt;
+
+    /// <summary>Adds a bid unless a newer one is present.</summary>
+    /// <returns>A description of a provably false claim in it, or null.</returns>
+    internal string? Add(MemberKey bidder, Bid bid)
+    {
+        if (state.View.Find(bidder.Agent) is not { } member || member.Key != bidder
+            || (_offers.TryGetValue(bidder.Agent, out ReceivedBid? known)
+                && known.Member == bidder
+                && known.Bid.Number >= bid.Number))
+        {
+            return null;
+        }
+
+        ReceivedBid offer = new(member, bid, state.Performance);
+        if (bid.Basis < _openedAt)
+        {
+            DeductAssigned(offer);
+        }
+
+        _offers[bidder.Agent] = offer;
+        return DetectFalseBid(member, bid);
+    }
+
+    // Deducts the assignments that entered the log while the bid was in transit, which the bidder had not seen.
+    private void DeductAssigned(ReceivedBid offer)
+    {
+        foreach (BidItem item in offer.Bid.Items)
+        {
+            if (state.Ledger.IsOpen(item.Activity, item.Attempt, offer.Member, out CampaignRecord campaign))
+            {
+                int index = item.Activity.Index;
+                offer.Take(item.Activity, campaign.Spec(index).Resources, RunMicros(campaign, index));
+            }
+        }
+    }
+
+    // Expected run times are derived from the log, so a bidder with the same basis must have the same estimate.
+    private string? DetectFalseBid(Member bidder, Bid bid)
+    {
+        if (bid.Basis != state.AppliedSequence || bid.Items.Count == 0 || _falseBidders.Contains(bidder.Key))
+        {
+            return null;
+        }
+
+        BidItem item = bid.Items[0];
+        long expected = state.Ledger.Find(item.Activity.Campaign) is { } campaign
+            && (uint)item.Activity.Index < (uint)campaign.Activities.Length
+                ? state.History.ExpectedMicros(campaign.Graph, item.Activity.Index, bidder.Capabilities.SpeedPermille) : 0;
+        if (item.RunMicros >= expected)
+        {
+            return null;
+        }
+
+        _falseBidders.Add(bidder.Key);
+        return $"it bids {item.RunMicros / 1000} ms for a run that the log estimates at {expected / 1000} ms there";
+    }
+
+    /// <summary>The newest bids.</summary>
+    internal IEnumerable<(MemberKey Bidder, Bid Bid)> Bids =>
+        _offers.Values.Select(offer => (offer.Member, offer.Bid));
+
+    /// <summary>Deducts an assignment that was applied after the bids were made.</summary>
+    internal void OnOpened(ActivityId activity, MemberKey winner, Resources needs)
+    {
+        _openedAt = state.AppliedSequence;
+        if (_offers.TryGetValue(winner.Agent, out ReceivedBid? offer)
+            && offer.Member == winner
+            && offer.Bid.Basis < state.AppliedSequence)
+        {
+            offer.Take(activity, needs, RunMicros(state.Ledger.Find(activity.Campaign)!, activity.Index));
+        }
+
+        _waiting.Remove(activity);
+        _collected.Remove(activity);
+    }
+
+    /// <summary>Builds the next batch; null if nothing can be assigned yet.</summary>
+    /// <param name="bucket">The bucket.</param>
+    /// <param name="open">
+    /// The assignments of undecided slots. Their activities are skipped and their resources reserved.
+    /// </param>
+    /// <param name="isLost">Identifies the members not to wait for.</param>
+    /// <param name="now">The current time.</param>
+    internal Batch? BuildBatch(
+        int bucket, IReadOnlyDictionary<ActivityId, BatchItem> open, Func<AgentId, bool> isLost, Instant now)
+    {
+        _brokerMicros = state.Clock.EstimateMicros(now);
+        if (_collected.Count > 2 * BidBuilder.MaxEvaluated)
+        {
+            _collected.Clear();
+        }
+
+        List<BatchItem> items = [];
+        HashSet<ActivityId>? offered = null;
+        int skipped = 0;
+        foreach (ReceivedBid offer in _offers.Values)
+        {
+            offer.Begin(_brokerMicros);
+        }
+
+        ReadyScan scan = state.Ledger.Ready.Scan(bucket);
+        Reserve(open.Values, scan);
+        foreach (ReadyActivity ready in scan.Activities
+            .Where(ready => !open.ContainsKey(ready.Activity)).Take(BidBuilder.MaxScanned))
+        {
+            if (items.Count >= settings.MaxBatch || !IsAnyOpen())
+            {
+                break;
+            }
+
+            // Many activities without bids must not block those that have one.
+            if (skipped > Batch.MaxItems
+                && !(offered ??= [.. _offers.Values.SelectMany(offer => offer.Activities)]).Contains(ready.Activity))
+            {
+                continue;
+            }
+
+            CampaignRecord campaign = state.Ledger.Find(ready.Activity.Campaign)!;
+            ReadyWork work = campaign.Work(ready.Index) with { Spec = campaign.Spec(ready.Index) };
+            WorkerCapacity? worker = AreBidsComplete(campaign, ready.Activity, isLost, now) ? Assign(campaign, work, scan) : null;
+            if (worker is null)
+            {
+                skipped++;
+                continue;
+            }
+
+            Attempt attempt = campaign.Activities[ready.Activity.Index].Attempt;
+            _offers[worker.Agent].RemainingItems--;
+            items.Add(new BatchItem(ready.Activity, attempt, worker.Member));
+        }
+
+        return items.Count > 0 ? new Batch(items) : null;
+    }
+
+    // The committee would reject an assignment to a member that cannot run it, so such a bid is dropped without
+    // reserving anything. The member's next bid is considered again.
+    private WorkerCapacity? Assign(CampaignRecord campaign, ReadyWork work, ReadyScan scan)
+    {
+        while (_assigner.Choose(work, CandidatesFor(campaign, work)) is { } chosen)
+        {
+            AgentId agent = chosen.Worker.Agent;
+            if (state.View.Find(agent)!.Capabilities.CanRun(agent, campaign.Owner, work.Spec))
+            {
+                // Also when it only gets a reservation: later activities must not take its place under a limit.
+                scan.Charge(campaign, work.Index);
+                scan.TakePlaces(campaign, work.Index);
+                return _assigner.AssignTo(work, chosen);
+            }
+
+            _offers.Remove(agent);
+        }
+
+        return null;
+    }
+
+    private bool IsAnyOpen() =>
+        _offers.Values.Any(offer => offer.RemainingItems > 0 && (offer.Worker.IsOpen || _assigner.BindsEarly));
+
+    // Reserves the resources of undecided assignments for this batch only.
+    private void Reserve(IEnumerable<BatchItem> open, ReadyScan scan)
+    {
+        foreach (BatchItem item in open.Where(item => !item.IsRevocation))
+        {
+            int index = item.Activity.Index;
+            if (state.Ledger.Find(item.Activity.Campaign) is not { } campaign
+                || (uint)index >= (uint)campaign.Activities.Length)
+            {
+                continue;
+            }
+
+            scan.Charge(campaign, index);
+            scan.TakePlaces(campaign, index);
+            if (_offers.TryGetValue(item.Winner.Agent, out ReceivedBid? offer) && offer.Member == item.Winner)
+            {
+                offer.Reserve(item, campaign.Spec(index).Resources, RunMicros(campaign, index), state.AppliedSequence);
+            }
+        }
+    }
+
+    // Whether every sampled, eligible member has bid since the activity became ready, or the bid wait has elapsed.
+    private bool AreBidsComplete(CampaignRecord campaign, ActivityId activity, Func<AgentId, bool> isLost, Instant now)
+    {
+        ulong biddable = BiddableSince(campaign, activity.Index);
+        if (_collected.GetValueOrDefault(activity) == biddable)
+        {
+            return true;
+        }
+
+        if (!_waiting.TryGetValue(activity, out Instant began))
+        {
+            _waiting[activity] = began = now;
+        }
+
+        if (now.Since(began) < settings.BidWaitMicros
+            && _sampler.InitialSample(campaign, activity.Index)
+                .Any(member => IsAwaited(member, campaign, activity, isLost)))
+        {
+            return false;
+        }
+
+        _waiting.Remove(activity);
+        _collected[activity] = biddable;
+        return true;
+    }
+
+    // The entry that a bidder must have read to bid for an activity.
+    private ulong BiddableSince(CampaignRecord campaign, int index) => Math.Max(
+        campaign.Activities[index].ReadySequence,
+        campaign.Graph.Activities[index].Limits.Count > 0 ? state.Ledger.Ready.Limits.ReleasedSequence : 0);
+
+    private bool IsAwaited(Member member, CampaignRecord campaign, ActivityId activity, Func<AgentId, bool> isLost)
+    {
+        bool hasAnswered = _offers.TryGetValue(member.Agent, out ReceivedBid? offer)
+            && offer.Member == member.Key
+            && offer.Bid.Basis >= BiddableSince(campaign, activity.Index);
+        return !hasAnswered
+            && !isLost(member.Agent) && !state.Ledger.IsSilent(member.Agent)
+            && member.Capabilities.CanRun(member.Agent, campaign.Owner, campaign.Spec(activity.Index));
+    }
+
+    private List<Candidate> CandidatesFor(CampaignRecord campaign, ReadyWork work)
+    {
+        _candidates.Clear();
+        Attempt attempt = campaign.Activities[work.Index].Attempt;
+        long runMicros = RunMicros(campaign, work.Index);
+        bool isRunKnown = state.History.IsKnown(campaign.Graph, work.Index);
+        foreach (ReceivedBid offer in _offers.Values)
+        {
+            AgentId agent = offer.Worker.Agent;
+            if (offer.Contains(work.Id, attempt) && state.View.Has(offer.Member) && !state.Ledger.IsSilent(agent)
+                && state.Ledger.GetQuarantineReason(work.Id, agent) is null
+                && !state.Ledger.IsLeftToOthers(campaign, work.Index, agent, _brokerMicros)
+                && (_assigner.BindsEarly || offer.Worker.HasMemoryAndGpusFor(work.Spec.Resources))
+                && offer.Find(work.Id, attempt, work.Spec.Resources.MilliCores, runMicros) is { } item)
+            {
+                _candidates.Add(new Candidate(
+                    offer.Worker,
+                    item.MoveMicros,
+                    state.Performance.Corrected(item.RunMicros, agent, campaign.Graph, work.Index),
+                    state.Backoff.RemainingMicros(agent, campaign.Graph.Id, _brokerMicros))
+                {
+                    ShipMicros = item.ShipMicros,
+                    IsRunKnown = isRunKnown,
+                });
+            }
+        }
+
+        // Exclude agents with recent failures while another could run it. A failing agent is free again at once, so it
+        // would receive all the work that the others are too busy for.
+        if (_candidates.Exists(candidate => candidate.BackoffMicros > 0) && IsAnyTrusted(campaign, work))
+        {
+            _candidates.RemoveAll(candidate => candidate.BackoffMicros > 0);
+        }
+
+        AssumeShipping();
+        return _candidates;
+    }
+
+    // At speed 1.
+    private long RunMicros(CampaignRecord campaign, int index) => state.History.ExpectedMicros(campaign.Graph, index, 1000);
+
+    private bool IsAnyTrusted(CampaignRecord campaign, ReadyWork work) => state.View.Members.Any(member =>
+        !state.Ledger.IsSilent(member.Agent)
+        && !campaign.HasFailedAt(work.Index, member.Agent)
+        && member.Capabilities.CanRun(member.Agent, campaign.Owner, work.Spec)
+        && state.Backoff.RemainingMicros(member.Agent, campaign.Graph.Id, _brokerMicros) == 0);
+
+    // A bidder that does not know its upload rate gets the mean of the others.
+    private void AssumeShipping()
+    {
+        long sum = _candidates.Sum(candidate => candidate.ShipMicros);
+        int known = _candidates.Count(candidate => candidate.ShipMicros > 0);
+        for (int i = 0; known > 0 && known < _candidates.Count && i < _candidates.Count; i++)
+        {
+            if (_candidates[i].ShipMicros == 0)
+            {
+                _candidates[i] = _candidates[i] with { ShipMicros = sum / known };
+            }
+        }
+    }
+}

@@ -1,0 +1,93 @@
+using Swarm.Core.Primitives;
+
+namespace Swarm.Core.Messages;
+
+/// <summary>An input to the core.</summary>
+public abstract record AgentInput
+{
+    private AgentInput()
+    {
+    }
+
+    /// <summary>Time has passed.</summary>
+    public sealed record Tick : AgentInput
+    {
+        public static Tick Instance { get; } = new();
+    }
+
+    /// <summary>
+    /// The input queue is empty. The core runs the work that it defers in order to do it once per batch of inputs.
+    /// </summary>
+    public sealed record Idle : AgentInput
+    {
+        public static Idle Instance { get; } = new();
+    }
+
+    /// <summary>A message from a peer, authenticated by its connection.</summary>
+    public sealed record Peer(MemberKey From, PeerMessage Message) : AgentInput;
+
+    /// <summary>An outgoing message was signed.</summary>
+    /// <param name="Draft">The unsigned message, as the core created it.</param>
+    /// <param name="Signature">This agent's signature.</param>
+    public sealed record Signed(PeerMessage Draft, ReadOnlyMemory<byte> Signature) : AgentInput
+    {
+        /// <summary>The message with its signature attached.</summary>
+        public PeerMessage Message => Draft switch
+        {
+            PeerMessage.Proposal proposal => proposal with { Vote = proposal.Vote with { Signature = Signature } },
+            PeerMessage.VoteCast cast => cast with { Vote = cast.Vote with { Signature = Signature } },
+            PeerMessage.BallotChanged changed =>
+                changed with { Change = changed.Change with { Signature = Signature } },
+            PeerMessage.ViewProposed cut => cut with { Vote = cut.Vote with { Signature = Signature } },
+            PeerMessage.RingsVoted rings => rings with { Vote = rings.Vote with { Signature = Signature } },
+            _ => throw Invariant.Unreachable(Draft),
+        };
+    }
+
+    /// <summary>The next log entry was read.</summary>
+    /// <param name="Sequence">Its sequence number.</param>
+    /// <param name="Author">The agent that appended it, authenticated by the broker.</param>
+    /// <param name="BrokerMicros">When the broker stored it, in microseconds since 1970.</param>
+    /// <param name="Event">Its content.</param>
+    public sealed record LogEntryRead(ulong Sequence, AgentId Author, long BrokerMicros, LogEntry Event) : AgentInput;
+
+    /// <summary>
+    /// Replay reached the position at which the log ended when reading began. Later entries are live.
+    /// </summary>
+    public sealed record CaughtUp : AgentInput;
+
+    /// <summary>An append succeeded, was rejected or timed out.</summary>
+    /// <param name="Number">The number of the <see cref="Effect.Append"/>.</param>
+    /// <param name="Outcome">The outcome.</param>
+    public sealed record AppendCompleted(long Number, AppendOutcome Outcome) : AgentInput;
+
+    /// <summary>A local run advanced to its next stage.</summary>
+    public sealed record RunAdvanced(RunReport Report) : AgentInput;
+
+    /// <summary>A local run ended.</summary>
+    public sealed record RunEnded(RunResult Result) : AgentInput;
+
+    /// <summary>A local run needs content that is not stored here. The caller chooses the request number.</summary>
+    public sealed record DataRequested(DataRequest Need) : AgentInput;
+
+    /// <summary>The result of an <see cref="Effect.LookUpData"/>.</summary>
+    /// <param name="Asker">The requesting member.</param>
+    /// <param name="Number">The peer's request number.</param>
+    /// <param name="Offer">This agent's offer, or null.</param>
+    public sealed record DataLookupCompleted(MemberKey Asker, long Number, DataOffer? Offer) : AgentInput;
+
+    /// <summary>A transfer ended. Its measurements update the link estimates.</summary>
+    /// <param name="Holder">The sender: a peer for a download, or this agent for an upload.</param>
+    /// <param name="Bytes">The bytes transferred.</param>
+    /// <param name="Micros">The duration.</param>
+    public sealed record TransferMeasured(AgentId Holder, long Bytes, long Micros) : AgentInput;
+
+    /// <summary>This agent now holds all outputs of an activity's attempt.</summary>
+    public sealed record OutputsHeld(ActivityId Activity) : AgentInput;
+
+    /// <summary>The result of an <see cref="Effect.ComputeRings"/>: rings were built or evaluated.</summary>
+    public sealed record RingsComputed(RingTaskResult Finding) : AgentInput;
+
+    /// <summary>An operator command.</summary>
+    public sealed record Operator(OperatorCommand Command) : AgentInput;
+}

@@ -1,0 +1,13 @@
+namespace Swarm.Core.Messages;
+
+/// <summary>A holder's reply to a data request.</summary>
+/// <param name="Holder">The holder.</param>
+/// <param name="Endpoint">Its data endpoint, as <c>host:port</c>.</param>
+/// <param name="SizeBytes">The size of the content.</param>
+/// <param name="Digest">The digest of the content; for a path, of its current content.</param>
+/// <param name="ActiveTransfers">The number of transfers that the holder is serving.</param>
+public sealed record DataOffer(AgentId Holder, string Endpoint, long SizeBytes, Digest Digest, int ActiveTransfers)
+{
+    /// <summary>Whether the holder's file is executable. The digest does not cover this.</summary>
+    public bool Executable { get; init; }
+}

@@ -1,0 +1,21 @@
+namespace Swarm.Core.Messages;
+
+/// <summary>A request for content, identified by digest or by a path at an agent.</summary>
+/// <param name="Number">The request number, unique within an incarnation.</param>
+/// <param name="Digest">The digest, if known.</param>
+/// <param name="At">The path at an agent, if the digest is not known.</param>
+/// <param name="SizeBytes">The size, or 0 if unknown.</param>
+public sealed record DataRequest(long Number, Digest? Digest, DataRef.At? At, long SizeBytes)
+{
+    /// <summary>
+    /// The producing activity, or null if unknown. It is used locally to find likely holders in the log, and is not
+    /// sent to peers.
+    /// </summary>
+    public ActivityId? Producer { get; init; }
+
+    /// <summary>
+    /// Whether only the total size at <see cref="At"/> is wanted, for a bid. The holder then hashes nothing, and its
+    /// offer has no digest.
+    /// </summary>
+    public bool IsSizeOnly { get; init; }
+}

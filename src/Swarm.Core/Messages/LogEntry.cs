@@ -1,0 +1,174 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
+
+namespace Swarm.Core.Messages;
+
+/// <summary>The content of a log entry. Only log entries change the replicated state.</summary>
+public abstract record LogEntry
+{
+    private LogEntry()
+    {
+    }
+
+    /// <summary>
+    /// Whether agents of a protocol version know this kind of entry. They skip one that they do not know, so until the
+    /// version is active such an entry must have no effect, not even on the log's time.
+    /// </summary>
+    internal bool IsKnownIn(int protocol) =>
+        this is not ActivitiesCanceled || protocol >= ProtocolVersion.CampaignControls;
+
+    /// <summary>
+    /// The first entry, which founds the swarm. Its digest, together with its author, is the swarm's id.
+    /// </summary>
+    /// <param name="Nonce">Thirty-two random bytes that make the id unique.</param>
+    /// <param name="Rules">The swarm-wide rules.</param>
+    /// <param name="PublicKey">The founder's public key.</param>
+    /// <param name="Endpoint">The founder's peer endpoint, as <c>host:port</c>.</param>
+    /// <param name="Capabilities">The founder's capabilities.</param>
+    public sealed record Founded(
+        Digest Nonce, SwarmRules Rules, PublicKey PublicKey, string Endpoint, Capabilities Capabilities) : LogEntry
+    {
+        /// <summary>The CA-signed trust list; empty if user requests need no signature.</summary>
+        public string Trust { get; init; } = "";
+
+        /// <summary>The protocol version that the swarm starts with, and the highest that its founder supports.</summary>
+        public int Protocol { get; init; } = ProtocolVersion.Latest;
+    }
+
+    /// <summary>The rules of a higher protocol version apply to all later entries, if every agent supports it.</summary>
+    /// <param name="Protocol">The version.</param>
+    public sealed record ProtocolActivated(int Protocol) : LogEntry;
+
+    /// <summary>Replaces the trust list by which later user requests are verified.</summary>
+    /// <param name="List">The list, signed by a CA that was already trusted.</param>
+    public sealed record TrustListUpdated(string List) : LogEntry
+    {
+        /// <summary>Why the list is invalid, as every reader of the log determines it; null if it is valid.</summary>
+        public string? Problem { get; init; }
+    }
+
+    /// <summary>A signed user request, appended by an agent on the user's behalf.</summary>
+    public abstract record UserRequest : LogEntry
+    {
+        private protected UserRequest()
+        {
+        }
+
+        /// <summary>The requesting user.</summary>
+        public Requester Requester { get; init; } = Requester.Local;
+
+        /// <summary>The text that the user signs.</summary>
+        public abstract string SignedText { get; }
+    }
+
+    /// <summary>
+    /// A process of the author requests to join the next view. The entry's sequence number is its incarnation.
+    /// </summary>
+    /// <param name="Nonce">
+    /// Lets the process distinguish its entry from those of other processes with the same name.
+    /// </param>
+    /// <param name="PublicKey">Its public key.</param>
+    /// <param name="Endpoint">Its peer endpoint, as <c>host:port</c>.</param>
+    /// <param name="Capabilities">Its capabilities.</param>
+    public sealed record Joining(Digest Nonce, PublicKey PublicKey, string Endpoint, Capabilities Capabilities)
+        : LogEntry
+    {
+        /// <summary>
+        /// The incarnation that this process had before it was removed from a view; 0 for a new process.
+        /// </summary>
+        public Incarnation Previous { get; init; }
+
+        /// <summary>The highest protocol version that the process supports.</summary>
+        public int Protocol { get; init; } = ProtocolVersion.Latest;
+    }
+
+    /// <summary>The author's process has no more runs and requests removal from the next view.</summary>
+    public sealed record Leaving(Incarnation Incarnation) : LogEntry;
+
+    /// <summary>Installs a view if its votes are valid.</summary>
+    /// <param name="View">The view.</param>
+    /// <param name="Evidence">The votes of a quorum of the previous view.</param>
+    /// <param name="LossClaim">The sequence number of the loss claim that lowers the quorum, or 0.</param>
+    public sealed record ViewInstalled(MemberView View, IReadOnlyList<ViewVote> Evidence, ulong LossClaim) : LogEntry;
+
+    /// <summary>Installs rings for the current view if their votes are valid.</summary>
+    /// <param name="Rings">The rings.</param>
+    /// <param name="Evidence">The votes of a quorum of the ring committee.</param>
+    public sealed record RingsInstalled(RingProposal Rings, IReadOnlyList<RingVote> Evidence)
+        : LogEntry;
+
+    /// <summary>Claims that some members have failed, and challenges them to reply in the log.</summary>
+    /// <param name="Epoch">The epoch of their view.</param>
+    /// <param name="Absent">The unreachable members.</param>
+    public sealed record LossClaimed(long Epoch, IReadOnlyList<AgentId> Absent) : LogEntry;
+
+    /// <summary>The author refutes a loss claim.</summary>
+    /// <param name="Claim">The claim's sequence number.</param>
+    public sealed record LossRefuted(ulong Claim) : LogEntry;
+
+    /// <summary>Proves that a member equivocated, which bans it from committees.</summary>
+    public sealed record MemberBanned(EquivocationProof Proof) : LogEntry;
+
+    /// <summary>An operator evicts an agent from the swarm.</summary>
+    public sealed record MemberEvicted(AgentId Agent, string Reason) : UserRequest
+    {
+        /// <inheritdoc/>
+        public override string SignedText => $"evict {Agent}";
+    }
+
+    /// <summary>An operator lifts an agent's ban or eviction.</summary>
+    public sealed record MemberCleared(AgentId Agent) : UserRequest
+    {
+        /// <inheritdoc/>
+        public override string SignedText => $"pardon {Agent}";
+    }
+
+    /// <summary>A campaign was submitted.</summary>
+    /// <param name="Graph">Its validated DAG.</param>
+    /// <param name="Body">The digest of the submitted bytes. The same id with another body is a conflict.</param>
+    public sealed record CampaignSubmitted(CampaignGraph Graph, Digest Body) : LogEntry
+    {
+        /// <summary>The campaign's owner.</summary>
+        public CampaignOwner Owner { get; init; } = CampaignOwner.Anonymous;
+    }
+
+    /// <summary>Cancels all activities of a campaign that are not final.</summary>
+    public sealed record CampaignCanceled(CampaignId Campaign, string Reason) : UserRequest
+    {
+        /// <inheritdoc/>
+        public override string SignedText => $"cancel {Campaign}";
+    }
+
+    /// <summary>Cancels some activities and skips their dependents.</summary>
+    /// <param name="Campaign">Their campaign.</param>
+    /// <param name="Activities">Their indexes. Final activities are unaffected.</param>
+    /// <param name="Reason">A one-line reason.</param>
+    public sealed record ActivitiesCanceled(CampaignId Campaign, IReadOnlyList<int> Activities, string Reason) : UserRequest
+    {
+        /// <inheritdoc/>
+        public override string SignedText => $"cancel-activities {Campaign}";
+    }
+
+    /// <summary>
+    /// Retries failed, canceled or skipped activities, together with their unsuccessful dependencies.
+    /// </summary>
+    /// <param name="Campaign">The campaign.</param>
+    /// <param name="Activities">Their indexes; empty for all.</param>
+    public sealed record CampaignRetried(CampaignId Campaign, IReadOnlyList<int> Activities) : UserRequest
+    {
+        /// <inheritdoc/>
+        public override string SignedText => $"retry {Campaign}";
+    }
+
+    /// <summary>A committee's decision: a batch of assignments for a slot, with its certificate.</summary>
+    public sealed record Assigned(Slot Slot, Batch Batch, Certificate Certificate) : LogEntry;
+
+    /// <summary>Progress reports for some of the author's runs.</summary>
+    /// <param name="Author">The author and its incarnation.</param>
+    /// <param name="Runs">The reports; empty in a no-op entry that only advances log time.</param>
+    public sealed record Running(MemberKey Author, IReadOnlyList<RunReport> Runs) : LogEntry;
+
+    /// <summary>The results of some of the author's runs: succeeded, failed or released.</summary>
+    public sealed record Finished(MemberKey Author, IReadOnlyList<RunResult> Runs) : LogEntry;
+}

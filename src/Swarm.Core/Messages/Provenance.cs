@@ -1,0 +1,19 @@
+namespace Swarm.Core.Messages;
+
+/// <summary>What a result depends on that only the producing agent can see.</summary>
+/// <param name="Inputs">
+/// Digests of the outside inputs in declaration order; the last of <see cref="MaxInputs"/> covers all the rest.
+/// </param>
+/// <param name="Host">A digest of the host's programs, for a repeatable activity.</param>
+public sealed record Provenance(IReadOnlyList<Digest> Inputs, Digest? Host)
+{
+    /// <summary>The most digests of inputs in one result.</summary>
+    public const int MaxInputs = 8;
+
+    /// <summary>Nothing was recorded.</summary>
+    public static Provenance None { get; } = new([], null);
+
+    /// <summary>Whether the log does not determine an input's content, so that an agent has to read it.</summary>
+    public static bool IsOutside(ActivityInput input) =>
+        input.Ref is DataRef.At or DataRef.Uri or DataRef.Folder && input.Ref.Digest is null;
+}

@@ -1,0 +1,27 @@
+using Swarm.Core.Authorisation;
+
+namespace Swarm.Core.Messages;
+
+/// <summary>Everything needed to run an attempt.</summary>
+/// <param name="Activity">The activity.</param>
+/// <param name="Attempt">The attempt.</param>
+/// <param name="Graph">Its campaign's DAG.</param>
+/// <param name="Inputs">The outputs of its parents, by their index.</param>
+public sealed record RunOrder(
+    ActivityId Activity, Attempt Attempt, CampaignGraph Graph, IReadOnlyDictionary<int, ProducedOutput> Inputs)
+{
+    /// <summary>The activity as this attempt runs it.</summary>
+    public ActivitySpec Spec => Adjusted ?? Graph.Activities[Activity.Index];
+
+    /// <summary>The activity with raised limits, or without resources for a reuse check; null if as declared.</summary>
+    public ActivitySpec? Adjusted { get; init; }
+
+    /// <summary>The earlier result to check and adopt. An attempt that has one never starts a program.</summary>
+    public ReuseCandidate? Reuse { get; init; }
+
+    /// <summary>The campaign's owner, who decides which of the agent's credentials the attempt may use.</summary>
+    public CampaignOwner Owner { get; init; } = CampaignOwner.Anonymous;
+
+    /// <summary>The checkpoint to continue from, or null.</summary>
+    public SavedCheckpoint? Checkpoint { get; init; }
+}

@@ -1,0 +1,11 @@
+namespace Swarm.Core.Messages;
+
+/// <summary>The outcome of one attempt.</summary>
+public sealed record RunResult(ActivityId Activity, Attempt Attempt, ActivityOutcome Outcome)
+{
+    /// <summary>What a successful run saw outside the campaign, or null.</summary>
+    public Provenance? Provenance { get; init; }
+
+    /// <summary>The checkpoint that an unfinished run saved last, or null.</summary>
+    public SavedCheckpoint? Checkpoint { get; init; }
+}

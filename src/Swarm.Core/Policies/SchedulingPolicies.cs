@@ -1,0 +1,23 @@
+using Swarm.Core.Primitives;
+
+namespace Swarm.Core.Policies;
+
+/// <summary>Creates scheduling policies by kind.</summary>
+internal static class SchedulingPolicies
+{
+    internal static ISchedulingPolicy Of(PolicyKind kind, Rng rng, PlanningInputs facts) => kind switch
+    {
+        PolicyKind.Swarm => new SwarmPolicy(),
+        PolicyKind.GreedyCentral => new GreedyPolicy(),
+        PolicyKind.RoundRobin => new RoundRobinPolicy(),
+        PolicyKind.Random => new RandomPolicy(rng),
+        PolicyKind.Sparrow => new SparrowPolicy(rng),
+        PolicyKind.Fcfs => new FcfsPolicy(),
+        PolicyKind.Sjf => new SjfPolicy(),
+        PolicyKind.Heft => new HeftPolicy(facts),
+        PolicyKind.SwarmPlus => new SwarmPlusPolicy(),
+        PolicyKind.Pbft => new PbftPolicy(),
+        PolicyKind.Snow => new SnowPolicy(rng),
+        _ => throw Invariant.Unreachable(kind),
+    };
+}

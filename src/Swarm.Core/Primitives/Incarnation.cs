@@ -1,0 +1,13 @@
+using Swarm.Core.Messages;
+
+namespace Swarm.Core.Primitives;
+
+/// <summary>
+/// Identifies one process of an agent by the sequence number of its <see cref="LogEntry.Joining"/> entry. A restarted
+/// agent has a new incarnation, so it cannot contradict votes that it has forgotten.
+/// </summary>
+public readonly record struct Incarnation(ulong Sequence)
+{
+    /// <inheritdoc/>
+    public override string ToString() => $"@{Sequence}";
+}

@@ -1,0 +1,28 @@
+using Swarm.Core.Views;
+
+namespace Swarm.Core.Primitives;
+
+/// <summary>
+/// The versions of the replicated rules and of the peer protocol. A swarm has one active version, which its log
+/// determines. A new replicated rule gets a new number here and applies only to entries after that number's activation,
+/// so an old log replays to the same state (docs/compatibility.md).
+/// </summary>
+public static class ProtocolVersion
+{
+    /// <summary>The first released version. Its founding and joining entries name no version.</summary>
+    public const int Oldest = 4;
+
+    /// <summary>
+    /// The founding entry carries the <see cref="ReplayLimits"/>, and <see cref="Capabilities.AnyPlace"/> is honoured.
+    /// </summary>
+    public const int FoundingLimits = 5;
+
+    /// <summary>
+    /// Campaigns can have priorities, concurrency limits, checkpoints and retry policies, can resume another, and single
+    /// activities can be canceled.
+    /// </summary>
+    public const int CampaignControls = 6;
+
+    /// <summary>The highest version that this build supports.</summary>
+    public const int Latest = CampaignControls;
+}

@@ -1,0 +1,68 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.State.Ledger;
+
+namespace Swarm.Core.Queries;
+
+/// <summary>Read-only access to one campaign in the replicated state.</summary>
+public sealed class CampaignQueries
+{
+    private readonly CampaignRecord _campaign;
+
+    internal CampaignQueries(CampaignRecord campaign) => _campaign = campaign;
+
+    public CampaignGraph Graph => _campaign.Graph;
+
+    /// <summary>The digest of the submitted bytes.</summary>
+    public Digest Body => _campaign.Body;
+
+    public CampaignOwner Owner => _campaign.Owner;
+
+    /// <summary>
+    /// The number of activities that retrying the named ones would rerun. An empty list selects all that did not
+    /// succeed.
+    /// </summary>
+    public int CountRetried(IReadOnlyList<int> named) => RetrySelector.Of(_campaign, named).Count;
+
+    public ActivityState State => _campaign.State;
+
+    /// <summary>When it was accepted, in broker time (microseconds since 1970).</summary>
+    public long AcceptedMicros => _campaign.AcceptedMicros;
+
+    /// <summary>When it ended, in broker time; 0 while it is running.</summary>
+    public long EndedMicros => _campaign.EndedMicros;
+
+    /// <summary>The number of its last change.</summary>
+    public long LastChange => _campaign.LastChange;
+
+    /// <summary>The index of the activity that failed first, or -1.</summary>
+    public int RootCause => _campaign.RootCause;
+
+    /// <summary>The failure message of <see cref="RootCause"/>.</summary>
+    public string RootCauseMessage => _campaign.RootCauseMessage;
+
+    public int Count(ActivityState state) => _campaign.Count(state);
+
+    /// <summary>The checkpoints that later attempts would start from.</summary>
+    public IEnumerable<OutputManifest> Checkpoints => _campaign.Checkpoints.Current;
+
+    /// <summary>The checkpoints that are no longer needed.</summary>
+    public IEnumerable<OutputManifest> SupersededCheckpoints => _campaign.Checkpoints.Superseded;
+
+    public ActivitySnapshot Activity(int index)
+    {
+        ActivityRecord record = _campaign.Activities[index];
+        return new ActivitySnapshot(
+            record.State,
+            record.Attempt,
+            record.Holder == default ? null : record.Holder.Agent,
+            record.Outputs,
+            record.ReadyMicros,
+            record.BeganMicros)
+        {
+            Note = _campaign.NoteOf(index),
+            IsReused = _campaign.IsReused(index),
+            RerunReason = _campaign.RerunReason(index),
+            Checkpoint = _campaign.Checkpoints.Of(index),
+        };
+    }
+}

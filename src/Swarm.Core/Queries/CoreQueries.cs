@@ -1,0 +1,344 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Local.Consensus;
+using Swarm.Core.Local.Membership;
+using Swarm.Core.Local.Runs;
+using Swarm.Core.Local.Scheduling;
+using Swarm.Core.Messages;
+using Swarm.Core.Policies;
+using Swarm.Core.Primitives;
+using Swarm.Core.State;
+using Swarm.Core.State.Ledger;
+using Swarm.Core.State.Overlay;
+using Swarm.Core.Views;
+
+namespace Swarm.Core.Queries;
+
+/// <summary>Read-only queries on an agent's core, for status, listings and explanations.</summary>
+public sealed class CoreQueries
+{
+    private readonly ReplicatedState _state;
+    private readonly FailureDetector _detector;
+    private readonly LocalRunQueue _runs;
+    private readonly ConsensusReplica _consensus;
+    private readonly CostModel _costs;
+    private readonly AuctionScheduler _scheduler;
+    private readonly WorkAuthorizer _authorizer;
+
+    internal CoreQueries(
+        ReplicatedState fold,
+        FailureDetector detector,
+        LocalRunQueue runs,
+        ConsensusReplica consensus,
+        CostModel costs,
+        AuctionScheduler market,
+        WorkAuthorizer permit)
+    {
+        _state = fold;
+        _detector = detector;
+        _runs = runs;
+        _consensus = consensus;
+        _costs = costs;
+        _scheduler = market;
+        _authorizer = permit;
+    }
+
+    /// <summary>The swarm's id; zero before it is founded.</summary>
+    public Digest Swarm => _state.Views.Swarm;
+
+    /// <summary>The current view.</summary>
+    public MemberView View => _state.View;
+
+    /// <summary>The overlay rings of the current view.</summary>
+    public RingMap Rings => _state.Rings.In(_state.View);
+
+    /// <summary>The members that monitor an agent for failure.</summary>
+    public IReadOnlySet<AgentId> ObserversOf(AgentId agent) => new ObserverRings(_state.View).ObserversOf(agent);
+
+    /// <summary>The swarm's active protocol version.</summary>
+    public int Protocol => _state.Views.Protocol;
+
+    /// <summary>The highest protocol version that an agent supports; 0 until the log shows it joining.</summary>
+    public int ProtocolOf(AgentId agent) => HasJoined(agent) ? _state.Views.Roster.ProtocolOf(agent) : 0;
+
+    /// <summary>The sequence number of the last applied entry.</summary>
+    public ulong AppliedSequence => _state.AppliedSequence;
+
+    /// <summary>The latest broker time of an entry, in microseconds since 1970.</summary>
+    public long BrokerMicros => _state.BrokerMicros;
+
+    /// <summary>Estimates the broker's time at a local instant, in microseconds since 1970.</summary>
+    public long EstimateBrokerMicros(Instant now) => _state.Clock.EstimateMicros(now);
+
+    /// <summary>The number of rounds that this agent saw decide.</summary>
+    public long Decisions => _consensus.DecidedCount;
+
+    /// <summary>The number of ballots that timed out.</summary>
+    public long RoundTimeouts => _consensus.TimedOut;
+
+    /// <summary>The number of local runs in progress.</summary>
+    public int Running => _runs.Running;
+
+    /// <summary>Whether all local runs have ended and their results are in the log.</summary>
+    public bool IsIdle => _runs.IsIdle;
+
+    /// <summary>The number of local runs that are queued.</summary>
+    public int Queued => _runs.Queued;
+
+    /// <summary>The resources that the local runs use together.</summary>
+    public Resources Used => _runs.Used;
+
+    /// <summary>The runs assigned to this agent.</summary>
+    public IEnumerable<(ActivityId Activity, Attempt Attempt, ActivityState State, Instant Since)> Runs => _runs.Held;
+
+    /// <summary>The members and joiners.</summary>
+    public IEnumerable<Member> Candidates => _state.Views.Roster.Candidates;
+
+    /// <summary>The former members and joiners that have left or were removed.</summary>
+    public IEnumerable<Departure> Departures => _state.Views.Roster.Departures;
+
+    /// <summary>The ids of all campaigns, the newest first.</summary>
+    public IReadOnlyList<CampaignId> Campaigns =>
+        [
+            .. _state.Ledger.Campaigns
+                .OrderByDescending(campaign => campaign.Accepted)
+                .Select(campaign => campaign.Graph.Id),
+        ];
+
+    /// <summary>
+    /// The time since a member's last message and its smoothed round-trip time, in microseconds; 0 if unknown.
+    /// </summary>
+    public (long SilentMicros, long RoundTripMicros) Liveness(AgentId agent, Instant now) =>
+        (_detector.SilentMicros(agent, now), _detector.RoundTripMicros(agent));
+
+    /// <summary>The equivocation proof against an agent; null if there is none or it was cleared.</summary>
+    public EquivocationProof? ProofAgainst(AgentId agent) => _state.Views.Bans.ProofAgainst(agent);
+
+    /// <summary>The operator's reason for evicting an agent; null if it is not evicted.</summary>
+    public string? GetEvictionReason(AgentId agent) => _state.Views.Bans.GetEvictionReason(agent);
+
+    /// <summary>Whether an agent ever requested to join.</summary>
+    public bool HasJoined(AgentId agent) => _state.Views.Roster.Find(agent) is not null;
+
+    /// <summary>Whether the failure detector suspects a member.</summary>
+    public bool IsSuspected(AgentId agent, Instant now) => _detector.IsSuspected(agent, now);
+
+    /// <summary>The number of open attempts assigned to a member.</summary>
+    public int HeldBy(MemberKey member) => _state.Ledger.Campaigns
+        .Where(campaign => !campaign.IsFinal)
+        .Sum(campaign => campaign.Activities.Count(record => record.State.IsOpen() && record.Holder == member));
+
+    /// <summary>A campaign, or null.</summary>
+    public CampaignQueries? Find(CampaignId id) =>
+        _state.Ledger.Find(id) is { } campaign ? new CampaignQueries(campaign) : null;
+
+    /// <summary>
+    /// Estimates the cost of an activity at each member, best first. The campaign need not have been submitted.
+    /// </summary>
+    public IReadOnlyList<CandidateSnapshot> EstimateCandidates(
+        CampaignGraph graph, int index, CampaignOwner owner, AgentId self, Instant now)
+    {
+        CampaignRecord? campaign = _state.Ledger.Find(graph.Id);
+        ActivitySpec spec = campaign?.Spec(index) ?? graph.Activities[index];
+        ActivityId id = new(graph.Id, index);
+        int bucket = RendezvousHash.Bucket(id, _state.View);
+        long brokerMicros = EstimateBrokerMicros(now);
+        List<CandidateSnapshot> candidates = [];
+        foreach (Member member in _state.View.Members)
+        {
+            bool own = member.Agent == self && campaign is not null;
+            string refusal = (own
+                ? _authorizer.GetRefusalReason(campaign!, index, self, brokerMicros)
+                : _authorizer.GetRefusalReason(member, owner, spec)
+                    ?? _authorizer.GetLifetimeRefusalReason(member.Capabilities, graph, index, brokerMicros)) ?? "";
+            Bid? bid = _scheduler.BidsIn(bucket).FirstOrDefault(known => known.Bidder == member.Key).Bid;
+            Resources offered = member.Capabilities.Resources;
+            BidItem? item = bid?.Items.Where(line => line.Activity == id).Cast<BidItem?>().FirstOrDefault();
+            long run = _state.Performance.Corrected(
+                _state.History.ExpectedMicros(graph, index, _state.Performance.SpeedOf(member)), member.Agent, graph, index);
+            LaneSchedule lanes = member.Agent == self
+                ? _runs.LanesAt(now) : new LaneSchedule(offered.MilliCores, bid?.BusyMicros ?? []);
+            long wait = lanes.WaitMicros(spec.Resources.MilliCores);
+            long bytes = own ? _costs.MoveBytes(campaign!, index, member.Key) : 0;
+            long move = own ? _costs.Terms(campaign!, index, member.Key).MoveMicros : item?.MoveMicros ?? 0;
+            candidates.Add(new CandidateSnapshot(member.Agent, refusal, wait, bytes, move, run));
+        }
+
+        return
+        [
+            .. candidates
+                .OrderBy(candidate => candidate.Refusal.Length > 0)
+                .ThenBy(candidate => candidate.TotalMicros),
+        ];
+    }
+
+    /// <summary>Why neither a member nor its pilots would run an owner's activity; null if one would.</summary>
+    public string? GetRefusalReason(Member member, CampaignOwner owner, ActivitySpec activity) =>
+        CanPilotsRun(member, owner, activity) ? null : _authorizer.GetRefusalReason(member, owner, activity);
+
+    /// <summary>Why an agent with these capabilities denies a user a path; null if it is allowed.</summary>
+    public string? GetReadRefusalReason(AgentId self, Capabilities own, DataRef.At at, CampaignOwner reader) =>
+        _authorizer.Data.GetReadRefusalReason(self, own, at, reader);
+
+    /// <summary>
+    /// The total millicores of the ready activities that a pilot with these capabilities could run, up to a maximum.
+    /// </summary>
+    public long GetDemandMilliCores(Capabilities offered, long max)
+    {
+        long wanted = 0;
+        ReadyScan scan = _state.Ledger.Ready.ScanAll();
+        foreach (ReadyActivity ready in scan.Activities.Take(BidBuilder.MaxEvaluated))
+        {
+            CampaignRecord campaign = _state.Ledger.Find(ready.Campaign)!;
+            ActivitySpec spec = campaign.Spec(ready.Index);
+            if (MayRun(offered, campaign.Owner, spec)
+                && _authorizer.GetLifetimeRefusalReason(offered, campaign.Graph, ready.Index, 0) is null)
+            {
+                // Pilots are not requested for more than a concurrency limit lets run.
+                scan.TakePlaces(campaign, ready.Index);
+                wanted += Math.Max(1, spec.Resources.MilliCores);
+            }
+
+            if (wanted >= max)
+            {
+                return max;
+            }
+        }
+
+        return wanted;
+    }
+
+    /// <summary>Explains why an activity is in its current state.</summary>
+    /// <param name="id">Its campaign.</param>
+    /// <param name="index">Its index.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="draining">This agent, if it is draining. The log does not record draining.</param>
+    public IReadOnlyList<string> Explain(CampaignId id, int index, Instant now, AgentId? draining = null)
+    {
+        CampaignRecord campaign = _state.Ledger.Find(id)!;
+        ActivityRecord record = campaign.Activities[index];
+        string note = campaign.NoteOf(index);
+        string progress = note.Length > 0 ? $": {note}" : "";
+        return record.State switch
+        {
+            ActivityState.Created => [.. ExplainDependencies(campaign, index)],
+            ActivityState.Queued => [.. ExplainQueued(campaign, index, now, draining)],
+            ActivityState.Assigned =>
+                [$"attempt {record.Attempt} is assigned to {record.Holder.Agent}, which has not reported a start"],
+            ActivityState.StagingIn =>
+                [note.Length > 0 ? $"at {record.Holder.Agent}{progress}" : $"{record.Holder.Agent} fetches its inputs"],
+            ActivityState.Running =>
+                [$"it runs on {record.Holder.Agent} as attempt {record.Attempt}{progress}"],
+            ActivityState.Completed => [$"it was completed by {record.Holder.Agent} in attempt {record.Attempt}"],
+            _ => [$"it is {record.State.ToString().ToLowerInvariant()}"],
+        };
+    }
+
+    private bool CanPilotsRun(Member member, CampaignOwner owner, ActivitySpec activity) =>
+        member.Capabilities.Pilots?.From(member.Capabilities) is { } offered
+        && MayRun(offered, owner, activity)
+        && offered.GetLifetimeRefusalReason((long)(activity.TimeLimit?.TotalMicroseconds ?? 0), 0) is null;
+
+    private bool MayRun(Capabilities pilot, CampaignOwner owner, ActivitySpec activity) =>
+        pilot.CanRun(default, owner, activity) && _authorizer.Data.GetRefusalReason(default, pilot, owner, activity) is null;
+
+    private static IEnumerable<string> ExplainDependencies(CampaignRecord campaign, int index)
+    {
+        foreach (int parent in campaign.Graph.Parents(index).ToArray())
+        {
+            ActivityState state = campaign.Activities[parent].State;
+            if (state != ActivityState.Completed)
+            {
+                yield return $"it waits for '{campaign.Graph.Activities[parent].Name}', "
+                    + $"which is {state.ToString().ToLowerInvariant()}";
+            }
+        }
+    }
+
+    private IEnumerable<string> ExplainQueued(CampaignRecord campaign, int index, Instant now, AgentId? draining)
+    {
+        ActivitySpec spec = campaign.Spec(index);
+        long brokerMicros = EstimateBrokerMicros(now);
+        string? GetRefusalReason(Member member) => _authorizer.GetRefusalReason(member, campaign.Owner, spec)
+            ?? _authorizer.GetLifetimeRefusalReason(member.Capabilities, campaign.Graph, index, brokerMicros);
+        Member[] eligible = [.. _state.View.Members.Where(member => GetRefusalReason(member) is null)];
+        if (eligible.Length == 0
+            && _state.View.Members.FirstOrDefault(member => CanPilotsRun(member, campaign.Owner, spec)) is { } sender)
+        {
+            yield return $"it waits for a pilot of {sender.Agent}: 'swarm agent status' there shows them";
+            yield break;
+        }
+
+        if (eligible.Length == 0)
+        {
+            yield return "no current member can run it: "
+                + string.Join("; ", _state.View.Members.Select(member => $"{member.Agent}: {GetRefusalReason(member)}"));
+            yield break;
+        }
+
+        ActivityId id = new(campaign.Graph.Id, index);
+        foreach (Member member in eligible)
+        {
+            if (_state.Ledger.GetQuarantineReason(id, member.Agent) is { } why)
+            {
+                yield return $"{member.Agent} is not eligible: {why}";
+            }
+        }
+
+        foreach (Member member in eligible.Where(member => _detector.IsLost(member.Agent, now)))
+        {
+            yield return $"{member.Agent}, which could run it, has been silent for "
+                + $"{_detector.SilentMicros(member.Agent, now) / 1_000_000} s";
+        }
+
+        if (campaign.Activities[index].RemainingBackoffMicros(_state.Clock.EstimateMicros(now)) is > 0 and var rest)
+        {
+            yield return campaign.Activities[index].DelayMillis > 0
+                ? $"it failed and is retried in {(rest / 1_000_000) + 1} s"
+                : $"it was requeued {campaign.Activities[index].Releases} times and is tried again in "
+                    + $"{(rest / 1_000_000) + 1} s";
+        }
+
+        string[] limits = [.. QueueExplainer.FullLimits(_state.Ledger, campaign, index)];
+        IEnumerable<string> reasons = limits.Length > 0 ? limits
+            : ExplainUndecided(id, [.. eligible.Select(member => member.Agent)], now, draining)
+                .Concat(QueueExplainer.Ahead(_state.Ledger, campaign, index)).Concat(ExplainReservation(campaign, index));
+
+        foreach (string reason in reasons)
+        {
+            yield return reason;
+        }
+    }
+
+    private IEnumerable<string> ExplainReservation(CampaignRecord campaign, int index)
+    {
+        if (_scheduler.Reserved is { } kept && _state.Ledger.Find(kept.Campaign) is { } other
+            && other.Activities[kept.Index].State == ActivityState.Queued)
+        {
+            yield return "this agent has reserved memory or GPUs for " + (other == campaign && kept.Index == index
+                ? "it, and waits for running activities to release them"
+                : $"{QueueExplainer.NameOf(other, kept.Index, campaign)}, and starts only work that does not delay it");
+        }
+    }
+
+    private IEnumerable<string> ExplainUndecided(ActivityId id, AgentId[] eligible, Instant now, AgentId? draining)
+    {
+        AgentId[] available = [.. eligible.Where(agent => agent != draining)];
+        if (available.Length < eligible.Length)
+        {
+            yield return $"{draining} is draining; 'swarm agent drain {draining} --resume' takes work again";
+        }
+
+        Committee committee = _state.CommitteeOf(RendezvousHash.Bucket(id, _state.View));
+        int reachable = committee.Members.Count(member => !_detector.IsLost(member.Agent, now));
+        if (reachable < committee.Quorum.Size)
+        {
+            yield return $"its committee has no quorum: {reachable} of {committee.Members.Count} are reachable, "
+                + $"{committee.Quorum.Size} must agree";
+        }
+        else if (available.Length > 0)
+        {
+            yield return $"it is ready; {string.Join(", ", available)} could run it "
+                + $"and {(available.Length == 1 ? "is" : "are")} busy or about to start it";
+        }
+    }
+}

@@ -1,0 +1,52 @@
+using Swarm.Core.Local.Runs;
+using Swarm.Core.Local.Scheduling;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Ledger;
+
+namespace Swarm.Core;
+
+/// <summary>
+/// Passes an applied entry's changes to the local runs: opened attempts are queued and closed ones are stopped.
+/// </summary>
+internal sealed class RunUpdater(LocalRunQueue runs, OrphanedRuns orphans, HeldOutputs held, AuctionScheduler scheduler)
+{
+    internal void OnApplied(ApplyResult applied, AgentId agent, MemberKey self, Instant now, Outbox outbox)
+    {
+        foreach ((ActivityId activity, Attempt attempt, MemberKey winner) in applied.Opened)
+        {
+            scheduler.OnOpened(activity, winner, self);
+            orphans.OnOpened(activity);
+            if (winner == self)
+            {
+                runs.Add(activity, attempt, now);
+            }
+        }
+
+        foreach (CampaignChange change in applied.Changes)
+        {
+            if (change.Agent == agent && change.State is ActivityState.Running or ActivityState.Completed
+                && change.Figures is not { IsReused: true })
+            {
+                scheduler.OnStaged(new ActivityId(change.Campaign, change.Activity));
+            }
+        }
+
+        foreach ((ActivityId activity, Attempt attempt, MemberKey holder, bool accepted) in applied.Closed)
+        {
+            if (!accepted)
+            {
+                held.Remove(activity);
+            }
+
+            if (holder == self)
+            {
+                runs.OnClosed(activity, attempt, accepted, outbox);
+            }
+            else if (holder.Agent == agent)
+            {
+                orphans.OnClosed(activity, attempt, accepted, outbox);
+            }
+        }
+    }
+}

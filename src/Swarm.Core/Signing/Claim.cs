@@ -1,9 +1,0 @@
-using Swarm.Core.Membership;
-
-namespace Swarm.Core.Signing;
-
-/// <summary>A signature to verify.</summary>
-/// <param name="Key">The claimed signer's key.</param>
-/// <param name="Statement">The signed digest; see <see cref="Signing.Statement"/>.</param>
-/// <param name="Signature">The 64-byte ECDSA signature: r, then s.</param>
-public readonly record struct Claim(PublicKey Key, Digest Statement, ReadOnlyMemory<byte> Signature);

@@ -1,0 +1,18 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Views;
+
+namespace Swarm.Core.State.Decisions;
+
+/// <summary>The committees of a view, computed on first use.</summary>
+internal sealed class CommitteeCache(Digest swarm, MemberView view, int seats)
+{
+    private readonly Committee?[] _committees = new Committee?[view.Buckets];
+
+    internal MemberView View => view;
+
+    internal Committee Of(int bucket) => _committees[bucket] ??= Committee.Of(swarm, view, bucket, seats);
+
+    /// <summary>The committee that decides a slot; null if the slot belongs to another view.</summary>
+    internal Committee? Of(Slot slot) =>
+        slot.Epoch == view.Epoch && (uint)slot.Bucket < (uint)view.Buckets ? Of(slot.Bucket) : null;
+}

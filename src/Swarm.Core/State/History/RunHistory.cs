@@ -1,0 +1,87 @@
+namespace Swarm.Core.State.History;
+
+/// <summary>
+/// Run time and output size estimates for each kind of activity in a campaign, normalized to speed 1: the ratio of
+/// actual to declared time, or the mean time if none is declared. All agents derive them from the same log entries.
+/// </summary>
+internal sealed class RunHistory(long unknownMicros, long unknownBytes)
+{
+    private const int MaxKinds = 100_000;
+    private const int Weight = 8;
+    private const long MinRatioPermille = 10;
+    private const long MaxRatioPermille = 100_000;
+
+    // A hundred days, so that any declared time can be multiplied by the ratio without overflow.
+    private const long MaxMicros = 1L << 43;
+
+    private readonly Dictionary<(CampaignId Campaign, int Kind), KindStatistics> _kinds = [];
+    private readonly Dictionary<CampaignId, long> _outputBytes = [];
+
+    /// <summary>Records a successful run, with its run time normalized to speed 1.</summary>
+    internal void Add(CampaignGraph graph, int index, long micros, long outputBytes)
+    {
+        if (_outputBytes.Count < MaxKinds || _outputBytes.ContainsKey(graph.Id))
+        {
+            _outputBytes[graph.Id] = Mean(_outputBytes.GetValueOrDefault(graph.Id, outputBytes), outputBytes);
+        }
+
+        (CampaignId, int) kind = KindOf(graph, index);
+        bool isKnown = _kinds.TryGetValue(kind, out KindStatistics statistics);
+        if (!isKnown && _kinds.Count >= MaxKinds)
+        {
+            return;
+        }
+
+        long ratio = DeclaredMicros(graph, index) is { } expected
+            ? Math.Clamp(micros * 1000 / expected, MinRatioPermille, MaxRatioPermille) : statistics.RatioPermille;
+        _kinds[kind] = !isKnown ? new KindStatistics(micros, ratio, outputBytes)
+            : new KindStatistics(
+                Mean(statistics.Micros, micros),
+                statistics.RatioPermille == 0 ? ratio : Mean(statistics.RatioPermille, ratio),
+                Mean(statistics.OutputBytes, outputBytes));
+    }
+
+    /// <summary>
+    /// An activity's expected run time at a speed, in microseconds: its declared time corrected by the observed ratio
+    /// for its kind, or else the mean for its kind.
+    /// </summary>
+    internal long ExpectedMicros(CampaignGraph graph, int index, int speedPermille)
+    {
+        KindStatistics statistics = _kinds.GetValueOrDefault(KindOf(graph, index));
+        long atSpeedOne = DeclaredMicros(graph, index) is { } declared
+                ? declared * (statistics.RatioPermille == 0 ? 1000 : statistics.RatioPermille) / 1000
+            : statistics != default ? statistics.Micros
+            : graph.Activities[index].ExpectedTime is null ? unknownMicros
+            : 0;
+        return atSpeedOne * 1000 / Math.Max(1, speedPermille);
+    }
+
+    /// <summary>Whether any run of a campaign has succeeded.</summary>
+    internal bool HasRunsOf(CampaignGraph graph) => _outputBytes.ContainsKey(graph.Id);
+
+    /// <summary>Whether the expected time comes from its author or from finished runs, not from the default.</summary>
+    internal bool IsKnown(CampaignGraph graph, int index) =>
+        graph.Activities[index].ExpectedTime is not null || _kinds.ContainsKey(KindOf(graph, index));
+
+    /// <summary>
+    /// An activity's expected output size: the mean for its kind, else for its campaign, else the default.
+    /// </summary>
+    internal long OutputBytes(CampaignGraph graph, int index) =>
+        _kinds.TryGetValue(KindOf(graph, index), out KindStatistics statistics)
+            ? statistics.OutputBytes : _outputBytes.GetValueOrDefault(graph.Id, unknownBytes);
+
+    private static (CampaignId Campaign, int Kind) KindOf(CampaignGraph graph, int index) =>
+        (graph.Id, graph.Kind(index));
+
+    private static long Mean(long before, long now) => before + (now - before) / Weight;
+
+    private static long? DeclaredMicros(CampaignGraph graph, int index) =>
+        graph.Activities[index].ExpectedTime is { } time && time > TimeSpan.Zero
+            ? Math.Min(MaxMicros, (long)time.TotalMicroseconds) : null;
+
+    /// <summary>The statistics of one kind of activity.</summary>
+    /// <param name="Micros">The moving average of its run time at speed 1.</param>
+    /// <param name="RatioPermille">The moving average of actual over declared time; 0 if no time was declared.</param>
+    /// <param name="OutputBytes">The moving average of its output size.</param>
+    private readonly record struct KindStatistics(long Micros, long RatioPermille, long OutputBytes);
+}

@@ -1,0 +1,117 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
+
+namespace Swarm.Core.State.Ledger;
+
+/// <summary>The changes that applying one log entry made to the replicated state.</summary>
+internal sealed class ApplyResult
+{
+    private const int MaxRetainedCapacity = 1_024;
+
+    /// <summary>Changes of campaigns, in order.</summary>
+    internal List<CampaignChange> Changes { get; } = [];
+
+    /// <summary>The attempts that were opened.</summary>
+    internal List<(ActivityId Activity, Attempt Attempt, MemberKey Winner)> Opened { get; } = [];
+
+    /// <summary>The attempts that were closed, and whether their result was accepted.</summary>
+    internal List<(ActivityId Activity, Attempt Attempt, MemberKey Holder, bool IsAccepted)> Closed { get; } = [];
+
+    /// <summary>The decision that was applied, or null.</summary>
+    internal LogEntry.Assigned? Decided { get; set; }
+
+    /// <summary>The results that were rejected as stale.</summary>
+    internal List<(ActivityId Activity, Attempt Attempt)> Refused { get; } = [];
+
+    /// <summary>The runs that ended.</summary>
+    internal List<EndedRun> Ended { get; } = [];
+
+    /// <summary>The campaign that was accepted, or null.</summary>
+    internal CampaignRecord? Accepted { get; set; }
+
+    /// <summary>Whether a new view was installed.</summary>
+    internal bool IsViewNew { get; set; }
+
+    /// <summary>The process that requested to join, or null.</summary>
+    internal Member? Joining { get; set; }
+
+    /// <summary>The proof by which a member was banned, or null.</summary>
+    internal EquivocationProof? Banned { get; set; }
+
+    /// <summary>The rings that were installed, or null.</summary>
+    internal RingProposal? Rings { get; set; }
+
+    /// <summary>Why the entry was ignored, or null.</summary>
+    internal string? IgnoreReason { get; set; }
+
+    /// <summary>
+    /// Whether the entry may change a process's bids, apart from newly ready work. Runs that end at other members do
+    /// not.
+    /// </summary>
+    /// <param name="process">The process.</param>
+    /// <param name="bidsForAll">Whether it bids for all work, so that assignments to others change its bids.</param>
+    internal bool AffectsBidsOf(MemberKey process, bool bidsForAll) =>
+        IsViewNew
+        || (bidsForAll ? Decided is not null : Opened.Exists(opened => opened.Winner == process))
+        || Closed.Exists(closed => closed.Holder == process);
+
+    /// <summary>
+    /// Emits the events and clears the changes, which are numerous when a large campaign is submitted.
+    /// </summary>
+    internal void EmitEvents(Outbox outbox)
+    {
+        if (Banned is { } proof)
+        {
+            outbox.Observe(new AgentEvent.MemberBanned(proof));
+        }
+
+        if (Rings is { } rings)
+        {
+            outbox.Observe(new AgentEvent.RingsInstalled(rings));
+        }
+
+        if (Accepted is { } accepted)
+        {
+            outbox.Observe(new AgentEvent.CampaignAccepted(Changes[0], accepted.Graph));
+        }
+
+        foreach (CampaignChange change in Changes.Skip(Accepted is null ? 0 : 1))
+        {
+            outbox.Observe(new AgentEvent.CampaignChanged(change));
+        }
+
+        foreach ((ActivityId activity, Attempt attempt) in Refused)
+        {
+            outbox.Observe(new AgentEvent.ResultRefused(activity, attempt));
+        }
+
+        ClearChanges();
+    }
+
+    private void ClearChanges()
+    {
+        Changes.Clear();
+        if (Changes.Capacity > MaxRetainedCapacity)
+        {
+            // A submission causes more changes than any later entry, so release the memory.
+            Changes.Capacity = 0;
+        }
+    }
+
+    internal void Clear()
+    {
+        ClearChanges();
+        Opened.Clear();
+        Closed.Clear();
+        Refused.Clear();
+        Ended.Clear();
+        Decided = null;
+        Accepted = null;
+        IsViewNew = false;
+        Joining = null;
+        Banned = null;
+        Rings = null;
+        IgnoreReason = null;
+    }
+}

@@ -1,0 +1,204 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Core.Policies;
+using Swarm.Core.Views;
+
+namespace Swarm.Core.State.Ledger;
+
+/// <summary>One campaign in the replicated state.</summary>
+internal sealed class CampaignRecord
+{
+    private static readonly int s_states = Enum.GetValues<ActivityState>().Length;
+
+    private readonly int[] _counts = new int[s_states];
+    private readonly SortedDictionary<int, SortedSet<AgentId>> _failedAt = [];
+    private readonly SortedDictionary<int, string> _notes = [];
+    private Dictionary<int, ActivitySpec>? _raised;
+
+    internal CampaignRecord(CampaignGraph graph, Digest body, ulong accepted, long brokerMicros)
+    {
+        Graph = graph;
+        Hash = RendezvousHash.Hash(graph.Id.Text);
+        Body = body;
+        Accepted = accepted;
+        AcceptedMicros = brokerMicros;
+        Activities = new ActivityRecord[graph.Activities.Count];
+        _counts[(int)ActivityState.Created] = Activities.Length;
+        for (int i = 0; i < Activities.Length; i++)
+        {
+            Activities[i].Attempt = Attempt.First;
+            Activities[i].OpenParents = graph.Parents(i).Length;
+        }
+    }
+
+    internal CampaignGraph Graph { get; }
+
+    /// <summary>The hash of its id, from which its activities' hashes are derived.</summary>
+    internal ulong Hash { get; }
+
+    /// <summary>The digest of the submitted bytes.</summary>
+    internal Digest Body { get; }
+
+    /// <summary>Whether it was submitted under a protocol that has resume, checkpoints and retry policies.</summary>
+    internal bool HasControls { get; init; }
+
+    /// <summary>The checkpoints of its activities.</summary>
+    internal CheckpointTable Checkpoints { get; } = new();
+
+    /// <summary>Its result reuse state.</summary>
+    internal ReuseRecord Reuse { get; } = new();
+
+    internal CampaignOwner Owner { get; init; } = CampaignOwner.Anonymous;
+
+    /// <summary>The time of the last accepted cancel or retry request, by the requester's clock.</summary>
+    internal long LastRequestMicros { get; private set; }
+
+    /// <summary>Authorises a request and rejects replays.</summary>
+    /// <returns>Why it is rejected; null if it is accepted.</returns>
+    internal string? AcceptRequest(Requester requester, string action)
+    {
+        string? problem = CampaignPermissions.GetRefusalReason(requester.User, Owner, action)
+            ?? (requester.IsAfter(LastRequestMicros) ? null : "a newer request was already applied");
+        LastRequestMicros = problem is null ? Math.Max(LastRequestMicros, requester.AtMicros) : LastRequestMicros;
+        return problem;
+    }
+
+    /// <summary>The sequence number of its submission.</summary>
+    internal ulong Accepted { get; }
+
+    /// <summary>When it was accepted, in broker time.</summary>
+    internal long AcceptedMicros { get; }
+
+    /// <summary>When it ended, in broker time; 0 while it is running.</summary>
+    internal long EndedMicros { get; set; }
+
+    /// <summary>Created, running or a final state.</summary>
+    internal ActivityState State { get; set; } = ActivityState.Created;
+
+    /// <summary>The number of its last change.</summary>
+    internal long LastChange { get; set; }
+
+    /// <summary>The index of the activity that failed first, or -1.</summary>
+    internal int RootCause { get; set; } = -1;
+
+    /// <summary>The failure message of <see cref="RootCause"/>.</summary>
+    internal string RootCauseMessage { get; set; } = "";
+
+    internal ActivityRecord[] Activities { get; }
+
+    /// <summary>Whether it has ended. Only a retry reopens it.</summary>
+    internal bool IsFinal => State.IsFinal();
+
+    internal int Count(ActivityState state) => _counts[(int)state];
+
+    internal int FinalCount { get; private set; }
+
+    /// <summary>Sets an activity's state and updates the counts.</summary>
+    internal void Set(int index, ActivityState state)
+    {
+        _counts[(int)Activities[index].State]--;
+        _counts[(int)state]++;
+        FinalCount += (state.IsFinal() ? 1 : 0) - (Activities[index].State.IsFinal() ? 1 : 0);
+        Activities[index].State = state;
+        if (!state.IsOpen())
+        {
+            SetNote(index, "");
+        }
+    }
+
+    /// <summary>An activity as its next attempt runs it: retries may have raised its limits.</summary>
+    internal ActivitySpec Spec(int index) =>
+        _raised is not null && _raised.TryGetValue(index, out ActivitySpec? raised) ? raised : Graph.Activities[index];
+
+    /// <summary>Sets the limits of an activity's further attempts.</summary>
+    internal void Raise(int index, ActivitySpec spec) => (_raised ??= [])[index] = spec;
+
+    /// <summary>An activity as its open attempt has it: a reuse check needs no resources.</summary>
+    internal ActivitySpec AttemptSpec(int index) => Reuse.CheckOf(index)?.Spec ?? Spec(index);
+
+    /// <summary>Whether the attempt of an activity only checks an earlier result.</summary>
+    internal bool IsReuseCheck(int index) => Reuse.CheckOf(index) is not null;
+
+    /// <summary>Whether an activity was completed with an earlier result.</summary>
+    internal bool IsReused(int index) => Reuse.IsReused(index);
+
+    /// <summary>Why an earlier result was not reused; empty if none was considered.</summary>
+    internal string RerunReason(int index) => IsReused(index) ? "" : Reuse.RerunReason(index);
+
+    /// <summary>The run order for an activity's open attempt.</summary>
+    internal RunOrder OrderOf(int index, Attempt attempt)
+    {
+        SortedDictionary<int, ProducedOutput> inputs = [];
+        foreach (int parent in Graph.Parents(index))
+        {
+            ActivityRecord producer = Activities[parent];
+            inputs[parent] = new ProducedOutput(producer.Holder.Agent, producer.Outputs ?? OutputManifest.Empty);
+        }
+
+        ActivitySpec spec = AttemptSpec(index);
+        return new RunOrder(new ActivityId(Graph.Id, index), attempt, Graph, inputs)
+        {
+            Adjusted = ReferenceEquals(spec, Graph.Activities[index]) ? null : spec,
+            Reuse = Reuse.CheckOf(index)?.Candidate,
+            Checkpoint = Checkpoints.Of(index),
+            Owner = Owner,
+        };
+    }
+
+    /// <summary>An activity's sort key in the ready queue.</summary>
+    internal ReadyActivity Ready(int index) =>
+        new(Activities[index].Urgency, Accepted, Activities[index].IsSuspect, Graph.Id, index)
+        {
+            Priority = (short)Graph.Activities[index].Priority,
+        };
+
+    /// <summary>An activity as policies see it.</summary>
+    internal ReadyWork Work(int index) =>
+        new(Graph, index, Activities[index].ReadySequence) { Holders = () => HoldersOf(index), Spec = Spec(index) };
+
+    private List<AgentId> HoldersOf(int index)
+    {
+        List<AgentId> holders = [];
+        foreach (ActivityInput input in Graph.Activities[index].Inputs)
+        {
+            if (input.Ref is DataRef.Output output && Graph.TryFind(output.Activity, out int producer))
+            {
+                holders.Add(Activities[producer].Holder.Agent);
+            }
+        }
+
+        return holders;
+    }
+
+    /// <summary>The progress note of an activity's open attempt; may be empty.</summary>
+    internal string NoteOf(int index) => _notes.GetValueOrDefault(index, "");
+
+    /// <summary>Stores a progress note. An empty note removes it.</summary>
+    internal void SetNote(int index, string line)
+    {
+        if (line.Length > 0)
+        {
+            _notes[index] = line;
+        }
+        else if (_notes.Count > 0)
+        {
+            _notes.Remove(index);
+        }
+    }
+
+    /// <summary>Records that an activity failed at an agent, so that other agents are preferred.</summary>
+    internal void MarkFailedAt(int index, AgentId agent)
+    {
+        if (!_failedAt.TryGetValue(index, out SortedSet<AgentId>? agents))
+        {
+            _failedAt[index] = agents = [];
+        }
+
+        agents.Add(agent);
+    }
+
+    internal void ClearFailedAt(int index) => _failedAt.Remove(index);
+
+    internal bool HasFailedAt(int index, AgentId agent) =>
+        _failedAt.Count > 0 && _failedAt.TryGetValue(index, out SortedSet<AgentId>? agents) && agents.Contains(agent);
+}

@@ -1,0 +1,160 @@
+using Swarm.Core.Primitives;
+
+namespace Swarm.Core.State.Ledger;
+
+/// <summary>
+/// Everything in the log that determines what an activity produces, as named digests. Limits, placement, priorities and
+/// retries are left out: they decide whether and when it completes, not what it produces.
+/// </summary>
+/// <remarks>Replay depends on it: a change to what it covers is a new replicated rule.</remarks>
+internal sealed class Fingerprint
+{
+    private const int MaxNamed = 3;
+
+    private readonly List<(string Name, Digest Digest)> _parts = [];
+    private readonly HashSet<string> _unknown = new(StringComparer.Ordinal);
+
+    /// <summary>The fingerprint of an activity with the inputs that it read, or would read now.</summary>
+    internal Fingerprint(CampaignRecord campaign, int index)
+    {
+        ActivitySpec spec = campaign.Graph.Activities[index];
+        Add("the command", [spec.Plugin, .. spec.Arguments]);
+        AddEach("the option", spec.Options);
+        AddEach("the variable", spec.Environment);
+        Add("the working or output directory", [$"{spec.WorkingDirectory}", $"{spec.OutputDirectory}"]);
+        Add("the standard streams", [spec.StandardInput ?? "", spec.StandardOutput ?? "", spec.StandardError ?? ""]);
+        Add("the failure patterns", spec.FailurePatterns);
+        Add(
+            "the declared outputs",
+            [
+                .. spec.Outputs.Select(output => $"required {output}"),
+                .. spec.OptionalOutputs.Select(output => $"optional {output}"),
+                .. spec.OutputPatterns.Select(pattern => $"pattern {pattern.IsOptional} {pattern.Glob}"),
+            ]);
+        Add(
+            "the list of inputs",
+            [.. spec.Inputs.SelectMany(input => new[] { $"{input.Ref}", input.Name, input.Executable ? "x" : "" })]);
+        foreach (ActivityInput input in spec.Inputs)
+        {
+            AddContent(campaign, index, input);
+        }
+    }
+
+    /// <summary>
+    /// One digest of all parts and of the resources, which the result of a repeatable activity depends on.
+    /// </summary>
+    internal Digest KeyWith(Resources resources)
+    {
+        CanonicalBytes bytes = new("swarm result key 1");
+        _parts.ForEach(part => bytes.Add(part.Name).Add(part.Digest));
+        return bytes.Add(resources.MilliCores).Add(resources.MemoryBytes).Add(resources.Gpus).Digest();
+    }
+
+    /// <summary>Whether every part is known and equal.</summary>
+    internal bool Matches(Fingerprint other) =>
+        _unknown.Count + other._unknown.Count == 0 && _parts.SequenceEqual(other._parts);
+
+    /// <summary>What differs from an earlier fingerprint, as a clause; empty if nothing is known to.</summary>
+    internal string ChangesSince(Fingerprint earlier)
+    {
+        string[] names =
+        [
+            .. _parts.Except(earlier._parts).Concat(earlier._parts.Except(_parts))
+                .Select(part => part.Name).Where(name => !earlier._unknown.Contains(name)).Distinct(),
+        ];
+        string more = names.Length > MaxNamed ? $" and {names.Length - MaxNamed} more" : "";
+        return names.Length == 0 ? "" : $"{string.Join(", ", names.Take(MaxNamed))}{more} changed";
+    }
+
+    private void Add(string name, IReadOnlyList<string> values)
+    {
+        CanonicalBytes bytes = new("");
+        foreach (string value in values)
+        {
+            bytes.Add(value);
+        }
+
+        _parts.Add((name, bytes.Digest()));
+    }
+
+    private void AddEach(string kind, IReadOnlyDictionary<string, string> values)
+    {
+        foreach ((string key, string value) in values.OrderBy(pair => pair.Key, StringComparer.Ordinal))
+        {
+            Add($"{kind} '{Printable.Of(key)}'", [key, value]);
+        }
+    }
+
+    private void AddContent(CampaignRecord campaign, int index, ActivityInput input)
+    {
+        if (input.Ref is DataRef.Relative bundled)
+        {
+            _parts.Add(($"the file '{Printable.Of(bundled.Path)}'", BundledDigest(campaign, bundled.Path)));
+        }
+        else if (input.Ref is DataRef.Output output && campaign.Graph.TryFind(output.Activity, out int producer))
+        {
+            string name = $"the output of '{Printable.Of(output.Activity)}'";
+            if ((campaign.Reuse.ReplacedInput(index, producer) ?? campaign.Activities[producer].Outputs) is { } outputs)
+            {
+                _parts.Add((name, ProducedDigest(outputs, output.Path)));
+            }
+            else
+            {
+                _unknown.Add(name);
+            }
+        }
+    }
+
+    private static Digest BundledDigest(CampaignRecord campaign, string path)
+    {
+        if (campaign.Reuse.BundledDigests.TryGetValue(path, out Digest digest))
+        {
+            return digest;
+        }
+
+        IReadOnlyList<CarriedFile> files = campaign.Graph.Files;
+        CanonicalBytes bytes = new("");
+        int exact = FirstFrom(files, path);
+        bool isFolder = path.Length > 0 && (exact == files.Count || files[exact].Path != path);
+        int first = isFolder ? FirstFrom(files, path + "/") : exact;
+        for (int i = first; i < files.Count && RefPath.IsWithin(files[i].Path, path); i++)
+        {
+            bytes.Add(files[i].Path).Add(files[i].Digest).Add(files[i].Executable ? 1 : 0);
+        }
+
+        return campaign.Reuse.BundledDigests[path] = bytes.Digest();
+    }
+
+    private static int FirstFrom(IReadOnlyList<CarriedFile> files, string path)
+    {
+        (int low, int high) = (0, files.Count);
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            (low, high) = string.CompareOrdinal(files[middle].Path, path) < 0 ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
+    // A reference may leave out the name of the declared output. The files of a large manifest are not in the log.
+    private static Digest ProducedDigest(OutputManifest outputs, string path)
+    {
+        if (outputs.Files is null)
+        {
+            return outputs.Digest;
+        }
+
+        CanonicalBytes bytes = new("");
+        foreach (OutputFile file in outputs.Files)
+        {
+            string below = file.Path[(file.Path.IndexOf('/') + 1)..];
+            if (path.Length == 0 || RefPath.IsWithin(file.Path, path) || RefPath.IsWithin(below, path))
+            {
+                bytes.Add(file.Path).Add(file.Digest).Add(file.IsDirectory ? 2 : file.Executable ? 1 : 0);
+            }
+        }
+
+        return bytes.Digest();
+    }
+}

@@ -1,0 +1,72 @@
+namespace Swarm.Core.State.Ledger;
+
+/// <summary>
+/// Ready activities, grouped by campaign and by concurrency limits, so that a scan can interleave campaigns and skip
+/// all activities behind a full limit in one step.
+/// </summary>
+internal sealed class ReadyQueue
+{
+    private readonly Dictionary<(CampaignId Campaign, string Limits), Group> _groups = [];
+
+    /// <summary>The number of activities.</summary>
+    internal int Count { get; private set; }
+
+    /// <summary>The groups, in no particular order. None is empty.</summary>
+    internal Dictionary<(CampaignId Campaign, string Limits), Group>.ValueCollection Groups => _groups.Values;
+
+    /// <summary>Adds an activity; false if it was there.</summary>
+    internal bool Add(CampaignRecord campaign, ReadyActivity ready)
+    {
+        (CampaignId, string) key = KeyOf(campaign, ready.Index);
+        if (!_groups.TryGetValue(key, out Group? group))
+        {
+            _groups[key] = group = new Group(campaign, ready.Index);
+        }
+
+        bool isNew = group.Rows.Add(ready);
+        Count += isNew ? 1 : 0;
+        return isNew;
+    }
+
+    /// <summary>Removes an activity; false if it was not there.</summary>
+    internal bool Remove(CampaignRecord campaign, ReadyActivity ready)
+    {
+        (CampaignId, string) key = KeyOf(campaign, ready.Index);
+        if (!_groups.TryGetValue(key, out Group? group) || !group.Rows.Remove(ready))
+        {
+            return false;
+        }
+
+        if (--Count == 0)
+        {
+            // Enumerating a dictionary costs as much as its largest size until it is cleared.
+            _groups.Clear();
+        }
+        else if (group.Rows.Count == 0)
+        {
+            _groups.Remove(key);
+        }
+
+        return true;
+    }
+
+    /// <summary>Whether an activity is there, at this place of the order.</summary>
+    internal bool Contains(CampaignRecord campaign, ReadyActivity ready) =>
+        _groups.TryGetValue(KeyOf(campaign, ready.Index), out Group? group) && group.Rows.Contains(ready);
+
+    private static (CampaignId Campaign, string Limits) KeyOf(CampaignRecord campaign, int index)
+    {
+        IReadOnlyList<ConcurrencyLimit> limits = campaign.Graph.Activities[index].Limits;
+        return (campaign.Graph.Id, limits.Count == 0 ? ""
+            : string.Concat(limits.Select(limit => $"{limit.Max}\n{limit.Name}\n")));
+    }
+
+    /// <summary>The ready activities of one campaign that have the same limits.</summary>
+    /// <param name="Campaign">The campaign.</param>
+    /// <param name="Sample">The index of any activity with these limits.</param>
+    internal sealed record Group(CampaignRecord Campaign, int Sample)
+    {
+        /// <summary>The activities, in order.</summary>
+        internal SortedReadyList Rows { get; } = new();
+    }
+}

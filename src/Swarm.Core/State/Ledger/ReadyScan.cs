@@ -1,0 +1,178 @@
+using Swarm.Core.Primitives;
+
+namespace Swarm.Core.State.Ledger;
+
+/// <summary>
+/// One pass over ready activities in scheduling order. Next is the owner with the smallest dominant share (Ghodsi and
+/// others, NSDI 2011); of its campaigns the one with the highest priority, then the smallest share; of that campaign's
+/// activities the first in <see cref="ReadyActivity"/> order. Activities behind a full limit are left out.
+/// </summary>
+/// <remarks>
+/// The caller charges the activities that it uses, which moves their owner and campaign back for the rest of the pass.
+/// An activity that is skipped costs its owner nothing.
+/// </remarks>
+internal sealed class ReadyScan
+{
+    private readonly ReadySet _set;
+    private readonly List<ReadyQueue.Group> _groups = [];
+    private Dictionary<FairShareTable.Account, ResourceSum>? _charged;
+    private Dictionary<(string Owner, string Name), int>? _placesTaken;
+
+    /// <summary>Starts a pass over some queues of a ready set.</summary>
+    internal ReadyScan(ReadySet set, params ReadOnlySpan<ReadyQueue> queues)
+    {
+        _set = set;
+        foreach (ReadyQueue queue in queues)
+        {
+            foreach (ReadyQueue.Group group in queue.Groups)
+            {
+                if (set.Shares.Find(group.Campaign.Graph.Id) is not null && HasRoom(group))
+                {
+                    _groups.Add(group);
+                }
+            }
+        }
+    }
+
+    /// <summary>The activities, in order. The queues must not change meanwhile.</summary>
+    internal IEnumerable<ReadyActivity> Activities => _groups.Count switch
+    {
+        0 => [],
+        1 => _groups[0].Rows.All.TakeWhile(_ => _placesTaken is null || HasRoom(_groups[0])),
+        _ => Merge(),
+    };
+
+    /// <summary>Counts an activity towards the shares of its campaign and owner.</summary>
+    internal void Charge(CampaignRecord campaign, int index)
+    {
+        if (_groups.Count > 1 && _set.Shares.Find(campaign.Graph.Id) is (_, var own, var owner))
+        {
+            Resources needs = campaign.Spec(index).Resources;
+            _charged ??= [];
+            _charged[own] = HeldBy(own).Plus(needs);
+            _charged[owner] = HeldBy(owner).Plus(needs);
+        }
+    }
+
+    /// <summary>Counts an activity towards its concurrency limits.</summary>
+    internal void TakePlaces(CampaignRecord campaign, int index)
+    {
+        IReadOnlyList<ConcurrencyLimit> limits = campaign.Graph.Activities[index].Limits;
+        for (int i = 0; i < limits.Count; i++)
+        {
+            (string, string) key = (campaign.Owner.Name, limits[i].Name);
+            _placesTaken ??= [];
+            _placesTaken[key] = _placesTaken.GetValueOrDefault(key) + 1;
+        }
+    }
+
+    private bool HasRoom(ReadyQueue.Group group)
+    {
+        CampaignRecord campaign = group.Campaign;
+        IReadOnlyList<ConcurrencyLimit> limits = campaign.Graph.Activities[group.Sample].Limits;
+        for (int i = 0; i < limits.Count; i++)
+        {
+            int taken = _placesTaken?.GetValueOrDefault((campaign.Owner.Name, limits[i].Name)) ?? 0;
+            if (_set.Limits.CountOf(campaign, limits[i].Name) + taken >= limits[i].Max)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private ResourceSum HeldBy(FairShareTable.Account account) =>
+        _charged?.GetValueOrDefault(account, account.Held) ?? account.Held;
+
+    private IEnumerable<ReadyActivity> Merge()
+    {
+        PriorityQueue<OwnerNode, (double Share, long Turn)> owners = Owners();
+        while (owners.TryDequeue(out OwnerNode? owner, out _))
+        {
+            CampaignNode campaign = owner.Campaigns.Dequeue();
+            (ReadyQueue.Group group, IEnumerator<ReadyActivity> cursor) = campaign.Groups.Dequeue();
+            if (_placesTaken is null || HasRoom(group))
+            {
+                yield return cursor.Current;
+                campaign.Advance(group, cursor);
+            }
+
+            if (campaign.Groups.Count > 0)
+            {
+                owner.Campaigns.Enqueue(campaign, PlaceOf(campaign));
+            }
+
+            if (owner.Campaigns.Count > 0)
+            {
+                owners.Enqueue(owner, PlaceOf(owner.Account));
+            }
+        }
+    }
+
+    private PriorityQueue<OwnerNode, (double Share, long Turn)> Owners()
+    {
+        Dictionary<CampaignId, CampaignNode> campaigns = [];
+        foreach (ReadyQueue.Group group in _groups)
+        {
+            CampaignId id = group.Campaign.Graph.Id;
+            if (!campaigns.TryGetValue(id, out CampaignNode? campaign))
+            {
+                (CampaignRecord record, FairShareTable.Account own, FairShareTable.Account owner) =
+                    _set.Shares.Find(id)!.Value;
+                campaigns[id] = campaign = new CampaignNode(own, owner, _set.Shares.PriorityOf(record, own));
+            }
+
+            campaign.Advance(group, group.Rows.All.GetEnumerator());
+        }
+
+        PriorityQueue<OwnerNode, (double Share, long Turn)> owners = new();
+        foreach (IGrouping<FairShareTable.Account, CampaignNode> own in campaigns.Values.GroupBy(node => node.Owner))
+        {
+            OwnerNode owner = new(own.Key);
+            owner.Campaigns.EnqueueRange(own.Select(campaign => (campaign, PlaceOf(campaign))));
+            owners.Enqueue(owner, PlaceOf(own.Key));
+        }
+
+        return owners;
+    }
+
+    private (double Share, long Turn) PlaceOf(FairShareTable.Account account) =>
+        (HeldBy(account).ShareOf(_set.Shares.Total), account.Turn);
+
+    private Place PlaceOf(CampaignNode campaign)
+    {
+        campaign.Groups.TryPeek(out _, out ReadyActivity first);
+        return new Place(campaign.Priority, _set.SharesFairly ? PlaceOf(campaign.Account) : default, first);
+    }
+
+    /// <summary>The place of a campaign among its owner's.</summary>
+    private readonly record struct Place(long Priority, (double Share, long Turn) Usage, ReadyActivity First)
+        : IComparable<Place>
+    {
+        public int CompareTo(Place other) =>
+            (other.Priority, other.First.Priority).CompareTo((Priority, First.Priority)) is not 0 and int byPriority
+                ? byPriority : (Usage, First).CompareTo((other.Usage, other.First));
+    }
+
+    private sealed record OwnerNode(FairShareTable.Account Account)
+    {
+        internal PriorityQueue<CampaignNode, Place> Campaigns { get; } = new();
+    }
+
+    private sealed record CampaignNode(FairShareTable.Account Account, FairShareTable.Account Owner, long Priority)
+    {
+        internal PriorityQueue<(ReadyQueue.Group Group, IEnumerator<ReadyActivity> Cursor), ReadyActivity> Groups
+        {
+            get;
+        } = new();
+
+        internal void Advance(ReadyQueue.Group group, IEnumerator<ReadyActivity> cursor)
+        {
+            if (cursor.MoveNext())
+            {
+                Groups.Enqueue((group, cursor), cursor.Current);
+            }
+        }
+    }
+}

@@ -1,0 +1,185 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Views;
+
+namespace Swarm.Core.State.Ledger;
+
+/// <summary>
+/// Finds an earlier result for an activity that became ready: in the campaigns that its own resumes, or among its
+/// owner's repeatable results. It compares what the log shows; an agent checks outside inputs and stored outputs.
+/// </summary>
+/// <param name="capabilitiesOf">What an agent offered when it last joined; null for an unknown one.</param>
+internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf)
+{
+    private const int MaxResumed = 64;
+    private const int MaxProducers = 4;
+
+    private static readonly Resources s_nothing = new(0);
+
+    private readonly Dictionary<(string Owner, Digest Key), List<ResultOrigin>> _repeatable = [];
+
+    /// <summary>Remembers the result of a repeatable activity that has just run.</summary>
+    internal void Add(CampaignRecord campaign, int index)
+    {
+        if (!IsRepeatable(campaign.Graph.Activities[index]) || campaign.Reuse.ProvenanceOf(index).Host is null)
+        {
+            return;
+        }
+
+        (string, Digest) key = KeyOf(campaign, index, new Fingerprint(campaign, index));
+        if (!_repeatable.TryGetValue(key, out List<ResultOrigin>? results))
+        {
+            _repeatable[key] = results = [];
+        }
+
+        ResultOrigin origin = ResultOrigin.Of(campaign, index);
+        results.RemoveAll(result => result.Producer == origin.Producer);
+        results.Insert(0, origin);
+        if (results.Count > MaxProducers)
+        {
+            results.RemoveAt(MaxProducers);
+        }
+    }
+
+    /// <summary>
+    /// The result to check for an activity, or null. In a resumed campaign it records why there is none.
+    /// </summary>
+    internal ReuseCheck? Find(CampaignRecord campaign, int index, MemberView view)
+    {
+        bool isRepeatable = IsRepeatable(campaign.Graph.Activities[index]);
+        if (!campaign.HasControls || (campaign.Reuse.Resumes is null && !isRepeatable)
+            || campaign.Reuse.RerunReason(index).Length > 0)
+        {
+            return null;
+        }
+
+        Fingerprint fingerprint = new(campaign, index);
+        string? reason = null;
+        ReuseCheck? check = FindResumed(campaign, index, fingerprint, ref reason)
+            ?? (isRepeatable ? FindRepeatable(campaign, index, fingerprint, view) : null);
+        if (check is null && campaign.Reuse.Resumes is { } resumed)
+        {
+            string name = campaign.Graph.Activities[index].Name;
+            campaign.Reuse.MustRun(index, reason ?? (resumed.Graph.TryFind(name, out _)
+                ? $"it did not complete in {resumed.Graph.Id}" : $"{resumed.Graph.Id} has no activity of this name"));
+        }
+
+        return check;
+    }
+
+    private static bool IsRepeatable(ActivitySpec spec) => spec.IsRepeatable
+        && spec.Outputs.Count + spec.OutputPatterns.Count > 0 && !spec.Outputs.Any(output => output is DataRef.Uri);
+
+    private static (string, Digest) KeyOf(CampaignRecord campaign, int index, Fingerprint fingerprint) =>
+        (campaign.Owner.Name, fingerprint.KeyWith(campaign.Graph.Activities[index].Resources));
+
+    // The whole chain counts: a resumed campaign may have been canceled before it reached this activity.
+    private ReuseCheck? FindResumed(CampaignRecord campaign, int index, Fingerprint fingerprint, ref string? reason)
+    {
+        ActivitySpec spec = campaign.Graph.Activities[index];
+        CampaignRecord? earlier = campaign.Reuse.Resumes;
+        for (int depth = 0; earlier is not null && depth < MaxResumed; depth++, earlier = earlier.Reuse.Resumes)
+        {
+            if (!earlier.Graph.TryFind(spec.Name, out int old))
+            {
+                continue;
+            }
+
+            ActivityState state = earlier.Activities[old].State;
+            SavedCheckpoint? checkpoint = spec.Checkpoint is null ? null : earlier.Checkpoints.Of(old);
+            if (state is not (ActivityState.Completed or ActivityState.Failed) && checkpoint is null)
+            {
+                continue;
+            }
+
+            Fingerprint before = new(earlier, old);
+            string? obstacle = fingerprint.Matches(before)
+                ? CheckOrderingDependencies(campaign, spec, earlier) : fingerprint.ChangesSince(before);
+            if (state == ActivityState.Completed)
+            {
+                ResultOrigin origin = ResultOrigin.Of(earlier, old);
+                if ((obstacle ??= CheckOrigin(origin, spec)) is null)
+                {
+                    return CheckOf(campaign, index, origin, earlier.Activities[old], checksHost: false);
+                }
+
+                reason ??= obstacle is { Length: > 0 } ? obstacle : "its inputs changed";
+                continue;
+            }
+
+            if (obstacle is null && checkpoint is not null && campaign.Checkpoints.Of(index) is null)
+            {
+                campaign.Checkpoints.Set(index, checkpoint);
+            }
+
+            reason ??= $"it {(state == ActivityState.Failed ? "failed" : "did not complete")} in {earlier.Graph.Id}"
+                + (obstacle is { Length: > 0 } ? $", and {obstacle}" : "");
+        }
+
+        return null;
+    }
+
+    // A dependency without data implies a side effect, which no digest captures.
+    private static string? CheckOrderingDependencies(CampaignRecord campaign, ActivitySpec spec, CampaignRecord earlier)
+    {
+        foreach (string name in spec.After.Count == 0 ? []
+            : spec.After.Except(spec.Inputs.Select(input => (input.Ref as DataRef.Output)?.Activity ?? "")))
+        {
+            bool isSameRun = campaign.Graph.TryFind(name, out int parent) && earlier.Graph.TryFind(name, out int old)
+                && earlier.Activities[old].State == ActivityState.Completed
+                && ResultOrigin.Of(campaign, parent) == ResultOrigin.Of(earlier, old);
+            if (!isSameRun)
+            {
+                return $"it runs after '{Printable.Of(name)}', which ran again";
+            }
+        }
+
+        return null;
+    }
+
+    private string? CheckOrigin(ResultOrigin origin, ActivitySpec spec)
+    {
+        bool isPlaced = spec.Placement == origin.Campaign.Graph.Activities[origin.Index].Placement
+            || capabilitiesOf(origin.Producer)?.MatchesPlacement(origin.Producer, spec.Placement) == true;
+        return !isPlaced ? $"it ran on {origin.Producer}, and is now placed on '{spec.Placement}'"
+            : origin.Provenance.Inputs.Count == 0 && spec.Inputs.Any(Provenance.IsOutside)
+                ? $"{origin.Producer} did not record the digests of its outside inputs"
+            : null;
+    }
+
+    // Only the producer can tell whether its programs are still the same, so it has to be a member.
+    private ReuseCheck? FindRepeatable(CampaignRecord campaign, int index, Fingerprint fingerprint, MemberView view)
+    {
+        Placement placement = campaign.Graph.Activities[index].Placement;
+        foreach (ResultOrigin origin in _repeatable.GetValueOrDefault(KeyOf(campaign, index, fingerprint), []))
+        {
+            ActivityRecord record = origin.Campaign.Activities[origin.Index];
+            if (record.State == ActivityState.Completed && record.Attempt == origin.Attempt
+                && view.Find(origin.Producer)?.Capabilities.MatchesPlacement(origin.Producer, placement) == true)
+            {
+                return CheckOf(campaign, index, origin, record, checksHost: true);
+            }
+        }
+
+        return null;
+    }
+
+    private static ReuseCheck CheckOf(
+        CampaignRecord campaign, int index, ResultOrigin origin, ActivityRecord source, bool checksHost)
+    {
+        ActivitySpec spec = campaign.Graph.Activities[index];
+        bool isLazy = spec.IsIntermediate && !campaign.Graph.Children(index).IsEmpty
+            && !spec.Outputs.Any(output => output is DataRef.Uri) && !campaign.Reuse.IsDemanded(index);
+        ReuseCandidate candidate = new(
+            new ActivityId(origin.Campaign.Graph.Id, origin.Index), origin.Attempt, source.Outputs!, origin.Provenance)
+        {
+            ChecksHost = checksHost,
+            NeedsOutputs = !isLazy,
+            VerificationError = origin.Campaign.Owner.VerificationError,
+        };
+
+        // The placement was the producer's to satisfy. It still counts where outputs are published at an agent.
+        Placement placement = spec.Outputs.Any(output => output is DataRef.At) ? spec.Placement : Placement.Anywhere;
+        return new ReuseCheck(
+            origin, source.Holder.Agent, candidate, spec with { Resources = s_nothing, Placement = placement });
+    }
+}

@@ -1,0 +1,231 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Policies;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.State.Decisions;
+using Swarm.Core.State.History;
+using Swarm.Core.State.Ledger;
+using Swarm.Core.State.Membership;
+using Swarm.Core.State.Overlay;
+using Swarm.Core.Views;
+
+namespace Swarm.Core.State;
+
+/// <summary>
+/// The replicated state machine. Whether an entry is valid depends only on the entries before it, so all agents that
+/// have applied the same prefix of the log have the same state.
+/// </summary>
+internal sealed class ReplicatedState
+{
+    private readonly DecisionState _decisions = new();
+
+    internal ReplicatedState(CoreSettings settings)
+    {
+        PlanningInputs facts = new(() => View.Members, (_, _, _) => 0, (_, _) => settings.UnknownBytesPerSecond);
+        Policy = SchedulingPolicies.Of(settings.Policy, new Rng(RendezvousHash.Hash(settings.Endpoint)), facts);
+        Ledger = new CampaignLedger(() => Limits, Policy, agent => Views.Roster.Find(agent)?.Capabilities);
+        History = new RunHistory(settings.UnknownRunMicros, settings.UnknownOutputBytes);
+        Performance = new AgentPerformanceTracker(settings, History);
+    }
+
+    internal MembershipState Views { get; } = new();
+
+    /// <summary>The overlay rings used for gossip.</summary>
+    internal RingState Rings { get; } = new();
+
+    /// <summary>The campaigns and their activities.</summary>
+    internal CampaignLedger Ledger { get; }
+
+    /// <summary>Run time and output size estimates.</summary>
+    internal RunHistory History { get; }
+
+    /// <summary>Each agent's load and measured speed.</summary>
+    internal AgentPerformanceTracker Performance { get; }
+
+    /// <summary>Each agent's recent failures.</summary>
+    internal FailureBackoff Backoff { get; } = new();
+
+    /// <summary>The scheduling policy.</summary>
+    internal ISchedulingPolicy Policy { get; }
+
+    /// <summary>The sequence number of the last applied entry.</summary>
+    internal ulong AppliedSequence { get; private set; }
+
+    /// <summary>The latest broker timestamp of an entry. It never decreases.</summary>
+    internal long BrokerMicros { get; private set; }
+
+    /// <summary>An estimate of the broker's current time, for timers. It is not replicated.</summary>
+    internal BrokerClock Clock { get; } = new();
+
+    /// <summary>
+    /// The log's working time, used for attempt deadlines: broker time with long idle gaps shortened.
+    /// </summary>
+    internal long WorkMicros { get; private set; }
+
+    /// <summary>The current view.</summary>
+    internal MemberView View => Views.View;
+
+    /// <summary>The timeouts and counts of the founding entry.</summary>
+    internal ReplayLimits Limits => Views.Rules.Limits;
+
+    /// <summary>The committee of a bucket.</summary>
+    internal Committee CommitteeOf(int bucket) => _decisions.CommitteeOf(bucket);
+
+    /// <summary>The slot that a bucket decides next.</summary>
+    internal Slot NextSlot(int bucket) => _decisions.NextSlot(bucket);
+
+    /// <summary>
+    /// Whether a bucket's first proposer keeps deciding batches without effect while work is ready. A correct proposer
+    /// does so for at most the pipeline depth.
+    /// </summary>
+    internal bool IsProposerStalling(int bucket) =>
+        _decisions.IneffectiveCount(bucket) > Views.Rules.Depth && Ledger.Ready.CountIn(bucket) > 0;
+
+    /// <summary>Applies the next entry and records its changes.</summary>
+    internal void Apply(AgentInput.LogEntryRead entry, ApplyResult result)
+    {
+        Invariant.That(entry.Sequence > AppliedSequence, "the log is read in order, each entry once");
+        result.Clear();
+        AppliedSequence = entry.Sequence;
+        if (entry.Event is LogEntry.ProtocolActivated)
+        {
+            // Older agents skip an entry of a kind that they do not know, so it must not move the log's time either.
+            result.IgnoreReason = Views.Apply(entry, BrokerMicros);
+            return;
+        }
+
+        if (!entry.Event.IsKnownIn(Views.Protocol))
+        {
+            result.IgnoreReason = $"protocol {Views.Protocol} has no such entry";
+            return;
+        }
+
+        WorkMicros += Math.Clamp(entry.BrokerMicros - BrokerMicros, 0, Limits.MaxSilenceMicros);
+        BrokerMicros = Math.Max(BrokerMicros, entry.BrokerMicros);
+        Ledger.BeginEntry(entry.Sequence, BrokerMicros, WorkMicros, Views.Protocol);
+        Ledger.Ready.BeginEntry(entry.Sequence, BrokerMicros, Views.Protocol);
+        Ledger.OnEntryFrom(entry.Author);
+        if (MembershipState.IsMembershipEntry(entry.Event))
+        {
+            ApplyView(entry, result);
+        }
+        else
+        {
+            ApplyWork(entry, result);
+        }
+
+        UpdateStatistics(result);
+
+        // After the statistics, because a reuse check says nothing about an agent's load or speed.
+        Ledger.AssignChecks(result);
+    }
+
+    private void UpdateStatistics(ApplyResult result)
+    {
+        foreach (EndedRun run in result.Ended)
+        {
+            Backoff.Add(run.Agent, run.Graph.Id, run.IsSuccess, BrokerMicros);
+            if (run.IsSuccess)
+            {
+                long micros = Performance.OnSucceeded(run, View.Find(run.Agent), BrokerMicros);
+                History.Add(run.Graph, run.Index, micros, run.OutputBytes);
+            }
+        }
+
+        foreach ((ActivityId activity, _, MemberKey holder, _) in result.Closed)
+        {
+            Performance.OnClosed(activity, holder.Agent, BrokerMicros);
+        }
+
+        foreach ((ActivityId activity, _, MemberKey winner) in result.Opened)
+        {
+            Performance.OnOpened(
+                Ledger.Find(activity.Campaign)!, activity.Index, View.Find(winner.Agent)!, BrokerMicros);
+        }
+    }
+
+    private void ApplyView(AgentInput.LogEntryRead entry, ApplyResult result)
+    {
+        long epoch = View.Epoch;
+        result.IgnoreReason = Views.Apply(entry, BrokerMicros);
+        result.Joining = result.IgnoreReason is null && entry.Event is LogEntry.Joining
+            ? Views.Roster.Find(entry.Author) : null;
+        result.Banned = result.IgnoreReason is null ? (entry.Event as LogEntry.MemberBanned)?.Proof : null;
+        if (result.Joining is not null && entry.Event is LogEntry.Joining { Previous: { Sequence: > 0 } before })
+        {
+            Ledger.OnProcessSurvived(new MemberKey(entry.Author, before));
+        }
+
+        result.IsViewNew = View.Epoch != epoch;
+        if (result.IsViewNew)
+        {
+            _decisions.Reset(Views);
+            Ledger.OnViewChanged(
+                View, agent => Views.Roster.IsLeaving(agent) || Views.Bans.GetEvictionReason(agent) is not null, result);
+        }
+    }
+
+    private void ApplyWork(AgentInput.LogEntryRead entry, ApplyResult applied)
+    {
+        switch (entry.Event)
+        {
+            case LogEntry.CampaignSubmitted submitted:
+                Ledger.Submit(submitted, applied);
+                break;
+            case LogEntry.TrustListUpdated trusted:
+                applied.IgnoreReason = trusted.Problem;
+                break;
+            case LogEntry.CampaignCanceled canceled:
+                Ledger.Cancel(canceled, applied);
+                break;
+            case LogEntry.ActivitiesCanceled canceled:
+                Ledger.Cancel(canceled, applied);
+                break;
+            case LogEntry.CampaignRetried retried:
+                Ledger.Retry(retried, applied);
+                break;
+            case LogEntry.Assigned assigned:
+                Assign(assigned, applied);
+                break;
+            case LogEntry.RingsInstalled installed:
+                applied.IgnoreReason = Rings.Apply(installed, Views);
+                applied.Rings = applied.IgnoreReason is null ? installed.Rings : null;
+                break;
+            case LogEntry.Running running when running.Author.Agent == entry.Author:
+                foreach (RunReport report in running.Runs)
+                {
+                    Ledger.Report(running.Author, report, applied);
+                }
+
+                break;
+            case LogEntry.Finished finished when finished.Author.Agent == entry.Author:
+                foreach (RunResult result in finished.Runs)
+                {
+                    Ledger.End(finished.Author, result, applied);
+                }
+
+                break;
+            case LogEntry.Running or LogEntry.Finished:
+                applied.IgnoreReason = "it reports for an agent other than its author";
+                break;
+            default:
+                throw Invariant.Unreachable(entry.Event);
+        }
+    }
+
+    // The decision consumes the slot whatever its batch contains. Each assignment is then validated separately.
+    private void Assign(LogEntry.Assigned assigned, ApplyResult result)
+    {
+        result.IgnoreReason = _decisions.Apply(assigned);
+        if (result.IgnoreReason is null)
+        {
+            result.Decided = assigned;
+            foreach (BatchItem item in assigned.Batch.Items)
+            {
+                Ledger.Assign(item, result);
+            }
+
+            _decisions.RecordEffect(assigned, hadEffect: result.Opened.Count + result.Closed.Count > 0);
+        }
+    }
+}

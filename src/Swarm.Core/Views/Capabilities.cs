@@ -1,0 +1,85 @@
+using Swarm.Core.Authorisation;
+
+namespace Swarm.Core.Views;
+
+/// <summary>
+/// What an agent offers. It is published once per incarnation, so that all members use the same values.
+/// </summary>
+/// <param name="Plugins">The names of its plugins.</param>
+/// <param name="Tags">The tags that placements can select.</param>
+/// <param name="Aliases">Other names for it in references and placements.</param>
+/// <param name="Resources">The total resources available to runs.</param>
+/// <param name="SpeedPermille">Its relative speed: 1000 is the reference, and 2000 is twice as fast.</param>
+public sealed record Capabilities(
+    IReadOnlyList<string> Plugins,
+    IReadOnlyList<string> Tags,
+    IReadOnlyList<string> Aliases,
+    Resources Resources,
+    int SpeedPermille)
+{
+    /// <summary>The alias that matches every name and tag. The private agent of <c>--local</c> has it.</summary>
+    public const string AnyPlace = "(any)";
+
+    /// <summary>Its authorisation policy.</summary>
+    public AllowPolicy Allow { get; init; } = AllowPolicy.AllUsers;
+
+    /// <summary>When it will leave, in broker time (microseconds since 1970); 0 if it has no end time.</summary>
+    public long EndsMicros { get; init; }
+
+    /// <summary>The capabilities of the pilots that it can launch; null if it has none.</summary>
+    public PilotOffer? Pilots { get; init; }
+
+    /// <summary>Set by replay for an agent that joined before <see cref="AnyPlace"/> had a meaning.</summary>
+    internal bool IgnoresAnyPlace { get; init; }
+
+    internal bool MatchesEveryPlacement => !IgnoresAnyPlace && Aliases.Contains(AnyPlace, StringComparer.Ordinal);
+
+    /// <summary>Whether the agent can run an activity, ignoring ownership.</summary>
+    public bool CanRun(AgentId self, ActivitySpec activity) => GetRefusalReason(self, activity) is null;
+
+    /// <summary>Whether the agent can run an owner's activity and its policy allows it.</summary>
+    public bool CanRun(AgentId self, CampaignOwner owner, ActivitySpec activity) =>
+        CanRun(self, activity) && Allow.Allows(owner, activity);
+
+    /// <summary>Why the agent cannot or may not run an owner's activity; null if it can.</summary>
+    public string? GetRefusalReason(AgentId self, CampaignOwner owner, ActivitySpec activity) =>
+        GetRefusalReason(self, activity) ?? Allow.GetRefusalReason(self, owner, activity);
+
+    /// <summary>Why the agent cannot run an activity; null if it can.</summary>
+    public string? GetRefusalReason(AgentId self, ActivitySpec activity)
+    {
+        if (!MatchesPlacement(self, activity.Placement))
+        {
+            return $"the activity is placed on '{activity.Placement}'";
+        }
+
+        if (!Plugins.Contains(activity.Plugin, StringComparer.Ordinal))
+        {
+            return $"it has no plugin '{activity.Plugin}'";
+        }
+
+        return activity.Resources.FitsIn(Resources)
+            ? null
+            : $"it offers {Describe(Resources)}, the activity needs {Describe(activity.Resources)}";
+    }
+
+    /// <summary>Describes why an activity would not finish before the agent leaves; null if it would.</summary>
+    /// <param name="runMicros">The activity's maximum run time.</param>
+    /// <param name="brokerMicros">The current broker time.</param>
+    public string? GetLifetimeRefusalReason(long runMicros, long brokerMicros) =>
+        EndsMicros == 0 || brokerMicros + runMicros <= EndsMicros ? null
+            : $"it leaves in {Math.Max(0, EndsMicros - brokerMicros) / 1_000_000} s, and the activity may take "
+                + $"{runMicros / 1_000_000} s";
+
+    /// <summary>Whether a placement selects the agent.</summary>
+    public bool MatchesPlacement(AgentId self, Placement placement) =>
+        (placement.Tag is { } tag
+            ? Tags.Contains(tag, StringComparer.Ordinal)
+            : placement.Agent is not { } name
+                || name == self.Text
+                || Aliases.Contains(name, StringComparer.Ordinal))
+        || MatchesEveryPlacement;
+
+    private static string Describe(Resources resources) =>
+        $"{resources.Cores} cores, {resources.MemoryBytes >> 20} MiB and {resources.Gpus} GPUs";
+}

@@ -1,0 +1,21 @@
+namespace Swarm.Core.Views;
+
+/// <summary>
+/// The capabilities of a pilot: a temporary agent that another agent launches when there is work for it.
+/// </summary>
+/// <param name="Plugins">The names of its plugins.</param>
+/// <param name="Resources">The total resources available to its runs.</param>
+/// <param name="LifetimeMicros">Its lifetime.</param>
+public sealed record PilotOffer(IReadOnlyList<string> Plugins, Resources Resources, long LifetimeMicros)
+{
+    /// <summary>The pilot's full capabilities, as if it started at broker time 0.</summary>
+    /// <param name="launcher">The capabilities of the agent that launches it.</param>
+    public Capabilities From(Capabilities launcher) => launcher with
+    {
+        Plugins = Plugins,
+        Aliases = [],
+        Resources = Resources,
+        EndsMicros = LifetimeMicros,
+        Pilots = null,
+    };
+}

@@ -1,0 +1,61 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Topology;
+using Swarm.Overlay.Builders;
+using Swarm.Overlay.Search;
+
+namespace Swarm.Overlay;
+
+/// <summary>
+/// Runs a <see cref="RingTask"/>. The work is too slow for the event loop, and is a pure function of the task, so the
+/// agent runs it on another thread and posts the result as an input.
+/// </summary>
+public static class RingSolver
+{
+    /// <summary>Searches for rings, or checks the proposed ones.</summary>
+    public static RingTaskResult Solve(RingTask task)
+    {
+        int rings = RingSet.DefaultCount(task.Rows.Count);
+        if (task.Proposal?.ValidateShape(task.Epoch, task.Rows.Count, rings) is { } malformed)
+        {
+            // A malformed proposal is rejected before any costly computation.
+            return new RingTaskResult(task.By, task.Proposal, 0, 0, malformed, []);
+        }
+
+        LatencyMatrix latencies = task.Rows.ToMatrix();
+        int bound = LatencyBound.Of(latencies, 2 * rings);
+        RingProposal proposal = task.Proposal ?? Search(task, latencies, rings, bound);
+        int diameter = proposal.Diameter;
+        string? problem = task.Proposal is null ? null : Validate(task, task.Proposal, latencies, bound, out diameter);
+        return new RingTaskResult(
+            task.By,
+            proposal,
+            problem is null ? diameter : 0,
+            task.Current is null ? 0 : DiameterOf(task.Current, latencies),
+            problem ?? "",
+            task.Rows.Outliers());
+    }
+
+    // Computing the diameter dominates the cost, so it is done once.
+    private static string? Validate(RingTask task, RingProposal proposal, LatencyMatrix latencies, int bound, out int diameter)
+    {
+        int nodes = latencies.Count;
+        string? problem = proposal.Generation == task.Generation
+            ? proposal.ValidateShape(task.Epoch, nodes, RingSet.DefaultCount(nodes))
+            : $"The proposal has generation {proposal.Generation}, but the view's next is {task.Generation}.";
+        diameter = problem is null ? DiameterOf(new RingSet(proposal.Rings), latencies) : 0;
+        return problem ?? proposal.ValidateClaims(latencies, bound, diameter);
+    }
+
+    private static RingProposal Search(RingTask task, LatencyMatrix latencies, int rings, int bound)
+    {
+        Rng rng = new(task.Seed);
+        RingSearch search = task.Start is { } start && start.Count == rings
+            ? new RingSearch(latencies, start, bound, rng) : SearchBuilder.Begin(latencies, rings, rng, bound);
+        search.Run(task.Steps);
+        return RingProposal.Of(task.Epoch, search.Best, latencies, bound) with { Generation = task.Generation };
+    }
+
+    private static int DiameterOf(RingSet rings, LatencyMatrix latencies) =>
+        rings.ToGraph(latencies).Diameter().Latency;
+}

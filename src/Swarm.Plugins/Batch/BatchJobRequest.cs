@@ -1,0 +1,171 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Swarm.Model;
+using Swarm.Plugins.Map;
+
+namespace Swarm.Plugins.Batch;
+
+/// <summary>
+/// An activity's batch job request, parsed from its options and resources. All problems are collected together.
+/// </summary>
+internal sealed partial class BatchJobRequest
+{
+    private static readonly string[] s_known =
+    [
+        "nodes", "tasks-per-node", "queue", "partition", "account", "qos", "licenses", "constraint", "reservation",
+        "exclusive", "walltime", "launcher", "shell", "flags",
+        "elements", "at-once", "each", "count",
+    ];
+
+    private readonly ActivitySpec _activity;
+    private readonly List<string> _problems = [];
+    private readonly ElementTable? _table;
+
+    internal BatchJobRequest(ActivitySpec activity, IBatchSystem system)
+    {
+        _activity = activity;
+        int nodes = Number("nodes");
+        int tasks = Number("tasks-per-node");
+        Needs = new JobRequirements
+        {
+            Nodes = nodes,
+            TasksPerNode = tasks,
+            CoresPerTask = (int)Divide("cores", (activity.Resources.MilliCores + 999) / 1000, nodes * tasks),
+            MemoryMib = (activity.Resources.MemoryBytes / nodes + (1 << 20) - 1) >> 20,
+            GpusPerNode = (int)Divide("gpus", activity.Resources.Gpus, nodes),
+            IsExclusive = Text("exclusive") is "yes" or "true",
+            Walltime = Time("walltime") ?? activity.TimeLimit,
+            Queue = Text("partition") + Text("queue"),
+            Account = Text("account"),
+            Qos = Text("qos"),
+            Licenses = Text("licenses"),
+            Constraint = Text("constraint"),
+            Reservation = Text("reservation"),
+            Flags = Words("flags"),
+        };
+        _table = ElementTable.IsIn(activity) ? ElementTable.Read(activity, _problems) : null;
+        Elements = _table?.Count ?? (Text("elements").Length > 0 ? Number("elements") : 0);
+        AtOnce = Text("at-once").Length > 0 ? Number("at-once") : 0;
+        if (Elements > 0)
+        {
+            _problems.AddRange(system.ValidateArray(Needs, AtOnce));
+        }
+
+        _problems.AddRange(activity.Environment.Keys
+            .Where(name => name.StartsWith(JobScript.ReservedPrefix, StringComparison.Ordinal))
+            .Select(name => $"its variable '{Printable.Of(name)}' is reserved for the job script; rename it"));
+        Prologue = system.Prologue(Needs, Words("launcher"));
+        CheckProgram();
+        _problems.AddRange(system.Validate(Needs));
+        _problems.AddRange(activity.Options.Keys.Except(s_known).Select(key =>
+            $"it has no option '{Printable.Of(key)}'; the options are {string.Join(", ", s_known)}"));
+    }
+
+    /// <summary>What the job needs.</summary>
+    internal JobRequirements Needs { get; }
+
+    /// <summary>The batch system's own lines for the job's script.</summary>
+    internal string Prologue { get; }
+
+    /// <summary>The command of one element, with the map's values substituted.</summary>
+    internal IReadOnlyList<string> ArgumentsOf(int element, IReadOnlyList<string> arguments) =>
+        _table?.Fill(arguments, element) ?? arguments;
+
+    /// <summary>
+    /// Whether the request could run code outside its sandbox or container. Plain launchers run nothing else, but
+    /// environment variables can change that.
+    /// </summary>
+    internal bool CanEscapeSandbox => Needs.Flags.Count > 0 || (Words("launcher") is { Length: > 0 } launcher
+        && (_activity.Environment.Count > 0 || !PlainLauncher().IsMatch(string.Join(' ', launcher))));
+
+    /// <summary>The number of array elements; 0 for a single job.</summary>
+    internal int Elements { get; }
+
+    /// <summary>How many elements may run at once; 0 for no limit.</summary>
+    internal int AtOnce { get; }
+
+    /// <summary>The validation problems.</summary>
+    internal IReadOnlyList<string> Problems => _problems;
+
+    /// <summary>The shell line that runs the program, replacing the shell that reads it.</summary>
+    /// <param name="arguments">The program and its arguments.</param>
+    /// <param name="enclosure">The sandbox or container wrapper on each node; null for none.</param>
+    internal string Command(IReadOnlyList<string> arguments, Enclosure? enclosure = null)
+    {
+        IEnumerable<string> program = _activity.Options.TryGetValue("shell", out string? shell)
+            ? [shell, "-c", _activity.Arguments[0]] : arguments;
+        string run = enclosure is { IsContainer: true } ? "exec" : JobScript.RunFunction;
+        return $"{run} {JobScript.Quote([.. Words("launcher"), .. enclosure?.Words ?? [], .. program])}";
+    }
+
+    [GeneratedRegex("^(srun|mpirun|mpiexec)( (-np? [0-9]+|--ntasks=[0-9]+|--mpi=[a-z0-9_]+))*$")]
+    private static partial Regex PlainLauncher();
+
+    // Hours may exceed 23, and days end with a hyphen as in Slurm or with a dot as in .NET.
+    [GeneratedRegex(@"^(?:([0-9]{1,4})[-.])?([0-9]{1,5}):([0-5][0-9]):([0-5][0-9])\z")]
+    private static partial Regex Walltime();
+
+    private void CheckProgram()
+    {
+        if (_activity.Arguments.Count == 0 || _activity.Arguments[0].Length == 0)
+        {
+            _problems.Add("it names no program; give a program and its arguments");
+        }
+
+        if (_activity.Options.ContainsKey("shell") && _activity.Arguments.Count > 1)
+        {
+            _problems.Add("the option shell takes exactly one argument, the whole command line");
+        }
+    }
+
+    private string Text(string option) => _activity.Options.GetValueOrDefault(option, "");
+
+    private string[] Words(string option) => Text(option).Split(' ', StringSplitOptions.RemoveEmptyEntries);
+
+    private int Number(string option)
+    {
+        if (Text(option) is not { Length: > 0 } text)
+        {
+            return 1;
+        }
+
+        if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number > 0)
+        {
+            return number;
+        }
+
+        _problems.Add($"the option {option} is '{Printable.Of(text)}'; write a whole number above 0");
+        return 1;
+    }
+
+    // An activity's resources are totals over all its nodes.
+    private long Divide(string what, long all, int parts)
+    {
+        if (all > 0 && all % parts != 0 && all != 1)
+        {
+            _problems.Add($"its {all} {what} cannot be divided by {parts}; request a multiple");
+        }
+
+        return all == 0 ? 0 : Math.Max(1, all / parts);
+    }
+
+    private TimeSpan? Time(string option)
+    {
+        if (Text(option) is not { Length: > 0 } text)
+        {
+            return null;
+        }
+
+        GroupCollection parts = Walltime().Match(text).Groups;
+        TimeSpan time = new(Part(1), Part(2), Part(3), Part(4));
+        if (time > TimeSpan.Zero)
+        {
+            return time;
+        }
+
+        _problems.Add($"the option {option} is '{Printable.Of(text)}'; write 1:30:00, 48:00:00 or 2-00:00:00");
+        return null;
+
+        int Part(int i) => parts[i].Success ? int.Parse(parts[i].ValueSpan, CultureInfo.InvariantCulture) : 0;
+    }
+}

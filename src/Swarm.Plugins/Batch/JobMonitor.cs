@@ -1,0 +1,219 @@
+using Swarm.Model;
+using Swarm.Plugins.Shell;
+
+namespace Swarm.Plugins.Batch;
+
+/// <summary>
+/// Monitors a job, or all elements of an array, until it ends, using the batch system's listings and the script's
+/// markers. The markers take precedence, because a batch system forgets old jobs.
+/// </summary>
+internal sealed class JobMonitor(
+    IBatchSystem system, BatchQueue queue, ActivityContext context, JobScript script, string id)
+{
+    private const int SignalBase = 128;
+    private const int MaxTailBytes = 4096;
+
+    // A job must be missing or unsatisfiable in this many consecutive listings before it is given up.
+    private const int Strikes = 3;
+
+    // Where memory is polled rather than enforced by cgroups, the job's state only shows a signal.
+    private static readonly string[] s_outOfMemory =
+        ["exceeded memory limit", "exceeded job memory limit", "oom-kill", "oom_kill", "TERM_MEMLIMIT", "killed: mem"];
+
+    private readonly string _name = BatchPlugin.NameOf(context);
+
+    /// <summary>Waits for a single job to end.</summary>
+    /// <returns>The outcome; null if the batch system does not know the job and it left no exit record.</returns>
+    internal async ValueTask<PluginOutcome?> RunAsync(CancellationToken cancellationToken)
+    {
+        PluginOutcome? end = null;
+        await FollowAsync([null], (_, outcome) => end = outcome, ReportStatus, cancellationToken);
+        return end;
+    }
+
+    /// <summary>Waits for all elements of an array to end.</summary>
+    /// <param name="count">The number of elements.</param>
+    /// <param name="ended">Receives each element's index and outcome; null for a lost element.</param>
+    /// <param name="cancellationToken">Stops waiting; the job keeps running.</param>
+    internal ValueTask RunAsync(int count, Action<int, PluginOutcome?> ended, CancellationToken cancellationToken)
+    {
+        bool hasBegun = false;
+        return FollowAsync(
+            [.. Enumerable.Range(0, count).Select(index => (int?)index)],
+            (index, outcome) =>
+            {
+                hasBegun = true;
+                ended(index!.Value, outcome);
+            },
+            (status, pollError) =>
+            {
+                // Once the array has started, the count of finished elements is the better progress report.
+                if (!hasBegun)
+                {
+                    ReportStatus(status, pollError);
+                    hasBegun = pollError is null && status is { State: not JobState.Queued };
+                }
+            },
+            cancellationToken);
+    }
+
+    private async ValueTask FollowAsync(
+        int?[] indices,
+        Action<int?, PluginOutcome?> ended,
+        Action<JobStatus?, string?> report,
+        CancellationToken cancellationToken)
+    {
+        long began = context.Time.GetTimestamp();
+        List<Part> open = [.. indices.Select(index => new Part(index))];
+        while (open.Count > 0)
+        {
+            JobListing listing = await queue.NextAsync().WaitAsync(cancellationToken);
+            foreach (Part part in open)
+            {
+                // PBS has no arrays of one element: that is a plain job.
+                part.Status = IgnoreIfForeign(listing.Jobs.GetValueOrDefault((id, part.Index))
+                    ?? (indices.Length == 1 ? listing.Jobs.GetValueOrDefault((id, null)) : null));
+                (part.HasEnded, PluginOutcome? outcome) = CheckPart(part, listing, listing.PolledAt > began);
+                if (part.HasEnded)
+                {
+                    ended(part.Index, outcome);
+                }
+            }
+
+            open.RemoveAll(part => part.HasEnded);
+            if (open.Count > 0)
+            {
+                report(open[0].Status, listing.Error);
+            }
+        }
+    }
+
+    // A controller that lost its state reuses job ids.
+    private JobStatus? IgnoreIfForeign(JobStatus? status) => status is null || status.Name == _name
+        || !status.Name.StartsWith(BatchPlugin.NamePrefix, StringComparison.Ordinal) ? status : null;
+
+    private (bool HasEnded, PluginOutcome? Outcome) CheckPart(Part part, JobListing listing, bool isNew)
+    {
+        JobExitRecord? end = script.ReadExitRecord(part.Index);
+        ProgramUsage usage = end?.Usage ?? ProgramUsage.None;
+        if (end is { Code: 0 })
+        {
+            return (true, PluginOutcome.Done with { Usage = usage });
+        }
+
+        if (listing.Error is not null)
+        {
+            return (false, null);
+        }
+
+        if (part.Status is { IsFinal: true } || (part.Status is null && end is not null))
+        {
+            JobStatus status = part.Status ?? new JobStatus(id, "", JobState.Failed);
+            if (end is null && status is { Code: ErrorCode.ExitCode, ExitCode: JobScript.SkippedExitCode }
+                && script.HasStarted(part.Index))
+            {
+                // A duplicate with the same name started instead: it was accepted late, after its response was lost.
+                return (true, null);
+            }
+
+            return (true, OutcomeOf(status, part.Index, end?.Code) with { Usage = usage });
+        }
+
+        part.Strikes = (part.Status is null && isNew) || part.Status is { IsUnsatisfiable: true } ? part.Strikes + 1 : 0;
+        return part.Strikes < Strikes ? (false, null)
+            : (true, part.Status is null ? null : new PluginOutcome(
+                ErrorCode.PluginRefused,
+                $"{system.Title} will never run it ({part.Status.Note}); see 'swarm plugin check {system.Name}'"));
+    }
+
+    private void ReportStatus(JobStatus? status, string? pollError)
+    {
+        string job = $"job {id} of {system.Title}";
+        string note = status is { Note.Length: > 0 } ? status.Note : "";
+        bool isWaiting = status is null or { State: JobState.Queued };
+        string line = pollError is not null ? $"{system.Title} is not responding: {pollError}"
+            : status is null ? $"submitted as {job}"
+            : isWaiting ? $"queued as {job}{(note.Length > 0 ? $": {note}" : "")}"
+            : $"running as {job}{(note.Length > 0 ? $" on {note}" : "")}";
+        context.Progress.Report(new ActivityProgress(line) { IsWaiting = isWaiting });
+    }
+
+    private PluginOutcome OutcomeOf(JobStatus status, int? index, int? exit)
+    {
+        if (status.State == JobState.Completed)
+        {
+            return PluginOutcome.Done;
+        }
+
+        string job = $"job {id}{(index is null ? "" : $"_{index}")} of {system.Title}";
+        if (status.State == JobState.Canceled)
+        {
+            return new PluginOutcome(ErrorCode.Canceled, $"{job} was canceled outside Swarm");
+        }
+
+        bool isOwn = status.Code is ErrorCode.None or ErrorCode.ExitCode or ErrorCode.Signal;
+        if (isOwn && exit is null && !script.HasStarted(index))
+        {
+            return new PluginOutcome(ErrorCode.JobLost, $"{job} did not start: {status.Note}");
+        }
+
+        string systemLog = index is null ? Tail(script.SystemLogPath) : "";
+        if (s_outOfMemory.Any(phrase => systemLog.Contains(phrase, StringComparison.OrdinalIgnoreCase)))
+        {
+            status = status with { Code = ErrorCode.OutOfMemory };
+        }
+        else if (isOwn && exit is null && status.ExitCode == 0)
+        {
+            // The job failed without a reason, which must not be reported as exit code 0.
+            status = status with { Code = ErrorCode.JobLost };
+        }
+        else if (isOwn)
+        {
+            int code = exit ?? (status.Code == ErrorCode.Signal ? SignalBase + status.ExitCode : status.ExitCode);
+            // All elements share the same two logs, so their tails cannot be attributed to one.
+            bool isAlone = index is null;
+            return ProcessOutcome.Describe(
+                new ProcessResult(
+                    code > SignalBase ? ProcessEnd.Signaled : ProcessEnd.Exited,
+                    code > SignalBase ? code - SignalBase : code,
+                    isAlone ? Tail(context.OutputLogPath) : "",
+                    isAlone ? Tail(context.ErrorLogPath) : ""),
+                null);
+        }
+
+        string why = status.Code switch
+        {
+            ErrorCode.TimedOut => "ran longer than its walltime",
+            ErrorCode.OutOfMemory => "exceeded its memory request; raise it with .Needs(memory: \"…\")",
+            _ => $"was lost: {status.Note}",
+        };
+        return new PluginOutcome(status.Code, $"{job} {why}");
+    }
+
+    private static string Tail(string path)
+    {
+        try
+        {
+            using FileStream file = File.OpenRead(path);
+            file.Seek(-Math.Min(file.Length, MaxTailBytes), SeekOrigin.End);
+            using StreamReader text = new(file);
+            return text.ReadToEnd();
+        }
+        catch (IOException)
+        {
+            return "";
+        }
+    }
+
+    /// <summary>The monitored job, or one of its elements.</summary>
+    private sealed class Part(int? index)
+    {
+        internal int? Index { get; } = index;
+
+        internal JobStatus? Status { get; set; }
+
+        internal int Strikes { get; set; }
+
+        internal bool HasEnded { get; set; }
+    }
+}

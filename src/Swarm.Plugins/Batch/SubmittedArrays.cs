@@ -1,0 +1,72 @@
+using Swarm.Model;
+using Swarm.Plugins.Map;
+
+namespace Swarm.Plugins.Batch;
+
+/// <summary>
+/// The submitted job arrays of one attempt. Each is monitored while later ones still wait to be accepted.
+/// </summary>
+/// <param name="system">The batch system.</param>
+/// <param name="queue">The batch system's queue.</param>
+/// <param name="context">The attempt.</param>
+/// <param name="journal">Records the elements that succeed.</param>
+/// <param name="open">How many elements have no result yet.</param>
+/// <param name="cancellationToken">Stops monitoring; the jobs keep running.</param>
+internal sealed class SubmittedArrays(
+    IBatchSystem system,
+    BatchQueue queue,
+    ActivityContext context,
+    ElementJournal journal,
+    int open,
+    CancellationToken cancellationToken) : IAsyncDisposable
+{
+    private readonly Lock _gate = new();
+    private readonly ElementTally _tally = new(journal, open, context.Progress);
+    private readonly CancellationTokenSource _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+    private readonly List<(JobScript Script, string Id)> _jobs = [];
+    private readonly List<Task> _watches = [];
+
+    /// <summary>The arrays, in the order of their submission.</summary>
+    internal IReadOnlyList<(JobScript Script, string Id)> Jobs => _jobs;
+
+    /// <summary>Whether an element of them has not ended.</summary>
+    internal bool HasQueued => _watches.Any(watch => !watch.IsCompleted);
+
+    /// <summary>Starts monitoring an array.</summary>
+    internal void Add(JobScript script, string id)
+    {
+        _jobs.Add((script, id));
+        _watches.Add(FollowAsync(script, id));
+    }
+
+    /// <summary>Waits for all arrays so far, and returns their combined outcome.</summary>
+    internal async Task<PluginOutcome> WaitAsync()
+    {
+        await Task.WhenAll(_watches);
+        return _tally.Sum();
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await Task.WhenAll(_watches).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _stop.Dispose();
+    }
+
+    private async Task FollowAsync(JobScript script, string id)
+    {
+        IReadOnlyList<int> elements = script.ReadElements();
+        PluginOutcome lost = new(ErrorCode.JobLost, $"{system.Title} no longer knows job {id}");
+        await new JobMonitor(system, queue, context, script, id).RunAsync(
+            elements.Count,
+            (place, outcome) =>
+            {
+                lock (_gate)
+                {
+                    _tally.Add(elements[place], outcome ?? lost);
+                }
+            },
+            _stop.Token);
+    }
+}

@@ -1,0 +1,190 @@
+using System.Security.Authentication;
+using Swarm.Model;
+
+namespace Swarm.Plugins.Movers;
+
+/// <summary>Sends requests with credentials and time limits, follows redirects and honors Retry-After.</summary>
+internal sealed class HttpRequester(
+    HttpTransport transport, HttpBackoff backoff, IReadOnlyList<HttpCredentialOptions> credentials, MoverTools tools)
+{
+    private const int MaxRedirects = 5;
+    private const int MaxTries = 6;
+
+    private static readonly TimeSpan s_longestWait = TimeSpan.FromMinutes(10);
+
+    /// <summary>Sends a request and returns once the response headers have arrived.</summary>
+    /// <exception cref="SwarmException">The server is unreachable, or redirects too often.</exception>
+    internal async Task<HttpResponseMessage> RequestAsync(
+        DataRef.Uri remote, HttpMethod method, Action<HttpRequestMessage> prepare, CancellationToken cancellationToken)
+    {
+        Uri target = UrlOf(remote);
+        for (int hop = 0; hop <= MaxRedirects; hop++)
+        {
+            HttpResponseMessage response = await SendAsync(remote, target, method, prepare, cancellationToken);
+            if ((int)response.StatusCode is not (301 or 302 or 303 or 307 or 308)
+                || response.Headers.Location is not { } location)
+            {
+                return response;
+            }
+
+            response.Dispose();
+            target = Follow(remote, target, location);
+        }
+
+        throw new SwarmException(
+            ErrorCode.BadReference,
+            $"'{remote.Redacted}' is redirected more than {MaxRedirects} times; name the file itself");
+    }
+
+    /// <summary>Runs one step of a transfer under the stall timeout.</summary>
+    /// <exception cref="SwarmException">The step failed or timed out.</exception>
+    internal async Task<T> WithStallTimeoutAsync<T>(
+        DataRef.Uri remote, Func<CancellationToken, Task<T>> step, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource late = new(tools.StallTimeout, tools.Time);
+        using CancellationTokenSource either =
+            CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellationToken);
+        try
+        {
+            return await step(either.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw TransientFailure(remote, $"no data was received for {tools.StallTimeout.TotalSeconds} s");
+        }
+        catch (HttpRequestException failure) when (failure.InnerException is AuthenticationException unproven)
+        {
+            throw new SwarmException(
+                ErrorCode.PeerRefused,
+                $"'{remote.Redacted}' has an untrusted certificate; if the site has its own authority, start the "
+                + $"agent with SSL_CERT_FILE naming its certificate ({Printable.Of(unproven.Message)})",
+                failure);
+        }
+        catch (HttpRequestException failure) when (failure.HttpRequestError == HttpRequestError.ProxyTunnelError)
+        {
+            throw new SwarmException(
+                ErrorCode.PeerRefused,
+                $"'{remote.Redacted}': the proxy refuses the connection (HTTP status {(int?)failure.StatusCode}); "
+                + "check movers.http.proxy");
+        }
+        catch (HttpRequestException failure)
+        {
+            bool isUnreachable = failure.HttpRequestError
+                is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError;
+            throw isUnreachable
+                ? new SwarmException(
+                    ErrorCode.PeerUnreachable, $"'{remote.Redacted}' is unreachable: {Printable.Of(failure.Message)}")
+                : TransientFailure(remote, Printable.Of(failure.Message));
+        }
+        catch (IOException broken)
+        {
+            throw TransientFailure(remote, Printable.Of(broken.Message));
+        }
+    }
+
+    /// <summary>Creates the error for a transient transfer failure.</summary>
+    internal static SwarmException TransientFailure(DataRef.Uri remote, string why) =>
+        new(ErrorCode.TransferFailed, $"'{Printable.Of(remote.Redacted)}': {why}");
+
+    /// <summary>Throws unless the response has a success status.</summary>
+    /// <exception cref="SwarmException">The request failed; the message names the remedy.</exception>
+    internal static void RequireSuccess(HttpResponseMessage response, DataRef.Uri remote)
+    {
+        if (response.IsSuccessStatusCode)
+        {
+            return;
+        }
+
+        (ErrorCode code, string remedy) = (int)response.StatusCode switch
+        {
+            404 or 410 => (ErrorCode.InputMissing, "there is no such file"),
+            401 or 403 => (ErrorCode.NotAllowed, "access is denied; renew the URL if it is signed, or give the "
+                + "campaign's owner credentials in movers.http.credentials"),
+            407 => (ErrorCode.PeerRefused, "the proxy requires a login; check movers.http.proxyUser"),
+            >= 400 and < 500 and not (408 or 409 or 421 or 423 or 425 or 429) =>
+                (ErrorCode.BadReference, "the server rejects the request; check the URL, and renew it if it is signed"),
+            _ => (ErrorCode.TransferFailed, "the server is temporarily unable to serve it"),
+        };
+        throw new SwarmException(
+            code, $"'{Printable.Of(remote.Redacted)}': {remedy} (HTTP status {(int)response.StatusCode})");
+    }
+
+    private async Task<HttpResponseMessage> SendAsync(
+        DataRef.Uri remote,
+        Uri url,
+        HttpMethod method,
+        Action<HttpRequestMessage> prepare,
+        CancellationToken cancellationToken)
+    {
+        TimeSpan waited = TimeSpan.Zero;
+        for (int tries = 0; ; tries++)
+        {
+            TimeSpan wait = backoff.Remaining(url);
+            if (tries == MaxTries || waited + wait > s_longestWait)
+            {
+                throw new SwarmException(
+                    ErrorCode.PeerUnreachable,
+                    $"'{remote.Redacted}': the server is busy and asks to wait "
+                    + $"{Math.Ceiling(wait.TotalSeconds)} s more; retry the activity later");
+            }
+
+            if (wait > TimeSpan.Zero)
+            {
+                waited += wait;
+                await Task.Delay(wait + TimeSpan.FromMilliseconds(50), tools.Time, cancellationToken);
+            }
+
+            using HttpRequestMessage request = new(method, url);
+            prepare(request);
+            HttpCredentials.Apply(credentials, request);
+            HttpResponseMessage response = await WithStallTimeoutAsync(
+                remote,
+                token => transport.Client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, token),
+                cancellationToken);
+            TimeSpan? pause = (int)response.StatusCode switch
+            {
+                429 => HttpTransport.RetryAfter(response, tools.Time) ?? TimeSpan.FromSeconds(1 << tries),
+                403 or 503 => HttpTransport.RetryAfter(response, tools.Time),
+                _ => null,
+            };
+            if (pause is null)
+            {
+                return response;
+            }
+
+            response.Dispose();
+            backoff.Add(url, pause.Value);
+        }
+    }
+
+    private static Uri UrlOf(DataRef.Uri remote)
+    {
+        if (!Uri.TryCreate(remote.ToString(), UriKind.Absolute, out Uri? target) || target.Host.Length == 0)
+        {
+            throw new SwarmException(ErrorCode.BadReference, $"'{Printable.Of(remote.Redacted)}' is not a valid URL");
+        }
+
+        return target.UserInfo.Length == 0
+            ? target
+            : throw new SwarmException(
+                ErrorCode.BadReference,
+                "a URL with a password would be stored in the log, readable by all users; remove the password");
+    }
+
+    private static Uri Follow(DataRef.Uri remote, Uri from, Uri location)
+    {
+        if (!Uri.TryCreate(from, location, out Uri? next))
+        {
+            throw TransientFailure(remote, "the server redirects to an invalid URL");
+        }
+
+        bool isDowngrade = next.Scheme != Uri.UriSchemeHttps
+            && (from.Scheme == Uri.UriSchemeHttps || next.Scheme != Uri.UriSchemeHttp);
+        return isDowngrade
+            ? throw new SwarmException(
+                ErrorCode.PeerRefused,
+                $"'{remote.Redacted}' is redirected to {next.Scheme}://{next.Host}, which is less safe; "
+                + "name the file itself")
+            : next;
+    }
+}

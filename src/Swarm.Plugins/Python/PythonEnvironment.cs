@@ -1,0 +1,131 @@
+using System.Text.RegularExpressions;
+using Swarm.Model;
+using Swarm.Plugins.Shell;
+
+namespace Swarm.Plugins.Python;
+
+/// <summary>
+/// The Python environment that an activity requests: the interpreter, how to activate it, and the required packages.
+/// </summary>
+internal sealed class PythonEnvironment
+{
+    /// <summary>The options that select the environment.</summary>
+    internal static readonly string[] Options = ["python", "venv", "conda", "module", "requires"];
+
+    /// <summary>The default interpreter.</summary>
+    internal const string DefaultInterpreter = "python3";
+    private const string Modules = "SWARM_MODULES";
+    private const int MaxLength = 1000;
+
+    // Only a login shell defines 'module'. The module names are passed in a variable, and the command as arguments.
+    private const string ModuleLine = $"module load ${Modules} && exec \"$@\"";
+
+    private static readonly Lazy<string> s_driver = new(() => EmbeddedScript.Read("driver.py"));
+    private static readonly Regex s_sign = new(@"\s*(,?)\s*([<>=!~]+)\s*", RegexOptions.Compiled);
+    private static readonly Regex s_gap = new(@"[,\s]+(?![<>=!~])", RegexOptions.Compiled);
+
+    private readonly List<string> _command = [];
+    private readonly Dictionary<string, string> _environment;
+    private readonly ActivityContext _context;
+    private readonly string _program;
+
+    /// <summary>Reads an activity's options.</summary>
+    /// <param name="context">The attempt.</param>
+    /// <param name="defaultInterpreter">The interpreter to use if the activity names none.</param>
+    internal PythonEnvironment(ActivityContext context, string defaultInterpreter = DefaultInterpreter)
+    {
+        _context = context;
+        _environment = new Dictionary<string, string>(context.Environment, StringComparer.Ordinal)
+        {
+            // Unbuffered, so that output appears in the log at once.
+            ["PYTHONUNBUFFERED"] = "1",
+        };
+        bool isHere = Option("venv") is null && Option("conda") is null && Option("module") is null;
+        _program = Option("python") ?? (isHere ? defaultInterpreter : DefaultInterpreter);
+        if (Option("module") is { } modules)
+        {
+            _environment[Modules] = modules.Replace(',', ' ');
+            _command.AddRange(["/bin/bash", "-lc", ModuleLine, "bash"]);
+        }
+
+        if (Option("conda") is { } conda)
+        {
+            _command.AddRange(["conda", "run", "--no-capture-output", conda.Contains('/') ? "-p" : "-n", conda]);
+        }
+
+        if (Option("venv") is { } venv)
+        {
+            string home = Path.GetFullPath(venv, context.WorkingDirectory);
+            string programs = Path.Combine(home, "bin");
+            _environment["VIRTUAL_ENV"] = home;
+            _environment["PATH"] = $"{programs}:{_environment.GetValueOrDefault("PATH", "/usr/bin:/bin")}";
+            _program = Path.Combine(programs, _program);
+        }
+
+        _command.Add(_program);
+    }
+
+    /// <summary>Validates an activity's Python options.</summary>
+    internal static IEnumerable<string> Check(ActivitySpec activity, params string[] others)
+    {
+        foreach (string key in activity.Options.Keys.Where(key => !Options.Contains(key) && !others.Contains(key)))
+        {
+            yield return
+                $"it has no option '{Printable.Of(key)}'; the options are {string.Join(", ", Options.Concat(others))}";
+        }
+
+        if (activity.Options.ContainsKey("venv") && activity.Options.ContainsKey("conda"))
+        {
+            yield return "it names a venv and a conda environment; choose one";
+        }
+    }
+
+    /// <summary>
+    /// The process that runs Python with these arguments, in the activity's working directory and with its logs.
+    /// </summary>
+    internal ProcessSpec Run(params IEnumerable<string> arguments) => new()
+    {
+        FileName = _command[0],
+        Arguments = [.. _command.Skip(1), .. arguments],
+        WorkingDirectory = _context.WorkingDirectory,
+        Environment = _environment,
+        OutputPath = _context.OutputLogPath,
+        ErrorPath = _context.ErrorLogPath,
+    };
+
+    /// <summary>The process that runs the embedded driver.py.</summary>
+    internal ProcessSpec Drive(params IEnumerable<string> arguments) => Run(["-c", s_driver.Value, .. arguments]);
+
+    /// <summary>Checks that the required packages are installed.</summary>
+    /// <param name="always">The packages that the plugin itself needs.</param>
+    /// <param name="cancellationToken">Cancels the check.</param>
+    internal async ValueTask<PluginOutcome> RequireAsync(string? always, CancellationToken cancellationToken)
+    {
+        string[] requirements = ParseRequirements($"{always},{Option("requires")}");
+        if (requirements.Length == 0)
+        {
+            return PluginOutcome.Done;
+        }
+
+        ProcessSpec probe = Drive(["require", .. requirements]) with { OutputPath = null, ErrorPath = null };
+        ProcessResult found = await _context.Processes.RunAsync(probe, cancellationToken);
+        return found switch
+        {
+            { End: ProcessEnd.Exited, ExitCode: 0 } => PluginOutcome.Done,
+            { End: ProcessEnd.Exited } when found.OutputTail.Length > 0 => new PluginOutcome(
+                ErrorCode.CannotStart,
+                $"{Printable.Of(found.OutputTail.Trim(), MaxLength)}; install it there, or name another environment "
+                + "with .With(\"venv\", …), \"conda\" or \"module\""),
+            _ => ProcessOutcome.Describe(found, null),
+        };
+    }
+
+    // A comma separates both packages and the bounds of one package: numpy >= 1.20, < 2.
+    private static string[] ParseRequirements(string text) =>
+    [
+        .. s_gap.Split(s_sign.Replace(text, "$1$2")).Where(requirement => requirement.Length > 0),
+    ];
+
+    private string? Option(string name) =>
+        _context.Spec.Options.TryGetValue(name, out string? value) && value.Length > 0 ? value : null;
+}

@@ -1,0 +1,31 @@
+namespace Swarm.Sdk.Authoring;
+
+/// <summary>
+/// Makes an unhandled <see cref="SwarmException"/> in a campaign program print its message and exit code instead of a
+/// stack trace. The message describes the author's mistake; the SDK's frames do not.
+/// </summary>
+internal static class UnhandledExceptionReporter
+{
+    /// <summary>Set to 1 to see stack traces.</summary>
+    internal const string DebugVariable = "SWARM_DEBUG";
+
+    private static int s_installed;
+
+    /// <summary>Installs the handler, once per process.</summary>
+    internal static void Install()
+    {
+        if (Interlocked.Exchange(ref s_installed, 1) == 0)
+        {
+            AppDomain.CurrentDomain.UnhandledException += OnUnhandled;
+        }
+    }
+
+    private static void OnUnhandled(object sender, UnhandledExceptionEventArgs args)
+    {
+        if (args.ExceptionObject is SwarmException error && Environment.GetEnvironmentVariable(DebugVariable) != "1")
+        {
+            Console.Error.WriteLine(error.Message);
+            Environment.Exit(ExitCode.Of(error));
+        }
+    }
+}

@@ -1,0 +1,222 @@
+using System.Runtime.CompilerServices;
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+using Swarm.Protocol.Rpc;
+using Swarm.Protocol.V1;
+using ControlClient = Swarm.Protocol.V1.Control.ControlClient;
+using Digest = Swarm.Model.Digest;
+using ErrorCode = Swarm.Model.ErrorCode;
+using Feature = Swarm.Protocol.Feature;
+
+namespace Swarm.Sdk.Wire;
+
+/// <summary>
+/// A connection to one of several equivalent agents, which all read the same log. It fails over to the next agent when
+/// the current one is unreachable.
+/// </summary>
+internal sealed class FailoverConnection : IDisposable
+{
+    private static readonly TimeSpan s_callTimeout = TimeSpan.FromSeconds(60);
+    private static readonly AgentChannelOptions s_options = new() { PingDelay = TimeSpan.FromSeconds(10) };
+
+    private readonly AgentAddress[] _addresses;
+    private readonly AgentChannel?[] _channels;
+    private readonly Lazy<UserIdentity?>[] _users;
+    private int _current;
+
+    internal FailoverConnection(IReadOnlyList<AgentAddress> addresses, TimeProvider time, FeatureCheck features)
+    {
+        _addresses = [.. addresses];
+        _channels = new AgentChannel?[_addresses.Length];
+        _users = [.. _addresses.Select(address => new Lazy<UserIdentity?>(() => UserIdentity.Of(address)))];
+        Time = time;
+        Features = features;
+    }
+
+    internal TimeProvider Time { get; }
+
+    internal FeatureCheck Features { get; }
+
+    /// <summary>The address of the agent in use, as the user wrote it.</summary>
+    internal string Name => _addresses[Volatile.Read(ref _current)].ToString();
+
+    /// <summary>
+    /// Makes a unary call, trying each agent once. All calls of the control service are safe to repeat.
+    /// </summary>
+    /// <exception cref="SwarmException">No agent is reachable, or the call is refused.</exception>
+    internal Task<TReply> CallAsync<TRequest, TReply>(
+        Func<ControlClient, TRequest, CallOptions, AsyncUnaryCall<TReply>> method,
+        TRequest request,
+        CancellationToken cancellationToken) =>
+        CallAsync(method, request, s_callTimeout, cancellationToken);
+
+    /// <summary>Makes a unary call with a custom timeout. Without one, keepalive pings detect a failed agent.</summary>
+    /// <exception cref="SwarmException">No agent is reachable, or the call is refused.</exception>
+    internal Task<TReply> CallAsync<TRequest, TReply>(
+        Func<ControlClient, TRequest, CallOptions, AsyncUnaryCall<TReply>> method,
+        TRequest request,
+        TimeSpan? limit,
+        CancellationToken cancellationToken) =>
+        CallAsync(method, request, limit, [], cancellationToken);
+
+    /// <summary>Makes a unary call to an agent that supports the given features.</summary>
+    /// <exception cref="SwarmException">
+    /// No agent is reachable, the call is refused, or a feature is missing.
+    /// </exception>
+    internal Task<TReply> CallAsync<TRequest, TReply>(
+        Func<ControlClient, TRequest, CallOptions, AsyncUnaryCall<TReply>> method,
+        TRequest request,
+        Feature[] needed,
+        CancellationToken cancellationToken) =>
+        CallAsync(method, request, s_callTimeout, needed, cancellationToken);
+
+    /// <summary>Checks that the agent supports the features; makes no call if none is needed.</summary>
+    /// <exception cref="SwarmException">No agent is reachable, or a feature is missing.</exception>
+    internal async Task RequireAsync(Feature[] needed, CancellationToken cancellationToken)
+    {
+        if (needed.Length > 0)
+        {
+            FeatureCheck.Require(
+                needed,
+                await CallAsync((c, r, o) => c.AgentStatusAsync(r, o), new AgentStatusRequest(), cancellationToken)
+                    .ConfigureAwait(false));
+        }
+    }
+
+    /// <summary>Selects a reachable agent with a cheap call, because streaming calls do not fail over.</summary>
+    /// <exception cref="SwarmException">No agent is reachable.</exception>
+    internal async Task SelectReachableAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            // A status call would make the agent query the broker's clock.
+            ListCampaignsRequest small = new() { Limit = 1 };
+            await CallAsync((c, r, o) => c.ListCampaignsAsync(r, o), small, cancellationToken).ConfigureAwait(false);
+        }
+        catch (SwarmException refusal) when (refusal.Code != ErrorCode.PeerUnreachable)
+        {
+            // An agent that refuses is reachable, and will give its reason on the real call.
+        }
+    }
+
+    /// <summary>Reads a stream from the agent in use. The caller is responsible for resuming a broken stream.</summary>
+    /// <exception cref="RpcException">The stream broke or was refused.</exception>
+    internal async IAsyncEnumerable<TReply> ReadAsync<TRequest, TReply>(
+        Func<ControlClient, TRequest, CallOptions, AsyncServerStreamingCall<TReply>> method,
+        TRequest request,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        ControlClient client = Current;
+        await RequireAsync(client, Features.UsedByRequest(request!), cancellationToken).ConfigureAwait(false);
+        using AsyncServerStreamingCall<TReply> call =
+            method(client, request, new CallOptions(cancellationToken: cancellationToken));
+        while (await call.ResponseStream.MoveNext(CancellationToken.None).ConfigureAwait(false))
+        {
+            yield return call.ResponseStream.Current;
+        }
+    }
+
+    /// <summary>The generated client of the agent in use, for calls that do not fail over.</summary>
+    internal ControlClient Current => Client(Volatile.Read(ref _current));
+
+    /// <summary>Signs a campaign as its owner; null if the user has no certificate.</summary>
+    internal Protocol.V1.OwnerProof? Prove(Digest campaign) =>
+        _users[Volatile.Read(ref _current)].Value?.Prove(campaign);
+
+    /// <summary>Whether the user has a certificate to sign with.</summary>
+    internal bool CanSign => _users[Volatile.Read(ref _current)].Value is not null;
+
+    /// <summary>Signs an order for the log; null when the user has no certificate.</summary>
+    internal Protocol.V1.SignedOrder? ProveOrder(string order) =>
+        _users[Volatile.Read(ref _current)].Value?.ProveOrder(order, Time.GetUtcNow());
+
+    /// <summary>Switches to the next agent.</summary>
+    internal void FailOver() => FailOver(Volatile.Read(ref _current));
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        foreach (AgentChannel? channel in _channels)
+        {
+            channel?.Dispose();
+        }
+    }
+
+    private static CallOptions Options(TimeSpan? limit, CancellationToken cancellationToken) => new(
+        deadline: limit is { } timeout ? AgentChannel.DeadlineIn(timeout) : null,
+        cancellationToken: cancellationToken);
+
+    private static async Task RequireAsync(ControlClient agent, Feature[] needed, CancellationToken cancellationToken)
+    {
+        if (needed.Length > 0)
+        {
+            using AsyncUnaryCall<AgentStatusReply> status =
+                agent.AgentStatusAsync(new AgentStatusRequest(), Options(s_callTimeout, cancellationToken));
+            FeatureCheck.Require(needed, await status.ResponseAsync.ConfigureAwait(false));
+        }
+    }
+
+    private async Task<TReply> CallAsync<TRequest, TReply>(
+        Func<ControlClient, TRequest, CallOptions, AsyncUnaryCall<TReply>> method,
+        TRequest request,
+        TimeSpan? limit,
+        Feature[] needed,
+        CancellationToken cancellationToken)
+    {
+        needed = [.. needed, .. Features.UsedByRequest(request!)];
+        for (int tries = 1; ; tries++)
+        {
+            int used = Volatile.Read(ref _current);
+            try
+            {
+                // Checked for each agent that is tried: during an upgrade the next one may be older.
+                ControlClient client = Client(used);
+                await RequireAsync(client, needed, cancellationToken).ConfigureAwait(false);
+                using AsyncUnaryCall<TReply> call = method(client, request, Options(limit, cancellationToken));
+                return await call.ResponseAsync.ConfigureAwait(false);
+            }
+            catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
+            {
+                if (!RpcErrors.IsUnreachable(failure) || tries >= _addresses.Length)
+                {
+                    throw RpcErrors.Of(failure, AddressesTried(tries));
+                }
+
+                FailOver(used);
+            }
+        }
+    }
+
+    private void FailOver(int used) => Interlocked.CompareExchange(ref _current, (used + 1) % _addresses.Length, used);
+
+    private string AddressesTried(int tries) =>
+        tries == 1 ? Name : string.Join(", ", _addresses.Select(address => address.ToString()));
+
+    private ControlClient Client(int index)
+    {
+        CallInvoker invoker = Channel(index).Invoker;
+
+        // Over the network, TLS authenticates the caller.
+        return new ControlClient(_addresses[index].Socket is not null && _users[index].Value is { } user
+            ? invoker.Intercept(new CallerProofInterceptor(user, Time))
+            : invoker);
+    }
+
+    private AgentChannel Channel(int index)
+    {
+        if (Volatile.Read(ref _channels[index]) is { } open)
+        {
+            return open;
+        }
+
+        AgentChannel made = new(
+            _addresses[index].Uri, UserIdentity.Secure(_users[index].Value, _addresses[index], s_options));
+        AgentChannel? first = Interlocked.CompareExchange(ref _channels[index], made, null);
+        if (first is not null)
+        {
+            made.Dispose();
+        }
+
+        return first ?? made;
+    }
+}
