@@ -290,7 +290,8 @@ public sealed class NatsConnection : IAsyncDisposable
     {
         if (subject.Length == 0 || subject.AsSpan().ContainsAny(NotInSubjects))
         {
-            throw new NatsException($"a subject must not be empty or contain spaces or line breaks: \"{subject.Trim()}\"");
+            throw new NatsException(
+                $"a subject must not be empty or contain spaces or line breaks: \"{subject.Trim()}\"");
         }
     }
 

@@ -26,7 +26,9 @@ internal static class SocketFolder
     }
 
     /// <summary>Creates an owner-only temporary folder and returns the path of a socket in it.</summary>
-    /// <exception cref="HostConfigurationException">Neither <c>TMPDIR</c> nor <c>/tmp</c> can hold a socket.</exception>
+    /// <exception cref="HostConfigurationException">
+    /// Neither <c>TMPDIR</c> nor <c>/tmp</c> can hold a socket.
+    /// </exception>
     internal static string CreateFor(string name)
     {
         foreach (string root in new[] { Path.GetTempPath(), "/tmp" }.Where(Directory.Exists))

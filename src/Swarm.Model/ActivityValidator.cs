@@ -32,7 +32,8 @@ internal sealed class ActivityValidator(ActivitySpec activity, ProblemList probl
 
         if (!Names.IsToken(activity.Plugin, AgentId.MaxLength))
         {
-            Add($"'{Printable.Of(activity.Plugin)}' is not a valid plugin name", "'swarm plugin list' shows the installed plugins");
+            Add($"'{Printable.Of(activity.Plugin)}' is not a valid plugin name",
+                "'swarm plugin list' shows the installed plugins");
         }
     }
 
@@ -136,7 +137,8 @@ internal sealed class ActivityValidator(ActivitySpec activity, ProblemList probl
         {
             if (RefPath.Normalize(name, name) != name)
             {
-                Add($"'{Printable.Of(name)}' is not a plain relative path", "write it without '.', '..' and doubled '/'");
+                Add($"'{Printable.Of(name)}' is not a plain relative path",
+                    "write it without '.', '..' and doubled '/'");
             }
         }
         catch (FormatException bad)
@@ -155,7 +157,8 @@ internal sealed class ActivityValidator(ActivitySpec activity, ProblemList probl
             {
                 Add(
                     $"it writes '{Printable.Of(output.Redacted)}'",
-                    $"write to a folder of the agent, to AGENT://path, or to {string.Join(", ", s_writableSchemes)}://");
+                    "write to a folder of the agent, to AGENT://path, or to "
+                    + $"{string.Join(", ", s_writableSchemes)}://");
             }
             else if (output.Digest is not null)
             {

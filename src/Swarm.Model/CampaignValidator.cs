@@ -84,7 +84,8 @@ internal sealed class CampaignValidator(
                 Add(
                     null,
                     $"the bundled file '{shown}' does not have a plain relative path",
-                    "write it relative to the campaign's folder, without '.', '..', doubled '/' and control characters");
+                    "write it relative to the campaign's folder, without '.', '..', doubled '/' and control "
+                    + "characters");
             }
 
             if (file.SizeBytes < 0)

@@ -126,7 +126,8 @@ public abstract record DataRef
 
     /// <summary>Describes a digest mismatch. Returns null if the digest matches or none was specified.</summary>
     public string? WhyNot(Digest found) => Digest is not { } expected || expected == found ? null
-        : $"'{Printable.Of((this with { Digest = null }).Redacted)}' has the digest {found}, not {expected}: it changed, "
+        : $"'{Printable.Of((this with { Digest = null }).Redacted)}' has the digest {found}, not {expected}: it "
+            + "changed, "
             + "or the campaign names another file";
 
     /// <summary>Parses a reference.</summary>
@@ -138,7 +139,8 @@ public abstract record DataRef
             : Model.Digest.TryParse(text![(mark + DigestMark.Length)..], out Digest expected)
                 ? ParseLocation(text[..mark]) with { Digest = expected }
             : throw new FormatException(
-                $"'{Printable.Of(Redact(text), 200)}' does not end in a valid digest: write 64 hexadecimal digits after "
+                $"'{Printable.Of(Redact(text), 200)}' does not end in a valid digest: write 64 hexadecimal digits "
+                + "after "
                 + $"'{DigestMark}'");
     }
 

@@ -23,7 +23,8 @@ public sealed record Placement(string? Agent = null, string? Tag = null)
         string name = tag ? text[TagPrefix.Length..] : text;
         return Names.IsToken(name.ToLowerInvariant(), AgentId.MaxLength)
             ? tag ? new Placement(Tag: name) : new Placement(Agent: name)
-            : throw new FormatException($"'{Printable.Of(text)}' is not a valid placement: write an agent's name or 'tag:NAME'");
+            : throw new FormatException(
+                $"'{Printable.Of(text)}' is not a valid placement: write an agent's name or 'tag:NAME'");
     }
 
     /// <summary>Formats the placement as <see cref="Parse"/> accepts it.</summary>

@@ -183,7 +183,8 @@ internal readonly struct RunControlValidator(ActivitySpec activity, ProblemList 
                 areValid = false;
                 Add(
                     $"its failure pattern '{Printable.Of(pattern, 60)}' {problem}",
-                    "write a regular expression without backreferences and lookarounds; Regex.Escape makes one of plain text");
+                    "write a regular expression without backreferences and lookarounds; Regex.Escape makes one of "
+                    + "plain text");
             }
         }
 

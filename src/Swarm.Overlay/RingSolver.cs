@@ -37,7 +37,8 @@ public static class RingSolver
     }
 
     // Computing the diameter dominates the cost, so it is done once.
-    private static string? Validate(RingTask task, RingProposal proposal, LatencyMatrix latencies, int bound, out int diameter)
+    private static string? Validate(
+        RingTask task, RingProposal proposal, LatencyMatrix latencies, int bound, out int diameter)
     {
         int nodes = latencies.Count;
         string? problem = proposal.Generation == task.Generation

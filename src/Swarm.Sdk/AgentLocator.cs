@@ -19,17 +19,20 @@ public sealed class AgentLocator(Func<string, string?> variable)
 
     /// <summary>The folder below which agents keep their state: <c>$XDG_STATE_HOME/swarm</c>.</summary>
     public string StateRoot => Path.Combine(
-        GetNonEmptyVariable("XDG_STATE_HOME") ?? Path.Combine(GetNonEmptyVariable("HOME") ?? Path.GetTempPath(), ".local", "state"), "swarm");
+        GetNonEmptyVariable("XDG_STATE_HOME")
+            ?? Path.Combine(GetNonEmptyVariable("HOME") ?? Path.GetTempPath(), ".local", "state"), "swarm");
 
     /// <summary>The folder of run-time sockets, <c>$XDG_RUNTIME_DIR/swarm</c>; null when the system has none.</summary>
-    public string? RuntimeRoot => GetNonEmptyVariable("XDG_RUNTIME_DIR") is { } folder ? Path.Combine(folder, "swarm") : null;
+    public string? RuntimeRoot =>
+        GetNonEmptyVariable("XDG_RUNTIME_DIR") is { } folder ? Path.Combine(folder, "swarm") : null;
 
     /// <summary>The folder with the user's credentials for remote agents: <c>$XDG_DATA_HOME/swarm/user</c>.</summary>
     public string UserFolder => Path.Combine(DataRoot, "user");
 
     /// <summary>The folder for the user's persistent data: <c>$XDG_DATA_HOME/swarm</c>.</summary>
     public string DataRoot => Path.Combine(
-        GetNonEmptyVariable("XDG_DATA_HOME") ?? Path.Combine(GetNonEmptyVariable("HOME") ?? Path.GetTempPath(), ".local", "share"), "swarm");
+        GetNonEmptyVariable("XDG_DATA_HOME")
+            ?? Path.Combine(GetNonEmptyVariable("HOME") ?? Path.GetTempPath(), ".local", "share"), "swarm");
 
     /// <summary>The default state folder of an agent.</summary>
     public string StateFolderOf(string name) => Path.Combine(StateRoot, name);
@@ -101,7 +104,8 @@ public sealed class AgentLocator(Func<string, string?> variable)
         return AgentId.TryParse(text, out _)
             ? OfSocket(text, SocketByName(text))
             : throw new SwarmException(
-                ErrorCode.BadReference, $"'{Printable.Of(text)}' is not an agent address: give the agent's name, the path of its socket, "
+                ErrorCode.BadReference,
+                $"'{Printable.Of(text)}' is not an agent address: give the agent's name, the path of its socket, "
                     + "or host:port.");
     }
 

@@ -78,7 +78,8 @@ public sealed class SwarmClient : IDisposable
     public async Task<CampaignReport> ShowCampaignAsync(
         string campaign, ActivityPage? page = null, CancellationToken cancellationToken = default) =>
         CampaignMapper.Of(await _link.CallAsync(
-            (c, r, o) => c.ShowCampaignAsync(r, o), ShowRequestOf(campaign, page), cancellationToken).ConfigureAwait(false));
+            (c, r, o) => c.ShowCampaignAsync(r, o), ShowRequestOf(campaign, page), cancellationToken)
+                .ConfigureAwait(false));
 
     /// <summary>One campaign with all or some of its activities, and all files that it published.</summary>
     internal Task<CampaignReport> ShowPublishedAsync(
@@ -93,7 +94,8 @@ public sealed class SwarmClient : IDisposable
     internal async Task<CampaignSummary> SummaryOfAsync(string campaign, CancellationToken cancellationToken)
     {
         ShowCampaignRequest request = new() { Campaign = campaign, Limit = 1, SkipPublished = -1 };
-        return CampaignMapper.Of(await _link.CallAsync((c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken)
+        return CampaignMapper.Of(
+            await _link.CallAsync((c, r, o) => c.ShowCampaignAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false)).Summary;
     }
 
@@ -376,7 +378,8 @@ public sealed class SwarmClient : IDisposable
         string name = "", bool check = false, CancellationToken cancellationToken = default)
     {
         ListPluginsRequest request = new() { Name = name, Check = check };
-        ListPluginsReply reply = await _link.CallAsync((c, r, o) => c.ListPluginsAsync(r, o), request, cancellationToken)
+        ListPluginsReply reply =
+            await _link.CallAsync((c, r, o) => c.ListPluginsAsync(r, o), request, cancellationToken)
             .ConfigureAwait(false);
         return [.. reply.Plugins.Select(AgentMapper.Of)];
     }
@@ -416,7 +419,8 @@ public sealed class SwarmClient : IDisposable
         Feature[] needed = _link.Features.UsedBy(campaign);
         await _link.RequireAsync(needed, cancellationToken).ConfigureAwait(false);
         SubmitRequest request = await RequestOfAsync(campaign, cancellationToken).ConfigureAwait(false);
-        return CampaignMapper.Of(await _link.CallAsync((c, r, o) => c.PlanAsync(r, o), request, needed, cancellationToken)
+        return CampaignMapper.Of(
+            await _link.CallAsync((c, r, o) => c.PlanAsync(r, o), request, needed, cancellationToken)
             .ConfigureAwait(false));
     }
 
@@ -441,7 +445,8 @@ public sealed class SwarmClient : IDisposable
 
     private async Task PutFilesAsync(FrozenCampaign frozen, CancellationToken cancellationToken)
     {
-        ParallelOptions bound = new() { MaxDegreeOfParallelism = MaxConcurrentUploads, CancellationToken = cancellationToken };
+        ParallelOptions bound =
+            new() { MaxDegreeOfParallelism = MaxConcurrentUploads, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(frozen.Files.DistinctBy(file => file.Carried.Digest), bound, PutFileAsync)
             .ConfigureAwait(false);
     }
@@ -455,7 +460,8 @@ public sealed class SwarmClient : IDisposable
         {
             throw new SwarmException(
                 Model.ErrorCode.ChecksumMismatch,
-                $"'{file.Carried.Path}' changed while it was being sent. Dispatch again when nothing is writing to it.");
+                $"'{file.Carried.Path}' changed while it was being sent. Dispatch again when nothing is writing to "
+                + "it.");
         }
     }
 

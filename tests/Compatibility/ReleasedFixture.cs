@@ -5,7 +5,9 @@ using Xunit;
 
 namespace Swarm.Tests;
 
-/// <summary>The files that the first release left for the compatibility tests (tests/Compatibility/README.md).</summary>
+/// <summary>
+/// The files that the first release left for the compatibility tests (tests/Compatibility/README.md).
+/// </summary>
 internal static class ReleasedFixture
 {
     private static readonly string s_folder = Path.Combine(AppContext.BaseDirectory, "v1");
@@ -20,7 +22,8 @@ internal static class ReleasedFixture
     /// <summary>Unpacks the state folder <c>alpha</c>, <c>alpha.recording</c> and <c>expected</c>.</summary>
     internal static void ExtractTo(string folder)
     {
-        using GZipStream archive = new(File.OpenRead(Path.Combine(s_folder, "state.tar.gz")), CompressionMode.Decompress);
+        using GZipStream archive =
+            new(File.OpenRead(Path.Combine(s_folder, "state.tar.gz")), CompressionMode.Decompress);
         TarFile.ExtractToDirectory(archive, folder, overwriteFiles: false);
     }
 

@@ -34,7 +34,8 @@ internal static class SampleCampaigns
             case "half-done":
                 Activity first = campaign.Shell("first", "echo one > one.txt", shell: Bash).Writes("one.txt");
                 Activity second = campaign
-                    .Shell("second", "[ $SWARM_ATTEMPT = 1 ] && sleep 600; (cat one.txt; echo two) > two.txt", shell: Bash)
+                    .Shell(
+                        "second", "[ $SWARM_ATTEMPT = 1 ] && sleep 600; (cat one.txt; echo two) > two.txt", shell: Bash)
                     .Reads(first.Output).Writes("two.txt");
                 campaign.Shell("third", "(cat two.txt; echo three) > three.txt", shell: Bash)
                     .Reads(second.Output).Writes("three.txt");
@@ -57,10 +58,12 @@ internal static class SampleCampaigns
             .Writes("out.txt", "parts/", "*.csv").Env("MODE", "fast").Needs(cores: 0.5, memory: "2GiB", gpus: 1)
             .On("tag:gpu").Retry(2).Within(TimeSpan.FromMinutes(5)).Takes(TimeSpan.FromSeconds(90)).Intermediate();
         Activity run = campaign.Run("run", "/bin/echo", "ü", "").By("slurm").With("partition", "debug")
-            .Reads(shell.Output["out.txt"].As("renamed.txt")).WorksIn("@agentdir/scratch").LeavesIn("@agentdir/results");
+            .Reads(shell.Output["out.txt"].As("renamed.txt")).WorksIn("@agentdir/scratch")
+            .LeavesIn("@agentdir/results");
         Activity python = campaign.Python("python", "script.py", "--n", "3").Writes("p.txt").Repeatable();
         campaign.Map("count", "echo {index}").ForEach(4).After(run, python);
-        campaign.Map("grid", "echo {rate} {depth}", engine: "dask").ForEach("rate", [0.5, 0.25]).ForEach("depth", [1, 2]);
+        campaign.Map("grid", "echo {rate} {depth}", engine: "dask").ForEach("rate", [0.5, 0.25])
+            .ForEach("depth", [1, 2]);
         campaign.Workflow("workflow", "snakemake", "script.py", "all");
         campaign.Function("function", "hpc://bin/", "Tool.Program.Fit", 3, "text", 0.5, true);
         campaign.Plugin("plugin", "site-plugin", "argument").With("key", "value");

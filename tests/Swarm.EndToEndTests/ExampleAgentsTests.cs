@@ -6,7 +6,8 @@ using Xunit.Abstractions;
 namespace Swarm.EndToEndTests;
 
 /// <summary>The example files of agents, used as the README and the demonstration use them.</summary>
-public sealed partial class ExampleAgentsTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+public sealed partial class ExampleAgentsTests(TestPrograms programs, ITestOutputHelper output)
+    : IClassFixture<TestPrograms>
 {
     private static string Folder => Path.Combine(SwarmBinary.Repository, "agents");
 

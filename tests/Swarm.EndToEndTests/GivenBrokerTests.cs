@@ -7,7 +7,8 @@ namespace Swarm.EndToEndTests;
 
 /// <summary>A broker that others run, set up as docs/operations.md says, with the permissions that stand there.
 /// </summary>
-public sealed partial class GivenBrokerTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
+public sealed partial class GivenBrokerTests(TestPrograms programs, ITestOutputHelper output)
+    : IClassFixture<TestPrograms>
 {
     private const int HostUnfit = 78;
 

@@ -20,7 +20,8 @@ public sealed class StandInSignatures : ISignatureVerifier
     public static ReadOnlyMemory<byte> Sign(AgentId agent, Digest statement) => Sign(KeyOf(agent), statement);
 
     /// <inheritdoc/>
-    public bool Verify(in SignatureClaim claim) => claim.Signature.Span.SequenceEqual(Sign(claim.Key, claim.Statement).Span);
+    public bool Verify(in SignatureClaim claim) =>
+        claim.Signature.Span.SequenceEqual(Sign(claim.Key, claim.Statement).Span);
 
     private static ReadOnlyMemory<byte> Sign(PublicKey key, Digest statement)
     {

@@ -219,7 +219,8 @@ public sealed class NatsKVStore
     {
         bool wrong = key.Length == 0 || key[0] == '.' || key[^1] == '.' || key.Contains("..", StringComparison.Ordinal);
         return wrong || key.AsSpan().ContainsAnyExcept(KeyChars)
-            ? throw new NatsKVException($"a key must consist of letters, digits and -_/=. without a dot at either end: \"{key}\"")
+            ? throw new NatsKVException(
+                $"a key must consist of letters, digits and -_/=. without a dot at either end: \"{key}\"")
             : SubjectOf(key);
     }
 }

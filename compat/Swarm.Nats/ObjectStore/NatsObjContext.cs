@@ -54,7 +54,8 @@ public sealed class NatsObjContext(NatsJSContext context)
     {
         if (bucket.Length == 0 || !bucket.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
         {
-            throw new NatsObjException($"a store's name must consist of letters, digits, dash and underscore: \"{bucket}\"");
+            throw new NatsObjException(
+                $"a store's name must consist of letters, digits, dash and underscore: \"{bucket}\"");
         }
     }
 }

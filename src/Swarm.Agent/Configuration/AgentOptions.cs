@@ -177,6 +177,7 @@ public sealed record AgentOptions
         .. Relays.Where(one => RelayedAgent.Read(one) is null)
             .Select(one => $"'relays' has '{Printable.Of(one, 60)}'; write NAME:PORT"),
         .. Through is not null && Advertise is null
-            ? new[] { "'through' needs 'advertise': the relay's host, and the port that it assigns to this agent" } : [],
+            ? new[] { "'through' needs 'advertise': the relay's host, and the port that it assigns to this agent" }
+            : [],
     ];
 }

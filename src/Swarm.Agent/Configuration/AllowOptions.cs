@@ -111,7 +111,8 @@ public sealed record AllowOptions
         try
         {
             string normalized = RefPath.Normalize(root, root);
-            return IsBlank(root) ? null : root.StartsWith('/') ? "/" + normalized : normalized.Length > 0 ? normalized : ".";
+            return IsBlank(root)
+                ? null : root.StartsWith('/') ? "/" + normalized : normalized.Length > 0 ? normalized : ".";
         }
         catch (FormatException)
         {

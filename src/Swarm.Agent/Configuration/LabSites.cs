@@ -27,7 +27,8 @@ public sealed class LabSites
         try
         {
             using TextReader text = LatencyFile.Open(file);
-            LabSites sites = new(LatencyFile.Read(text, new LatencyFileFormat(IsRoundTrip: false, AllowsRepair: false)));
+            LabSites sites =
+                new(LatencyFile.Read(text, new LatencyFileFormat(IsRoundTrip: false, AllowsRepair: false)));
             return sites._names.Distinct().Count(name => AgentId.TryParse(name, out _)) == sites.Count
                 ? sites
                 : throw new FormatException(

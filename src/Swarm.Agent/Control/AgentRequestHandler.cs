@@ -33,7 +33,8 @@ internal sealed class AgentRequestHandler(
 
     /// <summary>The display version of this build.</summary>
     internal static string Version { get; } =
-        typeof(AgentRequestHandler).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion
+        typeof(AgentRequestHandler)
+            .Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion
             ?? "";
 
     /// <summary>Counts refused calls. A call that the client abandoned does not count.</summary>

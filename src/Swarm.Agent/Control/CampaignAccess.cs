@@ -34,7 +34,8 @@ internal static class CampaignAccess
         {
             throw new SwarmException(
                 ErrorCode.NotAllowed,
-                $"the upload is refused: {caller.VerificationError ?? "it is not signed: get a certificate with 'swarm ca user'"}");
+                "the upload is refused: "
+                + $"{caller.VerificationError ?? "it is not signed: get a certificate with 'swarm ca user'"}");
         }
 
         return caller.IsInGroup(CampaignOwner.Operators) ? long.MaxValue

@@ -10,7 +10,8 @@ namespace Swarm.Agent.Control;
 
 /// <summary>Handles control API requests about campaigns.</summary>
 internal sealed class CampaignRequestHandler(
-    LocalAgentInfo facts, ICoreReader reader, CampaignWatch watch, OutputPageReader outputPages, SubmissionHandler submissions)
+    LocalAgentInfo facts, ICoreReader reader, CampaignWatch watch, OutputPageReader outputPages,
+    SubmissionHandler submissions)
 {
     private const int DefaultPage = 1000;
     private const int DefaultList = 100;
@@ -178,6 +179,7 @@ internal sealed class CampaignRequestHandler(
 
         IEnumerable<int> last = Enumerable.Range(0, campaign.Graph.Activities.Count)
             .Where(index => campaign.Graph.Children(index).IsEmpty);
-        return (reply, request.SkipPublished < 0 ? null : OutputPageReader.Choose(campaign, last, request.SkipPublished));
+        return (reply,
+            request.SkipPublished < 0 ? null : OutputPageReader.Choose(campaign, last, request.SkipPublished));
     }
 }

@@ -35,14 +35,16 @@ internal static class CampaignSelector
 
         CampaignId[] meant =
         [
-            .. all.Where(known => selector.Length >= MinPrefix && known.Text.StartsWith(selector, StringComparison.Ordinal)),
+            .. all.Where(
+                known => selector.Length >= MinPrefix && known.Text.StartsWith(selector, StringComparison.Ordinal)),
         ];
         meant = meant.Length > 0 ? meant : [.. all.Where(known => queries.Find(known)!.Graph.Name == selector).Take(1)];
         return meant.Length == 1
             ? queries.Find(meant[0])!
             : throw new SwarmException(
                 ErrorCode.UnknownCampaign,
-                (meant.Length == 0 ? $"no campaign is called '{Printable.Of(selector, 60)}'{Hint(selector, NamesOf(queries))}"
+                (meant.Length == 0
+                    ? $"no campaign is called '{Printable.Of(selector, 60)}'{Hint(selector, NamesOf(queries))}"
                     : $"'{Printable.Of(selector, 60)}' is a prefix of {meant.Length} ids; use a longer one")
                 + "; 'swarm campaign list' shows them");
     }

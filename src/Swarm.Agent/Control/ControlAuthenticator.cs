@@ -40,7 +40,8 @@ internal sealed class ControlAuthenticator(CallerAuthenticator check, UserAuthen
 
         CampaignOwner claimed = call.BinaryMetadata(WireProtocol.CallerMetadata) is { } proof
             ? Read(proof, call.MethodPath()) : CampaignOwner.Anonymous;
-        return owners.IsLocal && !(claimed.IsNamed && claimed.VerificationError is null) ? CampaignOwner.Local : claimed;
+        return owners.IsLocal && !(claimed.IsNamed && claimed.VerificationError is null)
+            ? CampaignOwner.Local : claimed;
     }
 
     /// <summary>Requires an operator. A local caller suffices for an operation that only affects this agent.</summary>

@@ -43,7 +43,8 @@ internal sealed class DataRequestHandler(
                     {
                         throw new SwarmException(
                             ErrorCode.NotAllowed,
-                            $"no agent's 'allow' stores more than {maxBytes} bytes for {caller}: ask an operator for a higher quota");
+                            $"no agent's 'allow' stores more than {maxBytes} bytes for {caller}: ask an operator for a "
+                            + "higher quota");
                     }
 
                     await file.WriteAsync(chunk.Content.Memory, cancellationToken);
@@ -248,7 +249,8 @@ internal sealed class DataRequestHandler(
         try
         {
             return DataRef.Parse(reference) as DataRef.At
-                ?? throw new SwarmException(ErrorCode.BadReference, $"'{Printable.Of(reference)}' is not of the form AGENT://path");
+                ?? throw new SwarmException(
+                    ErrorCode.BadReference, $"'{Printable.Of(reference)}' is not of the form AGENT://path");
         }
         catch (FormatException bad)
         {
@@ -256,7 +258,8 @@ internal sealed class DataRequestHandler(
         }
     }
 
-    private async Task<OutputFile> EnsureLocalAsync(OutputFile file, string reference, CancellationToken cancellationToken)
+    private async Task<OutputFile> EnsureLocalAsync(
+        OutputFile file, string reference, CancellationToken cancellationToken)
     {
         if (LocalSizeOf(file.Digest) is null)
         {

@@ -6,7 +6,8 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.Agent.Control;
 
 /// <summary>Handles evictions and pardons, which are log entries that every agent applies.</summary>
-internal sealed class MemberRequestHandler(LocalAgentInfo facts, ICoreReader reader, TimeProvider time, SubmissionHandler submissions)
+internal sealed class MemberRequestHandler(
+    LocalAgentInfo facts, ICoreReader reader, TimeProvider time, SubmissionHandler submissions)
 {
     private const int MaxReason = 500;
 
@@ -25,7 +26,8 @@ internal sealed class MemberRequestHandler(LocalAgentInfo facts, ICoreReader rea
         string reason = request.Reason.Length > 0 ? Printable.Of(request.Reason, MaxReason) : "evicted by an operator";
         await submissions.AppendAsync(new LogEntry.MemberEvicted(agent, reason), request.Order, cancellationToken);
         await WhenAsync(
-            queries => queries.GetEvictionReason(agent) is not null, $"agent {agent} was not evicted", cancellationToken);
+            queries => queries.GetEvictionReason(agent) is not null, $"agent {agent} was not evicted",
+            cancellationToken);
         return new V1.EvictReply { Agent = agent.Text };
     }
 

@@ -12,7 +12,8 @@ namespace Swarm.Agent.Control;
 /// Lists activities' output files and their locations, page by page. A long manifest is stored as a blob rather than in
 /// the log, and is fetched first.
 /// </summary>
-internal sealed class OutputPageReader(LocalAgentInfo facts, DataFabric fabric, DiskContentStore store, TimeProvider time)
+internal sealed class OutputPageReader(
+    LocalAgentInfo facts, DataFabric fabric, DiskContentStore store, TimeProvider time)
 {
     private const int PageSize = 1000;
     private const int MaxListBytes = 256 << 20;

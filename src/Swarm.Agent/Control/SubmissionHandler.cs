@@ -177,7 +177,8 @@ internal sealed class SubmissionHandler(
             case AppendOutcome.Unknown unknown:
                 throw new SwarmException(
                     ErrorCode.BrokerUnavailable,
-                    $"the broker did not answer in time ({unknown.Message}); it is safe to send it again with the same id");
+                    $"the broker did not answer in time ({unknown.Message}); it is safe to send it again with the same "
+                    + "id");
         }
     }
 
@@ -191,7 +192,8 @@ internal sealed class SubmissionHandler(
             };
         return owner.VerificationError is null ? owner
             : users.IsLocal && caller == CampaignOwner.Local ? users.Sign(campaign)
-            : throw new SwarmException(ErrorCode.NotAllowed, $"the campaign is not accepted: {owner.VerificationError}");
+            : throw new SwarmException(
+                ErrorCode.NotAllowed, $"the campaign is not accepted: {owner.VerificationError}");
     }
 
     private Task<(Digest Body, string Owner)?> KnownBodyAsync(CampaignId id, CancellationToken cancellationToken) =>
@@ -275,6 +277,7 @@ internal sealed class SubmissionHandler(
             members.SelectMany(member => lost.Place.Tag is null
                 ? member.Capabilities.Aliases.Prepend(member.Agent.Text) : member.Capabilities.Tags));
         string hint = meant is null ? "" : $"; did you mean '{meant}'?";
-        return $"it reads '{Printable.Of(lost.ToString(), 100)}', but no agent in the swarm matches '{lost.Place}'{hint}";
+        return $"it reads '{Printable.Of(lost.ToString(), 100)}', but no agent in the swarm matches "
+            + $"'{lost.Place}'{hint}";
     }
 }

@@ -180,7 +180,8 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
         {
             throw new SwarmException(
                 ErrorCode.BrokerUnavailable,
-                $"the broker {_location.Broker.Address} cannot be reached ({e.Message}): start it, or name another with "
+                $"the broker {_location.Broker.Address} cannot be reached ({e.Message}): start it, or name another "
+                + "with "
                 + "pool.url",
                 e);
         }

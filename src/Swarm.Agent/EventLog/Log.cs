@@ -14,7 +14,8 @@ internal static partial class Log
     [LoggerMessage(1103, LogLevel.Debug, "reading waits for the broker: {Reason}")]
     internal static partial void ReadingWaits(ILogger log, string reason);
 
-    [LoggerMessage(1104, LogLevel.Warning, "{FreeMiB} MiB are free on the broker's disk: the log is rejecting new entries")]
+    [LoggerMessage(
+        1104, LogLevel.Warning, "{FreeMiB} MiB are free on the broker's disk: the log is rejecting new entries")]
     internal static partial void DiskNearlyFull(ILogger log, long freeMiB);
 
     [LoggerMessage(1105, LogLevel.Information, "the broker's disk has free space again: the log is accepting entries")]
@@ -24,7 +25,8 @@ internal static partial class Log
     internal static partial void LimitsNotSet(ILogger log, string reason);
 
     [LoggerMessage(1107, LogLevel.Warning,
-        "pool.maxBytes {AskedBytes} is ignored and the limit stays at {PresentBytes}: the broker would drop old entries")]
+        "pool.maxBytes {AskedBytes} is ignored and the limit stays at {PresentBytes}: the broker would drop old "
+        + "entries")]
     internal static partial void LimitNotLowered(ILogger log, long askedBytes, long presentBytes);
 
     [LoggerMessage(1108, LogLevel.Warning,

@@ -182,7 +182,8 @@ internal sealed class LogStreams(
         {
             throw new SwarmException(
                 ErrorCode.BrokerRefused,
-                $"the broker {location.Broker.Address} holds the log '{location.Swarm}' of another swarm: name one of its "
+                $"the broker {location.Broker.Address} holds the log '{location.Swarm}' of another swarm: name one of "
+                + "its "
                 + "agents with --join, or set pool.name to found another swarm there");
         }
     }
@@ -207,7 +208,8 @@ internal sealed class LogStreams(
         }
     }
 
-    private string? Description => location.SwarmMarker is { } mark ? $"The log of swarm {location.Swarm}, marked {mark}" : null;
+    private string? Description =>
+        location.SwarmMarker is { } mark ? $"The log of swarm {location.Swarm}, marked {mark}" : null;
 
     private StreamConfig LogConfig() => new()
     {

@@ -31,7 +31,9 @@ using Swarm.Plugins;
 
 namespace Swarm.Agent.Hosting;
 
-/// <summary>Registers the agent's components. Each is a singleton, constructed when a hosted service first needs it.</summary>
+/// <summary>
+/// Registers the agent's components. Each is a singleton, constructed when a hosted service first needs it.
+/// </summary>
 internal static class AgentComponents
 {
     internal static void AddTo(IServiceCollection services, AgentOptions options)
@@ -58,10 +60,13 @@ internal static class AgentComponents
         .AddSingleton(provider =>
             AgentKey.LoadOrCreate(Path.Combine(options.State, "agent.key"), provider.Logger<AgentKey>()))
         .AddSingleton<CachingVerifier>()
-        .AddSingleton(provider => new UserAuthenticator(provider.Credentials(), provider.Logger<UserAuthenticator>(), provider.Time()))
+        .AddSingleton(
+            provider =>
+                new UserAuthenticator(provider.Credentials(), provider.Logger<UserAuthenticator>(), provider.Time()))
         .AddSingleton(provider => new OrderAuthenticator(provider.Logger<OrderAuthenticator>(), provider.Time()))
         .AddSingleton(provider =>
-            new VoteSigner(provider.Get<AgentKey>(), provider.Get<CachingVerifier>(), provider.Get<PeerMessageFilter>().Count));
+            new VoteSigner(
+                provider.Get<AgentKey>(), provider.Get<CachingVerifier>(), provider.Get<PeerMessageFilter>().Count));
 
     private static void AddNetwork(IServiceCollection services, AgentOptions options)
     {

@@ -37,8 +37,10 @@ internal sealed class AgentEndpoints(
                 listen,
                 () => provider.GetRequiredService<PeerIdentity>().Credentials,
                 logger,
-                (TlsMiddleware.Link, WithLabLatency(link => provider.GetRequiredService<PeerService>().LinkAsync(link))),
-                (TlsMiddleware.Relay, WithLabLatency(link => provider.GetRequiredService<RelayService>().ServeAsync(link))));
+                (TlsMiddleware.Link,
+                    WithLabLatency(link => provider.GetRequiredService<PeerService>().LinkAsync(link))),
+                (TlsMiddleware.Relay,
+                    WithLabLatency(link => provider.GetRequiredService<RelayService>().ServeAsync(link))));
             listen.Use(WithLabLatency);
         });
         kestrel.ListenUnixSocket(options.Socket);

@@ -7,7 +7,9 @@ using Swarm.Agent.Security.Users;
 
 namespace Swarm.Agent.Hosting;
 
-/// <summary>Renews the agent's certificate, exchanges trust lists with peers and appends newer ones to the log.</summary>
+/// <summary>
+/// Renews the agent's certificate, exchanges trust lists with peers and appends newer ones to the log.
+/// </summary>
 internal sealed class CertificateService(
     PeerIdentity identity,
     GrpcPeerTransport peers,
@@ -23,7 +25,8 @@ internal sealed class CertificateService(
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        _running = new IdentityMaintenance(identity.Credentials, peers, () => directory.Current?.Members ?? [], logger, time)
+        _running =
+            new IdentityMaintenance(identity.Credentials, peers, () => directory.Current?.Members ?? [], logger, time)
         {
             AfterCheck = new TrustListAppender(identity, logTrust, directory, eventLog.AppendAsync, time).CheckAsync,
         }.RunAsync(_stopping.Token);

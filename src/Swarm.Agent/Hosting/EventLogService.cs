@@ -67,7 +67,8 @@ internal sealed class EventLogService(
             },
             time,
             cancellationToken);
-        Log.PoolFound(loggers.CreateLogger<EventLogService>(), location.Broker.Address, location.Broker.Durability.Text);
+        Log.PoolFound(
+            loggers.CreateLogger<EventLogService>(), location.Broker.Address, location.Broker.Durability.Text);
         if (Broker is not null)
         {
             lifetime.Supervise(Broker.Watching);
@@ -139,7 +140,8 @@ internal sealed class EventLogService(
                 PeerWelcome welcome = await peers.JoinAsync(seed, cancellationToken);
                 await RegisterAtBrokerAsync(welcome, cancellationToken);
                 _seeds.Write(
-                    [.. welcome.Members.Select(member => member.Endpoint).Where(one => one != options.Endpoint).Append(seed)]);
+                    [.. welcome.Members.Select(member => member.Endpoint).Where(one => one != options.Endpoint)
+                        .Append(seed)]);
                 BrokerAccess access = new(
                     welcome.BrokerUrl, welcome.BrokerToken, BrokerDurability.ReportedBy(welcome.Host))
                 {
@@ -162,7 +164,8 @@ internal sealed class EventLogService(
         KnownPeer known = welcome.Members.FirstOrDefault(member => member.Key.Agent == host)
             ?? throw new SwarmException(
                 ErrorCode.PeerUnreachable,
-                $"agent {host} runs the broker and is not currently in the swarm, so new agents cannot get access: start "
+                $"agent {host} runs the broker and is not currently in the swarm, so new agents cannot get access: "
+                + "start "
                     + "it");
         await peers.JoinAsync(known.Endpoint, cancellationToken);
     }

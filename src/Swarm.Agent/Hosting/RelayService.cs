@@ -20,7 +20,8 @@ internal sealed class RelayService(
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        _server = new RelayServer(_address, options.Relayed, new CallerAuthenticator(identity.Credentials, logger), logger, time);
+        _server = new RelayServer(
+            _address, options.Relayed, new CallerAuthenticator(identity.Credentials, logger), logger, time);
         return Task.CompletedTask;
     }
 
@@ -28,7 +29,8 @@ internal sealed class RelayService(
     {
         if (options.Through is { } relay)
         {
-            _client = new RelayClient(relay, new IPEndPoint(_address, options.Port), identity.Credentials, logger, time);
+            _client =
+                new RelayClient(relay, new IPEndPoint(_address, options.Port), identity.Credentials, logger, time);
         }
 
         return Task.CompletedTask;

@@ -30,7 +30,8 @@ internal static class LatencyInjector
         && state is ConnectionAuthState { Verdict.Who: { Kind: PrincipalKind.Agent } who } ? who.Name : "";
 
     private static async Task CarryAsync(
-        ConnectionContext connection, ConnectionDelegate next, (EmulatedPath Here, EmulatedPath Back) paths, TimeProvider time)
+        ConnectionContext connection, ConnectionDelegate next, (EmulatedPath Here, EmulatedPath Back) paths,
+        TimeProvider time)
     {
         IDuplexPipe near = connection.Transport;
         Pipe here = new();

@@ -20,6 +20,7 @@ internal static partial class Log
     [LoggerMessage(1309, LogLevel.Information, "the certificate was renewed by {Host}")]
     internal static partial void Renewed(ILogger log, string host);
 
-    [LoggerMessage(1310, LogLevel.Warning, "the certificate expires at {NotAfter:u} and could not be renewed: {Reason}")]
+    [LoggerMessage(
+        1310, LogLevel.Warning, "the certificate expires at {NotAfter:u} and could not be renewed: {Reason}")]
     internal static partial void NotRenewed(ILogger log, DateTimeOffset notAfter, string reason);
 }

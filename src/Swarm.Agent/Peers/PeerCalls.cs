@@ -24,7 +24,8 @@ internal static class PeerCalls
     /// <summary>Makes a unary call.</summary>
     /// <exception cref="SwarmException">The peer is unreachable, is not the expected agent, or refuses.</exception>
     internal static ValueTask<T> CallAsync<T>(
-        PeerConnection connection, Func<Peer.PeerClient, AsyncUnaryCall<T>> invoke, CancellationToken cancellationToken) =>
+        PeerConnection connection, Func<Peer.PeerClient, AsyncUnaryCall<T>> invoke,
+        CancellationToken cancellationToken) =>
         s_reconnect.ExecuteAsync(
             async token =>
             {

@@ -184,7 +184,8 @@ internal sealed class PeerConnection : IDisposable
     private void RefreshChannel()
     {
         SslStreamCertificateContext context = _identity.Credentials.Context;
-        bool isPeerInvalid = _validator.Result is { } found && _identity.Credentials.Trust.GetRejectionReason(found) is not null;
+        bool isPeerInvalid =
+            _validator.Result is { } found && _identity.Credentials.Trust.GetRejectionReason(found) is not null;
         if (!ReferenceEquals(context, _channelCertificate) || isPeerInvalid)
         {
             if (isPeerInvalid)
@@ -211,7 +212,8 @@ internal sealed class PeerConnection : IDisposable
 
     private BlobClient NewBlobs() => new(_address, _options.IntroductionLimit, async cancellationToken =>
         (await PeerDialer.OpenAsync(
-            _address, SslApplicationProtocol.Http11, _identity.Credentials.Context, _validator, cancellationToken)).Stream);
+            _address, SslApplicationProtocol.Http11, _identity.Credentials.Context, _validator, cancellationToken))
+                .Stream);
 
     private EnterRequest Greeting => new()
     {
@@ -240,7 +242,8 @@ internal sealed class PeerConnection : IDisposable
     private async Task ExchangeTrustAsync(CancellationToken cancellationToken)
     {
         TrustStore trust = _identity.Credentials.Trust;
-        TrustList theirs = await Client.TrustAsync(new TrustList { Text = trust.Text }, WithDeadline(cancellationToken));
+        TrustList theirs =
+            await Client.TrustAsync(new TrustList { Text = trust.Text }, WithDeadline(cancellationToken));
         trust.TryAdopt(theirs.Text);
     }
 
@@ -258,7 +261,8 @@ internal sealed class PeerConnection : IDisposable
         }
         catch (FormatException e)
         {
-            throw Refuse($"agent {host} at {Endpoint} sent a malformed handshake ({e.Message}): update it or this agent");
+            throw Refuse(
+                $"agent {host} at {Endpoint} sent a malformed handshake ({e.Message}): update it or this agent");
         }
     }
 

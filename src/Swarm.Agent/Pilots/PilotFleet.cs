@@ -9,8 +9,8 @@ using Swarm.Plugins;
 namespace Swarm.Agent.Pilots;
 
 /// <summary>
-/// Manages this agent's pilots: submits them as <see cref="PilotAutoscaler"/> decides, recovers them by job name after a
-/// restart, and cancels them when the agent stops.
+/// Manages this agent's pilots: submits them as <see cref="PilotAutoscaler"/> decides, recovers them by job name after
+/// a restart, and cancels them when the agent stops.
 /// </summary>
 internal sealed class PilotFleet : IAsyncDisposable
 {
@@ -161,7 +161,8 @@ internal sealed class PilotFleet : IAsyncDisposable
         foreach (PilotJob job in jobs)
         {
             string name = job.Name[_prefix.Length..];
-            if (name.Length <= PermanentPrefix.Length || !AgentId.TryParse(name[PermanentPrefix.Length..], out AgentId agent))
+            if (name.Length <= PermanentPrefix.Length
+                || !AgentId.TryParse(name[PermanentPrefix.Length..], out AgentId agent))
             {
                 continue;
             }
@@ -334,7 +335,8 @@ internal sealed class PilotFleet : IAsyncDisposable
         }
     }
 
-    private void PublishStatuses() => Volatile.Write(ref _statuses, [.. _pilots.Select(one => one.Value.StatusOf(one.Key))]);
+    private void PublishStatuses() =>
+        Volatile.Write(ref _statuses, [.. _pilots.Select(one => one.Value.StatusOf(one.Key))]);
 
     /// <summary>One pilot.</summary>
     private sealed class Pilot(bool isPermanent, long submittedAt)

@@ -55,7 +55,8 @@ internal sealed class PilotLaunchFiles(AgentOptions options, string folder, stri
         EnrolmentAdmin issuer = EnrolmentAdmin.OfIssuer(options.State, time)
             ?? throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"agent {options.Name} may not enrol others: run 'swarm ca delegate {options.Name}' where the authority's "
+                $"agent {options.Name} may not enrol others: run 'swarm ca delegate {options.Name}' where the "
+                + "authority's "
                 + "folder is, or give it a token from 'swarm ca token --issuer'");
         TokenRequest order = new(PrincipalKind.Agent, null, s_tokenValid, _pilots.Walltime + s_tokenValid, endpoint)
         {

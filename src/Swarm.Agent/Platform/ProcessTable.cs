@@ -101,7 +101,8 @@ internal static class ProcessTable
             // The first two lines are rchar and wchar.
             string[] fields = File.ReadAllText($"/proc/{pid}/io").Split([' ', '\n'], 5);
             return (
-                long.Parse(fields[1], CultureInfo.InvariantCulture), long.Parse(fields[3], CultureInfo.InvariantCulture));
+                long.Parse(fields[1], CultureInfo.InvariantCulture),
+                long.Parse(fields[3], CultureInfo.InvariantCulture));
         }
         catch (Exception closed) when (closed is IOException or UnauthorizedAccessException)
         {

@@ -42,7 +42,8 @@ internal sealed class TcpLossMonitor
         _sent = (_sent * Decay) + unchecked(now.Sent - _last.Sent);
         _resent = (_resent * Decay) + unchecked(now.Resent - _last.Resent);
         _isLossy = _resent >= Math.Max(MinRetransmits, LossThreshold * _sent);
-        bool hasProgress = now.ReceivedBytes > _lastProgress.ReceivedBytes || now.AckedBytes - _lastProgress.AckedBytes >= UploadBytes;
+        bool hasProgress =
+            now.ReceivedBytes > _lastProgress.ReceivedBytes || now.AckedBytes - _lastProgress.AckedBytes >= UploadBytes;
         (_lastProgress, IdleSamples) = hasProgress ? (now, 0) : (_lastProgress, IdleSamples + 1);
         _last = now;
     }

@@ -59,7 +59,8 @@ internal static class ProgramFinder
             $"'{Show(process.FileName)}' is not executable for the agent's user; check its mode, and that its file "
             + "system is not mounted noexec",
         Libc.NoExec =>
-            $"'{Show(process.FileName)}' is not an executable for this machine; a script must begin with a line such as #!/bin/sh",
+            $"'{Show(process.FileName)}' is not an executable for this machine; a script must begin with a line such "
+            + "as #!/bin/sh",
         Libc.TooBig =>
             $"its arguments and environment have {SizeOf(process)} bytes, more than this system allows; "
             + "put them in a file and .Reads(...) that",
@@ -85,7 +86,8 @@ internal static class ProgramFinder
             ? $"'{Show(process.FileName)}' needs a loader that does not exist here; build it for this machine"
             : interpreter.EndsWith('\r')
             ? ScriptHints.Crlf(process.FileName)
-            : $"'{Show(process.FileName)}' names in its #! line the interpreter '{Show(interpreter)}', which does not exist "
+            : $"'{Show(process.FileName)}' names in its #! line the interpreter '{Show(interpreter)}', which does not "
+                + "exist "
                 + "here; fix that line or install it on this agent";
     }
 

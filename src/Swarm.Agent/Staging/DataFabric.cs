@@ -71,7 +71,8 @@ internal sealed class DataFabric : IAsyncDisposable
         _local = new LocalFiles(options, store.Folders.Root);
         Traffic = new TransferLimiter(options, time);
         _locator = new ContentLocator(options, mailbox, time, logger);
-        _fetcher = new ContentFetcher(store, eventLog, peers, mailbox, time, logger, _locator, Traffic, _stopping.Token);
+        _fetcher =
+            new ContentFetcher(store, eventLog, peers, mailbox, time, logger, _locator, Traffic, _stopping.Token);
         _small = new SmallBlobFetcher(store, peers, logger, _locator, Traffic);
         _collector = new OutputCollector(store, format, time);
         _publisher = new OutputPublisher(store);
@@ -111,7 +112,8 @@ internal sealed class DataFabric : IAsyncDisposable
         RemoteInputs remote = new(
             _self, _store, _fetcher, _remote, _movers, transfers, workspace.Pins, order.Activity.Campaign.Text,
             MoverCatalog.OwnerOf(order));
-        return new InputPlanner(order, _self, _local, _store, _fetcher, _small, remote, _mailbox, transfers, workspace.Pins);
+        return new InputPlanner(
+            order, _self, _local, _store, _fetcher, _small, remote, _mailbox, transfers, workspace.Pins);
     }
 
     /// <summary>Creates the fetcher of a manifest and its files for an attempt.</summary>
@@ -119,7 +121,8 @@ internal sealed class DataFabric : IAsyncDisposable
         new(_store, _fetcher, _small, transfers, workspace.Pins, workspace.Order.Activity.Campaign, producer);
 
     /// <summary>Creates the reader and writer of an attempt's checkpoint files.</summary>
-    internal CheckpointFiles CheckpointFilesFor(Workspace workspace, IReadOnlyList<string> paths, TransferTracker transfers) =>
+    internal CheckpointFiles CheckpointFilesFor(
+        Workspace workspace, IReadOnlyList<string> paths, TransferTracker transfers) =>
         new(workspace, paths, _store, ManifestFetcherFor(workspace, transfers, null), _time);
 
     /// <summary>Creates the replicator that copies checkpoints to one of the listed peers.</summary>
@@ -188,7 +191,8 @@ internal sealed class DataFabric : IAsyncDisposable
     /// <exception cref="SwarmException">
     /// An output is missing or of an unsupported type, an upload failed, or the disk is full.
     /// </exception>
-    internal async ValueTask<OutputManifest> CollectOutputsAsync(Workspace workspace, CancellationToken cancellationToken)
+    internal async ValueTask<OutputManifest> CollectOutputsAsync(
+        Workspace workspace, CancellationToken cancellationToken)
     {
         IReadOnlyList<OutputFile> outputs = await _collector.CollectAsync(workspace, cancellationToken);
         OutputManifest manifest = await _collector.RecordAsync(outputs, workspace, cancellationToken);

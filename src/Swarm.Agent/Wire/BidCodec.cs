@@ -48,7 +48,8 @@ internal static class BidCodec
             ReadLanes(wire),
             ReadItems(wire))
         {
-            FreeMemoryBytes = wire.HasFreeMemoryBytes ? WireCheck.NonNegative(wire.FreeMemoryBytes, "free memory") : null,
+            FreeMemoryBytes =
+                wire.HasFreeMemoryBytes ? WireCheck.NonNegative(wire.FreeMemoryBytes, "free memory") : null,
             FreeGpus = wire.HasFreeGpus ? WireCheck.NonNegative(wire.FreeGpus, "a number of free GPUs") : null,
         };
         return new PeerMessage.BidSubmitted(bid, wire.IsPassedOver);

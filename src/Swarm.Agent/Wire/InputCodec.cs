@@ -65,7 +65,8 @@ internal static class InputCodec
             MembershipCodec.Read(wire.Peer.From),
             PeerCodec.Decode(WireCheck.Required(wire.Peer.Message, "a peer's message"))),
         Kind.Signed => new InputCase.Signed(
-            PeerCodec.Decode(WireCheck.Required(wire.Signed.Message, "a signed message")), wire.Signed.Signature.Memory),
+            PeerCodec.Decode(WireCheck.Required(wire.Signed.Message, "a signed message")),
+            wire.Signed.Signature.Memory),
         Kind.Entry => Read(wire.Entry),
         Kind.Answer => new InputCase.AppendCompleted(wire.Answer.Number, ReadOutcome(wire.Answer)),
         Kind.Advanced => new InputCase.RunAdvanced(new RunReport(

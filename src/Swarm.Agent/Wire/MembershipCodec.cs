@@ -66,7 +66,8 @@ internal static class MembershipCodec
             && rules.Depth is >= 1 and <= SwarmRules.MaxDepth
                 ? new SwarmRules(mode, rules.Seats) { Depth = rules.Depth, Limits = Read(rules.Limits) }
                 : throw new FormatException(
-                    $"committees of {rules.Seats} members in mode {(int)mode} with depth {rules.Depth} are not supported");
+                    $"committees of {rules.Seats} members in mode {(int)mode} with depth {rules.Depth} are not "
+                    + "supported");
     }
 
     internal static V1.Capabilities Write(Capabilities offered)

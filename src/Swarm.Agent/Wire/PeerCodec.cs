@@ -64,7 +64,8 @@ internal static class PeerCodec
             envelope.Heartbeat.Folded,
             WireCheck.NonNegative(envelope.Heartbeat.Echo, "a heartbeat's echo")),
         Kind.Suspected => new MessageCase.Suspected(
-            WireCheck.NonNegative(envelope.Suspected.Epoch, "an epoch"), [.. envelope.Suspected.Silent.Select(AgentId.Parse)]),
+            WireCheck.NonNegative(envelope.Suspected.Epoch, "an epoch"),
+            [.. envelope.Suspected.Silent.Select(AgentId.Parse)]),
         Kind.Bid => BidCodec.Read(envelope.Bid),
         Kind.Proposal => Read(envelope.Proposal),
         Kind.Vote => new MessageCase.VoteCast(

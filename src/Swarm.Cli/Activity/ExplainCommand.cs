@@ -18,7 +18,8 @@ internal static class ExplainCommand
     {
         Argument<string[]> activity = ActivitySelector.CreateArgument();
         return binder.Bind(
-            new Command("explain", "Explain why an activity is waiting, or why it was placed on its agent") { activity },
+            new Command(
+                "explain", "Explain why an activity is waiting, or why it was placed on its agent") { activity },
             parsed => new Options(ActivitySelector.Parse(parsed.GetRequiredValue(activity))),
             RunAsync);
     }

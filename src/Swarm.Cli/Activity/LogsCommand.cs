@@ -79,7 +79,8 @@ internal static class LogsCommand
         if (activity.IsReused)
         {
             context.Terminal.WriteMessage(
-                $"'{Printable.Of(activity.Name, 60)}' reused an earlier result; its log is in the campaign that ran it.");
+                $"'{Printable.Of(activity.Name, 60)}' reused an earlier result; its log is in the campaign that ran "
+                + "it.");
         }
         else if (activity.Agent.Length == 0)
         {

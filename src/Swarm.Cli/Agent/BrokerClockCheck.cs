@@ -36,7 +36,8 @@ internal sealed class BrokerClockCheck(ResolvedAgentConfig config, CommandContex
             : DoctorFinding.Note(
                 Name,
                 $"{Units.Span(apart.Duration())} {(apart > TimeSpan.Zero ? "ahead of" : "behind")} this host's, and "
-                + "the swarm uses the broker's time: run a time service on both hosts (Debian: apt-get install chrony)");
+                + "the swarm uses the broker's time: run a time service on both hosts (Debian: apt-get install "
+                + "chrony)");
 
     private async Task<TimeSpan?> AskAgentAsync(CancellationToken cancellationToken)
     {

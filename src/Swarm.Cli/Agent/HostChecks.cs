@@ -46,7 +46,8 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
     /// </summary>
     internal static DoctorFinding Memory(string? folder, bool isVersion2) => folder is not null
         ? DoctorFinding.Ok("memory limits", $"enforced by the kernel, in cgroups below {folder}")
-        : DoctorFinding.Note("memory limits", "enforced by polling four times a second; for kernel limits, " + (isVersion2
+        : DoctorFinding.Note(
+            "memory limits", "enforced by polling four times a second; for kernel limits, " + (isVersion2
             ? "start the agent in its own cgroup: with Delegate=yes in its unit, "
                 + "or by 'systemd-run --user --scope -p Delegate=yes swarm agent start'"
             : "let the agent write to its memory cgroup (version 1)"));
@@ -124,7 +125,8 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
             { SocketErrorCode: SocketError.AddressAlreadyInUse } =>
                 PidFile.Read(config.StateFolder) is { } pid && pid.IsAlive()
                     ? DoctorFinding.Note("port", $"{port} is in use, as it should be while the agent runs")
-                    : DoctorFinding.Error("port", $"{port} is in use; choose another with --port, or 0 for any free one"),
+                    : DoctorFinding.Error(
+                        "port", $"{port} is in use; choose another with --port, or 0 for any free one"),
             { } refused => DoctorFinding.Error(
                 "port", $"{port} of {address}: {refused.Message}; choose another with --port, or correct 'listen'"),
         };
@@ -149,7 +151,8 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
     {
         string? output = await ProbeAsync("dotnet", "--version", cancellationToken);
         return output is null
-            ? DoctorFinding.Note("dotnet", "not found; agents run without the SDK, but 'swarm campaign run FILE.cs' does not")
+            ? DoctorFinding.Note(
+                "dotnet", "not found; agents run without the SDK, but 'swarm campaign run FILE.cs' does not")
             : DoctorFinding.Ok("dotnet", output.Trim());
     }
 
@@ -165,13 +168,15 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
         string program, string package, string what, CancellationToken cancellationToken) =>
         await ProbeAsync(program, "--version", cancellationToken) is { } output
             ? DoctorFinding.Ok(program, output.Trim())
-            : DoctorFinding.Note(program, $"not found, and {what} fail here; install it (Debian: apt-get install {package})");
+            : DoctorFinding.Note(
+                program, $"not found, and {what} fail here; install it (Debian: apt-get install {package})");
 
     // Check the container runtime that the agent would use, which need not be podman.
     private async Task<DoctorFinding> ContainersAsync(CancellationToken cancellationToken)
     {
         string program = Options.Execution.Containers is [string named, ..] ? named
-            : await ContainerChoice.OfAsync(new HostProcessRunner(), new Dictionary<string, string>(), cancellationToken);
+            : await ContainerChoice.OfAsync(
+                new HostProcessRunner(), new Dictionary<string, string>(), cancellationToken);
         return await OptionalAsync(program, Path.GetFileName(program), "activities in containers", cancellationToken);
     }
 

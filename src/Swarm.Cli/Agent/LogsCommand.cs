@@ -50,7 +50,8 @@ internal static class LogsCommand
             throw new SwarmException(
                 ErrorCode.PeerUnreachable,
                 $"There is no log at '{file}'. " + (context.Local is not null ? "The local agent has not run yet."
-                    : "Only an agent that was started with --detach writes one; if it has another state folder, give --state DIR."));
+                    : "Only an agent that was started with --detach writes one; if it has another state folder, give "
+                        + "--state DIR."));
         }
 
         try

@@ -66,7 +66,9 @@ internal sealed class PilotScriptWriter(IConfiguration settings) : IPilotProgram
     private static string Quoted(string value) => ShellWords.Quote(value);
 
     private IEnumerable<KeyValuePair<string, string>> Shared() => settings.AsEnumerable()
-        .Where(one => one.Value is not null && !s_agentSpecificKeys.Contains(one.Key.Split(':')[0], StringComparer.OrdinalIgnoreCase)
+        .Where(
+            one => one.Value is not null
+                && !s_agentSpecificKeys.Contains(one.Key.Split(':')[0], StringComparer.OrdinalIgnoreCase)
             && !one.Key.Equals("Fabric:Root", StringComparison.OrdinalIgnoreCase))
         .Select(one => KeyValuePair.Create(one.Key, one.Value!))
         .OrderBy(one => one.Key, StringComparer.Ordinal);

@@ -39,12 +39,14 @@ internal sealed record ResolvedAgentConfig(string Name, string StateFolder, stri
     internal static ResolvedAgentConfig Resolve(AgentCommandLine commandLine, CommandContext context)
     {
         KeyValuePair<string, string>[] variables = Variables();
-        AgentSettings read = AgentSettings.Read(AgentHost.Options, commandLine.ConfigFile, variables, commandLine.Flags);
+        AgentSettings read =
+            AgentSettings.Read(AgentHost.Options, commandLine.ConfigFile, variables, commandLine.Flags);
         string name = read.Get(NameKey) ?? NameOfHost();
         if (!AgentId.TryParse(name, out _))
         {
             throw new HostConfigurationException(
-                $"'{Printable.Of(name)}' is not a valid agent name: use 1 to {AgentId.MaxLength} of a-z, 0-9, '-' and '_' with "
+                $"'{Printable.Of(name)}' is not a valid agent name: use 1 to {AgentId.MaxLength} of a-z, 0-9, '-' and "
+                + "'_' with "
                     + "--name.");
         }
 

@@ -43,7 +43,8 @@ internal sealed class SiteChecks(ResolvedAgentConfig config, CommandContext cont
     }
 
     // An agent refuses to start if any plugin name is invalid. Load them one by one to report each.
-    private static (IReadOnlyList<IActivityPlugin> Plugins, List<DoctorFinding> Wrong) PluginsOf(IReadOnlyList<string> wanted)
+    private static (IReadOnlyList<IActivityPlugin> Plugins, List<DoctorFinding> Wrong) PluginsOf(
+        IReadOnlyList<string> wanted)
     {
         List<IActivityPlugin> plugins = [];
         List<DoctorFinding> wrong = [];
@@ -71,7 +72,8 @@ internal sealed class SiteChecks(ResolvedAgentConfig config, CommandContext cont
                 ? desk.Report.NotAfter > context.Time.GetUtcNow()
                     ? DoctorFinding.Ok("pilots", $"{config.Name} can enrol pilots until {desk.Report.NotAfter:u}")
                     : DoctorFinding.Error("pilots", $"the delegation of {config.Name} has expired: {Remedy}")
-                : DoctorFinding.Note("pilots", $"{config.Name} can enrol pilots if it founds its own swarm; otherwise {Remedy}");
+                : DoctorFinding.Note(
+                    "pilots", $"{config.Name} can enrol pilots if it founds its own swarm; otherwise {Remedy}");
 
     private string Remedy => $"run 'swarm ca delegate {config.Name}' on the host with the CA folder";
 

@@ -69,7 +69,8 @@ internal static class StartCommand
         }
     }
 
-    private static async Task HostAsync(ResolvedAgentConfig config, CommandContext context, CancellationToken cancellationToken)
+    private static async Task HostAsync(
+        ResolvedAgentConfig config, CommandContext context, CancellationToken cancellationToken)
     {
         using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task greeting = AnnounceReadyAsync(config, context, ended.Token);
@@ -93,7 +94,8 @@ internal static class StartCommand
     }
 
     /// <summary>Prints a message once the agent is ready.</summary>
-    private static async Task AnnounceReadyAsync(ResolvedAgentConfig config, CommandContext context, CancellationToken cancellationToken)
+    private static async Task AnnounceReadyAsync(
+        ResolvedAgentConfig config, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket(config.Name, config.Socket)]);
         while (!cancellationToken.IsCancellationRequested)

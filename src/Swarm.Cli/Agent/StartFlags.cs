@@ -15,7 +15,8 @@ internal sealed class StartFlags
     private readonly (Option<string?> Option, string Key)[] _values =
     [
         (new("--name") { Description = "The agent's name, unique in its swarm", HelpName = "NAME" }, "Name"),
-        (new("--secret-file") { Description = "File that contains the swarm's shared secret", HelpName = "FILE" }, "SecretFile"),
+        (new("--secret-file") { Description = "File that contains the swarm's shared secret", HelpName = "FILE" },
+            "SecretFile"),
         (new("--state") { Description = "The agent's state folder", HelpName = "DIR" }, "State"),
         (new("--port") { Description = "Port to listen on for peers; 0 for any free port", HelpName = "PORT" }, "Port"),
         (new("--record") { Description = "Record the agent's inputs to a new file, for replay", HelpName = "FILE" },

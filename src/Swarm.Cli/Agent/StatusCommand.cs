@@ -15,7 +15,8 @@ internal static class StatusCommand
     {
         Argument<string?> name = AgentArgument.Create();
         return binder.Bind(
-            new Command("status", "Show an agent's status") { name }, parsed => new Options(parsed.GetValue(name)), RunAsync);
+            new Command("status", "Show an agent's status") { name }, parsed => new Options(parsed.GetValue(name)),
+            RunAsync);
     }
 
     internal static async Task<int> RunAsync(

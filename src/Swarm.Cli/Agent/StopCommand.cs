@@ -32,7 +32,8 @@ internal static class StopCommand
             DefaultValueFactory = _ => 30,
         };
         Option<bool> now = new("--now") { Description = "Stop immediately, with SIGKILL if necessary" };
-        Option<bool> broker = new("--with-broker") { Description = "Also stop its broker, even if other agents use it" };
+        Option<bool> broker =
+            new("--with-broker") { Description = "Also stop its broker, even if other agents use it" };
         return binder.Bind(
             new Command("stop", "Stop an agent") { name, grace, now, broker },
             parsed => new Options(

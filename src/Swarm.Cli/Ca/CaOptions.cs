@@ -46,7 +46,8 @@ internal static class CaOptions
     /// <exception cref="FormatException">A name is invalid.</exception>
     internal static void RequireNames(params IEnumerable<string?> names)
     {
-        if (names.FirstOrDefault(candidate => candidate is not null && !AgentId.TryParse(candidate, out _)) is { } wrong)
+        if (names.FirstOrDefault(
+            candidate => candidate is not null && !AgentId.TryParse(candidate, out _)) is { } wrong)
         {
             throw new FormatException(
                 $"'{Printable.Of(wrong)}' is not a valid name: use 1 to {AgentId.MaxLength} of a-z, 0-9, '-' and '_'.");

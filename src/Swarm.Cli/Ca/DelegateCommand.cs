@@ -52,7 +52,8 @@ internal static class DelegateCommand
         string folder = Path.GetFullPath(options.Folder ?? folders.Authority);
         string state = Path.GetFullPath(options.State ?? context.Locator.StateFolderOf(options.Name));
         EnrolmentReport done = await folders.EnrolLocallyAsync(
-            new TokenRequest(PrincipalKind.Issuer, options.Name, CaFolders.LocalTokenLifetime, options.Lifetime, folder),
+            new TokenRequest(
+                PrincipalKind.Issuer, options.Name, CaFolders.LocalTokenLifetime, options.Lifetime, folder),
             state,
             cancellationToken);
         context.Output.Write(new Report()

@@ -23,7 +23,8 @@ internal static class TokenCommand
     /// <param name="Issuer">The issuer that redeems the token.</param>
     /// <param name="At">The issuing agent's address, or null.</param>
     internal sealed record Options(
-        PrincipalKind Kind, string? Name, TimeSpan Valid, TimeSpan? CertificateLifetime, IssuerSelector Issuer, string? At)
+        PrincipalKind Kind, string? Name, TimeSpan Valid, TimeSpan? CertificateLifetime, IssuerSelector Issuer,
+        string? At)
     {
         /// <summary>The groups of the user.</summary>
         internal IReadOnlyList<string> Groups { get; init; } = [];
@@ -34,7 +35,8 @@ internal static class TokenCommand
 
     internal static Command Create(CommandBinder binder)
     {
-        Option<string?> name = new("--for") { Description = "Name to enrol (default: any unused name)", HelpName = "NAME" };
+        Option<string?> name =
+            new("--for") { Description = "Name to enrol (default: any unused name)", HelpName = "NAME" };
         Option<TimeSpan> valid = CaOptions.Span("--valid", "Lifetime of the token", s_tokenLifetime);
         Option<TimeSpan> lifetime = CaOptions.Span(
             "--good-for", "Lifetime of the certificate (default: 30d; 7d for a delegation)", TimeSpan.Zero);
@@ -127,7 +129,8 @@ internal static class TokenCommand
         (EnrolmentAdmin desk, string? agent) = new CaFolders(context).Find(options.Issuer);
         string place = agent is null
             ? desk.Report.Folder : await AddressOfAsync(agent, options, context, cancellationToken);
-        TimeSpan lifetime = options.CertificateLifetime ?? (options.Kind == PrincipalKind.Issuer ? s_delegationLifetime : s_certificateLifetime);
+        TimeSpan lifetime = options.CertificateLifetime
+            ?? (options.Kind == PrincipalKind.Issuer ? s_delegationLifetime : s_certificateLifetime);
         string token = await desk.NewTokenAsync(
             new TokenRequest(options.Kind, options.Name, options.Valid, lifetime, place)
             {

@@ -9,7 +9,8 @@ internal static class TrustListPublisher
     internal static void Publish(string folder, CaFolders folders, CommandContext context, Report report)
     {
         string[] notified =
-            [.. Authority.DistributeTrustList(folder, folders.Agents, context.Time).Select(state => Path.GetFileName(state)!)];
+            [.. Authority.DistributeTrustList(folder, folders.Agents, context.Time)
+                .Select(state => Path.GetFileName(state)!)];
         context.Output.Write(report.Field("told", "notified", Cell.Of(notified)));
         if (notified.Length == 0)
         {

@@ -39,7 +39,8 @@ internal static class EditorSdk
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            terminal.WriteMessage($"Note: the editor's copy of the SDK in '{Folder}' was not updated: {refused.Message}");
+            terminal.WriteMessage(
+                $"Note: the editor's copy of the SDK in '{Folder}' was not updated: {refused.Message}");
         }
     }
 

@@ -42,7 +42,8 @@ internal static class ExportCommand
         int unfinished = instance.Tasks.Count(task => task.RuntimeSeconds is null);
         if (unfinished > 0)
         {
-            context.Terminal.WriteMessage($"{unfinished} activities have not succeeded; they are written without a runtime.");
+            context.Terminal.WriteMessage(
+                $"{unfinished} activities have not succeeded; they are written without a runtime.");
         }
 
         using MemoryStream document = new();

@@ -13,7 +13,8 @@ internal static class ListCommand
 
     internal static Command Create(CommandBinder binder)
     {
-        Option<int> limit = new("--limit", "-n") { Description = "Maximum number to list", DefaultValueFactory = _ => 20 };
+        Option<int> limit =
+            new("--limit", "-n") { Description = "Maximum number to list", DefaultValueFactory = _ => 20 };
         return binder.Bind(
             new Command("list", "List campaigns, newest first") { limit },
             parsed => new Options(parsed.GetValue(limit)),
@@ -28,7 +29,8 @@ internal static class ListCommand
         context.Output.Write(Report.OfList(CampaignReports.List(campaigns, context.Time)));
         if (campaigns.Count == 0)
         {
-            context.Terminal.WriteMessage($"No campaign yet. Run one with 'swarm campaign run FILE.cs{context.AgentFlag}'.");
+            context.Terminal.WriteMessage(
+                $"No campaign yet. Run one with 'swarm campaign run FILE.cs{context.AgentFlag}'.");
         }
 
         return ExitCode.Done;

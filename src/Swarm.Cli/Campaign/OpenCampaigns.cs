@@ -63,7 +63,8 @@ internal sealed class OpenCampaigns(CommandContext context)
 
     /// <summary>The message that explains how to reattach to a running campaign.</summary>
     internal string Detached(string id) =>
-        (id == Submitting ? $"Campaign {id} may have been accepted." : "Detached; the campaign keeps running.") + NextSteps(id);
+        (id == Submitting ? $"Campaign {id} may have been accepted." : "Detached; the campaign keeps running.")
+        + NextSteps(id);
 
     private string NextSteps(string id) =>
         $"\n  watch it:  swarm campaign watch {id}{context.AgentFlag}"

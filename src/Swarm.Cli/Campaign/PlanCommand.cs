@@ -54,7 +54,8 @@ internal static class PlanCommand
             return await WriteAsync(frozen.Graph.Name, frozen.Bytes, agents, context, cancellationToken);
         }
 
-        CampaignLaunch launch = CampaignLaunch.Of(options.File, CampaignNotice.PlanMode, null, options.Arguments, agents);
+        CampaignLaunch launch =
+            CampaignLaunch.Of(options.File, CampaignNotice.PlanMode, null, options.Arguments, agents);
         using CampaignProgram program = CampaignProgram.Start(launch, context);
         Task pump = program.PumpAsync(cancellationToken);
         (CampaignNotice Notice, byte[] Campaign)? received = await program.NextAsync(cancellationToken);

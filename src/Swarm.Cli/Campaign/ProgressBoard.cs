@@ -41,7 +41,8 @@ internal static class ProgressBoard
     /// Selects the rows that fit: failed and running activities first, then queued, then finished. They are shown in
     /// the campaign's order.
     /// </summary>
-    internal static IReadOnlyList<ActivityDisplayState> Choose(IReadOnlyList<ActivityDisplayState> activities, int maxRows) =>
+    internal static IReadOnlyList<ActivityDisplayState> Choose(
+        IReadOnlyList<ActivityDisplayState> activities, int maxRows) =>
         activities.Count <= maxRows
             ? activities
             : [.. activities.Index()

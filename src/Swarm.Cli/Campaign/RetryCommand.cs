@@ -20,7 +20,8 @@ internal static class RetryCommand
         };
         return binder.Bind(
             new Command(
-                "retry", "Run failed, canceled and skipped activities again, with the files as submitted") { campaign, activities },
+                "retry", "Run failed, canceled and skipped activities again, with the files as submitted") { campaign,
+                    activities },
             parsed => new Options(parsed.GetRequiredValue(campaign), parsed.GetValue(activities) ?? []),
             RunAsync);
     }

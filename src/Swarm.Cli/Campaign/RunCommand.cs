@@ -163,7 +163,8 @@ internal static class RunCommand
                 if (options.Resume is not null && !received.Notice.IsResuming)
                 {
                     context.Terminal.Warn(
-                        [$"'{options.File.Name}' references an SDK that cannot resume, so everything runs; upgrade its Swarm.Sdk"]);
+                        [$"'{options.File.Name}' references an SDK that cannot resume, so everything runs; upgrade its "
+                        + "Swarm.Sdk"]);
                 }
 
                 int end = await FollowAsync(received.Notice, options, open, client, context, cancellationToken);
@@ -227,7 +228,8 @@ internal static class RunCommand
             return ExitCode.Done;
         }
 
-        CampaignReport report = await new CampaignFollower(client, context).FollowAsync(notice.Id, 0, cancellationToken);
+        CampaignReport report =
+            await new CampaignFollower(client, context).FollowAsync(notice.Id, 0, cancellationToken);
         open.End(notice.Id);
         CampaignOverview overview = new(client, context)
         {

@@ -168,7 +168,8 @@ internal sealed class AgentSettings
 
             if (_known.Find(setting.Key) is { } known)
             {
-                _settings.Add(Expanded(setting with { Key = known, Value = _known.NormalizeValue(known, setting.Value) }));
+                _settings.Add(
+                    Expanded(setting with { Key = known, Value = _known.NormalizeValue(known, setting.Value) }));
                 if (_known.GetValueError(known, setting.Value) is { } error)
                 {
                     _problems.Add($"{setting.Place}: {error}; correct '{KnownKeys.YamlOf(known)}'");

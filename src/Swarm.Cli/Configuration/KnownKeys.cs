@@ -85,7 +85,8 @@ internal sealed class KnownKeys
         Type type = FindPattern(key) is { } pattern ? _types[pattern] : typeof(string);
         Type plain = Nullable.GetUnderlyingType(type) ?? type;
         return value is null ? null
-            : plain == typeof(TimeSpan) ? DurationParser.Read(value)?.ToString("c", CultureInfo.InvariantCulture) ?? value
+            : plain == typeof(TimeSpan)
+                ? DurationParser.Read(value)?.ToString("c", CultureInfo.InvariantCulture) ?? value
             : plain.IsEnum ? Array.Find(Enum.GetNames(plain), name => IsSame(name, value)) ?? value
             : value;
     }
@@ -105,7 +106,8 @@ internal sealed class KnownKeys
 
     private static bool Matches((string Part, string Word) pair) => pair.Part == AnyKey || pair.Part == pair.Word;
 
-    private static bool IsSame(string known, string word) => Normalize(known).Equals(Normalize(word), StringComparison.Ordinal);
+    private static bool IsSame(string known, string word) =>
+        Normalize(known).Equals(Normalize(word), StringComparison.Ordinal);
 
     private static string Normalize(string key) =>
         new([.. key.Where(c => c is not ('-' or '_')).Select(char.ToLowerInvariant)]);

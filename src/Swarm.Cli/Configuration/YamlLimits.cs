@@ -50,7 +50,8 @@ internal static class YamlLimits
                 case AnchorAlias alias:
                     var copy = anchors.TryGetValue(alias.Value, out var defined) ? defined
                         : throw new HostConfigurationException(
-                            $"{file}:{next.Start.Line}: the alias '*{Model.Printable.Of(alias.Value.Value, 40)}' has no "
+                            $"{file}:{next.Start.Line}: the alias '*{Model.Printable.Of(alias.Value.Value, 40)}' has "
+                            + "no "
                             + "complete anchor before it. Put quotes around a value that starts with '*'.");
                     (nodes, characters) = (nodes + copy.Nodes, characters + copy.Characters);
                     deepest = Math.Max(deepest, open.Count + copy.Depth);
@@ -64,7 +65,8 @@ internal static class YamlLimits
                 : null;
             if (excess is not null)
             {
-                throw new HostConfigurationException($"{file}:{next.Start.Line}: the configuration {excess}. Simplify it.");
+                throw new HostConfigurationException(
+                    $"{file}:{next.Start.Line}: the configuration {excess}. Simplify it.");
             }
         }
     }

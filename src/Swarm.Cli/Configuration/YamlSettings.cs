@@ -24,7 +24,8 @@ internal sealed class YamlSettings(string file)
         }
         catch (FormatException unusable)
         {
-            throw new HostConfigurationException($"The configuration '{file}' {unusable.Message}. Name a YAML file.", unusable);
+            throw new HostConfigurationException(
+                $"The configuration '{file}' {unusable.Message}. Name a YAML file.", unusable);
         }
         catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
@@ -68,7 +69,8 @@ internal sealed class YamlSettings(string file)
 
         if (stream.Documents.Count > 1)
         {
-            throw new HostConfigurationException($"{file}: the file must contain a single YAML document; remove the '---'.");
+            throw new HostConfigurationException(
+                $"{file}: the file must contain a single YAML document; remove the '---'.");
         }
 
         if (stream.Documents.Count == 1 && stream.Documents[0].RootNode is not YamlScalarNode { Value: null or "" })
@@ -91,7 +93,8 @@ internal sealed class YamlSettings(string file)
                 foreach ((YamlNode name, YamlNode value) in mapping.Children.OrderBy(pair => $"{pair.Key}" != "<<"))
                 {
                     string word = (name as YamlScalarNode)?.Value
-                        ?? throw new HostConfigurationException($"{file}:{name.Start.Line}: a key must be a plain name.");
+                        ?? throw new HostConfigurationException(
+                            $"{file}:{name.Start.Line}: a key must be a plain name.");
                     if (word != "<<" && value is YamlScalarNode written)
                     {
                         // An empty value has the position of whatever follows it.

@@ -49,7 +49,8 @@ internal static class GetCommand
         {
             context.Terminal.WriteMessage(written.Count == 0
                 ? NoResults(summary.Id, context)
-                : $"Warning: only {summary.Completed} of the campaign's {summary.Activities} activities have completed, "
+                : $"Warning: only {summary.Completed} of the campaign's {summary.Activities} activities have "
+                    + "completed, "
                     + "so these results may be incomplete.");
             if (written.Count == 0)
             {

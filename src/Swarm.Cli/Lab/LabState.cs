@@ -28,7 +28,9 @@ internal sealed class LabState
     internal IReadOnlyList<string> Agents => File.Exists(_agents) ? File.ReadAllLines(_agents) : [];
 
     /// <summary>Records the agents before they are started.</summary>
-    /// <exception cref="HostConfigurationException">A lab, or an agent with one of the names, already exists.</exception>
+    /// <exception cref="HostConfigurationException">
+    /// A lab, or an agent with one of the names, already exists.
+    /// </exception>
     internal void Create(IReadOnlyList<string> agents)
     {
         if (Agents.Count > 0)
@@ -40,7 +42,8 @@ internal sealed class LabState
         if (agents.FirstOrDefault(name => Directory.Exists(_locator.StateFolderOf(name))) is { } taken)
         {
             throw new HostConfigurationException(
-                $"There is an agent '{taken}' on this machine that is not part of a lab. Give the lab a state folder of its "
+                $"There is an agent '{taken}' on this machine that is not part of a lab. Give the lab a state folder "
+                + "of its "
                 + "own with XDG_STATE_HOME, or rename the sites.");
         }
 

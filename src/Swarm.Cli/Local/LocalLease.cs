@@ -47,7 +47,8 @@ internal sealed class LocalLease : IAsyncDisposable
         LocalFolder folder, CommandContext context, CancellationToken cancellationToken)
     {
         folder.Prepare();
-        using FileLock transition = await AcquireTransitionLockAsync(folder, StartTimeout + s_stopTimeout, context, cancellationToken)
+        using FileLock transition =
+            await AcquireTransitionLockAsync(folder, StartTimeout + s_stopTimeout, context, cancellationToken)
             ?? throw new SwarmException(
                 ErrorCode.NotReady,
                 $"Another command has been starting or stopping the local agent for {Units.Span(StartTimeout)}. Stop "
@@ -74,14 +75,16 @@ internal sealed class LocalLease : IAsyncDisposable
         using CancellationTokenSource limit = new(s_stopTimeout, _context.Time);
         try
         {
-            using FileLock? transition = await AcquireTransitionLockAsync(_folder, s_stopTimeout, _context, limit.Token);
+            using FileLock? transition =
+                await AcquireTransitionLockAsync(_folder, s_stopTimeout, _context, limit.Token);
             _use.Dispose();
             if (transition is not null && !LocalAgentUsage.HasUsers(_folder))
             {
                 await StopIfIdleAsync(limit.Token);
             }
         }
-        catch (Exception failure) when (failure is OperationCanceledException or SwarmException or HostConfigurationException)
+        catch (Exception failure)
+            when (failure is OperationCanceledException or SwarmException or HostConfigurationException)
         {
             // A cleanup failure does not change the command's result.
             _context.Terminal.WriteMessage(
@@ -173,7 +176,8 @@ internal sealed class LocalLease : IAsyncDisposable
 
             throw new SwarmException(
                 ErrorCode.NotReady,
-                $"The local agent is not ready after {Units.Span(StartTimeout)}. See 'swarm agent logs --local'; stop it "
+                $"The local agent is not ready after {Units.Span(StartTimeout)}. See 'swarm agent logs --local'; stop "
+                + "it "
                 + "with 'swarm agent stop --local --now'.");
         }
         catch (OperationCanceledException) when (child is { HasExited: false })

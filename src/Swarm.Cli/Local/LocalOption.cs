@@ -29,7 +29,8 @@ internal static partial class LocalOption
         await using LocalLease? lease =
             use == LocalUse.Manage ? null : await LocalLease.AcquireAsync(folder, context, cancellationToken);
         if (use == LocalUse.Write
-            && GetDurabilityRisk(StateFolder.NetworkFormatOf(folder.Path), lease!.Status.Broker.Durability) is { } reason)
+            && GetDurabilityRisk(
+                StateFolder.NetworkFormatOf(folder.Path), lease!.Status.Broker.Durability) is { } reason)
         {
             context.Terminal.WriteMessage(
                 $"Warning: the local agent's state may not be durable: {reason}. A power cut may lose recent "

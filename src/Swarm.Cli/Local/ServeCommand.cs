@@ -51,7 +51,8 @@ internal static class ServeCommand
         }
         catch (SwarmException refused) when (refused.Code is ErrorCode.BrokerUnavailable)
         {
-            throw new HostConfigurationException(refused.Message.Replace(BrokerByUrl, "", StringComparison.Ordinal), refused);
+            throw new HostConfigurationException(
+                refused.Message.Replace(BrokerByUrl, "", StringComparison.Ordinal), refused);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -90,7 +91,8 @@ internal static class ServeCommand
                     lastReady = context.Time.GetTimestamp();
                     if (unfinished.Count == 0)
                     {
-                        context.Terminal.WriteMessage("No command uses the local agent and every campaign has ended; stopping.");
+                        context.Terminal.WriteMessage(
+                            "No command uses the local agent and every campaign has ended; stopping.");
                         break;
                     }
                 }

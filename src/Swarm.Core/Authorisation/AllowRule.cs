@@ -66,7 +66,8 @@ public sealed record AllowRule(IReadOnlyList<string> Owners)
 
     /// <summary>Describes how an activity exceeds the rule, as a clause; null if it is allowed.</summary>
     public string? GetRefusalReason(ActivitySpec activity) =>
-        !IsListed(EffectivePlugins, activity.Plugin) ? $"only the plugins {Quote(EffectivePlugins)}, not '{activity.Plugin}'"
+        !IsListed(EffectivePlugins, activity.Plugin)
+            ? $"only the plugins {Quote(EffectivePlugins)}, not '{activity.Plugin}'"
         : Executables.Count > 0 && activity.Plugin == ProgramPlugin ? CheckProgram(activity) ?? CheckLimits(activity)
         : CheckLimits(activity);
 
@@ -75,7 +76,8 @@ public sealed record AllowRule(IReadOnlyList<string> Owners)
         root == WholeRoot ? !path.StartsWith('/') : RefPath.IsWithin(path, root));
 
     // Other plugins can start programs too, and Executables is not enforced for them.
-    private IReadOnlyList<string> EffectivePlugins => Plugins.Count == 0 && Executables.Count > 0 ? [ProgramPlugin] : Plugins;
+    private IReadOnlyList<string> EffectivePlugins =>
+        Plugins.Count == 0 && Executables.Count > 0 ? [ProgramPlugin] : Plugins;
 
     private string? CheckLimits(ActivitySpec activity) =>
         MilliCores > 0 && activity.Resources.MilliCores > MilliCores

@@ -32,11 +32,15 @@ public abstract record LogEntry
         /// <summary>The CA-signed trust list; empty if user requests need no signature.</summary>
         public string Trust { get; init; } = "";
 
-        /// <summary>The protocol version that the swarm starts with, and the highest that its founder supports.</summary>
+        /// <summary>
+        /// The protocol version that the swarm starts with, and the highest that its founder supports.
+        /// </summary>
         public int Protocol { get; init; } = ProtocolVersion.Latest;
     }
 
-    /// <summary>The rules of a higher protocol version apply to all later entries, if every agent supports it.</summary>
+    /// <summary>
+    /// The rules of a higher protocol version apply to all later entries, if every agent supports it.
+    /// </summary>
     /// <param name="Protocol">The version.</param>
     public sealed record ProtocolActivated(int Protocol) : LogEntry;
 
@@ -144,7 +148,8 @@ public abstract record LogEntry
     /// <param name="Campaign">Their campaign.</param>
     /// <param name="Activities">Their indexes. Final activities are unaffected.</param>
     /// <param name="Reason">A one-line reason.</param>
-    public sealed record ActivitiesCanceled(CampaignId Campaign, IReadOnlyList<int> Activities, string Reason) : UserRequest
+    public sealed record ActivitiesCanceled(CampaignId Campaign, IReadOnlyList<int> Activities, string Reason)
+        : UserRequest
     {
         /// <inheritdoc/>
         public override string SignedText => $"cancel-activities {Campaign}";

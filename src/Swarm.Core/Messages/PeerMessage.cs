@@ -99,7 +99,8 @@ public abstract record PeerMessage
     /// <param name="Epoch">The view whose rings it follows.</param>
     /// <param name="Generation">The generation of those rings; negative to flood all links.</param>
     /// <param name="Payload">The query.</param>
-    public sealed record Gossiped(MemberKey Origin, long Number, long Epoch, long Generation, DataQuery Payload) : PeerMessage;
+    public sealed record Gossiped(MemberKey Origin, long Number, long Epoch, long Generation, DataQuery Payload)
+        : PeerMessage;
 
     /// <summary>Asks whether the receiver holds some content.</summary>
     public sealed record DataQuery(DataRequest Request) : PeerMessage;

@@ -155,7 +155,8 @@ public sealed record RingProposal(long Epoch, IReadOnlyList<IReadOnlyList<int>> 
             for (int at = 0; at < order.Count; at++)
             {
                 int measured = latencies[order[at], order[(at + 1) % order.Count]];
-                mismatches += Math.Abs((long)measured - Latencies[ring][at]) > Math.Max(measured / ToleranceDivisor, NearMicros)
+                mismatches += Math.Abs((long)measured - Latencies[ring][at]) > Math.Max(
+                    measured / ToleranceDivisor, NearMicros)
                     ? 1 : 0;
             }
         }

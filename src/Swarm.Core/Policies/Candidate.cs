@@ -5,7 +5,8 @@ namespace Swarm.Core.Policies;
 /// <param name="MoveMicros">The time to fetch the missing inputs.</param>
 /// <param name="RunMicros">The run time.</param>
 /// <param name="BackoffMicros">The agent's remaining failure backoff.</param>
-internal readonly record struct Candidate(WorkerCapacity Worker, long MoveMicros, long RunMicros, long BackoffMicros = 0)
+internal readonly record struct Candidate(
+    WorkerCapacity Worker, long MoveMicros, long RunMicros, long BackoffMicros = 0)
 {
     /// <summary>How long transferring its outputs would delay readers at other agents, in microseconds.</summary>
     internal long ShipMicros { get; init; }

@@ -10,5 +10,6 @@ internal sealed class FcfsPolicy : ISchedulingPolicy
     public long Urgency(ReadyWork work) => CandidateSelection.FifoUrgency(work);
 
     /// <inheritdoc/>
-    public int Choose(ReadyWork work, IReadOnlyList<Candidate> candidates) => CandidateSelection.FirstFree(work, candidates);
+    public int Choose(ReadyWork work, IReadOnlyList<Candidate> candidates) =>
+        CandidateSelection.FirstFree(work, candidates);
 }

@@ -10,5 +10,6 @@ internal sealed class SjfPolicy : ISchedulingPolicy
     public long Urgency(ReadyWork work) => -work.ExpectedMicros;
 
     /// <inheritdoc/>
-    public int Choose(ReadyWork work, IReadOnlyList<Candidate> candidates) => CandidateSelection.FirstFree(work, candidates);
+    public int Choose(ReadyWork work, IReadOnlyList<Candidate> candidates) =>
+        CandidateSelection.FirstFree(work, candidates);
 }

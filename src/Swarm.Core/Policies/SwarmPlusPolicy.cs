@@ -14,5 +14,6 @@ internal sealed class SwarmPlusPolicy : ISchedulingPolicy
 
     /// <inheritdoc/>
     public int Choose(ReadyWork work, IReadOnlyList<Candidate> candidates) =>
-        CandidateSelection.ArgMin(candidates, candidate => (SwarmPlusCost.Of(work, candidate), CandidateSelection.TieBreaker(work, candidate)));
+        CandidateSelection.ArgMin(candidates,
+            candidate => (SwarmPlusCost.Of(work, candidate), CandidateSelection.TieBreaker(work, candidate)));
 }

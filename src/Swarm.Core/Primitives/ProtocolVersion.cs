@@ -18,8 +18,8 @@ public static class ProtocolVersion
     public const int FoundingLimits = 5;
 
     /// <summary>
-    /// Campaigns can have priorities, concurrency limits, checkpoints and retry policies, can resume another, and single
-    /// activities can be canceled.
+    /// Campaigns can have priorities, concurrency limits, checkpoints and retry policies, can resume another, and
+    /// single activities can be canceled.
     /// </summary>
     public const int CampaignControls = 6;
 

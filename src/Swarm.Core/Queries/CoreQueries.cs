@@ -154,7 +154,8 @@ public sealed class CoreQueries
             Resources offered = member.Capabilities.Resources;
             BidItem? item = bid?.Items.Where(line => line.Activity == id).Cast<BidItem?>().FirstOrDefault();
             long run = _state.Performance.Corrected(
-                _state.History.ExpectedMicros(graph, index, _state.Performance.SpeedOf(member)), member.Agent, graph, index);
+                _state.History.ExpectedMicros(graph, index, _state.Performance.SpeedOf(member)), member.Agent, graph,
+                index);
             LaneSchedule lanes = member.Agent == self
                 ? _runs.LanesAt(now) : new LaneSchedule(offered.MilliCores, bid?.BusyMicros ?? []);
             long wait = lanes.WaitMicros(spec.Resources.MilliCores);
@@ -239,7 +240,8 @@ public sealed class CoreQueries
         && offered.GetLifetimeRefusalReason((long)(activity.TimeLimit?.TotalMicroseconds ?? 0), 0) is null;
 
     private bool MayRun(Capabilities pilot, CampaignOwner owner, ActivitySpec activity) =>
-        pilot.CanRun(default, owner, activity) && _authorizer.Data.GetRefusalReason(default, pilot, owner, activity) is null;
+        pilot.CanRun(default, owner, activity)
+        && _authorizer.Data.GetRefusalReason(default, pilot, owner, activity) is null;
 
     private static IEnumerable<string> ExplainDependencies(CampaignRecord campaign, int index)
     {
@@ -271,7 +273,8 @@ public sealed class CoreQueries
         if (eligible.Length == 0)
         {
             yield return "no current member can run it: "
-                + string.Join("; ", _state.View.Members.Select(member => $"{member.Agent}: {GetRefusalReason(member)}"));
+                + string.Join(
+                    "; ", _state.View.Members.Select(member => $"{member.Agent}: {GetRefusalReason(member)}"));
             yield break;
         }
 
@@ -301,7 +304,8 @@ public sealed class CoreQueries
         string[] limits = [.. QueueExplainer.FullLimits(_state.Ledger, campaign, index)];
         IEnumerable<string> reasons = limits.Length > 0 ? limits
             : ExplainUndecided(id, [.. eligible.Select(member => member.Agent)], now, draining)
-                .Concat(QueueExplainer.Ahead(_state.Ledger, campaign, index)).Concat(ExplainReservation(campaign, index));
+                .Concat(QueueExplainer.Ahead(_state.Ledger, campaign, index))
+                .Concat(ExplainReservation(campaign, index));
 
         foreach (string reason in reasons)
         {

@@ -161,7 +161,8 @@ internal sealed class ReplicatedState
         {
             _decisions.Reset(Views);
             Ledger.OnViewChanged(
-                View, agent => Views.Roster.IsLeaving(agent) || Views.Bans.GetEvictionReason(agent) is not null, result);
+                View, agent => Views.Roster.IsLeaving(agent) || Views.Bans.GetEvictionReason(agent) is not null,
+                result);
         }
     }
 

@@ -27,7 +27,8 @@ public sealed class LatencyMatrix
             for (int b = a + 1; b < count; b++)
             {
                 int cell = latency(a, b);
-                Invariant.That(cell > 0 && cell <= max, "a latency is positive, and the length of a ring fits in an int");
+                Invariant.That(
+                    cell > 0 && cell <= max, "a latency is positive, and the length of a ring fits in an int");
                 _cells[(a * count) + b] = cell;
                 _cells[(b * count) + a] = cell;
             }

@@ -96,7 +96,8 @@ public sealed class LatencyReports(IReadOnlyList<int[]?> rows)
         {
             for (int b = a + 1; b < Count; b++)
             {
-                known[a, b] = known[b, a] = Reconcile(isOutlier[a] ? 0 : Reported(a, b), isOutlier[b] ? 0 : Reported(b, a));
+                known[a, b] =
+                    known[b, a] = Reconcile(isOutlier[a] ? 0 : Reported(a, b), isOutlier[b] ? 0 : Reported(b, a));
                 sum += known[a, b];
                 paths += known[a, b] > 0 ? 1 : 0;
             }

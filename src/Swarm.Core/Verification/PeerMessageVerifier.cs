@@ -51,7 +51,8 @@ public sealed class PeerMessageVerifier(KeyTable keys, ISignatureVerifier signat
             return PeerVerdict.Late;
         }
 
-        return vote.Voter == from && signatures.Verify(new SignatureClaim(key, Statement.Of(vote, keys.Swarm), vote.Signature))
+        return vote.Voter == from
+            && signatures.Verify(new SignatureClaim(key, Statement.Of(vote, keys.Swarm), vote.Signature))
             ? PeerVerdict.Pass : PeerVerdict.Forged;
     }
 

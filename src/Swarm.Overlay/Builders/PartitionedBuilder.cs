@@ -16,7 +16,8 @@ internal sealed class PartitionedBuilder : IOverlayBuilder
     public string Name => "partitioned";
 
     /// <inheritdoc/>
-    public string Description => "DGRO's partitioned construction: random rings, ordered by nearest neighbour in parts of 64";
+    public string Description =>
+        "DGRO's partitioned construction: random rings, ordered by nearest neighbour in parts of 64";
 
     /// <inheritdoc/>
     public BuiltOverlay Build(LatencyMatrix latencies, int rings, Rng rng)

@@ -18,7 +18,8 @@ internal sealed class LearnedBuilder(PolicyWeights weights) : IOverlayBuilder
     public string Name => "dgro-dqn";
 
     /// <inheritdoc/>
-    public string Description => "DGRO's learned construction: a trained Q-function chooses each link, from many start nodes";
+    public string Description =>
+        "DGRO's learned construction: a trained Q-function chooses each link, from many start nodes";
 
     /// <inheritdoc/>
     public BuiltOverlay Build(LatencyMatrix latencies, int rings, Rng rng)

@@ -71,7 +71,8 @@ internal sealed class RowRepair(RingLinks links, DistanceMatrix rows)
         }
     }
 
-    private bool HasOtherPath(Span<int> distances, ReadOnlySpan<int> neighbours, ReadOnlySpan<int> weights, int distance)
+    private bool HasOtherPath(
+        Span<int> distances, ReadOnlySpan<int> neighbours, ReadOnlySpan<int> weights, int distance)
     {
         for (int slot = 0; slot < neighbours.Length; slot++)
         {

@@ -175,7 +175,8 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
         string[] words = handle.Split(' ');
         if (!await CancelAsync(words[0], words[1..]))
         {
-            throw new SwarmException(ErrorCode.JobLost, $"{system.Title} did not confirm that job '{words[0]}' has ended");
+            throw new SwarmException(
+                ErrorCode.JobLost, $"{system.Title} did not confirm that job '{words[0]}' has ended");
         }
     }
 
@@ -243,7 +244,8 @@ internal sealed class BatchPlugin(IBatchSystem system) : IActivityPlugin, IPilot
     // Submits the elements in arrays as large as the site accepts. Returns the reason for a permanent rejection, or
     // null.
     private async ValueTask<string?> SubmitPartsAsync(
-        ActivityContext context, BatchJobRequest order, int[] open, SubmittedArrays parts, CancellationToken cancellationToken)
+        ActivityContext context, BatchJobRequest order, int[] open, SubmittedArrays parts,
+        CancellationToken cancellationToken)
     {
         ArraySizer sizer = new(system.MaxElements);
         for (int next = 0; next < open.Length;)

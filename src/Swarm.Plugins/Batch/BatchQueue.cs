@@ -124,7 +124,8 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
             }
 
             // A user who hits the job limit with no jobs queued would wait forever.
-            limitRetries = system.IsUserJobLimit(all) && listing.Jobs.Values.All(other => other.IsFinal) ? limitRetries + 1 : 0;
+            limitRetries =
+                system.IsUserJobLimit(all) && listing.Jobs.Values.All(other => other.IsFinal) ? limitRetries + 1 : 0;
             if (isUncertain || limitRetries == MaxLimitRetries)
             {
                 return (null, error);
@@ -162,7 +163,8 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
     /// <summary>Waits for the first successful poll that starts after now.</summary>
     /// <param name="onError">Receives the error of each failed poll.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    internal async ValueTask<JobListing> WaitForListingAsync(Action<string> onError, CancellationToken cancellationToken)
+    internal async ValueTask<JobListing> WaitForListingAsync(
+        Action<string> onError, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -363,7 +365,8 @@ internal sealed class BatchQueue(IBatchSystem system, PluginSite site) : IAsyncD
         bool hasChanged = listing.Jobs.Count != _last.Jobs.Count
             || (listing.Error is null && listing.Jobs.Values.Any(job => job.Absences > 0))
             || listing.Jobs.Any(job => _last.Jobs.GetValueOrDefault(job.Key)?.State != job.Value.State);
-        _pollInterval = hasChanged ? s_shortest : TimeSpan.FromTicks(Math.Min(s_longest.Ticks, _pollInterval.Ticks * 3 / 2));
+        _pollInterval =
+            hasChanged ? s_shortest : TimeSpan.FromTicks(Math.Min(s_longest.Ticks, _pollInterval.Ticks * 3 / 2));
         _last = listing;
         if (listing.Error is null)
         {

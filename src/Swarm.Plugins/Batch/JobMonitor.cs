@@ -119,7 +119,8 @@ internal sealed class JobMonitor(
             return (true, OutcomeOf(status, part.Index, end?.Code) with { Usage = usage });
         }
 
-        part.Strikes = (part.Status is null && isNew) || part.Status is { IsUnsatisfiable: true } ? part.Strikes + 1 : 0;
+        part.Strikes =
+            (part.Status is null && isNew) || part.Status is { IsUnsatisfiable: true } ? part.Strikes + 1 : 0;
         return part.Strikes < Strikes ? (false, null)
             : (true, part.Status is null ? null : new PluginOutcome(
                 ErrorCode.PluginRefused,

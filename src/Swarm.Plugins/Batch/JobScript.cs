@@ -94,7 +94,8 @@ internal sealed class JobScript(string folder)
     {
         try
         {
-            return File.Exists(Below($"ended{index}")) ? JobExitRecord.Read(File.ReadAllText(Below($"ended{index}"))) : null;
+            return File.Exists(Below($"ended{index}"))
+                ? JobExitRecord.Read(File.ReadAllText(Below($"ended{index}"))) : null;
         }
         catch (IOException)
         {
@@ -138,7 +139,8 @@ internal sealed class JobScript(string folder)
         }
 
         script.Append(CultureInfo.InvariantCulture, $"export SWARM_JOB={Quote(job)}\n");
-        script.Append(CultureInfo.InvariantCulture, $"cd {Quote(context.WorkingDirectory)} || exit {SkippedExitCode}\n");
+        script.Append(
+            CultureInfo.InvariantCulture, $"cd {Quote(context.WorkingDirectory)} || exit {SkippedExitCode}\n");
 
         // On SIGTERM the script waits for its programs, and writes no exit record because they did not exit by
         // themselves.

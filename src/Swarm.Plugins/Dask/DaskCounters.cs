@@ -26,7 +26,8 @@ internal sealed class DaskCounters(Uri? address) : IDisposable
         ProcessResult result = await processes.RunAsync(
             python.Drive("port", scheduler) with { OutputPath = null, ErrorPath = null, TimeLimit = s_findLimit },
             cancellationToken);
-        return ushort.TryParse(result.OutputTail.TrimEnd().Split('\n')[^1], CultureInfo.InvariantCulture, out ushort port)
+        return ushort.TryParse(
+            result.OutputTail.TrimEnd().Split('\n')[^1], CultureInfo.InvariantCulture, out ushort port)
             && Uri.TryCreate($"http://{scheduler.Split("://")[^1]}", UriKind.Absolute, out Uri? place)
                 ? At(place.Host, port) : null;
     }

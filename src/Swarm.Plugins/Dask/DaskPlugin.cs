@@ -74,7 +74,8 @@ internal sealed class DaskPlugin : IActivityPlugin
         return
         [
             .. problems,
-            .. activity.Arguments.Count == 0 ? ["it names no script; give a script or a list of elements"] : Array.Empty<string>(),
+            .. activity.Arguments.Count == 0
+                ? ["it names no script; give a script or a list of elements"] : Array.Empty<string>(),
         ];
     }
 

@@ -49,7 +49,8 @@ internal sealed class ElementJournal : IDisposable
 
     /// <summary>The elements that have not succeeded yet.</summary>
     internal IReadOnlyList<int> Open =>
-        [.. Enumerable.Range(0, _count).Where(index => !(_results.TryGetValue(index, out ElementResult end) && end.IsDone))];
+        [.. Enumerable.Range(0, _count)
+            .Where(index => !(_results.TryGetValue(index, out ElementResult end) && end.IsDone))];
 
     internal ActivityProgress Progress
     {
@@ -135,7 +136,8 @@ internal sealed class ElementJournal : IDisposable
 
     private void Apply(ElementResult end)
     {
-        _failed += (end.IsDone ? 0 : 1) - (_results.TryGetValue(end.Index, out ElementResult old) && !old.IsDone ? 1 : 0);
+        _failed += (end.IsDone ? 0 : 1) - (_results.TryGetValue(end.Index, out ElementResult old) && !old.IsDone
+            ? 1 : 0);
         _results[end.Index] = end;
     }
 

@@ -21,7 +21,8 @@ internal sealed class MapResumeStore
     {
         _folder = site.Folder;
         foreach (string recordPath in Directory.EnumerateFiles(_folder, "*" + Extension)
-            .Where(recordPath => site.Time.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(recordPath) > s_retention))
+            .Where(
+                recordPath => site.Time.GetUtcNow().UtcDateTime - File.GetLastWriteTimeUtc(recordPath) > s_retention))
         {
             File.Delete(recordPath);
         }

@@ -185,7 +185,8 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
             ? (match.Groups["collection"].Value, match.Groups["path"].Value.TrimEnd('/'))
             : throw new SwarmException(
                 ErrorCode.BadReference,
-                $"'{Printable.Of(remote.ToString())}' does not have the form globus://COLLECTION/path, with the collection's "
+                $"'{Printable.Of(remote.ToString())}' does not have the form globus://COLLECTION/path, with the "
+                + "collection's "
                 + "id of 36 characters");
     }
 
@@ -205,7 +206,8 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
     {
         if (options.ClientId is null || options.Collection is null || options.SecretFile is not { } secret)
         {
-            yield return "it is not configured: set movers.globus.clientId, secretFile and collection for globus:// references";
+            yield return "it is not configured: set movers.globus.clientId, secretFile and collection for globus:// "
+                + "references";
         }
         else if (!File.Exists(secret))
         {

@@ -50,7 +50,8 @@ internal sealed class GlobusTask(GlobusClient calls, string? statePath, MoverToo
 
     private async Task<string> GetSubmissionIdAsync(CancellationToken cancellationToken)
     {
-        if (File.Exists(statePath) && await File.ReadAllTextAsync(statePath, cancellationToken) is { Length: > 0 } stored)
+        if (File.Exists(statePath)
+            && await File.ReadAllTextAsync(statePath, cancellationToken) is { Length: > 0 } stored)
         {
             return stored;
         }
@@ -110,7 +111,8 @@ internal sealed class GlobusTask(GlobusClient calls, string? statePath, MoverToo
                 lastProgress = counted > progress ? lastAnswer : lastProgress;
                 lastActive = counted > progress || isWaiting ? lastAnswer : lastActive;
                 progress = Math.Max(progress, counted);
-                if (time.GetElapsedTime(lastActive) > s_stallTimeout || time.GetElapsedTime(lastProgress) > s_queueLimit)
+                if (time.GetElapsedTime(lastActive) > s_stallTimeout
+                    || time.GetElapsedTime(lastProgress) > s_queueLimit)
                 {
                     throw await ExplainAsync(id, task, cancellationToken);
                 }

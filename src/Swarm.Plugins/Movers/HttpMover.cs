@@ -54,7 +54,8 @@ internal sealed class HttpMover(HttpOptions options, HttpTransport transport, Ht
     public async ValueTask<IReadOnlyList<RemoteFile>> ListAsync(
         DataRef.Uri remote, CancellationToken cancellationToken)
     {
-        using HttpResponseMessage head = await Calls.RequestAsync(remote, HttpMethod.Head, RequestDigest, cancellationToken);
+        using HttpResponseMessage head =
+            await Calls.RequestAsync(remote, HttpMethod.Head, RequestDigest, cancellationToken);
         if (head.StatusCode is HttpStatusCode.MethodNotAllowed or HttpStatusCode.NotImplemented)
         {
             return [new RemoteFile("", -1)];
@@ -100,7 +101,8 @@ internal sealed class HttpMover(HttpOptions options, HttpTransport transport, Ht
         }
 
         using HttpResponseMessage response = await Calls.RequestAsync(
-            move.Remote, HttpMethod.Get, request => RequestRemainder(request, local.Length, file.Version), cancellationToken);
+            move.Remote, HttpMethod.Get, request => RequestRemainder(request, local.Length, file.Version),
+            cancellationToken);
         if (response.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
         {
             local.SetLength(0);
@@ -113,7 +115,8 @@ internal sealed class HttpMover(HttpOptions options, HttpTransport transport, Ht
         local.SetLength(isResumed ? local.Length : 0);
         if (!isResumed && response.StatusCode is not (HttpStatusCode.OK or HttpStatusCode.NonAuthoritativeInformation))
         {
-            throw HttpRequester.TransientFailure(move.Remote, $"the response does not contain the file (HTTP status {(int)response.StatusCode})");
+            throw HttpRequester.TransientFailure(
+                move.Remote, $"the response does not contain the file (HTTP status {(int)response.StatusCode})");
         }
 
         local.Position = local.Length;
@@ -168,7 +171,8 @@ internal sealed class HttpMover(HttpOptions options, HttpTransport transport, Ht
             if (move.Files[0].SizeBytes is >= 0 and var size && local.Position + count > size)
             {
                 local.SetLength(0);
-                throw HttpRequester.TransientFailure(move.Remote, $"the server sends more than the {size} bytes that it announced");
+                throw HttpRequester.TransientFailure(
+                    move.Remote, $"the server sends more than the {size} bytes that it announced");
             }
 
             await local.WriteAsync(chunk.AsMemory(0, count), cancellationToken);

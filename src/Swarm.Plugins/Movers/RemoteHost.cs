@@ -38,7 +38,8 @@ internal sealed record RemoteHost(string User, string Name, int Port, string Pat
         {
             throw new SwarmException(
                 ErrorCode.BadReference,
-                $"'{Printable.Of(remote.ToString())}' does not have the form {remote.Scheme}://[USER@]HOST[:PORT]/PATH");
+                $"'{Printable.Of(remote.ToString())}' does not have the form "
+                + $"{remote.Scheme}://[USER@]HOST[:PORT]/PATH");
         }
 
         return path.AsSpan().IndexOfAny('*', '?', '[') < 0

@@ -54,7 +54,8 @@ internal sealed class RsyncMover(IRsyncRoute route, MoverTools tools) : IDataMov
             cancellationToken);
         string version = s_version.Match(stdout.OutputTail).Groups[1].Value;
         bool sends = !Version.TryParse(version, out Version? known) || known >= s_minSendVersion;
-        string found = sends ? $"uses {program}" : $"uses {program}, which can only fetch: sending needs {s_minSendVersion}";
+        string found =
+            sends ? $"uses {program}" : $"uses {program}, which can only fetch: sending needs {s_minSendVersion}";
         return new PluginReport(missing.Count == 0, version, missing.Count == 0 ? [found] : missing);
     }
 

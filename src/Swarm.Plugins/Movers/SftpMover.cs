@@ -104,7 +104,8 @@ internal sealed class SftpMover(SshLogin login, MoverTools tools) : IDataMover
         move.Moved(move.Files.Sum(file => LengthOf(move.PathOf(file))));
     }
 
-    private static bool IsComplete(string path, RemoteFile file) => file.SizeBytes > 0 && LengthOf(path) == file.SizeBytes;
+    private static bool IsComplete(string path, RemoteFile file) =>
+        file.SizeBytes > 0 && LengthOf(path) == file.SizeBytes;
 
     private static long LengthOf(string path) => new FileInfo(path) is { Exists: true } file ? file.Length : 0;
 

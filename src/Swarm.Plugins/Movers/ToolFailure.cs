@@ -33,7 +33,8 @@ internal static class ToolFailure
         ("unknown option", ErrorCode.CannotStart, "the local or remote rsync is too old: sending needs 3.2.3 or later"),
         ("protocol version mismatch", ErrorCode.CannotStart, "the remote login prints extra output, or its rsync "
             + "is too old"),
-        ("Connection refused", ErrorCode.PeerUnreachable, "the connection was refused: check that the service is running"),
+        ("Connection refused", ErrorCode.PeerUnreachable,
+            "the connection was refused: check that the service is running"),
         ("Could not resolve", ErrorCode.PeerUnreachable, "the host name cannot be resolved"),
         ("timed out", ErrorCode.PeerUnreachable, "the connection to the host timed out"),
         ("No route to host", ErrorCode.PeerUnreachable, "the host cannot be reached from here"),

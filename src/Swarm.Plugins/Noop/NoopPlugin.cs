@@ -111,7 +111,8 @@ internal sealed class NoopPlugin : IActivityPlugin
                 if (!valid)
                 {
                     problems.Add(
-                        $"the option {Printable.Of(key)}={Printable.Of(value)} is invalid; the options are sleep=SECONDS, "
+                        $"the option {Printable.Of(key)}={Printable.Of(value)} is invalid; the options are "
+                        + "sleep=SECONDS, "
                         + "fail=CODE, fail-times=N and bytes=N[,N…]");
                 }
             }

@@ -59,7 +59,8 @@ internal sealed class ParslPlugin : IActivityPlugin
     public IReadOnlyList<string> Check(ActivitySpec activity) =>
     [
         .. ElementTable.IsIn(activity)
-            ? MapPlugin.CheckMap(activity, PythonEnvironment.Options) : PythonEnvironment.Check(activity, MapPlugin.Options),
+            ? MapPlugin.CheckMap(activity, PythonEnvironment.Options)
+            : PythonEnvironment.Check(activity, MapPlugin.Options),
         .. activity.Arguments.Count == 0 ? ["it names no script or command; give one"] : Array.Empty<string>(),
     ];
 
@@ -132,10 +133,12 @@ internal sealed class ParslPlugin : IActivityPlugin
     // An image has its own Python.
     private PythonEnvironment PythonOf(ActivityContext context) => new(
         context,
-        (context.Spec.Options.ContainsKey(CommonOptions.Container) ? null : FindPython()) ?? PythonEnvironment.DefaultInterpreter);
+        (context.Spec.Options.ContainsKey(CommonOptions.Container) ? null : FindPython())
+            ?? PythonEnvironment.DefaultInterpreter);
 
     // Virtual and conda environments have their Python beside Parsl's programs; 'pip install --user' does not.
     private string? FindPython() => ToolProbe.Find(_site, WorkerProgram) is not { } program ? null
-        : Path.Combine(Path.GetDirectoryName(program)!, PythonEnvironment.DefaultInterpreter) is var beside && File.Exists(beside) ? beside
+        : Path.Combine(Path.GetDirectoryName(program)!, PythonEnvironment.DefaultInterpreter) is var beside
+            && File.Exists(beside) ? beside
         : PythonEnvironment.DefaultInterpreter;
 }

@@ -64,7 +64,8 @@ internal sealed class ProgramPlugin(string path) : IActivityPlugin
         ProgramResponse? answer = ProgramResponse.LastIn(result.OutputTail, line => line.Refused is not null);
         return answer is null || result is not { End: ProcessEnd.Exited, ExitCode: 0 }
             ? new PluginOutcome(
-                ErrorCode.PluginFailed, $"the plugin did not report whether it accepts the activity: {DescribeExit(result)}")
+                ErrorCode.PluginFailed,
+                $"the plugin did not report whether it accepts the activity: {DescribeExit(result)}")
             : answer.Refused!.Count > 0 ? answer.Refusal : PluginOutcome.Done;
     }
 

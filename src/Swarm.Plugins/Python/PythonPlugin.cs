@@ -52,6 +52,7 @@ internal sealed class PythonPlugin : IActivityPlugin
     {
         ProcessSpec run = context.WithStreams(
             new PythonEnvironment(context).Run(context.Arguments) with { TimeLimit = context.Spec.TimeLimit });
-        return ProcessOutcome.Describe(await context.Processes.RunAsync(run, cancellationToken), context.Spec.TimeLimit);
+        return ProcessOutcome.Describe(
+            await context.Processes.RunAsync(run, cancellationToken), context.Spec.TimeLimit);
     }
 }

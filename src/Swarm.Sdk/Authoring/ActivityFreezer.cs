@@ -50,7 +50,8 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             Checkpoint = _draft.Checkpoint is { } saved
                 ? saved with { Paths = [.. saved.Paths.Select(NormalizePath).Distinct()] } : null,
             OptionalOutputs = optional,
-            OutputPatterns = [.. _draft.OutputPatterns.Select(pattern => pattern with { Glob = NormalizePath(pattern.Glob) })],
+            OutputPatterns =
+                [.. _draft.OutputPatterns.Select(pattern => pattern with { Glob = NormalizePath(pattern.Glob) })],
             StandardInput = StandardInput(),
             StandardOutput = _draft.StandardOutput is { } output ? NormalizePath(output) : null,
             StandardError = _draft.StandardError is { } error ? NormalizePath(error) : null,
@@ -89,7 +90,8 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             ? input.Name ?? ActivityInput.Of(reference).Name : null;
         if (name is "")
         {
-            AddProblem("its standard input is a whole output", "name one file, as in .Stdin(other.Output[\"reads.fq\"])");
+            AddProblem(
+                "its standard input is a whole output", "name one file, as in .Stdin(other.Output[\"reads.fq\"])");
             return null;
         }
 

@@ -52,7 +52,8 @@ internal static class CampaignResume
             graph.Id, graph.Name, graph.Activities, graph.Files,
             graph.Settings with { ResumeFrom = CampaignId.Parse(id) });
         string[] unfinished = earlier.Id != id || earlier.State.IsFinal() ? []
-            : [$"campaign {id} is still running, so its unfinished activities can run twice; 'swarm campaign cancel {id}' stops it"];
+            : [$"campaign {id} is still running, so its unfinished activities can run twice; 'swarm campaign cancel "
+                + $"{id}' stops it"];
         return frozen with
         {
             Graph = graph,

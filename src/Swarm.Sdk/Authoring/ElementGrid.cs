@@ -44,7 +44,8 @@ internal static class ElementGrid
         return lines.Length == 1
             ? ($"it has no elements: there are no values for '{names}'", "check the list or file that they come from")
             : uneven < 0 ? null
-            : ($"its element '{Printable.Of(lines[uneven].Replace('\t', ' '), 100)}' does not have one value for each of '{names}'",
+            : ($"its element '{Printable.Of(lines[uneven].Replace('\t', ' '), 100)}' does not have one value for each "
+                + $"of '{names}'",
                 "correct the row, or use campaign.ReadSheet for values that are empty or contain spaces");
     }
 

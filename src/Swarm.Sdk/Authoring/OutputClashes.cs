@@ -9,7 +9,8 @@ internal static class OutputClashes
     /// <summary>One problem for each activity that has such inputs.</summary>
     internal static IEnumerable<CampaignProblem> In(IReadOnlyList<ActivitySpec> activities)
     {
-        ILookup<string, ActivitySpec> producers = activities.ToLookup(activity => activity.Name, StringComparer.Ordinal);
+        ILookup<string, ActivitySpec> producers =
+            activities.ToLookup(activity => activity.Name, StringComparer.Ordinal);
         return activities.Select(reader => ClashOf(reader, producers)).OfType<CampaignProblem>();
     }
 

@@ -167,7 +167,8 @@ internal static partial class OutputMentions
 
     private static void RefuseOutOfPlace(string mention, Action<string, string> refuse) => refuse(
         $"'{Printable.Of(Decode(mention))}' is in a position where it cannot be replaced by a path",
-        "put it at the start of an argument or after a '=', or .Reads(...) it and use its name in the working directory");
+        "put it at the start of an argument or after a '=', or .Reads(...) it and use its name in the working "
+        + "directory");
 
     private static string Decode(string text) => AnyMention().Replace(text, match =>
         match.Value.StartsWith(EncodedPrefix, StringComparison.Ordinal)

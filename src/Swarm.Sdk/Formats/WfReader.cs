@@ -70,7 +70,8 @@ internal sealed class WfReader(DocumentDiagnostics diagnostics)
                 ReadFiles(one, id, tasks, isById);
                 if (one.Text("type") is { } type && type != "compute")
                 {
-                    diagnostics.AddNote(one.Take("type")!, $"a task of type '{Printable.Of(type, 20)}' is treated as a compute task");
+                    diagnostics.AddNote(
+                        one.Take("type")!, $"a task of type '{Printable.Of(type, 20)}' is treated as a compute task");
                 }
             }
 
@@ -146,7 +147,8 @@ internal sealed class WfReader(DocumentDiagnostics diagnostics)
             string? link = file.RequiredText("link");
             if (link is not (null or "input" or "output"))
             {
-                diagnostics.AddProblem(file.Take("link")!.Location, $"it is '{Printable.Of(link, 20)}'", "use input or output");
+                diagnostics.AddProblem(
+                    file.Take("link")!.Location, $"it is '{Printable.Of(link, 20)}'", "use input or output");
             }
             else if (id is not null)
             {

@@ -33,7 +33,8 @@ public static class WfRecording
         }
 
         ConcurrentDictionary<int, ActivityReport> reports = new();
-        ParallelOptions bound = new() { MaxDegreeOfParallelism = MaxConcurrentRequests, CancellationToken = cancellationToken };
+        ParallelOptions bound =
+            new() { MaxDegreeOfParallelism = MaxConcurrentRequests, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(
             activities,
             bound,

@@ -24,7 +24,8 @@ internal sealed class WfTaskTable(DocumentDiagnostics diagnostics)
     {
         if (!_tasks.TryAdd(task.Id, task))
         {
-            diagnostics.AddProblem(at.Node.Location, $"'{Printable.Of(task.Id, 60)}' is taken by another task", "rename it");
+            diagnostics.AddProblem(
+                at.Node.Location, $"'{Printable.Of(task.Id, 60)}' is taken by another task", "rename it");
         }
         else if (alias is not null)
         {
@@ -114,7 +115,8 @@ internal sealed class WfTaskTable(DocumentDiagnostics diagnostics)
         }
         else if (!_ran.Add(task))
         {
-            diagnostics.AddProblem(at.Node.Location, $"'{Printable.Of(task, 60)}' has more than one execution record", "list it once");
+            diagnostics.AddProblem(
+                at.Node.Location, $"'{Printable.Of(task, 60)}' has more than one execution record", "list it once");
         }
 
         // Parse the record even for an unknown task, to report all of its problems.
@@ -138,7 +140,8 @@ internal sealed class WfTaskTable(DocumentDiagnostics diagnostics)
             }
             else if (known is null)
             {
-                diagnostics.AddProblem(at.Location, $"there is no task '{Printable.Of(other, 60)}'", "add the task, or remove the reference");
+                diagnostics.AddProblem(at.Location, $"there is no task '{Printable.Of(other, 60)}'",
+                    "add the task, or remove the reference");
             }
             else
             {
@@ -174,7 +177,8 @@ internal sealed class WfTaskTable(DocumentDiagnostics diagnostics)
         {
             if (_files.TryAdd(file, 0))
             {
-                diagnostics.AddNote(workflow, "tasks name files that are not in the list of files; these are treated as empty");
+                diagnostics.AddNote(
+                    workflow, "tasks name files that are not in the list of files; these are treated as empty");
             }
         }
 
@@ -183,7 +187,8 @@ internal sealed class WfTaskTable(DocumentDiagnostics diagnostics)
             string? producer = _producers.GetValueOrDefault(file);
             if (producer == task.Id)
             {
-                diagnostics.AddNote(workflow, "tasks read files that they write themselves; these are not treated as inputs");
+                diagnostics.AddNote(
+                    workflow, "tasks read files that they write themselves; these are not treated as inputs");
                 _tasks[task.Id] = _tasks[task.Id] with
                 {
                     Inputs = [.. task.Inputs.Where(input => _producers.GetValueOrDefault(input) != task.Id)],
@@ -192,7 +197,8 @@ internal sealed class WfTaskTable(DocumentDiagnostics diagnostics)
             else if (producer is not null && ParentsOf(task.Id).Add(producer))
             {
                 diagnostics.AddNote(
-                    workflow, "tasks read files of tasks that are not named as their parents; the dependencies were added");
+                    workflow,
+                    "tasks read files of tasks that are not named as their parents; the dependencies were added");
             }
         }
     }

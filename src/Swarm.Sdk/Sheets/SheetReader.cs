@@ -84,8 +84,10 @@ internal sealed partial class SheetReader(string name)
                 throw Refusal(
                     $"has {cells.Length} value(s) in line {line}, but {header.Length} column(s) in line {headerLine}",
                     cells.Length < header.Length
-                        ? $"Add the value for '{Printable.Of(header[cells.Length], 60)}', or a {Describe(delimiter)} for each empty one"
-                        : $"Name every column, and put double quotes around a value that contains a {Describe(delimiter)}");
+                        ? $"Add the value for '{Printable.Of(header[cells.Length], 60)}', or a {Describe(delimiter)} "
+                            + "for each empty one"
+                        : "Name every column, and put double quotes around a value that contains a "
+                            + $"{Describe(delimiter)}");
             }
         }
 

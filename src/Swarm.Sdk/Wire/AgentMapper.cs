@@ -74,7 +74,8 @@ internal static class AgentMapper
         };
 
     private static Views.RunningActivity Of(Protocol.V1.RunningActivity wire) => new(
-        wire.CampaignId, wire.Activity, wire.Attempt, CampaignMapper.Of(wire.State), CampaignMapper.Span(wire.AgeMicros));
+        wire.CampaignId, wire.Activity, wire.Attempt, CampaignMapper.Of(wire.State),
+        CampaignMapper.Span(wire.AgeMicros));
 
     private static Views.AgentEntry Of(Protocol.V1.AgentEntry wire) => new(
         wire.Agent,

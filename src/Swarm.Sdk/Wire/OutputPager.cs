@@ -34,7 +34,8 @@ internal sealed class OutputPager(FailoverConnection link)
         while (reply.NextOutputs > request.SkipOutputs && request.SkipOutputs < MaxFiles)
         {
             request.SkipOutputs = reply.NextOutputs;
-            ActivityReply next = await link.CallAsync((c, r, o) => c.ShowActivityAsync(r, o), request, cancellationToken)
+            ActivityReply next =
+                await link.CallAsync((c, r, o) => c.ShowActivityAsync(r, o), request, cancellationToken)
                 .ConfigureAwait(false);
             reply.Outputs.AddRange(next.Outputs);
             reply.NextOutputs = next.NextOutputs;

@@ -164,7 +164,8 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
             link.FailOver();
             throw new SwarmException(
                 ErrorCode.NotReady,
-                $"{name} has read {summary.LastChange} of {_highestSeen} changes of campaign {campaign} and is not catching up. "
+                $"{name} has read {summary.LastChange} of {_highestSeen} changes of campaign {campaign} and is not "
+                + "catching up. "
                 + "Use another agent, or check this one with 'swarm agent doctor'.");
         }
 

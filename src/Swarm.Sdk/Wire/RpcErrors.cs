@@ -17,7 +17,8 @@ internal static class RpcErrors
         ErrorCode code = WireProtocol.CodeOf(failure.Trailers.GetValue(WireProtocol.CodeTrailer));
         return code != ErrorCode.None ? new SwarmException(code, failure.Status.Detail, failure)
             : IsUnreachable(failure) ? Unreachable(agent, failure)
-            : new SwarmException(CodeOf(failure.StatusCode), $"{agent} returned an error: {failure.Status.Detail}", failure);
+            : new SwarmException(
+                CodeOf(failure.StatusCode), $"{agent} returned an error: {failure.Status.Detail}", failure);
     }
 
     /// <summary>The error for an unreachable agent.</summary>

@@ -35,7 +35,8 @@ internal static class SwarmBinary
     }
 
     /// <summary>The build output folder of a project.</summary>
-    internal static string Built(string project) => Path.Combine(Repository, "artifacts", "bin", project, Configuration);
+    internal static string Built(string project) =>
+        Path.Combine(Repository, "artifacts", "bin", project, Configuration);
 
     private static string[] Find(string folder, string name)
     {

@@ -16,7 +16,8 @@ internal sealed class HostileLink(string endpoint, SslStreamCertificateContext? 
     private const int PrefixBytes = 4;
 
     // It claims to support every protocol version, so that it is let in whichever one is active.
-    private static readonly EnterRequest s_greeting = new() { Version = "evil", Protocol = 4, MaxProtocol = int.MaxValue };
+    private static readonly EnterRequest s_greeting =
+        new() { Version = "evil", Protocol = 4, MaxProtocol = int.MaxValue };
 
     private SslStream? _stream;
 

@@ -3,7 +3,9 @@ using System.Text.Json;
 
 namespace Swarm.EndToEndTests.Compatibility;
 
-/// <summary>Runs commands with <c>--output json</c> and collects the path and type of every field in their output.</summary>
+/// <summary>
+/// Runs commands with <c>--output json</c> and collects the path and type of every field in their output.
+/// </summary>
 internal sealed class JsonFields(TestHome home)
 {
     private readonly HashSet<string> _lines = [];
@@ -35,7 +37,9 @@ internal sealed class JsonFields(TestHome home)
     {
         if (value.ValueKind != JsonValueKind.Null)
         {
-            _lines.Add($"{path} {(value.ValueKind is JsonValueKind.True or JsonValueKind.False ? "Boolean" : value.ValueKind)}");
+            _lines.Add(
+                $"{path} "
+                + $"{(value.ValueKind is JsonValueKind.True or JsonValueKind.False ? "Boolean" : value.ValueKind)}");
         }
 
         if (value.ValueKind == JsonValueKind.Object)

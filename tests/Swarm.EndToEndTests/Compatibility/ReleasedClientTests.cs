@@ -81,7 +81,8 @@ public sealed class ReleasedClientTests(TestPrograms programs, ITestOutputHelper
         await json.RunAsync("ca", "user", "ann", "--group", "beam", "--to", home.File("ann"));
         JsonElement token = await json.RunAsync("ca", "token", "--for", "a");
         json.Add(
-            ["ca", "join"], await home.TellAsync(token.GetProperty("token").GetString()!, "ca", "join", "-", "-o", "json"));
+            ["ca", "join"],
+            await home.TellAsync(token.GetProperty("token").GetString()!, "ca", "join", "-", "-o", "json"));
         await json.RunAsync("ca", "delegate", "a");
         await json.RunAsync("ca", "revoke", "ann", "--user");
         await json.RunAsync("ca", "list");

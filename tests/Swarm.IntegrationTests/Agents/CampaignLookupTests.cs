@@ -22,7 +22,9 @@ public sealed class CampaignLookupTests
         Assert.NotEqual(0UL, end);
 
         // The broker reports entries that this agent has not read: those of the campaign that follows.
-        Task caughtUp = new ReadBarrier(alpha.Get<ICoreReader>(), alpha.Get<CampaignWatch>(), new TimeWithoutLimits(), _ => Task.FromResult(end + 3))
+        Task caughtUp =
+            new ReadBarrier(alpha.Get<ICoreReader>(), alpha.Get<CampaignWatch>(), new TimeWithoutLimits(),
+                _ => Task.FromResult(end + 3))
             .WaitAsync(graph.Id.Text, CancellationToken.None);
         await alpha.AskAsync(core => core.Queries.AppliedSequence);
         Assert.False(caughtUp.IsCompleted);
@@ -30,7 +32,8 @@ public sealed class CampaignLookupTests
         await alpha.RunAsync(Orders.Graph([], Orders.Sh("b", "true")));
 
         await caughtUp.WaitAsync(TimeSpan.FromMinutes(1));
-        await new ReadBarrier(alpha.Get<ICoreReader>(), alpha.Get<CampaignWatch>(), new TimeWithoutLimits(), _ => throw new InvalidOperationException("a known id needs no broker"))
+        await new ReadBarrier(alpha.Get<ICoreReader>(), alpha.Get<CampaignWatch>(), new TimeWithoutLimits(),
+            _ => throw new InvalidOperationException("a known id needs no broker"))
             .WaitAsync(graph.Id.Text, CancellationToken.None);
     }
 

@@ -42,7 +42,8 @@ public sealed class HostileMemberTests
 
         ulong sequence = Assert.IsType<AppendOutcome.Stored>(said).Sequence;
         await Until.HoldsAsync(
-            async () => await alpha.AskAsync(core => core.Queries.AppliedSequence) >= sequence, s_patience, "it has read that");
+            async () => await alpha.AskAsync(core => core.Queries.AppliedSequence) >= sequence, s_patience,
+            "it has read that");
     }
 
     [RequiresTool("nats-server")]

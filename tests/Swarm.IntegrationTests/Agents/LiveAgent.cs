@@ -174,7 +174,8 @@ internal sealed class LiveAgent : IAsyncDisposable
             async () => (reading = await AskAsync(core => core.Queries.Find(campaign)))?.State.IsFinal() == true,
             s_patience,
             $"the end of {campaign}");
-        await Until.HoldsAsync(() => Get<ActivityRunner>().PendingTasks == 0, s_patience, "what it leaves is published");
+        await Until.HoldsAsync(
+            () => Get<ActivityRunner>().PendingTasks == 0, s_patience, "what it leaves is published");
         return reading!;
     }
 

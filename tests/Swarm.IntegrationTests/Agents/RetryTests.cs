@@ -25,7 +25,8 @@ public sealed class RetryTests
 
         LatePool pool = new(alpha.Get<JetStreamEventLog>());
 
-        RetryCampaignReply reply = await alpha.Create<CampaignRequestHandler>(alpha.Create<SubmissionHandler>(pool)).RetryAsync(
+        RetryCampaignReply reply =
+            await alpha.Create<CampaignRequestHandler>(alpha.Create<SubmissionHandler>(pool)).RetryAsync(
             request, CampaignOwner.Local, CancellationToken.None);
 
         Assert.Equal(1, reply.Reopened);

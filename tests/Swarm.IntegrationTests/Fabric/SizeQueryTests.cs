@@ -45,7 +45,8 @@ public sealed class SizeQueryTests : IAsyncLifetime
         fabric.StartLookup(new MemberKey(AgentId.Parse("beta"), default), query);
 
         using CancellationTokenSource limit = new(TimeSpan.FromMinutes(1));
-        DataOffer offer = Assert.IsType<AgentInput.DataLookupCompleted>(await mailbox.Reader.ReadAsync(limit.Token)).Offer!;
+        DataOffer offer =
+            Assert.IsType<AgentInput.DataLookupCompleted>(await mailbox.Reader.ReadAsync(limit.Token)).Offer!;
         Assert.Equal((expected, default(Digest)), (offer.SizeBytes, offer.Digest));
     }
 }

@@ -61,7 +61,8 @@ internal sealed class TestSite : IAsyncDisposable
             net.Pool,
             net,
             Mailbox,
-            new MoverCatalog([.. net.Movers is { } options ? BuiltInMovers.All(options, movers) : [], .. net.OwnMovers]),
+            new MoverCatalog(
+                [.. net.Movers is { } options ? BuiltInMovers.All(options, movers) : [], .. net.OwnMovers]),
             new ManifestFormat(() => net.Protocol),
             TimeProvider.System,
             NullLogger<DataFabric>.Instance);

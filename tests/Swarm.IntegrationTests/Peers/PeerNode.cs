@@ -92,12 +92,14 @@ internal sealed class PeerNode : IAsyncDisposable
             TimeProvider.System);
         ILogger logger = loggers.CreateLogger<PeerNode>();
         RelayServer relay = new(
-            IPAddress.Loopback, relayed, new CallerAuthenticator(identity.Credentials, logger), logger, TimeProvider.System);
+            IPAddress.Loopback, relayed, new CallerAuthenticator(identity.Credentials, logger), logger,
+            TimeProvider.System);
         PeerNode? node = null;
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseKestrelHttpsConfiguration();
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, port, listen => TlsMiddleware.Secure(
+        builder.WebHost.ConfigureKestrel(
+            kestrel => kestrel.Listen(IPAddress.Loopback, port, listen => TlsMiddleware.Secure(
             listen,
             () => identity.Credentials,
             logger,

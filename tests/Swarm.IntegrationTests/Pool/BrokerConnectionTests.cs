@@ -89,7 +89,8 @@ public sealed class BrokerConnectionTests : GivenServerTest
         static void Allow(string folder, string token) =>
             File.WriteAllText(Path.Combine(folder, "auth.conf"), $$"""authorization { token: "{{token}}" }""");
         NatsServer server = await ServerAsync("include auth.conf", folder => Allow(folder, "mine"));
-        JetStreamEventLog pool = await PoolAsync(server.Url.Replace("//", "//mine@", StringComparison.Ordinal), s_patient);
+        JetStreamEventLog pool =
+            await PoolAsync(server.Url.Replace("//", "//mine@", StringComparison.Ordinal), s_patient);
 
         Allow(server.Folder, "other");
         await server.KillAsync();

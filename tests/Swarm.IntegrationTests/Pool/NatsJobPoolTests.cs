@@ -492,7 +492,8 @@ public sealed class NatsJobPoolTests : JobPoolContract
         {
             BrokerAccess access = new(url, Token: null, BrokerDurability.OfExternal(url, true, false));
             JetStreamEventLog pool = new(
-                new PoolOptions(), new LogLocation(access, name, Bob) { SwarmMarker = name }, said, TimeProvider.System);
+                new PoolOptions(), new LogLocation(access, name, Bob) { SwarmMarker = name }, said,
+                TimeProvider.System);
             _pools.Add(pool);
             return pool;
         }
@@ -537,14 +538,16 @@ public sealed class NatsJobPoolTests : JobPoolContract
     private JetStreamEventLog At(NatsServer server, string swarm, AgentId agent, string? mark, string? token = null)
     {
         BrokerDurability durability = BrokerDurability.OfExternal(server.Url, asserted: true, acceptDataLoss: false);
-        return Keep(new LogLocation(new BrokerAccess(server.Url, token, durability), swarm, agent) { SwarmMarker = mark });
+        return Keep(
+            new LogLocation(new BrokerAccess(server.Url, token, durability), swarm, agent) { SwarmMarker = mark });
     }
 
     // At the broker that alice runs. Nobody looks after its disk where it counts as another's.
     private async Task<JetStreamEventLog> AtOwnAsync(string? mark, bool isOwn = true)
     {
         BrokerAccess access = await _state!.AccessAsync(_broker!, Alice.Text);
-        return Keep(new LogLocation(isOwn ? access : access with { StoreFolder = null }, "s1", Alice) { SwarmMarker = mark });
+        return Keep(
+            new LogLocation(isOwn ? access : access with { StoreFolder = null }, "s1", Alice) { SwarmMarker = mark });
     }
 
     private JetStreamEventLog Keep(LogLocation place)
@@ -632,7 +635,8 @@ public sealed class NatsJobPoolTests : JobPoolContract
         return acknowledged;
     }
 
-    private static async Task<List<AgentInput.LogEntryRead>> ReadAllAsync(JetStreamEventLog pool, CancellationToken stop)
+    private static async Task<List<AgentInput.LogEntryRead>> ReadAllAsync(
+        JetStreamEventLog pool, CancellationToken stop)
     {
         List<AgentInput.LogEntryRead> read = [];
         try

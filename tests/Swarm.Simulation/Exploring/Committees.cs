@@ -78,7 +78,8 @@ internal sealed class Committees
     {
         ApplyResult news = new();
         AgentId agent = AgentId.Parse($"agent-{author}");
-        Fold.Apply(new AgentInput.LogEntryRead(Fold.AppliedSequence + 1, agent, (long)Fold.AppliedSequence, entry), news);
+        Fold.Apply(
+            new AgentInput.LogEntryRead(Fold.AppliedSequence + 1, agent, (long)Fold.AppliedSequence, entry), news);
         Invariant.That(news.IgnoreReason is null, $"what sets the scene stands: {news.IgnoreReason}");
     }
 }

@@ -23,7 +23,8 @@ public static class RollingUpgrade
                 faults.Add(new AgentFaults.Crash(3_000_000, 14_000_000, agent));
             }
 
-            faults.Add(new Restart(agent == late ? 19_000_000 : 3_000_000 + rng.Below(8_000_000), RestartMicros, agent));
+            faults.Add(
+                new Restart(agent == late ? 19_000_000 : 3_000_000 + rng.Below(8_000_000), RestartMicros, agent));
         }
 
         return new FaultPlan(faults, Math.Max(plan.EndMicros, 20_000_000));

@@ -47,5 +47,6 @@ internal sealed class SimGuard(ISignatureVerifier signatures)
         return known.Verdict;
     }
 
-    private readonly record struct Judged(PeerMessage Message, MemberKey From, PeerMessageVerifier Peers, PeerVerdict Verdict);
+    private readonly record struct Judged(
+        PeerMessage Message, MemberKey From, PeerMessageVerifier Peers, PeerVerdict Verdict);
 }

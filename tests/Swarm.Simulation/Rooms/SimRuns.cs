@@ -89,7 +89,8 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     {
         if (look.Need is { IsSizeOnly: true, At: { } file })
         {
-            process.Post(new AgentInput.DataLookupCompleted(look.Peer, look.Need.Number, Files.Offer(process.Agent, file)));
+            process.Post(
+                new AgentInput.DataLookupCompleted(look.Peer, look.Need.Number, Files.Offer(process.Agent, file)));
             return;
         }
 

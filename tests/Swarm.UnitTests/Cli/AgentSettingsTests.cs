@@ -131,7 +131,8 @@ public sealed class AgentSettingsTests : IDisposable
 
         Assert.Equal(
             [
-                "agent.yaml:2: 'soon' is no time such as 90s, 15m, 1h30m, 7d, 48:00:00 or 2-00:00:00; correct 'pool.killGrace'",
+                "agent.yaml:2: 'soon' is no time such as 90s, 15m, 1h30m, 7d, 48:00:00 or 2-00:00:00; correct "
+                + "'pool.killGrace'",
                 "--port: 'many' is no whole number that fits; correct 'port'",
             ],
             wrong.Message.Split('\n'));

@@ -86,7 +86,8 @@ public sealed class AgentYamlTests : IDisposable
         ];
 
         Assert.All(cases, one => Assert.Contains(
-            one.Limit, Assert.Throws<HostConfigurationException>(() => Read(one.Yaml)).Message, StringComparison.Ordinal));
+            one.Limit, Assert.Throws<HostConfigurationException>(() => Read(one.Yaml)).Message,
+            StringComparison.Ordinal));
     }
 
     [Fact]

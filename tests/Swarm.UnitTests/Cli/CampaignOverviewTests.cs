@@ -25,7 +25,8 @@ public sealed class CampaignOverviewTests
             Summary = new() { Id = "c1", State = V1.ActivityState.Failed, Activities = 61, Completed = 53, Failed = 8 },
             RootCause = $"'align-s53' failed: {Missing(53)}",
             Published =
-                { new V1.PublishedOutput { Agent = "hpc", Path = path, File = Swarm.Protocol.ModelCodec.Encode(new OutputFile("p", 1, Digest.Of([]), false)) } },
+                { new V1.PublishedOutput { Agent = "hpc", Path = path,
+                    File = Swarm.Protocol.ModelCodec.Encode(new OutputFile("p", 1, Digest.Of([]), false)) } },
             Activities =
             {
                 Enumerable.Range(0, 60).Select(i => Activity(i, $"align-s{i}", i < 53 ? "" : Missing(i))),
@@ -33,7 +34,8 @@ public sealed class CampaignOverviewTests
             },
         };
         agent.Changes.Add(
-            new V1.CampaignChange { Number = 1, Activity = 60, ActivityName = "plot", State = V1.ActivityState.Failed, Message = agent.Campaign.Activities[60].Message });
+            new V1.CampaignChange { Number = 1, Activity = 60, ActivityName = "plot", State = V1.ActivityState.Failed,
+                Message = agent.Campaign.Activities[60].Message });
         agent.Changes.Add(new V1.CampaignChange { Number = 2, Activity = -1, State = V1.ActivityState.Failed });
         SwarmLine line = new((AgentLocator.AgentVariable, agent.Socket));
 

@@ -50,7 +50,8 @@ public sealed class WorkflowFileTests : IAsyncLifetime
               "command": { "program": "<composite>", "arguments": "one\nscript" }, "memoryInBytes": 999999999999,
               "inputFilesBytes": 1, "outputFilesBytes": 1, "files": [{{string.Join(',', files)}}] }
             """;
-        static string Use(string link, string path) => $$"""{ "link": "{{link}}", "name": "r.txt", "path": "{{path}}", "sizeInBytes": 100 }""";
+        static string Use(string link, string path) =>
+            $$"""{ "link": "{{link}}", "name": "r.txt", "path": "{{path}}", "sizeInBytes": 100 }""";
         string file = Path.Combine(_agent.Folder.FullName, "nextflow.json");
         await File.WriteAllTextAsync(
             file,

@@ -48,12 +48,15 @@ public sealed class SurfaceTests
     [
         $"command {path}",
         .. command.Options.SelectMany(option => option.Aliases.Append(option.Name).Select(name =>
-            $"flag {path} {name}{(option.ValueType == typeof(bool) || option.Arity.MaximumNumberOfValues == 0 ? "" : " VALUE")}")),
+            $"flag {path} "
+            + $"{name}{(option.ValueType == typeof(bool) || option.Arity.MaximumNumberOfValues == 0 ? "" : " VALUE")}")),
         .. command.Arguments.Select((_, position) => $"argument {path} {position}"),
 
         // A new required flag or argument would break existing command lines, so what is optional is recorded too.
         .. Enumerable.Range(0, 4)
-            .Where(count => count >= command.Arguments.Sum(one => one.HasDefaultValue ? 0 : one.Arity.MinimumNumberOfValues))
+            .Where(
+                count =>
+                    count >= command.Arguments.Sum(one => one.HasDefaultValue ? 0 : one.Arity.MinimumNumberOfValues))
             .Take(command.Subcommands.Count == 0 && !command.Options.Any(option => option.Required) ? 4 : 0)
             .Select(count => $"requires-at-most {path} {count}"),
         .. command.Subcommands.SelectMany(sub => sub.Aliases.Append(sub.Name)
@@ -69,7 +72,8 @@ public sealed class SurfaceTests
         .. file.EnumTypes.SelectMany(Proto),
         .. file.Services.SelectMany(service => service.Methods).Select(method =>
             $"rpc /{method.Service.FullName}/{method.Name} {(method.IsClientStreaming ? "stream " : "")}"
-            + $"{method.InputType.FullName} -> {(method.IsServerStreaming ? "stream " : "")}{method.OutputType.FullName}"),
+            + $"{method.InputType.FullName} -> "
+            + $"{(method.IsServerStreaming ? "stream " : "")}{method.OutputType.FullName}"),
     ];
 
     private static IEnumerable<string> Proto(MessageDescriptor message) =>

@@ -88,7 +88,8 @@ internal sealed class SoloLog
     private void Append(LogEntry entry)
     {
         ulong sequence = (ulong)Entries.Count + 1;
-        Entries.Add(new AgentInput.LogEntryRead(sequence, AgentId.Parse(LoneAgent.Solo), (long)sequence * 1_000, entry));
+        Entries.Add(
+            new AgentInput.LogEntryRead(sequence, AgentId.Parse(LoneAgent.Solo), (long)sequence * 1_000, entry));
         _inputs.Enqueue(Entries[^1]);
         if (entry is LogEntry.Founded)
         {

@@ -4,7 +4,9 @@ using Xunit;
 
 namespace Swarm.UnitTests.Docs;
 
-/// <summary>Compares a generated file with the committed one, or rewrites it for <c>scripts/update-docs.sh</c>.</summary>
+/// <summary>
+/// Compares a generated file with the committed one, or rewrites it for <c>scripts/update-docs.sh</c>.
+/// </summary>
 internal static class GeneratedPage
 {
     public static string Header(string title) =>

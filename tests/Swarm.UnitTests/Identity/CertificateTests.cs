@@ -61,7 +61,8 @@ public sealed class CertificateTests : IDisposable
         X509Certificate2 later = _swarm.Issue(_swarm.AgentOf("hpc"), TimeSpan.FromHours(1));
 
         Assert.Contains("expired at 2026-05-01 13:00:00Z", _swarm.Judge(shortly).Reason!, StringComparison.Ordinal);
-        Assert.Contains("expired at 2026-05-01 13:00:00Z", _swarm.Trust.GetRejectionReason(once)!, StringComparison.Ordinal);
+        Assert.Contains(
+            "expired at 2026-05-01 13:00:00Z", _swarm.Trust.GetRejectionReason(once)!, StringComparison.Ordinal);
 
         using AuthorityFixture early = new();
         CertificateVerdict verdict = new ChainValidator(_swarm.Authority.Bundle, early.Time).Validate(later, []);

@@ -76,7 +76,8 @@ public sealed class OwnerBookTests : IDisposable
 
         Assert.Equal("bob", book.Authenticate(Prove(plain, s_body, delegation), s_body).Name);
         Assert.Contains(
-            "swarm ca user", book.Authenticate(Prove(proud, s_body, delegation), s_body).VerificationError, StringComparison.Ordinal);
+            "swarm ca user", book.Authenticate(Prove(proud, s_body, delegation), s_body).VerificationError,
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -117,13 +118,19 @@ public sealed class OwnerBookTests : IDisposable
         byte[] signature = Sign(ann, $"swarm-call-1\n/swarm.v1.Control/CancelCampaign\n{Now}");
         long then = Now;
 
-        Assert.Equal("ann", book.Authenticate([ann.RawDataMemory], "/swarm.v1.Control/CancelCampaign", then, signature).Name);
-        Assert.NotNull(book.Authenticate([ann.RawDataMemory], "/swarm.v1.Control/RetryCampaign", then, signature).VerificationError);
-        Assert.NotNull(book.Authenticate([ann.RawDataMemory], "/swarm.v1.Control/CancelCampaign", then + 1, signature).VerificationError);
+        Assert.Equal(
+            "ann", book.Authenticate([ann.RawDataMemory], "/swarm.v1.Control/CancelCampaign", then, signature).Name);
+        Assert.NotNull(
+            book.Authenticate([ann.RawDataMemory], "/swarm.v1.Control/RetryCampaign", then, signature)
+                .VerificationError);
+        Assert.NotNull(
+            book.Authenticate([ann.RawDataMemory], "/swarm.v1.Control/CancelCampaign", then + 1, signature)
+                .VerificationError);
         _swarm.Time.Advance(TimeSpan.FromMinutes(6));
         Assert.Contains(
             "clocks",
-            book.Authenticate([ann.RawDataMemory], "/swarm.v1.Control/CancelCampaign", then, signature).VerificationError,
+            book.Authenticate([ann.RawDataMemory], "/swarm.v1.Control/CancelCampaign", then, signature)
+                .VerificationError,
             StringComparison.Ordinal);
     }
 

@@ -111,7 +111,8 @@ public sealed class LabWayTests : IAsyncDisposable
     }
 
     private void Begin() =>
-        _carrying = new EmulatedPath(s_latency, 0, () => _loss, _time).ForwardAsync(_start.Reader, _end.Writer, _stop.Token);
+        _carrying =
+            new EmulatedPath(s_latency, 0, () => _loss, _time).ForwardAsync(_start.Reader, _end.Writer, _stop.Token);
 
     // Returns when the word is under way: the clock must not move before.
     private async Task SayAsync(string word)

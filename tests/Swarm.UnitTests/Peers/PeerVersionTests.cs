@@ -22,9 +22,11 @@ public sealed class PeerVersionTests
     [InlineData(5, 5, 4, 6, null)]
     [InlineData(5, 5, 4, 0, "update that one")]
     [InlineData(4, 4, 5, 5, "update this one")]
-    public void Members_link_when_their_ranges_overlap(int active, int highest, int theirs, int theirHighest, string? remedy)
+    public void Members_link_when_their_ranges_overlap(
+        int active, int highest, int theirs, int theirHighest, string? remedy)
     {
-        string? refusal = new ProtocolRange { Active = active, Highest = highest }.GetMismatch("a", "9", theirs, theirHighest);
+        string? refusal =
+            new ProtocolRange { Active = active, Highest = highest }.GetMismatch("a", "9", theirs, theirHighest);
 
         Assert.Equal(remedy, refusal?.Split(": ")[^1]);
     }

@@ -94,7 +94,8 @@ internal static class Inputs
         from digest in Nouns.Digests
         from size in Nouns.Longs
         from made in Gen.OneOf(Nouns.Activities.Select(one => (ActivityId?)one), Gen.Constant<ActivityId?>(null))
-        select (AgentInput)new AgentInput.DataRequested(new DataRequest(number, digest, null, size) { Producer = made });
+        select (AgentInput)new AgentInput.DataRequested(
+            new DataRequest(number, digest, null, size) { Producer = made });
 
     private static Gen<AgentInput> Looked =>
         from asker in Nouns.Keys

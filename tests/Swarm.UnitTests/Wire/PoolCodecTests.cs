@@ -74,7 +74,8 @@ public sealed class PoolCodecTests
         ReadOnlyMemory<byte> body = CampaignCodec.Encode(graph);
         DecodedEntry.InParts large = new(Digest.Of(body.Span), body.Length, [3, 5], Ann);
 
-        DecodedEntry.InParts read = Assert.IsType<DecodedEntry.InParts>(LogEntryCodec.Decode(LogEntryCodec.EncodeInParts(large)));
+        DecodedEntry.InParts read =
+            Assert.IsType<DecodedEntry.InParts>(LogEntryCodec.Decode(LogEntryCodec.EncodeInParts(large)));
         DecodedEntry.Part part = Assert.IsType<DecodedEntry.Part>(LogEntryCodec.Decode(LogEntryCodec.EncodePart(body)));
 
         Assert.Equal(Shape.Of(large), Shape.Of(read));
@@ -262,7 +263,8 @@ public sealed class PoolCodecTests
     private static MemberKey KeyOf(string agent, ulong sequence) =>
         new(AgentId.Parse(agent), new Incarnation(sequence));
 
-    private static LogEntry Complete(byte[] bytes) => Assert.IsType<DecodedEntry.Complete>(LogEntryCodec.Decode(bytes)).Entry;
+    private static LogEntry Complete(byte[] bytes) =>
+        Assert.IsType<DecodedEntry.Complete>(LogEntryCodec.Decode(bytes)).Entry;
 
     private static void RefusesBatch(Action<Raw.Batch> spoil, string why)
     {

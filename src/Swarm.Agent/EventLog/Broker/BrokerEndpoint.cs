@@ -31,7 +31,8 @@ internal sealed record BrokerEndpoint(AgentIdentity Identity, IPAddress Listen, 
     internal string Render(IReadOnlyList<BrokerUser> users)
     {
         LogSubjects subjects = new(Log);
-        ILookup<bool, string> entries = users.ToLookup(user => user.Agent == Owner.Text, user => RenderUser(subjects, user));
+        ILookup<bool, string> entries =
+            users.ToLookup(user => user.Agent == Owner.Text, user => RenderUser(subjects, user));
         IReadOnlyList<string> services = BrokerPermissions.Services(subjects);
         IReadOnlyList<string> pulls = BrokerPermissions.Pulls(subjects);
         IEnumerable<string> exports = services.Select(one => $$"""{ service: "{{one}}" }""")
@@ -61,7 +62,8 @@ internal sealed record BrokerEndpoint(AgentIdentity Identity, IPAddress Listen, 
         AgentId agent = AgentId.Parse(user.Agent);
         string name = CertificateNames.OfKey(Identity.Trust.Bundle.Swarm, new Digest(Convert.FromHexString(user.Key)));
         string publish = QuotedList(
-            agent == Owner ? BrokerPermissions.PublishOfHost(subjects, agent) : BrokerPermissions.Publish(subjects, agent));
+            agent == Owner
+                ? BrokerPermissions.PublishOfHost(subjects, agent) : BrokerPermissions.Publish(subjects, agent));
         string subscribe = QuotedList(BrokerPermissions.Subscribe(agent));
         return $$"""{ user: "{{name}}", permissions: { publish: [{{publish}}], subscribe: [{{subscribe}}] } }""";
     }
@@ -69,5 +71,6 @@ internal sealed record BrokerEndpoint(AgentIdentity Identity, IPAddress Listen, 
     private static string Lines(IEnumerable<string> entries) =>
         string.Concat(entries.Select(entry => $"      {entry}\n"));
 
-    private static string QuotedList(IEnumerable<string> values) => string.Join(", ", values.Select(value => $"\"{value}\""));
+    private static string QuotedList(IEnumerable<string> values) =>
+        string.Join(", ", values.Select(value => $"\"{value}\""));
 }

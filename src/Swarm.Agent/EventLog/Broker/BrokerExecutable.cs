@@ -47,7 +47,8 @@ internal sealed record BrokerExecutable(string Path, Version Version)
             .Select(folder => System.IO.Path.Combine(folder, Name))
             .FirstOrDefault(File.Exists);
 
-    private static async Task<string> QueryVersionAsync(string path, TimeSpan timeout, CancellationToken cancellationToken)
+    private static async Task<string> QueryVersionAsync(
+        string path, TimeSpan timeout, CancellationToken cancellationToken)
     {
         ProcessStartInfo start = new(path, ["--version"]) { RedirectStandardOutput = true };
         using Process process = Start(start);

@@ -152,7 +152,8 @@ internal sealed class BrokerLauncher(
 
     private void WriteConfig(IReadOnlyList<BrokerUser> users) =>
         files.WriteConfig(
-            new BrokerConfig(endpoint, Port, Executable.SupportsSyncAlways, options.MaxStoreBytes, users).Render(files));
+            new BrokerConfig(endpoint, Port, Executable.SupportsSyncAlways, options.MaxStoreBytes, users)
+                .Render(files));
 
     private BrokerDurability Plan()
     {

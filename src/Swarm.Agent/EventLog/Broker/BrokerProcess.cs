@@ -39,7 +39,8 @@ internal sealed class BrokerProcess : IAsyncDisposable
     private bool _disposed;
 
     internal BrokerProcess(
-        BrokerOptions options, string stateFolder, BrokerEndpoint endpoint, ILogger<BrokerProcess> log, TimeProvider time)
+        BrokerOptions options, string stateFolder, BrokerEndpoint endpoint, ILogger<BrokerProcess> log,
+        TimeProvider time)
     {
         _options = options;
         _files = new BrokerFiles(stateFolder);

@@ -45,7 +45,8 @@ internal sealed class BrokerUsers(string path, TrustStore trust)
         catch (Exception e) when (e is JsonException or IOException or UnauthorizedAccessException)
         {
             throw new SwarmException(
-                ErrorCode.BrokerUnavailable, $"'{path}' cannot be read ({e.Message}): remove it, and agents will request access again", e);
+                ErrorCode.BrokerUnavailable,
+                $"'{path}' cannot be read ({e.Message}): remove it, and agents will request access again", e);
         }
     }
 
@@ -76,7 +77,8 @@ internal sealed class BrokerUsers(string path, TrustStore trust)
         if (_users.Count >= Capacity && !_users.ContainsKey(user.Key))
         {
             throw new SwarmException(
-                ErrorCode.BrokerRefused, $"the broker has {Capacity} users already: use an external broker with pool.url");
+                ErrorCode.BrokerRefused,
+                $"the broker has {Capacity} users already: use an external broker with pool.url");
         }
 
         BrokerUser[] next = [.. _users.Values.Where(one => one.Key != user.Key), user];

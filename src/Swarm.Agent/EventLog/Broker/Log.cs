@@ -38,7 +38,8 @@ internal static partial class Log
     [LoggerMessage(1210, LogLevel.Error, "broker process {Pid} is unresponsive, killing it")]
     internal static partial void Stuck(ILogger log, int pid);
 
-    [LoggerMessage(1211, LogLevel.Warning, "broker exited while stream {Stream} was being updated; the update was rolled back")]
+    [LoggerMessage(
+        1211, LogLevel.Warning, "broker exited while stream {Stream} was being updated; the update was rolled back")]
     internal static partial void ChangeUndone(ILogger log, string stream);
 
     [LoggerMessage(1212, LogLevel.Information, "broker now authorizes {Count} agents")]

@@ -127,5 +127,6 @@ internal sealed class StreamUndo
     }
 
     private SwarmException Failed(string what, Exception e) => new(
-        ErrorCode.BrokerUnavailable, $"{what} ('{_folder}': {e.Message}): make it writable for this user, or free some space", e);
+        ErrorCode.BrokerUnavailable,
+        $"{what} ('{_folder}': {e.Message}): make it writable for this user, or free some space", e);
 }

@@ -53,7 +53,8 @@ internal static class ConfigEcho
     }
 
     private static string? Compare<T>(string field, T requested, T applied) =>
-        EqualityComparer<T>.Default.Equals(requested, applied) ? null : $"{field}: asked '{requested}', got '{applied}'";
+        EqualityComparer<T>.Default.Equals(requested, applied)
+            ? null : $"{field}: asked '{requested}', got '{applied}'";
 
     // Zero leaves the choice to the server.
     private static string? CompareIfSet<T>(string field, T requested, T applied)

@@ -98,7 +98,8 @@ internal sealed class ActivityRunner : IAsyncDisposable
     /// <summary>Starts an attempt. Its outcome is posted as <see cref="AgentInput.RunEnded"/>.</summary>
     internal void Start(RunOrder order)
     {
-        AttemptRun run = new(order, _fabric, _agent, _plugins, _processes, _mounts, HiddenPaths, _time, _logger, _environment, _resume);
+        AttemptRun run = new(
+            order, _fabric, _agent, _plugins, _processes, _mounts, HiddenPaths, _time, _logger, _environment, _resume);
         RunState state = new(run, _stopToken);
         if (_runs.TryAdd((order.Activity, order.Attempt), state))
         {
@@ -246,7 +247,8 @@ internal sealed class ActivityRunner : IAsyncDisposable
         bool isWanted = state.TryEnd();
         SettleDetached(state.Run, isWanted);
         Workspace workspace = state.Run.Workspace;
-        bool jobMayBeRunning = SavedJobHandle.IsIn(workspace.Root) && (state.Run.HasDetached || outcome is ActivityOutcome.Released
+        bool jobMayBeRunning =
+            SavedJobHandle.IsIn(workspace.Root) && (state.Run.HasDetached || outcome is ActivityOutcome.Released
             || (outcome is ActivityOutcome.Failed && !state.Run.IsDone));
         if (!jobMayBeRunning && (outcome is not ActivityOutcome.Succeeded || !isWanted))
         {

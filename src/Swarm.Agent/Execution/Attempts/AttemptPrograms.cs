@@ -85,7 +85,8 @@ internal sealed class AttemptPrograms(
             if (inputs.FirstOrDefault(input => input.Ref.ToString() == normal) is not { } found)
             {
                 return new PluginOutcome(
-                    ErrorCode.PluginRefused, $"its image '{Printable.Of(image)}' is not one of its inputs; declare it with .Reads(…)");
+                    ErrorCode.PluginRefused,
+                    $"its image '{Printable.Of(image)}' is not one of its inputs; declare it with .Reads(…)");
             }
 
             _container = await Container.ChooseAsync(
@@ -190,7 +191,8 @@ internal sealed class AttemptPrograms(
         spec.Options.ContainsKey(CommonOptions.Container) || spec.Options.ContainsKey(CommonOptions.Sandbox)
             ? new PluginOutcome(
                 ErrorCode.PluginRefused,
-                $"plugin '{Printable.Of(spec.Plugin)}' supports neither sandboxes nor containers; start one in the command")
+                $"plugin '{Printable.Of(spec.Plugin)}' supports neither sandboxes nor containers; start one in the "
+                + "command")
             : Options.Sandbox == SandboxUse.Always
                 ? new PluginOutcome(
                     ErrorCode.CannotStart,
@@ -205,7 +207,8 @@ internal sealed class AttemptPrograms(
         {
             // A container that runs outside our process tree has its own memory cgroup.
             confinement = _confinement ??= runner.Limits.Take(
-                _container is { IsOutsideProcessTree: true } && Needs is { } needs ? needs with { MemoryBytes = 0 } : Needs);
+                _container is { IsOutsideProcessTree: true } && Needs is { } needs
+                    ? needs with { MemoryBytes = 0 } : Needs);
             confinement.Grace = IsExternal ? null : Checkpointer.GraceOf(workspace.Order.Spec, Options);
         }
 

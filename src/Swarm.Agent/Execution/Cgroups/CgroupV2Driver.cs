@@ -54,5 +54,6 @@ internal sealed class CgroupV2Driver : ICgroupDriver
     /// <summary>Whether a mountinfo line is the v2 hierarchy.</summary>
     internal static bool IsTree(string[] mount) => mount[^3] == "cgroup2";
 
-    private static IEnumerable<int> ProcessTreeOf(int pid) => [pid, .. ProcessTable.ChildrenOf(pid).SelectMany(ProcessTreeOf)];
+    private static IEnumerable<int> ProcessTreeOf(int pid) =>
+        [pid, .. ProcessTable.ChildrenOf(pid).SelectMany(ProcessTreeOf)];
 }

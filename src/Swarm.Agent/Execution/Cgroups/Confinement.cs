@@ -31,8 +31,8 @@ internal sealed class Confinement
     internal CpuAllocator? CoreAllocator { get; init; }
 
     /// <summary>
-    /// Starts a program within the limits. The callback receives <see cref="SpawnDescriptors.Cgroup"/>, and its result is
-    /// returned.
+    /// Starts a program within the limits. The callback receives <see cref="SpawnDescriptors.Cgroup"/>, and its result
+    /// is returned.
     /// </summary>
     internal int Start(Func<int, int> start)
     {

@@ -27,7 +27,8 @@ internal sealed class MemoryMonitor : IDisposable
     private readonly ITimer _timer;
     private int _sampling;
 
-    internal MemoryMonitor(TimeProvider time) => _timer = time.CreateTimer(_ => Sample(), null, s_sampleInterval, s_sampleInterval);
+    internal MemoryMonitor(TimeProvider time) =>
+        _timer = time.CreateTimer(_ => Sample(), null, s_sampleInterval, s_sampleInterval);
 
     /// <inheritdoc/>
     public void Dispose() => _timer.Dispose();

@@ -37,7 +37,8 @@ internal sealed class ProgramLimits : IDisposable
     }
 
     /// <summary>The error for outputs that exceed the size limit; null if they fit.</summary>
-    internal string? CheckOutputSize(long sizeBytes) => _options.MaxOutputBytes > 0 && sizeBytes > _options.MaxOutputBytes
+    internal string? CheckOutputSize(long sizeBytes) =>
+        _options.MaxOutputBytes > 0 && sizeBytes > _options.MaxOutputBytes
         ? $"it produced {sizeBytes} bytes, and this agent allows at most {_options.MaxOutputBytes} per attempt; "
             + "reduce its outputs, or raise execution.maxOutputBytes"
         : null;

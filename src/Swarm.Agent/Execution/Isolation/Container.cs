@@ -108,7 +108,8 @@ internal abstract class Container(
         if (workspace.Order.Spec.Environment.FirstOrDefault(one => one.Value.AsSpan().ContainsAny('\r', '\n'))
             is { Key: { } several })
         {
-            return $"its variable '{Printable.Of(several, 60)}' has several lines, which containers do not support; read "
+            return $"its variable '{Printable.Of(several, 60)}' has several lines, which containers do not support; "
+                + "read "
                 + "them from an input";
         }
 
@@ -141,7 +142,8 @@ internal abstract class Container(
 
     /// <summary>The variables passed into the container.</summary>
     protected static IEnumerable<KeyValuePair<string, string>> ContainerVariables(
-        IReadOnlyDictionary<string, string> environment) => environment.Where(one => !s_imageVariables.Contains(one.Key));
+        IReadOnlyDictionary<string, string> environment) =>
+            environment.Where(one => !s_imageVariables.Contains(one.Key));
 
     /// <summary>Runs a program outside of containers.</summary>
     protected ValueTask<ProcessResult> CallAsync(

@@ -30,7 +30,8 @@ internal sealed class Podman(
     internal override bool IsOutsideProcessTree => true;
 
     /// <inheritdoc/>
-    protected override IEnumerable<string> LoadImageArguments => [PodmanImageLoader.Script, Shell, ImagePath, Tag, .. Command];
+    protected override IEnumerable<string> LoadImageArguments =>
+        [PodmanImageLoader.Script, Shell, ImagePath, Tag, .. Command];
 
     private string Tag => $"{PodmanImageLoader.Repository}:{ImageDigest}";
 

@@ -25,7 +25,8 @@ internal static class Sandbox
     private static readonly string[] s_system = ["--ro-bind", "/", "/", "--dev", "/dev", "--proc", "/proc"];
 
     // These make the C library load code, so they are set only inside the sandbox and not for bubblewrap itself.
-    private static readonly string[] s_loaderVariables = ["GCONV_PATH", "GLIBC_TUNABLES", "LOCPATH", "MALLOC_TRACE", "NLSPATH"];
+    private static readonly string[] s_loaderVariables =
+        ["GCONV_PATH", "GLIBC_TUNABLES", "LOCPATH", "MALLOC_TRACE", "NLSPATH"];
 
     private static readonly Lazy<bool> s_envCanSetSignals = new(EnvCanSetSignals);
 

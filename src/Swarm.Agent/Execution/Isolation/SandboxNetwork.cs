@@ -30,7 +30,8 @@ internal sealed class SandboxNetwork : IAsyncDisposable
             new ProcessSpec
             {
                 FileName = ProgramFinder.FindOwn(Sandbox.Program, runner.Options),
-                Arguments = ["--unshare-user", "--unshare-net", "--ro-bind", "/", "/", "--", "/bin/sh", "-c", HolderScript],
+                Arguments =
+                    ["--unshare-user", "--unshare-net", "--ro-bind", "/", "/", "--", "/bin/sh", "-c", HolderScript],
                 WorkingDirectory = workspace.Root,
                 Environment = RunEnvironment.Read(runner.Options, []),
                 OutputPath = Path.Combine(workspace.Root, NoteFile),

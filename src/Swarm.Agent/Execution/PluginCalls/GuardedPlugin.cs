@@ -67,7 +67,8 @@ internal class GuardedPlugin : IActivityPlugin, IAsyncDisposable
     {
         try
         {
-            PluginReport reported = await WithTimeoutAsync(token => _plugin.ReportAsync(token).AsTask(), cancellationToken);
+            PluginReport reported =
+                await WithTimeoutAsync(token => _plugin.ReportAsync(token).AsTask(), cancellationToken);
             return _fault is { } fault ? new PluginReport(false, "", [fault])
                 : new PluginReport(reported.IsUsable, reported.Version ?? "", [.. reported.Findings.OfType<string>()])
                 {
@@ -169,7 +170,8 @@ internal class GuardedPlugin : IActivityPlugin, IAsyncDisposable
         outcome ?? throw new InvalidOperationException("it returned no outcome");
 
     // On another thread, because a plugin may block before its first await.
-    private async Task<T> WithTimeoutAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken) =>
+    private async Task<T> WithTimeoutAsync<T>(
+        Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken) =>
         await Task.Run(() => call(cancellationToken), cancellationToken)
             .WaitAsync(s_callTimeout, Time, cancellationToken);
 

@@ -106,7 +106,8 @@ internal static class PluginCall
         CancellationToken cancellationToken)
     {
         ValueTask<PluginOutcome?> running = call(cancellationToken);
-        return running.IsCompleted ? await running : await AwaitOrGiveUpAsync(running.AsTask(), context, cancellationToken);
+        return running.IsCompleted
+            ? await running : await AwaitOrGiveUpAsync(running.AsTask(), context, cancellationToken);
     }
 
     /// <summary>Has a plugin probe this machine.</summary>

@@ -32,7 +32,8 @@ internal sealed class BlobService(PeerHandlers serving, CallerAuthenticator call
             http.Features.Get<IConnectionItemsFeature>()?.Items ?? new Dictionary<object, object?>();
         string caller = $"{http.Connection.RemoteIpAddress}:{http.Connection.RemotePort}";
         if (!callers.TryAuthenticate(
-            new IncomingRequest(connection, caller, http.Request.Path), PrincipalKind.Agent, out _, out string? refusal))
+            new IncomingRequest(connection, caller, http.Request.Path), PrincipalKind.Agent, out _,
+            out string? refusal))
         {
             await RefuseAsync(http, StatusCodes.Status401Unauthorized, ErrorCode.PeerRefused, refusal);
             return;

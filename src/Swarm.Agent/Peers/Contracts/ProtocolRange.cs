@@ -2,12 +2,16 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Agent.Peers.Contracts;
 
-/// <summary>The protocol versions that this agent can speak with a peer: from the swarm's active one to its highest.</summary>
+/// <summary>
+/// The protocol versions that this agent can speak with a peer: from the swarm's active one to its highest.
+/// </summary>
 internal sealed class ProtocolRange
 {
     private volatile int _active = ProtocolVersion.Oldest;
 
-    /// <summary>The active version as far as the log has been read. The oldest release demands exactly its own.</summary>
+    /// <summary>
+    /// The active version as far as the log has been read. The oldest release demands exactly its own.
+    /// </summary>
     internal int Active
     {
         get => _active;
@@ -23,7 +27,8 @@ internal sealed class ProtocolRange
         int supported = Math.Max(active, highest);
         string other = $"agent {Printable.Of(peer)} is version {Printable.Of(version)}";
         return supported < Active
-            ? $"{other} with protocol {supported}, this agent is version {PeerVersion.Text} and its swarm uses protocol "
+            ? $"{other} with protocol {supported}, this agent is version {PeerVersion.Text} and its swarm uses "
+                + "protocol "
                 + $"{Active}: update that one"
             : active > Highest
                 ? $"{other} with protocol {active}, this agent is version {PeerVersion.Text} with protocol {Highest}: "

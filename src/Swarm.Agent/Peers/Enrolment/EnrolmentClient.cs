@@ -50,7 +50,8 @@ internal sealed class EnrolmentClient : IDisposable
             TrustStore trust = EnrolmentValidator.Pin(offered.Text, token.Authority, _time);
             if (trust.Validate(_validator.Presented[0], [.. _validator.Presented.Skip(1)]).Reason is { } reason)
             {
-                throw Refuse($"the server at {_endpoint} does not belong to the authority that the token names: {reason}");
+                throw Refuse(
+                    $"the server at {_endpoint} does not belong to the authority that the token names: {reason}");
             }
 
             EnrolRequest wire = EnrolmentWire.Write(request);

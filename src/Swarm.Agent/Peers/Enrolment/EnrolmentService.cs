@@ -18,7 +18,8 @@ namespace Swarm.Agent.Peers.Enrolment;
 /// Serves enrolment and renewal requests. Only an agent with a CA or delegation issues certificates. A wrong token or
 /// proof is answered after a delay.
 /// </summary>
-internal sealed class EnrolmentService(PeerIdentity identity, CallerAuthenticator callers, ILogger log, TimeProvider time)
+internal sealed class EnrolmentService(
+    PeerIdentity identity, CallerAuthenticator callers, ILogger log, TimeProvider time)
 {
     private readonly PendingHandshakes _pending = new(time);
     private readonly AuthFailureThrottle _throttle = new(time);

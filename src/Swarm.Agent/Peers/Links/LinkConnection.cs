@@ -45,7 +45,8 @@ internal sealed class LinkConnection : IAsyncDisposable
     /// <summary>Connects with mutual TLS.</summary>
     /// <exception cref="RpcException">The peer is unreachable, or is not the expected agent.</exception>
     internal static async Task<LinkConnection> OpenAsync(
-        Uri address, SslStreamCertificateContext own, ServerCertificateValidator validator, CancellationToken cancellationToken)
+        Uri address, SslStreamCertificateContext own, ServerCertificateValidator validator,
+        CancellationToken cancellationToken)
     {
         try
         {

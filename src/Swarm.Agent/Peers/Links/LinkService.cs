@@ -19,7 +19,8 @@ namespace Swarm.Agent.Peers.Links;
 /// The server end of peer links: authenticates agents and reads their messages while their certificates remain valid.
 /// </summary>
 internal sealed class LinkService(
-    CertificateMonitor certificates, CallerAuthenticator callers, PeerHandshakeHandler admission, PeerInbox inbox, ILogger log)
+    CertificateMonitor certificates, CallerAuthenticator callers, PeerHandshakeHandler admission, PeerInbox inbox,
+    ILogger log)
 {
     private const int MaxGreetingBytes = 1024;
 
@@ -129,7 +130,8 @@ internal sealed class LinkService(
         return datagrams;
     }
 
-    private async Task ReceiveDatagramsAsync(AgentId caller, LinkDatagrams? datagrams, CancellationToken cancellationToken)
+    private async Task ReceiveDatagramsAsync(
+        AgentId caller, LinkDatagrams? datagrams, CancellationToken cancellationToken)
     {
         if (datagrams is null)
         {

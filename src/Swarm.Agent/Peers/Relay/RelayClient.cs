@@ -90,7 +90,8 @@ internal sealed class RelayClient : IAsyncDisposable
         {
             using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
             limit.CancelAfter(s_connectTimeout);
-            (_, tunnel) = await PeerDialer.OpenAsync(_relay, TlsMiddleware.Relay, _identity.Context, validator, limit.Token);
+            (_, tunnel) =
+                await PeerDialer.OpenAsync(_relay, TlsMiddleware.Relay, _identity.Context, validator, limit.Token);
             if (await tunnel.ReadAsync(new byte[ConnectSignal.Length], _stopping.Token) > 0)
             {
                 _failures = 0;

@@ -65,7 +65,8 @@ public static class Authority
     /// </summary>
     /// <returns>The state folders that now have the list.</returns>
     /// <exception cref="SwarmException">There is no CA.</exception>
-    public static IReadOnlyList<string> DistributeTrustList(string folder, IEnumerable<string> stateFolders, TimeProvider time)
+    public static IReadOnlyList<string> DistributeTrustList(
+        string folder, IEnumerable<string> stateFolders, TimeProvider time)
     {
         using AuthorityFolder opened = AuthorityFolder.Open(folder, NullLogger.Instance, time);
         return [.. stateFolders.Where(state => TryCopyTrustList(IdentityFolder.OfAgent(state), opened, time))];

@@ -295,7 +295,8 @@ internal sealed class AuthorityFolder : IDisposable
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             throw new SwarmException(
-                ErrorCode.PeerRefused, $"the folder '{folder}' cannot be created ({e.Message}): name another --folder", e);
+                ErrorCode.PeerRefused, $"the folder '{folder}' cannot be created ({e.Message}): name another --folder",
+                e);
         }
     }
 }

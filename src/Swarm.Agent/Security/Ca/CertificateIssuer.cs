@@ -13,7 +13,8 @@ namespace Swarm.Agent.Security.Ca;
 /// <param name="log">The logger.</param>
 /// <param name="time">The clock.</param>
 internal sealed class CertificateIssuer(
-    CertificateAuthority authority, IssuanceStore issuances, Func<string> trust, ILogger log, TimeProvider time) : IDisposable
+    CertificateAuthority authority, IssuanceStore issuances, Func<string> trust, ILogger log, TimeProvider time)
+        : IDisposable
 {
     /// <summary>The certificate validity unless the token specifies one. Agents renew automatically.</summary>
     internal static readonly TimeSpan DefaultValidity = TimeSpan.FromDays(30);
@@ -82,7 +83,8 @@ internal sealed class CertificateIssuer(
         if (presented.Chain.Min(one => one.NotAfter) >= authority.NotAfter)
         {
             throw Refuse(
-                $"the issuing certificate expires at {authority.NotAfter:u}, no later than the one to renew: the operator "
+                $"the issuing certificate expires at {authority.NotAfter:u}, no later than the one to renew: the "
+                + "operator "
                 + "must renew it with 'swarm ca token --issuer'");
         }
 

@@ -48,7 +48,8 @@ internal sealed record EnrolmentToken(
         TryParse(text, out EnrolmentToken? read)
             ? read
             : throw new FormatException(
-                $"The token is malformed or truncated. Tokens begin with '{Prefix}' and are printed by 'swarm ca token'.");
+                $"The token is malformed or truncated. Tokens begin with '{Prefix}' and are printed by 'swarm ca "
+                + "token'.");
 
     /// <summary>Parses a token; false if it is malformed or truncated.</summary>
     internal static bool TryParse(string text, [NotNullWhen(true)] out EnrolmentToken? token)

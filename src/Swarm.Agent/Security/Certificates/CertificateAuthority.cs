@@ -72,7 +72,8 @@ internal sealed class CertificateAuthority : IDisposable
     }
 
     /// <summary>When a root certificate was created, to the second.</summary>
-    internal static DateTimeOffset CreatedAt(X509Certificate2 root) => root.NotBefore.ToUniversalTime() + s_rootBackdate;
+    internal static DateTimeOffset CreatedAt(X509Certificate2 root) =>
+        root.NotBefore.ToUniversalTime() + s_rootBackdate;
 
     /// <summary>Issues a certificate.</summary>
     /// <param name="who">The subject.</param>
@@ -93,7 +94,8 @@ internal sealed class CertificateAuthority : IDisposable
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"the issuing certificate expired at {NotAfter:u}: renew it with 'swarm ca token --issuer' by the operator "
+                $"the issuing certificate expired at {NotAfter:u}: renew it with 'swarm ca token --issuer' by the "
+                + "operator "
                 + "and 'swarm ca join' here");
         }
 

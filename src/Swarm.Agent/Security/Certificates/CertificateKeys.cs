@@ -30,7 +30,8 @@ internal static class CertificateKeys
         {
             key.Dispose();
             throw new SwarmException(
-                ErrorCode.PeerRefused, $"{file.Description} '{file.Path}' is not a PEM key: restore it from your backup", e);
+                ErrorCode.PeerRefused,
+                $"{file.Description} '{file.Path}' is not a PEM key: restore it from your backup", e);
         }
     }
 

@@ -26,7 +26,8 @@ internal sealed class AgentIdentity : IDisposable
     private volatile Delegation? _delegation;
     private volatile CertificateIssuer? _authority;
 
-    private AgentIdentity(IdentityFolder folder, TrustStore trust, LoadedCertificate current, ILogger log, TimeProvider time)
+    private AgentIdentity(
+        IdentityFolder folder, TrustStore trust, LoadedCertificate current, ILogger log, TimeProvider time)
     {
         Folder = folder;
         Trust = trust;
@@ -81,7 +82,8 @@ internal sealed class AgentIdentity : IDisposable
         {
             throw new SwarmException(
                 ErrorCode.PeerRefused,
-                $"the certificate in '{folder.Folder}' belongs to {current.Verdict.Who}, not to agent {agent}: start it with "
+                $"the certificate in '{folder.Folder}' belongs to {current.Verdict.Who}, not to agent {agent}: start "
+                + "it with "
                 + "that name, or enrol this one with 'swarm ca join'");
         }
 

@@ -35,7 +35,8 @@ internal sealed class CallerAuthenticator(AgentIdentity identity, ILogger log)
         caller = state?.Verdict;
         refusal = caller is null ? "this connection is not secured"
             : identity.Trust.GetRejectionReason(caller)
-                ?? (caller.Who!.Kind == kind ? null : $"{caller.Who} may not make this request; it requires a certificate of another "
+                ?? (caller.Who!.Kind == kind
+                    ? null : $"{caller.Who} may not make this request; it requires a certificate of another "
                     + "kind");
         if (refusal is not null && state?.IsFirstRefusal() != false)
         {

@@ -65,7 +65,8 @@ internal static class TlsMiddleware
             CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
             AllowTlsResume = false,
             RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
-                RecordClientCertificate(connection, identity.Trust, ServerCertificateValidator.CopyOf(certificate, chain)),
+                RecordClientCertificate(
+                    connection, identity.Trust, ServerCertificateValidator.CopyOf(certificate, chain)),
         };
 
     // An invalid certificate does not abort the handshake, so that each call can be refused with a readable reason.
@@ -94,7 +95,8 @@ internal static class TlsMiddleware
 
         if (!state.HasRequests)
         {
-            string caller = state.Verdict is { } presented ? presented.Reason ?? presented.Who!.ToString() : "it is not secured";
+            string caller =
+                state.Verdict is { } presented ? presented.Reason ?? presented.Who!.ToString() : "it is not secured";
             Log.CallerLeft(log, $"{connection.RemoteEndPoint}", caller);
         }
     }

@@ -29,7 +29,8 @@ internal sealed class ChainValidator(TrustBundle trust, TimeProvider time)
         return ((problems & Foreign) != 0, isValid) switch
         {
             (true, _) => CertificateVerdict.Refused(
-                $"the certificate {NameOf(leaf)} was not issued by this swarm's authority ({trust.Swarm[..8]}): enrol with "
+                $"the certificate {NameOf(leaf)} was not issued by this swarm's authority ({trust.Swarm[..8]}): enrol "
+                + "with "
                 + "'swarm ca join' and a token from this swarm's operator"),
             (_, false) when problems == X509ChainStatusFlags.NotTimeValid => OutOfTime(certificates, at),
             (_, false) => CertificateVerdict.Refused($"the certificate {NameOf(leaf)} is invalid ({problems})"),
@@ -45,7 +46,8 @@ internal sealed class ChainValidator(TrustBundle trust, TimeProvider time)
             one => one.NotBefore.ToUniversalTime() > now || one.NotAfter.ToUniversalTime() < now);
         return CertificateVerdict.Refused(
             first.NotBefore.ToUniversalTime() > now
-                ? $"the certificate {NameOf(first)} is not valid until {first.NotBefore.ToUniversalTime():u}: synchronize the "
+                ? $"the certificate {NameOf(first)} is not valid until {first.NotBefore.ToUniversalTime():u}: "
+                    + "synchronize the "
                     + "clocks of both sides"
                 : $"the certificate {NameOf(first)} expired at {first.NotAfter.ToUniversalTime():u}: enrol it again "
                     + "with 'swarm ca join'");
@@ -72,7 +74,8 @@ internal sealed class ChainValidator(TrustBundle trust, TimeProvider time)
         return groups.Count == 0 || certificates.Length == 1
             ? new CertificateVerdict(facts, CertificateKeys.DigestOf(certificates[0]), Reason: null) { Groups = groups }
             : CertificateVerdict.Refused(
-                $"the certificate {NameOf(certificates[0])} has groups, which only the authority may grant, not a delegated "
+                $"the certificate {NameOf(certificates[0])} has groups, which only the authority may grant, not a "
+                + "delegated "
                 + "issuer: get another with 'swarm ca user' where the authority's folder is");
     }
 

@@ -59,7 +59,8 @@ internal sealed class OrderAuthenticator(ILogger log, TimeProvider time)
             claimed.User.Proof is not { } proof
                 ? ProofVerifier.Unverified("the order is unsigned: send it with a user's certificate", out _)
             : Math.Abs(claimed.AtMicros - brokerMicros) > s_maxSkew.TotalMicroseconds
-                ? ProofVerifier.Unverified("the order was signed more than ten minutes from the broker's time: synchronize the clocks", out _)
+                ? ProofVerifier.Unverified(
+                    "the order was signed more than ten minutes from the broker's time: synchronize the clocks", out _)
             : _verifier.Verify(
                 proof,
                 ProofVerifier.Statement(Purpose, request, claimed.AtMicros.ToString(CultureInfo.InvariantCulture)),

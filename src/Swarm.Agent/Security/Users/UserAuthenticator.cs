@@ -33,9 +33,11 @@ internal sealed class UserAuthenticator(AgentIdentity identity, ILogger log, Tim
     {
         CampaignOwner claimed = submitted.Owner;
         CampaignOwner found = claimed.Proof is { } proof
-            ? Authenticate(proof, submitted.Body, DateTimeOffset.UnixEpoch.AddMicroseconds(brokerMicros), out var verdict)
+            ? Authenticate(
+                proof, submitted.Body, DateTimeOffset.UnixEpoch.AddMicroseconds(brokerMicros), out var verdict)
             : ProofVerifier.Unverified("the campaign is unsigned", out verdict);
-        if (found.VerificationError is null && (found.Name != claimed.Name || !found.Groups.SequenceEqual(claimed.Groups)))
+        if (found.VerificationError is null
+            && (found.Name != claimed.Name || !found.Groups.SequenceEqual(claimed.Groups)))
         {
             found = ProofVerifier.Unverified(
                 $"it names {Printable.Of(claimed.Name, 60)} as its owner, but {found} signed it", out verdict);
@@ -70,7 +72,8 @@ internal sealed class UserAuthenticator(AgentIdentity identity, ILogger log, Tim
         long skew = Math.Abs((time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond
             - atMicros);
         return skew > s_maxSkew.TotalMicroseconds
-            ? ProofVerifier.Unverified("the request was signed too long ago: synchronize the clocks of both sides", out _)
+            ? ProofVerifier.Unverified(
+                "the request was signed too long ago: synchronize the clocks of both sides", out _)
             : Authenticate(
                 new OwnerProof(certificates, signature),
                 ProofVerifier.Statement(CallPurpose, method, atMicros.ToString(CultureInfo.InvariantCulture)),

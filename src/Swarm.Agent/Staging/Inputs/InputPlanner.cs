@@ -152,7 +152,8 @@ internal sealed class InputPlanner(
                 ErrorCode.InputMissing, $"'{Printable.Of(output.Activity)}' produced no outputs", producer);
         }
 
-        IReadOnlyList<OutputFile> all = produced.Manifest.Files ?? await ReadManifestAsync(produced, producer, cancellationToken);
+        IReadOnlyList<OutputFile> all =
+            produced.Manifest.Files ?? await ReadManifestAsync(produced, producer, cancellationToken);
         bool fetched = produced.Manifest.Files is null;
         List<PlannedFile> planned = SelectFiles(output, input, all, _graph.Activities[producer]);
         await store.EnsureEmptyBlobAsync(all, pins, cancellationToken);
@@ -160,7 +161,8 @@ internal sealed class InputPlanner(
             planned.Select(file => (file.Digest!.Value, file.SizeBytes)),
             order.Activity with { Index = producer },
             cancellationToken);
-        fetched |= (await Task.WhenAll(planned.Select(file => EnsureOutputAsync(file, produced, producer, cancellationToken))))
+        fetched |= (await Task.WhenAll(
+            planned.Select(file => EnsureOutputAsync(file, produced, producer, cancellationToken))))
             .Any(wasFetched => wasFetched);
         if (fetched && all.All(file => store.SizeOf(file.Digest) is not null))
         {
@@ -296,7 +298,8 @@ internal sealed class InputPlanner(
         }
     }
 
-    private Task<bool> EnsureFromPeerAsync(OutputFile file, DataRef.At at, CancellationToken cancellationToken) => EnsureAsync(
+    private Task<bool> EnsureFromPeerAsync(OutputFile file, DataRef.At at, CancellationToken cancellationToken) =>
+        EnsureAsync(
         file.Digest,
         $"'{Printable.Of(file.Path)}' of '{Printable.Of(at.ToString())}'",
         -1,

@@ -125,7 +125,8 @@ internal sealed class CheckpointFiles(
 
     // The program still runs. The file is opened without the advisory lock that .NET takes, which could fail the
     // program's own lock, and is checked after opening: a folder on its path may have become a link meanwhile.
-    private async Task<OutputFile> StoreAsync(FoundFile file, ContentPins.Scope use, CancellationToken cancellationToken)
+    private async Task<OutputFile> StoreAsync(
+        FoundFile file, ContentPins.Scope use, CancellationToken cancellationToken)
     {
         int descriptor = Libc.Open(file.Path, Libc.ReadOnly | Libc.CloseOnExec | Libc.NonBlocking);
         using SafeFileHandle source = descriptor >= 0 ? new SafeFileHandle(descriptor, ownsHandle: true)

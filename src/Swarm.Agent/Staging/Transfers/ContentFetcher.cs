@@ -55,7 +55,8 @@ internal sealed class ContentFetcher(
         _inFlight.GetAsync(
             $"pool {digest}",
             () => traffic.InSlotAsync(
-                sizeBytes is >= 0 and <= SmallBlobFetcher.MaxBytes, () => TransferFromPoolAsync(digest, sizeBytes), stopping),
+                sizeBytes is >= 0 and <= SmallBlobFetcher.MaxBytes, () => TransferFromPoolAsync(digest, sizeBytes),
+                stopping),
             cancellationToken);
 
     /// <summary>Waits for all transfers to end. Partial downloads are kept for the next process.</summary>

@@ -15,7 +15,8 @@ internal sealed class MoverCatalog(IReadOnlyList<IDataMover> movers, TimeProvide
 
     /// <summary>The owner for whom movers act in an attempt; anonymous if this agent distrusts the claim.</summary>
     internal static DataOwner OwnerOf(RunOrder order) =>
-        order.Owner is { VerificationError: null } owner ? new DataOwner(owner.Name, owner.Groups) : DataOwner.Anonymous;
+        order.Owner is { VerificationError: null } owner
+            ? new DataOwner(owner.Name, owner.Groups) : DataOwner.Anonymous;
 
     /// <summary>The movers that can fetch from a location, cheapest first for that number of files.</summary>
     internal IReadOnlyList<IDataMover> Fetching(DataRef.Uri remote, int files) =>

@@ -29,13 +29,15 @@ internal sealed class RemoteFetcher(
         IReadOnlyList<IDataMover> shared = catalog.Fetching(location, AssumedFileCount);
         IDataMover[] movers = [.. shared.Select(mover => mover.ForOwner(owner))];
         string scope = movers.SequenceEqual(shared) ? ProtectedContent.Public : ProtectedContent.ScopeOf(owner);
-        return _inFlight.GetAsync(scope + location, () => TransferAsync(location, campaign, movers, scope), cancellationToken);
+        return _inFlight.GetAsync(
+            scope + location, () => TransferAsync(location, campaign, movers, scope), cancellationToken);
     }
 
     /// <summary>Waits for all transfers to end. Partial downloads are kept for the next process.</summary>
     internal Task WhenAllAsync() => _inFlight.WhenAllAsync();
 
-    private async Task<RemoteOutcome> TransferAsync(DataRef.Uri location, string campaign, IDataMover[] movers, string scope)
+    private async Task<RemoteOutcome> TransferAsync(
+        DataRef.Uri location, string campaign, IDataMover[] movers, string scope)
     {
         using TransferLimiter.Flow flow = await traffic.BeginAsync(location, isUpload: false, campaign, stopping);
         List<string> reasons = [];

@@ -208,7 +208,8 @@ internal sealed class RemoteTransfer(
             File.Delete(path);
             throw new SwarmException(
                 ErrorCode.ChecksumMismatch,
-                $"'{shown}' arrived with the digest {taken.Digest}, but its source reports {expected}; it was discarded");
+                $"'{shown}' arrived with the digest {taken.Digest}, but its source reports {expected}; it was "
+                + "discarded");
         }
 
         versions.Add(Scope + location, file, taken.Digest);

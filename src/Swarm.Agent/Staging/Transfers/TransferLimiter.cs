@@ -73,8 +73,8 @@ internal sealed class TransferLimiter(FabricOptions options, TimeProvider time)
         BeginAsync(link, campaign, options.LinkTransfers is null ? [] : [SlotsOf(link)], cancellationToken);
 
     /// <summary>
-    /// Starts an upload (<paramref name="isUpload"/>) or download with an external location, once its link and a slot are
-    /// free.
+    /// Starts an upload (<paramref name="isUpload"/>) or download with an external location, once its link and a slot
+    /// are free.
     /// </summary>
     internal ValueTask<Flow> BeginAsync(
         DataRef.Uri location, bool isUpload, string campaign, CancellationToken cancellationToken)
@@ -157,7 +157,8 @@ internal sealed class TransferLimiter(FabricOptions options, TimeProvider time)
     }
 
     /// <summary>One transfer over a link.</summary>
-    internal sealed class Flow(TransferLimiter limiter, string link, string campaign, SemaphoreSlim[] slots) : IDisposable
+    internal sealed class Flow(TransferLimiter limiter, string link, string campaign, SemaphoreSlim[] slots)
+        : IDisposable
     {
         private readonly long _start = limiter.Now;
         private long _bytes;

@@ -75,7 +75,8 @@ internal sealed class LedgerContentNeeds(AgentId self, ICoreReader reader, TimeP
     }
 
     // Returns whether more intermediate outputs or checkpoints may be spent later.
-    private static bool Classify(CampaignQueries campaign, List<OutputManifest> spent, List<OutputManifest> finalOutputs)
+    private static bool Classify(
+        CampaignQueries campaign, List<OutputManifest> spent, List<OutputManifest> finalOutputs)
     {
         bool isLeft = false;
         for (int i = 0; i < campaign.Graph.Activities.Count; i++)

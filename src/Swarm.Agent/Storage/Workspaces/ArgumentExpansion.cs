@@ -48,7 +48,8 @@ internal sealed partial class ArgumentExpansion
             {
                 int end = at + substitution.Text.Length;
                 expanded ??= new StringBuilder();
-                expanded.Append(argument, copied, at - copied).Append(end < argument.Length ? substitution.AsPrefix : substitution.Exact);
+                expanded.Append(argument, copied, at - copied)
+                    .Append(end < argument.Length ? substitution.AsPrefix : substitution.Exact);
                 copied = at = end;
             }
         }
@@ -82,7 +83,8 @@ internal sealed partial class ArgumentExpansion
         if (input.Ref is DataRef.Output { Path.Length: 0 } whole)
         {
             string folder = Path.Combine(workingDir, input.Name);
-            _substitutions.Add(new Substitution(whole.ToString(), staged.Paths.Count == 1 ? staged.Paths[0] : folder, folder));
+            _substitutions.Add(
+                new Substitution(whole.ToString(), staged.Paths.Count == 1 ? staged.Paths[0] : folder, folder));
         }
         else if (input.Ref.ToString() is { } text && text != input.Name)
         {

@@ -194,7 +194,8 @@ internal sealed class ConsensusReplica(ReplicatedState state, BallotTimeout time
     {
         if (cast.Vote.Voter != from || (cast.Vote.Phase == VotePhase.Commit && !cast.Vote.IsSigned))
         {
-            outbox.Observe(new AgentEvent.PeerMisbehaved(from, "a vote on behalf of another member, or an unsigned commit"));
+            outbox.Observe(
+                new AgentEvent.PeerMisbehaved(from, "a vote on behalf of another member, or an unsigned commit"));
         }
         else if (Find(cast.Vote.Slot) is { } round)
         {

@@ -237,7 +237,9 @@ internal sealed class Round(RoundContext context)
     {
         foreach (SignedVote vote in decision.Commits)
         {
-            AddEvidence(_proposals.FindEquivocation(vote) ?? _prepares.FindEquivocation(vote) ?? _commits.FindEquivocation(vote));
+            AddEvidence(
+                _proposals.FindEquivocation(vote) ?? _prepares.FindEquivocation(vote)
+                    ?? _commits.FindEquivocation(vote));
         }
     }
 
@@ -262,7 +264,8 @@ internal sealed class Round(RoundContext context)
     {
         Enter(ballot, now);
         BallotChange change = new(
-            Slot, ballot, _lock, [.. _seen.Select(seen => new BallotMark(seen.Key, seen.Value))], context.Self, default);
+            Slot, ballot, _lock, [.. _seen.Select(seen => new BallotMark(seen.Key, seen.Value))], context.Self,
+            default);
         context.Sign(new PeerMessage.BallotChanged(change, _lock is { } mark ? BatchOf(mark.Batch) : null), outbox);
     }
 

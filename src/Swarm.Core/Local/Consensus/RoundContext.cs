@@ -96,5 +96,6 @@ internal sealed record RoundContext(Digest Swarm, Slot Slot, Committee Committee
 
     // In a smaller committee, no member may be left to resend the commit if the proposer fails.
     private bool IsDirectCommit(PeerMessage.VoteCast cast) =>
-        Committee.Members.Count >= MinSizeForDirectCommit && cast.Vote.Phase == VotePhase.Commit && cast.ProposerSignature.IsEmpty;
+        Committee.Members.Count >= MinSizeForDirectCommit && cast.Vote.Phase == VotePhase.Commit
+        && cast.ProposerSignature.IsEmpty;
 }

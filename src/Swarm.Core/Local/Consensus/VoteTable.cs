@@ -19,7 +19,8 @@ internal sealed class VoteTable
             ? In(vote.Ballot).Add(vote) : null;
 
     /// <summary>An equivocation proof if the vote conflicts with its voter's stored vote.</summary>
-    internal EquivocationProof? FindEquivocation(SignedVote vote) => _ballots.GetValueOrDefault(vote.Ballot)?.FindEquivocation(vote);
+    internal EquivocationProof? FindEquivocation(SignedVote vote) =>
+        _ballots.GetValueOrDefault(vote.Ballot)?.FindEquivocation(vote);
 
     /// <summary>Advances to a later ballot and drops the ballots that leave the window.</summary>
     internal void Enter(int ballot)

@@ -34,7 +34,8 @@ internal sealed class DataRequestTracker(
     /// <summary>Starts a request.</summary>
     internal void Start(DataRequest request, AgentId self, Instant now, Outbox outbox)
     {
-        PendingRequest open = new(request) { AskedAt = now, Likely = gossip.IsEnabled ? _likely.Of(request, self, now) : [] };
+        PendingRequest open =
+            new(request) { AskedAt = now, Likely = gossip.IsEnabled ? _likely.Of(request, self, now) : [] };
         _open[request.Number] = open;
         Ask(open, self, outbox);
         Decide(open, self, now, outbox);
@@ -55,7 +56,8 @@ internal sealed class DataRequestTracker(
         if (_open.TryGetValue(offered.Number, out PendingRequest? open))
         {
             open.Replies[from] =
-                offered.Offer is { } offer && offer.Holder == from && IsAuthoritative(open.Request, from) ? offer : null;
+                offered.Offer is { } offer && offer.Holder == from && IsAuthoritative(open.Request, from)
+                    ? offer : null;
             Decide(open, self, now, outbox);
         }
     }

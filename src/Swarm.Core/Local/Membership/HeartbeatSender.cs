@@ -71,7 +71,8 @@ internal sealed class HeartbeatSender(CoreSettings settings, FailureDetector det
 
     private IEnumerable<AgentId> RecipientsIn(ReplicatedState state, MemberKey self) =>
         detector.Listeners is not { } observers
-            ? (state.Views.Roster.Candidates.Count <= MaxCandidateRecipients ? state.Views.Roster.Candidates : state.View.Members)
+            ? (state.Views.Roster.Candidates.Count <= MaxCandidateRecipients
+                ? state.Views.Roster.Candidates : state.View.Members)
                 .Select(member => member.Agent)
             : observers.Union(survey.NextTargets()).Union(Enumerable.Range(0, state.View.Buckets)
                 .Select(state.CommitteeOf)

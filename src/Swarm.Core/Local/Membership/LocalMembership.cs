@@ -11,7 +11,8 @@ namespace Swarm.Core.Local.Membership;
 /// This process's own membership: it requests to join, learns its incarnation from its own log entry, refutes loss
 /// claims, and announces its leave.
 /// </summary>
-internal sealed class LocalMembership(CoreSettings settings, AgentId agent, Rng rng, ReplicatedState state, AppendTracker appends)
+internal sealed class LocalMembership(
+    CoreSettings settings, AgentId agent, Rng rng, ReplicatedState state, AppendTracker appends)
 {
     // An agent that is removed again soon after rejoining backs off exponentially, so that one bad link does not cause
     // a view change every few seconds.
@@ -93,7 +94,8 @@ internal sealed class LocalMembership(CoreSettings settings, AgentId agent, Rng 
         {
             _isEvicted = true;
             outbox.Add(new Effect.Stop(
-                $"an operator evicted agent '{agent}' ({reason}); run 'swarm agent pardon {agent}' at another agent to readmit it"));
+                $"an operator evicted agent '{agent}' ({reason}); run 'swarm agent pardon {agent}' at another agent to "
+                + "readmit it"));
         }
     }
 

@@ -44,9 +44,11 @@ internal sealed class ProtocolUpgrader(CoreSettings settings, ReplicatedState st
     {
         int common = state.Views.CommonProtocol;
         _possibleSince = common > state.Views.Protocol ? _possibleSince ?? now : null;
-        if (_possibleSince is { } since && now.Since(since) >= state.View.IndexOf(self.Agent) * settings.AppendRankMicros)
+        if (_possibleSince is { } since
+            && now.Since(since) >= state.View.IndexOf(self.Agent) * settings.AppendRankMicros)
         {
-            appends.TryAppend(new AppendKey(AppendPurpose.Protocol), new LogEntry.ProtocolActivated(common), now, outbox);
+            appends.TryAppend(
+                new AppendKey(AppendPurpose.Protocol), new LogEntry.ProtocolActivated(common), now, outbox);
         }
     }
 }

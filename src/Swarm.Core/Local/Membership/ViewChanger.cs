@@ -11,7 +11,8 @@ namespace Swarm.Core.Local.Membership;
 /// Drives view changes: proposes the next view, collects votes, and appends the view once a quorum agrees. Several
 /// proposals may circulate; the first valid one in the log wins.
 /// </summary>
-internal sealed class ViewChanger(CoreSettings settings, ReplicatedState state, FailureDetector detector, AppendTracker appends)
+internal sealed class ViewChanger(
+    CoreSettings settings, ReplicatedState state, FailureDetector detector, AppendTracker appends)
 {
     private const int KeptVotes = 4;
     private const int InitialFanout = 4;

@@ -62,7 +62,8 @@ internal sealed class GossipRouter(ReplicatedState state, Rng rng)
     private void Forward(PeerMessage.Gossiped gossip, MemberKey from, Outbox outbox)
     {
         RingMap current = state.Rings.In(state.View);
-        RingMap? matching = Matches(current, gossip) ? current : state.Rings.Previous is { } before && Matches(before, gossip) ? before
+        RingMap? matching =
+            Matches(current, gossip) ? current : state.Rings.Previous is { } before && Matches(before, gossip) ? before
             : null;
         MemberView view = (matching ?? current).View;
         int place = view.IndexOf(_self.Agent);

@@ -212,9 +212,11 @@ internal sealed class OverlayAgreement(CoreSettings settings, ReplicatedState st
         || (NextGeneration == 1 && !_ballot.HasEvaluated(_self)
             && _rows.Count(row => row is not null) * 100 >= _rows.Length * RequiredPercent);
 
-    private int RequiredPercent => _rows.Length > LatencySurvey.MaxMeshSize ? MinReportPercentWithLandmarks : MinReportPercent;
+    private int RequiredPercent =>
+        _rows.Length > LatencySurvey.MaxMeshSize ? MinReportPercentWithLandmarks : MinReportPercent;
 
-    private RingTask CreateTask(MemberKey by) => new(by, state.View.Epoch, NextGeneration, new LatencyReports([.. _rows]))
+    private RingTask CreateTask(MemberKey by) =>
+        new(by, state.View.Epoch, NextGeneration, new LatencyReports([.. _rows]))
     {
         Current = NextGeneration > 1 ? state.Rings.In(state.View).Rings : null,
     };
@@ -225,7 +227,8 @@ internal sealed class OverlayAgreement(CoreSettings settings, ReplicatedState st
     {
         Start = Rank == 0 && !state.Rings.In(state.View).IsHashOrdered ? state.Rings.In(state.View).Rings : null,
         Steps = Math.Min(settings.RingSteps, settings.RingSteps / 100 * _rows.Length),
-        Seed = Rng.Mix(state.Views.Swarm.Prefix + ((ulong)state.View.Epoch << 16) + ((ulong)NextGeneration << 4) + (ulong)Rank),
+        Seed = Rng.Mix(
+            state.Views.Swarm.Prefix + ((ulong)state.View.Epoch << 16) + ((ulong)NextGeneration << 4) + (ulong)Rank),
     };
 
     private static bool IsGain(RingTaskResult result, int divisor)

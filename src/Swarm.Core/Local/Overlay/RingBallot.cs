@@ -43,7 +43,8 @@ internal sealed class RingBallot(Committee committee, Digest swarm)
 
     /// <summary>Records the evaluation of a proposal. Only each proposer's latest counts.</summary>
     internal void Add(RingTaskResult result, bool isAcceptable) => _evaluated[result.By.Agent] =
-        new EvaluatedProposal(result.By, result.Proposal, result.Proposal.DigestIn(swarm), result.Diameter, isAcceptable);
+        new EvaluatedProposal(
+            result.By, result.Proposal, result.Proposal.DigestIn(swarm), result.Diameter, isAcceptable);
 
     internal void Add(RingVote vote)
     {
@@ -72,7 +73,8 @@ internal sealed class RingBallot(Committee committee, Digest swarm)
         _votes.GetValueOrDefault(rings)?.GetValueOrDefault(voter.Agent);
 
     /// <summary>The first choice: the rings with the smallest diameter.</summary>
-    internal Digest Best() => Acceptable.OrderBy(evaluated => evaluated.Diameter).ThenBy(evaluated => evaluated.Rings).First().Rings;
+    internal Digest Best() =>
+        Acceptable.OrderBy(evaluated => evaluated.Diameter).ThenBy(evaluated => evaluated.Rings).First().Rings;
 
     /// <summary>
     /// The fallback choice: the rings with the most votes from others, with ties rotating among proposers. An
@@ -87,7 +89,8 @@ internal sealed class RingBallot(Committee committee, Digest swarm)
     /// </summary>
     internal (MemberKey By, LogEntry.RingsInstalled Entry)? Chosen()
     {
-        EvaluatedProposal? chosen = _evaluated.Values.FirstOrDefault(evaluated => VotesFor(evaluated.Rings) >= committee.Quorum.Size);
+        EvaluatedProposal? chosen =
+            _evaluated.Values.FirstOrDefault(evaluated => VotesFor(evaluated.Rings) >= committee.Quorum.Size);
         return chosen is null ? null : (chosen.By, new LogEntry.RingsInstalled(
             chosen.Proposal, [.. _votes[chosen.Rings].Values.Take(committee.Quorum.Size)]));
     }
@@ -102,5 +105,6 @@ internal sealed class RingBallot(Committee committee, Digest swarm)
     /// <param name="Rings">Its digest.</param>
     /// <param name="Diameter">Its diameter under this member's latencies.</param>
     /// <param name="IsAcceptable">Whether this member may vote for it.</param>
-    private sealed record EvaluatedProposal(MemberKey By, RingProposal Proposal, Digest Rings, int Diameter, bool IsAcceptable);
+    private sealed record EvaluatedProposal(
+        MemberKey By, RingProposal Proposal, Digest Rings, int Diameter, bool IsAcceptable);
 }

@@ -17,7 +17,8 @@ public sealed class PilotAutoscaler(AutoscaleRules rules)
     public void OnEnded(bool hasWorked, Instant now)
     {
         _failedStarts = hasWorked ? 0 : Math.Min(_failedStarts + 1, 16);
-        long backoff = hasWorked ? 0 : Math.Min(rules.MaxBackoffMicros, rules.FirstBackoffMicros << (_failedStarts - 1));
+        long backoff =
+            hasWorked ? 0 : Math.Min(rules.MaxBackoffMicros, rules.FirstBackoffMicros << (_failedStarts - 1));
         _backoffUntil = now.Plus(backoff);
     }
 

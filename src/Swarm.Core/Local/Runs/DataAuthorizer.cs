@@ -21,7 +21,8 @@ internal readonly struct DataAuthorizer(MemberView view, Func<CampaignId, Campai
             string? refusal = input.Ref switch
             {
                 DataRef.At at => GetReadRefusalReason(self, own, at, owner),
-                DataRef.Uri { Scheme: "file" or "local" } file => own.Allow.GetPathRefusalReason(self, owner, file.Rest),
+                DataRef.Uri { Scheme: "file" or "local" } file =>
+                    own.Allow.GetPathRefusalReason(self, owner, file.Rest),
                 _ => null,
             };
             if (refusal is not null)
@@ -34,7 +35,8 @@ internal readonly struct DataAuthorizer(MemberView view, Func<CampaignId, Campai
         foreach (DataRef output in activity.Outputs)
         {
             if (output is DataRef.At at
-                && (own.Allow.GetPathRefusalReason(self, owner, at.Path) ?? CheckCampaignOwner(at, owner, "write there")) is { } refusal)
+                && (own.Allow.GetPathRefusalReason(self, owner, at.Path)
+                    ?? CheckCampaignOwner(at, owner, "write there")) is { } refusal)
             {
                 return refusal;
             }
@@ -68,7 +70,8 @@ internal readonly struct DataAuthorizer(MemberView view, Func<CampaignId, Campai
         string shown = Printable.Of(at.ToString(), 100);
         return at.Path.Split('/') is [_, var name, ..]
             && CampaignId.TryParse(name, out CampaignId id) && ownerOf(id) is { } owner
-                ? CampaignPermissions.GetRefusalReason(user, owner, action) is { } refusal ? $"'{shown}': {refusal}" : null
+                ? CampaignPermissions.GetRefusalReason(user, owner, action) is { } refusal
+                    ? $"'{shown}': {refusal}" : null
                 : $"'{shown}' also contains other users' outputs: name one of your own campaigns, as in "
                     + $"{at.Place}://{RefPath.Campaigns}/ID/PATH, or another folder";
     }

@@ -12,7 +12,8 @@ namespace Swarm.Core.Local.Runs;
 /// This agent's runs: those that are queued, those that are running, and results that are not yet in the log. Resources
 /// are reserved before a run starts and freed when it ends.
 /// </summary>
-internal sealed class LocalRunQueue(CoreSettings settings, ReplicatedState state, AppendTracker appends, WorkAuthorizer authorizer)
+internal sealed class LocalRunQueue(
+    CoreSettings settings, ReplicatedState state, AppendTracker appends, WorkAuthorizer authorizer)
 {
     private const int MaxResults = 512;
 
@@ -141,7 +142,8 @@ internal sealed class LocalRunQueue(CoreSettings settings, ReplicatedState state
     internal void Add(ActivityId activity, Attempt attempt, Instant now)
     {
         CampaignRecord campaign = state.Ledger.Find(activity.Campaign)!;
-        long expected = state.History.ExpectedMicros(campaign.Graph, activity.Index, settings.Capabilities.SpeedPermille);
+        long expected =
+            state.History.ExpectedMicros(campaign.Graph, activity.Index, settings.Capabilities.SpeedPermille);
         RunOrder order = campaign.OrderOf(activity.Index, attempt);
         Run run = new(order, expected) { Since = now, ReportedAt = now };
         _runs[activity] = run;
@@ -181,7 +183,8 @@ internal sealed class LocalRunQueue(CoreSettings settings, ReplicatedState state
 
             CampaignRecord campaign = state.Ledger.Find(run.Order.Activity.Campaign)!;
             long brokerMicros = state.Clock.EstimateMicros(now);
-            if (authorizer.GetRefusalReason(campaign, run.Order.Activity.Index, self.Agent, brokerMicros) is { } refusal)
+            if (authorizer.GetRefusalReason(
+                campaign, run.Order.Activity.Index, self.Agent, brokerMicros) is { } refusal)
             {
                 Release(run, ErrorCode.NotAllowed, refusal);
                 continue;

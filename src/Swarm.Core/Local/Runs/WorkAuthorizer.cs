@@ -31,13 +31,15 @@ internal sealed class WorkAuthorizer(CoreSettings settings, ReplicatedState stat
     }
 
     /// <summary>Why this agent currently refuses all of an owner's activities; null if some may run.</summary>
-    internal string? GetOwnerRefusalReason(CampaignOwner owner, AgentId self) => GetRefusalReason(owner) ?? CheckStorageQuota(owner, self);
+    internal string? GetOwnerRefusalReason(CampaignOwner owner, AgentId self) =>
+        GetRefusalReason(owner) ?? CheckStorageQuota(owner, self);
 
     /// <summary>
     /// Describes why an agent would leave before an activity ends; null if it would not. Uses the activity's time
     /// limit, or else its expected run time.
     /// </summary>
-    internal string? GetLifetimeRefusalReason(Capabilities offered, CampaignGraph graph, int index, long brokerMicros) =>
+    internal string? GetLifetimeRefusalReason(
+        Capabilities offered, CampaignGraph graph, int index, long brokerMicros) =>
         offered.EndsMicros == 0 ? null : offered.GetLifetimeRefusalReason(
             (state.Ledger.Find(graph.Id)?.Spec(index) ?? graph.Activities[index]).TimeLimit is { } limit
                 ? (long)limit.TotalMicroseconds : state.History.ExpectedMicros(graph, index, offered.SpeedPermille),
@@ -54,7 +56,8 @@ internal sealed class WorkAuthorizer(CoreSettings settings, ReplicatedState stat
         owner.VerificationError is { } error ? $"the campaign's owner could not be verified: {error}" : null;
 
     private string? CheckStorageQuota(CampaignOwner owner, AgentId self) =>
-        settings.Capabilities.Allow.GetStorageQuota(owner) is { } quota && KeptBytes(owner, self) is var kept && kept >= quota
+        settings.Capabilities.Allow.GetStorageQuota(owner) is { } quota && KeptBytes(owner, self) is var kept
+            && kept >= quota
             ? $"it stores {kept} bytes of {owner}'s outputs, and its 'allow' gives them {quota}" : null;
 
     private long KeptBytes(CampaignOwner owner, AgentId self)

@@ -170,7 +170,8 @@ internal sealed class AuctionScheduler(
 
         // In a large swarm most decisions concern other members, and the proposer knows its own assignments.
         (Slot, int, long, long) news = bids.BidsForAll
-            ? (state.NextSlot(bucket), own.Bid.Items.Count, own.Revision, own.PriceRevision) : (default, 0, own.Revision, own.PriceRevision);
+            ? (state.NextSlot(bucket), own.Bid.Items.Count, own.Revision, own.PriceRevision)
+            : (default, 0, own.Revision, own.PriceRevision);
         SentBid? before = _sent.GetValueOrDefault(bucket);
         Instant? owedSince = own.ExpectsAssignment ? before?.OverdueSince ?? now : null;
         bool isPassedOver = owedSince is { } since && now.Since(since) >= settings.RepeatMicros;

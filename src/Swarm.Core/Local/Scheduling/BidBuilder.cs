@@ -89,7 +89,8 @@ internal sealed class BidBuilder(
         long turns = _idleSince is { } given ? now.Since(given) / (TurnRepeats * settings.RepeatMicros) : 0;
         _reservations.Plan(self.Agent, acceptsWork, now);
         Func<CampaignRecord, int, bool> canBegin = (campaign, index) => CanBegin(campaign, index, self);
-        BudgetSplit split = BudgetSplit.Of(state, self.Agent, new BudgetSplit.Budget(budget, canBegin, promised, turns));
+        BudgetSplit split =
+            BudgetSplit.Of(state, self.Agent, new BudgetSplit.Budget(budget, canBegin, promised, turns));
         for (int bucket = 0; bucket < state.View.Buckets; bucket++)
         {
             if (_biddable.HasIn(bucket))
@@ -139,7 +140,8 @@ internal sealed class BidBuilder(
         Listing listing = budget is not null && (room > 0 || state.Policy.BindsEarly || !AreRunsBrief)
             ? ListItems(_biddable.Scan(bucket), self, room, context) : default;
         ResourceSum free = runs.Free;
-        Bid bid = new(state.View.Epoch, bucket, ++_number, state.AppliedSequence, room, context.Lanes.BusyMicros, _items)
+        Bid bid =
+            new(state.View.Epoch, bucket, ++_number, state.AppliedSequence, room, context.Lanes.BusyMicros, _items)
         {
             FreeMemoryBytes = long.CreateSaturating(Int128.Max(0, free.MemoryBytes)),
             FreeGpus = int.CreateSaturating(Math.Max(0, free.Gpus)),
@@ -147,7 +149,8 @@ internal sealed class BidBuilder(
         return new OwnBid(bid, listing.ExpectsProposal, !listing.IsPartial, listing.HasWork)
         {
             ExpectsAssignment = listing.ExpectsAssignment,
-            Revision = _biddable.IsAll ? (long)state.AppliedSequence : _biddable.Found + state.Ledger.Ready.Limits.Releases,
+            Revision =
+                _biddable.IsAll ? (long)state.AppliedSequence : _biddable.Found + state.Ledger.Ready.Limits.Releases,
             PriceRevision = _items.Count > 0 ? _items[0].MoveMicros : 0,
         };
     }
@@ -209,7 +212,8 @@ internal sealed class BidBuilder(
                 free = free.Minus(needs);
                 if (room > 0 && !listing.ExpectsAssignment)
                 {
-                    (bool expects, listing.ExpectsAssignment) = GetExpectation(last, campaign, index, context, self.Agent);
+                    (bool expects, listing.ExpectsAssignment) =
+                        GetExpectation(last, campaign, index, context, self.Agent);
                     listing.ExpectsProposal |= expects;
                 }
             }

@@ -70,7 +70,8 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state)
         BidItem item = bid.Items[0];
         long expected = state.Ledger.Find(item.Activity.Campaign) is { } campaign
             && (uint)item.Activity.Index < (uint)campaign.Activities.Length
-                ? state.History.ExpectedMicros(campaign.Graph, item.Activity.Index, bidder.Capabilities.SpeedPermille) : 0;
+                ? state.History.ExpectedMicros(campaign.Graph, item.Activity.Index, bidder.Capabilities.SpeedPermille)
+                : 0;
         if (item.RunMicros >= expected)
         {
             return null;
@@ -142,7 +143,8 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state)
 
             CampaignRecord campaign = state.Ledger.Find(ready.Activity.Campaign)!;
             ReadyWork work = campaign.Work(ready.Index) with { Spec = campaign.Spec(ready.Index) };
-            WorkerCapacity? worker = AreBidsComplete(campaign, ready.Activity, isLost, now) ? Assign(campaign, work, scan) : null;
+            WorkerCapacity? worker =
+                AreBidsComplete(campaign, ready.Activity, isLost, now) ? Assign(campaign, work, scan) : null;
             if (worker is null)
             {
                 skipped++;
@@ -282,7 +284,8 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state)
     }
 
     // At speed 1.
-    private long RunMicros(CampaignRecord campaign, int index) => state.History.ExpectedMicros(campaign.Graph, index, 1000);
+    private long RunMicros(CampaignRecord campaign, int index) =>
+        state.History.ExpectedMicros(campaign.Graph, index, 1000);
 
     private bool IsAnyTrusted(CampaignRecord campaign, ReadyWork work) => state.View.Members.Any(member =>
         !state.Ledger.IsSilent(member.Agent)

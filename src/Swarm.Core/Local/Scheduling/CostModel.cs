@@ -173,9 +173,11 @@ internal sealed class CostModel(CoreSettings settings, ReplicatedState state, Li
                     yield return (produced.Holder.Agent, BytesOf(manifest, output.Path));
                 }
             }
-            else if (input.Ref is DataRef.At at && !settings.Capabilities.MatchesPlacement(self.Agent, at.Place) && !IsCached(at))
+            else if (input.Ref is DataRef.At at && !settings.Capabilities.MatchesPlacement(self.Agent, at.Place)
+                && !IsCached(at))
             {
-                yield return (state.View.MembersAt(at.Place) is [Member holder, ..] ? holder.Agent : default, Sizes.SizeOf(at));
+                yield return (state.View.MembersAt(at.Place) is [Member holder, ..] ? holder.Agent : default,
+                    Sizes.SizeOf(at));
             }
         }
     }

@@ -4,7 +4,9 @@ namespace Swarm.Core.Local.Scheduling;
 
 /// <summary>This agent's bid, with local state that is not sent.</summary>
 /// <param name="Bid">The bid. Its items must be copied before it is sent.</param>
-/// <param name="ExpectsProposal">Whether the bidder expects a proposal, so that silence indicates a faulty proposer.</param>
+/// <param name="ExpectsProposal">
+/// Whether the bidder expects a proposal, so that silence indicates a faulty proposer.
+/// </param>
 /// <param name="IsComplete">Whether no item was omitted for lack of memory or GPUs.</param>
 /// <param name="IsAwaited">Whether the proposer waits for this bid.</param>
 internal readonly record struct OwnBid(Bid Bid, bool ExpectsProposal, bool IsComplete, bool IsAwaited)

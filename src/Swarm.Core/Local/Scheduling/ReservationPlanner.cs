@@ -15,7 +15,8 @@ namespace Swarm.Core.Local.Scheduling;
 /// One large activity must not drain every agent. So the agent that can start it first, by the log, reserves for the
 /// first waiting activity, the next agent for the second, and so on. A reservation stays until its activity starts.
 /// </remarks>
-internal sealed class ReservationPlanner(CoreSettings settings, WorkAuthorizer authorizer, ReplicatedState state, LocalRunQueue runs)
+internal sealed class ReservationPlanner(
+    CoreSettings settings, WorkAuthorizer authorizer, ReplicatedState state, LocalRunQueue runs)
 {
     // A better placed agent may refuse the activity for a reason that the log does not show.
     private const long OneMoreAgentMicros = 300_000_000;
@@ -80,7 +81,8 @@ internal sealed class ReservationPlanner(CoreSettings settings, WorkAuthorizer a
                 rank = AgentsBefore(self, campaign, ready.Index, brokerMicros);
             }
 
-            if (ready.Activity == _reserved || rank <= blocked++ + (now.Since(_firstBlocked.Since) / OneMoreAgentMicros))
+            if (ready.Activity == _reserved
+                || rank <= blocked++ + (now.Since(_firstBlocked.Since) / OneMoreAgentMicros))
             {
                 return new Reservation(ready.Activity, runs.TimelineAt(now).WindowFor(spec.Resources), ahead);
             }

@@ -61,7 +61,8 @@ internal sealed class CampaignLedger
     internal bool IsSilent(AgentId agent) => _transitions.Silent.Contains(agent);
 
     /// <summary>Why a suspected poison task may not be assigned to a member; null if it may.</summary>
-    internal string? GetQuarantineReason(ActivityId activity, AgentId agent) => _losses.GetRefusalReason(activity, agent, _transitions.View);
+    internal string? GetQuarantineReason(ActivityId activity, AgentId agent) =>
+        _losses.GetRefusalReason(activity, agent, _transitions.View);
 
     /// <summary>
     /// Whether an activity should avoid a member because it failed there and another member could run it. Members that
@@ -147,7 +148,8 @@ internal sealed class CampaignLedger
             {
                 _transitions.Close(campaign, i, false, applied);
                 _transitions.Finish(
-                    campaign, i, ActivityState.Canceled, new ChangeReason(ErrorCode.Canceled, canceled.Reason), applied);
+                    campaign, i, ActivityState.Canceled, new ChangeReason(ErrorCode.Canceled, canceled.Reason),
+                    applied);
             }
         }
 
@@ -172,7 +174,8 @@ internal sealed class CampaignLedger
         {
             _transitions.Close(campaign!, index, false, applied);
             _transitions.Finish(
-                campaign!, index, ActivityState.Canceled, new ChangeReason(ErrorCode.Canceled, canceled.Reason), applied);
+                campaign!, index, ActivityState.Canceled, new ChangeReason(ErrorCode.Canceled, canceled.Reason),
+                applied);
         }
 
         foreach (int index in chosen)
@@ -245,7 +248,8 @@ internal sealed class CampaignLedger
         {
             _transitions.Assign(campaign, item.Activity.Index, item.Winner);
             applied.Opened.Add((item.Activity, item.Attempt, item.Winner));
-            _transitions.RecordChange(campaign, item.Activity.Index, ActivityState.Assigned, applied, ChangeReason.None);
+            _transitions.RecordChange(
+                campaign, item.Activity.Index, ActivityState.Assigned, applied, ChangeReason.None);
             _transitions.StartCampaign(campaign, applied);
         }
     }

@@ -46,7 +46,8 @@ internal sealed class DeadlineTable
     {
         long micros = campaign.Activities[index].DeadlineMicros;
         Invariant.That(
-            _deadlines.TryGetValue((micros, campaign.Graph.Id), out DeadlineGroup? due), "only an open attempt has a deadline");
+            _deadlines.TryGetValue((micros, campaign.Graph.Id), out DeadlineGroup? due),
+            "only an open attempt has a deadline");
         if (due!.Remove())
         {
             _deadlines.Remove((micros, campaign.Graph.Id));

@@ -103,7 +103,8 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
             finder.Add(campaign, index);
         }
 
-        RecordChange(campaign, index, ActivityState.Completed, applied, ChangeReason.None with { Figures = succeeded.Figures });
+        RecordChange(
+            campaign, index, ActivityState.Completed, applied, ChangeReason.None with { Figures = succeeded.Figures });
         foreach (int child in campaign.Graph.Children(index))
         {
             if (campaign.Activities[child].State == ActivityState.Created
@@ -120,7 +121,8 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         ref ActivityRecord record = ref campaign.Activities[index];
         campaign.MarkFailedAt(index, record.Holder.Agent);
         applied.Ended.Add(new EndedRun(campaign.Graph, index, record.Holder.Agent, -1));
-        if (failed.Code.IsInfrastructure() || EligibleMembers.ShouldTryAnother(campaign, index, failed.Code, View, Silent))
+        if (failed.Code.IsInfrastructure()
+            || EligibleMembers.ShouldTryAnother(campaign, index, failed.Code, View, Silent))
         {
             Requeue(campaign, index, new ChangeReason(failed.Code, failed.Message), applied);
         }
@@ -304,7 +306,8 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
                 if (!campaign.Activities[child].State.IsFinal())
                 {
                     Close(campaign, child, false, applied);
-                    Finish(campaign, child, ActivityState.Skipped, new ChangeReason(ErrorCode.Skipped, because), applied);
+                    Finish(
+                        campaign, child, ActivityState.Skipped, new ChangeReason(ErrorCode.Skipped, because), applied);
                     below.Push(child);
                 }
             }
@@ -405,7 +408,8 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
         _held[agent] = (HeldMilliCores(agent) + milliCores, _micros);
 
     /// <summary>Moves an activity to a final state.</summary>
-    internal void Finish(CampaignRecord campaign, int index, ActivityState state, ChangeReason reason, ApplyResult applied)
+    internal void Finish(
+        CampaignRecord campaign, int index, ActivityState state, ChangeReason reason, ApplyResult applied)
     {
         campaign.Reuse.SetCheck(index, null);
         campaign.Set(index, state);
@@ -434,11 +438,13 @@ internal sealed class LedgerMoves(Func<ReplayLimits> limits, ISchedulingPolicy p
             : campaign.Count(ActivityState.Canceled) > 0 ? ActivityState.Canceled
             : ActivityState.Completed;
         campaign.EndedMicros = _micros;
-        RecordChange(campaign, -1, campaign.State, applied, ChangeReason.None with { Message = campaign.RootCauseMessage });
+        RecordChange(
+            campaign, -1, campaign.State, applied, ChangeReason.None with { Message = campaign.RootCauseMessage });
     }
 
     /// <summary>Numbers a change and adds it to the result.</summary>
-    internal void RecordChange(CampaignRecord campaign, int index, ActivityState state, ApplyResult applied, ChangeReason reason)
+    internal void RecordChange(
+        CampaignRecord campaign, int index, ActivityState state, ApplyResult applied, ChangeReason reason)
     {
         campaign.LastChange++;
         Attempt attempt = index < 0 ? default : campaign.Activities[index].Attempt;

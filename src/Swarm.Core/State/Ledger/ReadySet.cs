@@ -86,7 +86,8 @@ internal sealed class ReadySet
     {
         CampaignRecord? campaign = Shares.Find(ready.Campaign)?.Record;
         Invariant.That(
-            campaign is not null && QueueOf(ready).Remove(campaign, ready), "only a ready activity leaves the ready set");
+            campaign is not null && QueueOf(ready).Remove(campaign, ready),
+            "only a ready activity leaves the ready set");
         Shares.CountReady(campaign!, -1);
         Count--;
     }

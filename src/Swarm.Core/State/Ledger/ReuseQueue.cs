@@ -67,7 +67,8 @@ internal sealed class ReuseQueue
         return check.Candidate.ChecksHost || check.Tried.Count >= MaxAgents ? null : view.Members.Where(CanCheck)
             .OrderBy(member => !member.Capabilities.MatchesPlacement(member.Agent, placement))
             .ThenBy(member => member.Capabilities.EndsMicros != 0)
-            .ThenBy(member => Rng.Mix(RendezvousHash.Hash(campaign.Hash, index) ^ RendezvousHash.Hash(member.Agent.Text)))
+            .ThenBy(
+                member => Rng.Mix(RendezvousHash.Hash(campaign.Hash, index) ^ RendezvousHash.Hash(member.Agent.Text)))
             .FirstOrDefault();
     }
 }

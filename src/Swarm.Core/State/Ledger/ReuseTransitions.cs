@@ -31,7 +31,8 @@ internal sealed class ReuseTransitions(LedgerMoves transitions, ReuseFinder find
             transitions.Close(campaign, index, true, applied);
             campaign.Reuse.Adopt(index, check);
             RunFigures figures = reused.Figures with { IsReused = true };
-            transitions.Complete(campaign, index, new ActivityOutcome.Succeeded(check.Candidate.Outputs, figures), applied);
+            transitions.Complete(
+                campaign, index, new ActivityOutcome.Succeeded(check.Candidate.Outputs, figures), applied);
             return;
         }
 

@@ -62,7 +62,8 @@ internal sealed class BanList
     {
         AgentId agent = cleared.Agent;
         bool isExcluded = Has(agent) || _evicted.ContainsKey(agent);
-        return ApplyRequest(cleared.Requester, agent, isExcluded ? null : $"{agent} is neither barred nor evicted", () =>
+        return ApplyRequest(
+            cleared.Requester, agent, isExcluded ? null : $"{agent} is neither barred nor evicted", () =>
         {
             _proofs.Remove(agent);
             _evicted.Remove(agent);
@@ -72,7 +73,8 @@ internal sealed class BanList
 
     private string? ApplyRequest(Requester requester, AgentId agent, string? problem, Action change)
     {
-        problem ??= requester.User.VerificationError is { } error ? $"the requester's identity could not be verified ({error})"
+        problem ??= requester.User.VerificationError is { } error
+            ? $"the requester's identity could not be verified ({error})"
             : !requester.User.IsInGroup(CampaignOwner.Operators) ? $"{requester.User} is not an operator"
             : requester.IsAfter(_lastRequestMicros.GetValueOrDefault(agent)) ? null
             : "a newer request was already applied";

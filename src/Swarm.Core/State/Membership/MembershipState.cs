@@ -172,7 +172,8 @@ internal sealed class MembershipState
 
     private string? RefuteClaim(AgentInput.LogEntryRead entry, LogEntry.LossRefuted present)
     {
-        if (!_claims.TryGetValue(present.Claim, out LossClaimRecord? answered) || !answered.Absent.Contains(entry.Author))
+        if (!_claims.TryGetValue(present.Claim, out LossClaimRecord? answered)
+            || !answered.Absent.Contains(entry.Author))
         {
             return "no such loss claim names its author";
         }

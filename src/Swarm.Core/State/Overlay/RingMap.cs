@@ -140,7 +140,8 @@ public sealed class RingMap
         bool Relax(int node, int from, int micros)
         {
             bool isShorter = distances[from] != int.MaxValue && distances[from] + micros < distances[node];
-            (distances[node], parents[node]) = isShorter ? (distances[from] + micros, from) : (distances[node], parents[node]);
+            (distances[node], parents[node]) =
+                isShorter ? (distances[from] + micros, from) : (distances[node], parents[node]);
             return isShorter;
         }
     }
@@ -186,6 +187,7 @@ public sealed class RingMap
     private static int[] ByName(MemberView view, int ring) =>
     [
         .. Enumerable.Range(0, view.Members.Count)
-            .OrderBy(place => Rng.Mix(RendezvousHash.Hash(view.Members[place].Agent.Text) + ((ulong)(ring + 1) * Golden))),
+            .OrderBy(
+                place => Rng.Mix(RendezvousHash.Hash(view.Members[place].Agent.Text) + ((ulong)(ring + 1) * Golden))),
     ];
 }

@@ -114,7 +114,8 @@ internal sealed class DocumentObject(DocumentNode node, DocumentDiagnostics diag
             return (long)Math.Round(number);
         }
 
-        diagnostics.AddProblem(value.Location, $"it is {value.Describe()}", "a number that fits into 63 bits is expected");
+        diagnostics.AddProblem(
+            value.Location, $"it is {value.Describe()}", "a number that fits into 63 bits is expected");
         return null;
     }
 

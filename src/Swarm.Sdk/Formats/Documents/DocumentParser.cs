@@ -46,7 +46,8 @@ internal sealed class DocumentParser(ReadOnlyMemory<byte> bytes)
         catch (JsonException bad)
         {
             (long line, long column) = ((bad.LineNumber ?? 0) + 1, (bad.BytePositionInLine ?? 0) + 1);
-            diagnostics.AddProblem($"line {line}, column {column}", "the document is not valid JSON at this position", "correct it");
+            diagnostics.AddProblem(
+                $"line {line}, column {column}", "the document is not valid JSON at this position", "correct it");
             return null;
         }
     }
@@ -65,7 +66,8 @@ internal sealed class DocumentParser(ReadOnlyMemory<byte> bytes)
         int values = 0;
         while (bytes.Length <= MaxBytes && values <= MaxValues && reader.CurrentDepth < MaxDepth && reader.Read())
         {
-            values += reader.TokenType is JsonTokenType.PropertyName or JsonTokenType.EndArray or JsonTokenType.EndObject ? 0 : 1;
+            values += reader.TokenType is JsonTokenType.PropertyName or JsonTokenType.EndArray
+                or JsonTokenType.EndObject ? 0 : 1;
         }
 
         return bytes.Length > MaxBytes ? $"it is larger than {MaxBytes >> 20} MiB"

@@ -30,7 +30,8 @@ internal static class BoundaryRules
         Only("SHA256", @"\b(SHA\d\w*|HMAC\w*|MD5|IncrementalHash)\b", "hashing",
             "src/Swarm.Model/Digest", "src/Swarm.Agent/Pool/", "src/Swarm.Agent/Identity/",
             "src/Swarm.Sdk/Wire/"),
-        new("Only the agent loop, the activity runner, the gRPC server and the entry point catch every exception", tree => tree.Sources
+        new("Only the agent loop, the activity runner, the gRPC server and the entry point catch every exception",
+            tree => tree.Sources
             .Where(file => !s_catchAll.Any(place => file.Path.StartsWith(place, StringComparison.Ordinal)))
             .SelectMany(CatchAlls))
         {

@@ -69,7 +69,8 @@ internal static class HygieneRules
     private static IEnumerable<string> UnsortedImports(SourceFile file)
     {
         string[] names =
-            [.. Regex.Matches(file.Code, @"^using ([\w.]+);", RegexOptions.Multiline).Select(one => one.Groups[1].Value)];
+            [.. Regex.Matches(file.Code, @"^using ([\w.]+);", RegexOptions.Multiline)
+                .Select(one => one.Groups[1].Value)];
         IEnumerable<string> sorted = names.OrderBy(name => name.Split('.')[0] != "System")
             .ThenBy(name => name, StringComparer.OrdinalIgnoreCase);
         return names.SequenceEqual(sorted) ? [] : [$"{file.Path}: run dotnet format"];

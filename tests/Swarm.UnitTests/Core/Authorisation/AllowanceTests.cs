@@ -73,7 +73,9 @@ public sealed class AllowanceTests
         given =>
         {
             AllowRule looser = given.rule with { MilliCores = 0, MemoryBytes = 0, MaxMicros = 0, Executables = [] };
-            Assert.True(given.rule.GetRefusalReason(given.activity) is not null || looser.GetRefusalReason(given.activity) is null);
+            Assert.True(
+                given.rule.GetRefusalReason(given.activity) is not null
+                    || looser.GetRefusalReason(given.activity) is null);
         }));
 
     [Fact]
@@ -202,7 +204,8 @@ public sealed class AllowanceTests
             "the campaign is of user ann, and only its owner or a user of the group 'operator' may cancel it; you are "
             + "user bob",
             CampaignPermissions.GetRefusalReason(s_bob, s_ann, "cancel it"));
-        Assert.Contains("swarm ca user", CampaignPermissions.GetRefusalReason(CampaignOwner.Anonymous, s_ann, "x"), StringComparison.Ordinal);
+        Assert.Contains("swarm ca user", CampaignPermissions.GetRefusalReason(CampaignOwner.Anonymous, s_ann, "x"),
+            StringComparison.Ordinal);
         Assert.Contains(
             "it was revoked",
             CampaignPermissions.GetRefusalReason(operating with { VerificationError = "it was revoked" }, s_ann, "x"),

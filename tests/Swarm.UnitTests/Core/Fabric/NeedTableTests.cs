@@ -190,7 +190,8 @@ public sealed class NeedTableTests
         new GossipRouter(log.Fold, new Rng(1)));
 
     private void Want(int? madeBy) => _needs.Start(
-        new DataRequest(1, s_content, null, 0) { Producer = madeBy is { } index ? new ActivityId(_graph.Id, index) : null },
+        new DataRequest(1, s_content, null,
+            0) { Producer = madeBy is { } index ? new ActivityId(_graph.Id, index) : null },
         _self.Agent,
         default,
         _outbox);

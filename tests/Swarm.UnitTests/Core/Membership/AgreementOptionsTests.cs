@@ -12,7 +12,8 @@ public sealed class AgreementOptionsTests
     public void The_loss_wait_goes_into_the_rules_of_the_founding_entry()
     {
         Assert.Equal(ReplayLimits.Default, new AgreementOptions().Rules.Limits);
-        Assert.Equal(2_000_000, new AgreementOptions { LossWait = TimeSpan.FromSeconds(2) }.Rules.Limits.LossWaitMicros);
+        Assert.Equal(
+            2_000_000, new AgreementOptions { LossWait = TimeSpan.FromSeconds(2) }.Rules.Limits.LossWaitMicros);
     }
 
     [Fact]

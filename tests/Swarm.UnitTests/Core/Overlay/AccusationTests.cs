@@ -44,7 +44,8 @@ public sealed class AccusationTests
             _log.Fold.View.Epoch, rings, new LatencyMatrix(3, (a, b) => 9000 * (a + b)), 1);
         RingProposal proposal = honest with { Diameter = honest.Diameter + falsifiedBy };
 
-        council.OnRingsComputed(new RingTaskResult(members[1], proposal, 0, 0, "other latencies", []), default, _outbox);
+        council.OnRingsComputed(
+            new RingTaskResult(members[1], proposal, 0, 0, "other latencies", []), default, _outbox);
 
         Assert.Equal(isNamed ? [members[1]] : [], Named);
     }

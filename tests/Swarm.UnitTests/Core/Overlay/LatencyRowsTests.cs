@@ -11,7 +11,8 @@ public sealed class LatencyRowsTests
     [Fact]
     public void Of_two_who_measured_a_way_the_smaller_counts()
     {
-        LatencyMatrix found = new LatencyReports(Rows((from, to) => s_true[from, to] + (from > to ? 300 : 0))).ToMatrix();
+        LatencyMatrix found =
+            new LatencyReports(Rows((from, to) => s_true[from, to] + (from > to ? 300 : 0))).ToMatrix();
 
         Assert.Equal(s_true.Row(7), found.Row(7));
     }

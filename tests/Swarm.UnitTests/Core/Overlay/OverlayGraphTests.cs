@@ -13,7 +13,8 @@ public sealed class OverlayGraphTests
     public void Its_distances_are_those_of_the_plainest_algorithm() =>
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(25).ToArbitrary(), one =>
         {
-            OverlayGraph graph = RingMixBuilder.Draw(one.Latencies, one.Rings, 1, new Rng(one.Seed)).ToGraph(one.Latencies);
+            OverlayGraph graph =
+                RingMixBuilder.Draw(one.Latencies, one.Rings, 1, new Rng(one.Seed)).ToGraph(one.Latencies);
             int[,] plain = Plain(graph, one.Latencies);
             OverlayDiameter worst = graph.Diameter();
             return Enumerable.Range(0, graph.Count).All(
@@ -25,7 +26,8 @@ public sealed class OverlayGraphTests
     public void The_worst_pairs_path_goes_over_links_and_adds_up() =>
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(25).ToArbitrary(), one =>
         {
-            OverlayGraph graph = RingMixBuilder.Draw(one.Latencies, one.Rings, 0, new Rng(one.Seed)).ToGraph(one.Latencies);
+            OverlayGraph graph =
+                RingMixBuilder.Draw(one.Latencies, one.Rings, 0, new Rng(one.Seed)).ToGraph(one.Latencies);
             OverlayDiameter worst = graph.Diameter();
             (int, int)[] hops = [.. worst.Path.Zip(worst.Path.Skip(1))];
             return hops.All(hop => graph.IsLinked(hop.Item1, hop.Item2))

@@ -52,7 +52,8 @@ public sealed class RingCouncilTests
     {
         MemberKey proposer = _log.Gather(7)[0];
         RingProposal proposal = _log.ProposeRings();
-        RingTaskResult finding = RingSolver.Solve(new RingTask(proposer, proposal.Epoch, 1, new LatencyReports(new int[]?[7]))
+        RingTaskResult finding =
+            RingSolver.Solve(new RingTask(proposer, proposal.Epoch, 1, new LatencyReports(new int[]?[7]))
         {
             Current = new RingSet(proposal.Rings),
             Proposal = proposal with { Rings = [] },
@@ -72,7 +73,8 @@ public sealed class RingCouncilTests
         RingBallot[] ballots = [.. honest.Select(_ => new RingBallot(committee, _log.Fold.Views.Swarm))];
         for (int i = 0; i < ballots.Length; i++)
         {
-            ballots[i].Add(new RingTaskResult(committee.Members[0], Proposal(i + 10), 50, 0, "", []), isAcceptable: true);
+            ballots[i].Add(
+                new RingTaskResult(committee.Members[0], Proposal(i + 10), 50, 0, "", []), isAcceptable: true);
             ballots[i].Add(new RingTaskResult(honest[0], Proposal(1), 60, 0, "", []), isAcceptable: true);
             ballots[i].Add(new RingTaskResult(honest[1], Proposal(2), 61, 0, "", []), isAcceptable: true);
         }

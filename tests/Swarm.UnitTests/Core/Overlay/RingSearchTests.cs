@@ -66,7 +66,8 @@ public sealed class RingSearchTests
         Rng rng = new(3);
         LatencyMatrix latencies = new(Nodes, (_, _) =>
             (LatencyMatrix.MaxLatency(Nodes) / 2) + (int)rng.Below(LatencyMatrix.MaxLatency(Nodes) / 2));
-        RingSearch search = new(latencies, RingMixBuilder.Draw(latencies, 1, 0, rng), LatencyBound.Of(latencies, 2), rng);
+        RingSearch search =
+            new(latencies, RingMixBuilder.Draw(latencies, 1, 0, rng), LatencyBound.Of(latencies, 2), rng);
         int before = search.Diameter;
         search.Run(1000);
 

@@ -96,7 +96,8 @@ public sealed class FleetPlanTests
     private void Add(bool stays, PilotStage stage) =>
         _pilots.Add(new PilotSnapshot(AgentId.Parse($"p{_pilots.Count}"), stays, stage));
 
-    private AutoscaleAction Step(long wantedMilliCores, long seconds) => _plan.Next(wantedMilliCores, _pilots, At(seconds));
+    private AutoscaleAction Step(long wantedMilliCores, long seconds) =>
+        _plan.Next(wantedMilliCores, _pilots, At(seconds));
 
     private (int Staying, int Coming) Next(long wantedMilliCores, long seconds)
     {

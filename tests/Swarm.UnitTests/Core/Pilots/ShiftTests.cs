@@ -13,7 +13,8 @@ public sealed class ShiftTests
     {
         LifetimeMonitor shift = new(new LifetimeRules(At(100), null));
         Assert.Null(shift.GetLeaveReason(isMember: true, isBusy: false, isDisconnected: false, At(99)));
-        Assert.Equal("its time is over", shift.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: false, At(100)));
+        Assert.Equal(
+            "its time is over", shift.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: false, At(100)));
     }
 
     [Fact]
@@ -23,7 +24,8 @@ public sealed class ShiftTests
         Assert.Null(shift.GetLeaveReason(isMember: true, isBusy: false, isDisconnected: false, At(9)));
         Assert.Null(shift.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: false, At(20)));
         Assert.Null(shift.GetLeaveReason(isMember: true, isBusy: false, isDisconnected: false, At(29)));
-        Assert.Equal("it had nothing to do for 10 s", shift.GetLeaveReason(isMember: true, isBusy: false, isDisconnected: false, At(30)));
+        Assert.Equal("it had nothing to do for 10 s",
+            shift.GetLeaveReason(isMember: true, isBusy: false, isDisconnected: false, At(30)));
     }
 
     [Fact]
@@ -34,7 +36,8 @@ public sealed class ShiftTests
         Assert.Null(shift.GetLeaveReason(isMember: true, isBusy: false, isDisconnected: false, At(60)));
         Assert.Null(shift.GetLeaveReason(isMember: true, isBusy: false, isDisconnected: false, At(69)));
         Assert.Equal(
-            "it had nothing to do for 10 s", shift.GetLeaveReason(isMember: false, isBusy: false, isDisconnected: false, At(70)));
+            "it had nothing to do for 10 s",
+            shift.GetLeaveReason(isMember: false, isBusy: false, isDisconnected: false, At(70)));
     }
 
     [Fact]

@@ -177,7 +177,8 @@ public sealed class BidBookTests
         Assert.Null(_book.Add(_self, new Bid(1, 0, 2, _log.Fold.AppliedSequence, 1000, [], items)));
     }
 
-    private Batch? Make(Dictionary<ActivityId, BatchItem> open) => _book.BuildBatch(0, open, _ => false, new Instant(1));
+    private Batch? Make(Dictionary<ActivityId, BatchItem> open) =>
+        _book.BuildBatch(0, open, _ => false, new Instant(1));
 
     private static Dictionary<ActivityId, BatchItem> Open(params BatchItem[] items) =>
         items.ToDictionary(item => item.Activity);

@@ -33,7 +33,8 @@ public sealed class HTCondorSystemTests
     [InlineData("true \\")]
     [InlineData("$$(Name)")]
     public void Text_that_HTCondor_would_interpret_is_refused(string text) => Assert.Equal(
-        3, new HTCondorSystem().Validate(new JobRequirements { Account = text, Licenses = text, Constraint = text }).Count);
+        3, new HTCondorSystem().Validate(new JobRequirements { Account = text, Licenses = text, Constraint = text })
+            .Count);
 
     [Fact]
     public void Options_that_HTCondor_lacks_are_refused()
