@@ -8,7 +8,7 @@ namespace Swarm.Benchmarks.Learning;
 /// <summary>Trains what the builder <c>dgro-dqn</c> decides by, and writes it into the core's source.</summary>
 internal static class LearnCommand
 {
-    private const string Source = "src/Swarm.Core/Overlay/Learned/LearnedWeights.cs";
+    private const string Source = "src/Swarm.Overlay/Learned/LearnedWeights.cs";
     private const string State = "artifacts/learning.bin";
     private const int LineLength = 118;
     private const int Judged = 5_000;
@@ -90,7 +90,7 @@ internal static class LearnCommand
         PolicyWeights learned = training.Learned;
         string lines = string.Join('\n', learned.ToString().Chunk(LineLength).Select(line => new string(line)));
         File.WriteAllText(Source, $$""""
-            namespace Swarm.Core.Overlay.Learned;
+            namespace Swarm.Overlay.Learned;
 
             /// <summary>Learned in {{training.Updates}} updates; docs/overlay.md says how to make it again.</summary>
             internal static class LearnedWeights

@@ -7,7 +7,7 @@ namespace Swarm.UnitTests.Architecture;
 public sealed class TidyTests
 {
     private static readonly Dictionary<string, TidyRule> s_rules =
-        new[] { TaskRules.All, BoundaryRules.All, HygieneRules.All, PageRules.All, LogRules.All }
+        new[] { TaskRules.All, BoundaryRules.All, FolderRules.All, HygieneRules.All, PageRules.All, LogRules.All }
         .SelectMany(rules => rules).ToDictionary(rule => rule.Name);
 
     public static TheoryData<string> Rules => [.. s_rules.Keys];

@@ -8,6 +8,7 @@ namespace Swarm.Core.State.Ledger;
 /// <summary>
 /// The campaigns in the replicated state: a pure function of the log entries. An attempt is opened by a valid
 /// assignment and closed exactly once: by its holder's result, by a revocation, or by a view that removes its holder.
+/// Each change of an activity is numbered, so watchers at all agents see the same sequence.
 /// </summary>
 internal sealed class CampaignLedger
 {
@@ -17,7 +18,10 @@ internal sealed class CampaignLedger
     private readonly Func<ReplayLimits> _limits;
     private readonly SortedDictionary<CampaignId, CampaignRecord> _campaigns = [];
     private readonly Dictionary<CampaignId, CampaignRecord> _byId = [];
-    private readonly LedgerMoves _transitions;
+    private readonly SortedDictionary<ActivityId, SortedSet<AgentId>> _missing = [];
+    private readonly Dictionary<AgentId, (long MilliCores, long MovedMicros)> _held = [];
+    private readonly ISchedulingPolicy _policy;
+    private readonly ReuseFinder _finder;
     private readonly PoisonTaskTracker _losses;
     private ulong _sequence;
     private long _micros;
@@ -28,18 +32,29 @@ internal sealed class CampaignLedger
         Func<ReplayLimits> limits, ISchedulingPolicy policy, Func<AgentId, Capabilities?> capabilitiesOf)
     {
         _limits = limits;
-        _transitions = new LedgerMoves(limits, policy, new ReuseFinder(capabilitiesOf));
+        _policy = policy;
+        _finder = new ReuseFinder(capabilitiesOf);
+        Ready = new ReadySet { SharesFairly = policy.SharesFairly };
+        Reuse = new ReuseTransitions(this, _finder, limits);
         _losses = new PoisonTaskTracker(limits, this);
     }
 
     /// <summary>The activities that are ready to run.</summary>
-    internal ReadySet Ready => _transitions.Ready;
-
-    /// <summary>The total millicores of an agent's open attempts.</summary>
-    internal long HeldMilliCores(AgentId agent) => _transitions.HeldMilliCores(agent);
+    internal ReadySet Ready { get; }
 
     /// <summary>The report deadlines of the open attempts.</summary>
-    internal DeadlineTable Deadlines => _transitions.Deadlines;
+    internal DeadlineTable Deadlines { get; } = new();
+
+    /// <summary>
+    /// The agents that had an attempt revoked and have appended nothing since. They are assigned no work.
+    /// </summary>
+    internal SortedSet<AgentId> Silent { get; } = [];
+
+    /// <summary>The transitions for reuse checks.</summary>
+    internal ReuseTransitions Reuse { get; }
+
+    /// <summary>The current view.</summary>
+    internal MemberView View { get; private set; } = MemberView.None;
 
     /// <summary>All campaigns, in order of their ids.</summary>
     internal IReadOnlyCollection<CampaignRecord> Campaigns => _campaigns.Values;
@@ -54,15 +69,14 @@ internal sealed class CampaignLedger
         _sequence = sequence;
         _micros = brokerMicros;
         _workMicros = workMicros;
-        _transitions.BeginEntry(sequence, brokerMicros, workMicros);
     }
 
     /// <summary>Whether an attempt was revoked from an agent that has appended nothing since.</summary>
-    internal bool IsSilent(AgentId agent) => _transitions.Silent.Contains(agent);
+    internal bool IsSilent(AgentId agent) => Silent.Contains(agent);
 
     /// <summary>Why a suspected poison task may not be assigned to a member; null if it may.</summary>
     internal string? GetQuarantineReason(ActivityId activity, AgentId agent) =>
-        _losses.GetRefusalReason(activity, agent, _transitions.View);
+        _losses.GetRefusalReason(activity, agent, View);
 
     /// <summary>
     /// Whether an activity should avoid a member because it failed there and another member could run it. Members that
@@ -72,12 +86,12 @@ internal sealed class CampaignLedger
     internal bool IsLeftToOthers(CampaignRecord campaign, int index, AgentId agent, long brokerMicros) =>
         campaign.HasFailedAt(index, agent)
         && brokerMicros - campaign.Activities[index].BackoffEndMicros < MaxAvoidMicros
-        && EligibleMembers.Others(campaign, index, _transitions.View, _transitions.Silent)
+        && EligibleMembers.Others(campaign, index, View, Silent)
             .Any(other => !IsIdleButNotBidding(other, campaign, index, brokerMicros));
 
     private bool IsIdleButNotBidding(Member other, CampaignRecord campaign, int index, long brokerMicros)
     {
-        long since = Math.Max(campaign.Activities[index].BackoffEndMicros, _transitions.LastChangeMicros(other.Agent));
+        long since = Math.Max(campaign.Activities[index].BackoffEndMicros, LastChangeMicros(other.Agent));
         long needed = HeldMilliCores(other.Agent) + campaign.Graph.Activities[index].Resources.MilliCores;
         return brokerMicros - since >= IdleAgentWaitMicros && needed <= other.Capabilities.Resources.MilliCores;
     }
@@ -89,7 +103,7 @@ internal sealed class CampaignLedger
     internal void OnProcessSurvived(MemberKey process) => _losses.OnProcessSurvived(process);
 
     /// <summary>Records that an agent appended an entry.</summary>
-    internal void OnEntryFrom(AgentId author) => _transitions.Silent.Remove(author);
+    internal void OnEntryFrom(AgentId author) => Silent.Remove(author);
 
     /// <summary>Applies a submission.</summary>
     internal void Submit(LogEntry.CampaignSubmitted submitted, ApplyResult applied)
@@ -117,12 +131,12 @@ internal sealed class CampaignLedger
         _byId.Add(graph.Id, campaign);
         applied.Accepted = campaign;
         applied.Changes.EnsureCapacity(campaign.Activities.Length + 1);
-        _transitions.RecordChange(campaign, -1, ActivityState.Created, applied, ChangeReason.None);
+        RecordChange(campaign, -1, ActivityState.Created, applied, ChangeReason.None);
         for (int i = 0; i < campaign.Activities.Length; i++)
         {
             if (campaign.Activities[i].OpenParents == 0)
             {
-                _transitions.MakeReady(campaign, i, applied);
+                MakeReady(campaign, i, applied);
             }
         }
     }
@@ -146,14 +160,14 @@ internal sealed class CampaignLedger
         {
             if (!campaign.Activities[i].State.IsFinal())
             {
-                _transitions.Close(campaign, i, false, applied);
-                _transitions.Finish(
+                Close(campaign, i, false, applied);
+                Finish(
                     campaign, i, ActivityState.Canceled, new ChangeReason(ErrorCode.Canceled, canceled.Reason),
                     applied);
             }
         }
 
-        _transitions.EndIfFinal(campaign, applied);
+        EndIfFinal(campaign, applied);
     }
 
     /// <summary>Applies the cancellation of some activities.</summary>
@@ -172,18 +186,18 @@ internal sealed class CampaignLedger
         // All named activities first, so that one that depends on another is canceled and not skipped.
         foreach (int index in chosen)
         {
-            _transitions.Close(campaign!, index, false, applied);
-            _transitions.Finish(
+            Close(campaign!, index, false, applied);
+            Finish(
                 campaign!, index, ActivityState.Canceled, new ChangeReason(ErrorCode.Canceled, canceled.Reason),
                 applied);
         }
 
         foreach (int index in chosen)
         {
-            _transitions.SkipDependents(campaign!, index, index, applied);
+            SkipDependents(campaign!, index, index, applied);
         }
 
-        _transitions.EndIfFinal(campaign!, applied);
+        EndIfFinal(campaign!, applied);
     }
 
     /// <summary>Applies a retry request.</summary>
@@ -207,7 +221,7 @@ internal sealed class CampaignLedger
         campaign.EndedMicros = 0;
         campaign.RootCause = -1;
         campaign.RootCauseMessage = "";
-        _transitions.RecordChange(campaign, -1, ActivityState.Running, applied, ChangeReason.None);
+        RecordChange(campaign, -1, ActivityState.Running, applied, ChangeReason.None);
         foreach (int index in chosen)
         {
             ref ActivityRecord record = ref campaign.Activities[index];
@@ -222,11 +236,11 @@ internal sealed class CampaignLedger
 
         foreach (int index in chosen)
         {
-            _transitions.AwaitParents(campaign, index, applied);
+            AwaitParents(campaign, index, applied);
             if (campaign.Activities[index].State == ActivityState.Created)
             {
                 // Watchers still show its previous final state.
-                _transitions.RecordChange(campaign, index, ActivityState.Created, applied, ChangeReason.None);
+                RecordChange(campaign, index, ActivityState.Created, applied, ChangeReason.None);
             }
         }
     }
@@ -242,15 +256,15 @@ internal sealed class CampaignLedger
         CampaignRecord campaign = Find(item.Activity.Campaign)!;
         if (item.IsRevocation)
         {
-            _transitions.Revoke(campaign, item.Activity.Index, applied);
+            Revoke(campaign, item.Activity.Index, applied);
         }
         else
         {
-            _transitions.Assign(campaign, item.Activity.Index, item.Winner);
+            OpenAttempt(campaign, item.Activity.Index, item.Winner);
             applied.Opened.Add((item.Activity, item.Attempt, item.Winner));
-            _transitions.RecordChange(
+            RecordChange(
                 campaign, item.Activity.Index, ActivityState.Assigned, applied, ChangeReason.None);
-            _transitions.StartCampaign(campaign, applied);
+            StartCampaign(campaign, applied);
         }
     }
 
@@ -271,7 +285,7 @@ internal sealed class CampaignLedger
 
         // Checked against the current state, so a report that arrived in time cancels a revocation.
         return item.IsRevocation ? record.State.IsOpen() && record.DeadlineMicros < _workMicros
-            : record.State == ActivityState.Queued && _transitions.View.Has(item.Winner)
+            : record.State == ActivityState.Queued && View.Has(item.Winner)
                 && Ready.Limits.Admits(campaign, index)
                 && GetQuarantineReason(item.Activity, item.Winner.Agent) is null
                 && !IsLeftToOthers(campaign, index, item.Winner.Agent, _micros);
@@ -287,7 +301,7 @@ internal sealed class CampaignLedger
 
         int index = report.Activity.Index;
         ref ActivityRecord record = ref campaign.Activities[index];
-        _transitions.ClearDeadline(campaign, index);
+        ClearDeadline(campaign, index);
         campaign.SetNote(index, report.Note);
         Save(campaign, index, report.Checkpoint);
         bool forward = report.State is ActivityState.StagingIn or ActivityState.Running && report.State > record.State;
@@ -296,10 +310,10 @@ internal sealed class CampaignLedger
             record.BeganMicros = _micros;
             record.BeganWorkMicros = _workMicros;
             campaign.Set(index, report.State);
-            _transitions.RecordChange(campaign, index, report.State, applied, ChangeReason.None);
+            RecordChange(campaign, index, report.State, applied, ChangeReason.None);
         }
 
-        _transitions.SetDeadline(campaign, index, _limits().ProgressWaitMicros);
+        SetDeadline(campaign, index, _limits().ProgressWaitMicros);
     }
 
     /// <summary>Applies a result.</summary>
@@ -314,36 +328,36 @@ internal sealed class CampaignLedger
         int index = result.Activity.Index;
         if (campaign.IsReuseCheck(index))
         {
-            _transitions.Reuse.EndCheck(campaign, index, result.Outcome, applied);
+            Reuse.EndCheck(campaign, index, result.Outcome, applied);
             if (campaign.Activities[index].State == ActivityState.Completed)
             {
                 _losses.Forget(campaign, index);
             }
 
-            _transitions.EndIfFinal(campaign, applied);
+            EndIfFinal(campaign, applied);
             return;
         }
 
         Save(campaign, index, result.Checkpoint);
-        _transitions.Close(campaign, index, result.Outcome is ActivityOutcome.Succeeded, applied);
+        Close(campaign, index, result.Outcome is ActivityOutcome.Succeeded, applied);
         switch (result.Outcome)
         {
             case ActivityOutcome.Succeeded succeeded:
                 _losses.Forget(campaign, index);
                 campaign.Reuse.Produce(index, result.Provenance, campaign.HasControls && succeeded.Figures.IsReused);
-                _transitions.Complete(campaign, index, succeeded, applied);
+                Complete(campaign, index, succeeded, applied);
                 break;
             case ActivityOutcome.Failed failed:
-                _transitions.Fail(campaign, index, failed, applied);
+                Fail(campaign, index, failed, applied);
                 break;
             case ActivityOutcome.Released released:
-                _transitions.Release(campaign, index, released, applied);
+                Release(campaign, index, released, applied);
                 break;
             default:
                 throw Invariant.Unreachable(result.Outcome);
         }
 
-        _transitions.EndIfFinal(campaign, applied);
+        EndIfFinal(campaign, applied);
     }
 
     private static void Save(CampaignRecord campaign, int index, SavedCheckpoint? checkpoint)
@@ -360,7 +374,8 @@ internal sealed class CampaignLedger
     /// <param name="applied">Receives the changes.</param>
     internal void OnViewChanged(MemberView view, Func<AgentId, bool> hasLeftOrderly, ApplyResult applied)
     {
-        _transitions.OnViewChanged(view);
+        View = view;
+        Ready.OnViewChanged(view);
         foreach (CampaignRecord campaign in _campaigns.Values.Where(campaign => !campaign.IsFinal))
         {
             for (int i = 0; i < campaign.Activities.Length; i++)
@@ -370,12 +385,12 @@ internal sealed class CampaignLedger
                     AgentId holder = campaign.Activities[i].Holder.Agent;
                     string reason = view.Find(holder) is null
                         ? $"{holder} is no longer in the swarm" : $"{holder} was restarted";
-                    _transitions.Close(campaign, i, false, applied);
+                    Close(campaign, i, false, applied);
                     OnHolderLost(campaign, i, reason, hasLeftOrderly(holder), applied);
                 }
             }
 
-            _transitions.EndIfFinal(campaign, applied);
+            EndIfFinal(campaign, applied);
         }
     }
 
@@ -384,16 +399,16 @@ internal sealed class CampaignLedger
         MemberKey holder = campaign.Activities[index].Holder;
         if (!isOrderly && !campaign.IsReuseCheck(index) && _losses.Add(campaign, index, holder) is { } quarantine)
         {
-            _transitions.FailPermanently(campaign, index, new ChangeReason(ErrorCode.Quarantined, quarantine), applied);
+            FailPermanently(campaign, index, new ChangeReason(ErrorCode.Quarantined, quarantine), applied);
         }
         else
         {
-            _transitions.Requeue(campaign, index, new ChangeReason(ErrorCode.AgentLost, reason), applied);
+            Requeue(campaign, index, new ChangeReason(ErrorCode.AgentLost, reason), applied);
         }
     }
 
     /// <summary>Assigns waiting reuse checks. Called at the end of each entry.</summary>
-    internal void AssignChecks(ApplyResult applied) => _transitions.Reuse.AssignChecks(_micros, applied);
+    internal void AssignChecks(ApplyResult applied) => Reuse.AssignChecks(_micros, applied);
 
     /// <summary>Whether an attempt is ready.</summary>
     internal bool IsReady(ActivityId activity, Attempt attempt) =>
@@ -431,7 +446,7 @@ internal sealed class CampaignLedger
     /// <summary>The revocations of a bucket's overdue attempts.</summary>
     internal IEnumerable<BatchItem> OverdueIn(int bucket) => Deadlines.FirstMicros >= _workMicros ? []
         : Deadlines.Before(_workMicros)
-            .Where(activity => RendezvousHash.Bucket(activity, _transitions.View) == bucket)
+            .Where(activity => RendezvousHash.Bucket(activity, View) == bucket)
             .Select(activity => new BatchItem(
                 activity, Find(activity.Campaign)!.Activities[activity.Index].Attempt, default));
 
@@ -449,4 +464,420 @@ internal sealed class CampaignLedger
     }
 
     private static bool IsIndex(CampaignRecord campaign, int index) => (uint)index < (uint)campaign.Activities.Length;
+
+    /// <summary>Sets the deadline for the holder's next report, capped by the run's time limit.</summary>
+    internal void SetDeadline(CampaignRecord campaign, int index, long waitMicros)
+    {
+        ref ActivityRecord record = ref campaign.Activities[index];
+        record.DeadlineMicros = _workMicros + waitMicros;
+        if (record.State == ActivityState.Running && campaign.AttemptSpec(index) is { TimeLimit: { } limit } spec)
+        {
+            long end = record.BeganWorkMicros + (long)limit.TotalMicroseconds + _limits().LimitGraceMicros
+                + (campaign.HasControls ? (long)(spec.Checkpoint?.Grace?.TotalMicroseconds ?? 0) : 0);
+            record.DeadlineMicros = Math.Min(record.DeadlineMicros, end);
+        }
+
+        Deadlines.Add(campaign, index);
+    }
+
+    /// <summary>Clears the deadline and records whether it was missed.</summary>
+    private void ClearDeadline(CampaignRecord campaign, int index)
+    {
+        ref ActivityRecord record = ref campaign.Activities[index];
+        Deadlines.Remove(campaign, index);
+        record.WasLate |= record.DeadlineMicros < _workMicros;
+    }
+
+    /// <summary>The total millicores of an agent's open attempts.</summary>
+    internal long HeldMilliCores(AgentId agent) => _held.GetValueOrDefault(agent).MilliCores;
+
+    /// <summary>When an attempt was last opened or closed at an agent, in broker time; 0 if never.</summary>
+    private long LastChangeMicros(AgentId agent) => _held.GetValueOrDefault(agent).MovedMicros;
+
+    /// <summary>Completes an activity and makes ready the children that waited only for it.</summary>
+    internal void Complete(CampaignRecord campaign, int index, ActivityOutcome.Succeeded succeeded, ApplyResult applied)
+    {
+        ref ActivityRecord record = ref campaign.Activities[index];
+        record.Outputs = succeeded.Outputs;
+        record.BeganMicros = _micros - succeeded.Figures.RunMicros - succeeded.Figures.KeepMicros;
+        campaign.Set(index, ActivityState.Completed);
+        campaign.Checkpoints.Set(index, null);
+        _missing.Remove(new ActivityId(campaign.Graph.Id, index));
+        if (!campaign.IsReused(index))
+        {
+            long speed = View.Find(record.Holder.Agent)?.Capabilities.SpeedPermille ?? 1000;
+            applied.Ended.Add(new EndedRun(
+                campaign.Graph,
+                index,
+                record.Holder.Agent,
+                long.CreateSaturating((Int128)succeeded.Figures.RunMicros * speed) / 1000,
+                succeeded.Outputs.TotalBytes));
+        }
+
+        if (campaign.Reuse.OriginOf(index) is null)
+        {
+            _finder.Add(campaign, index);
+        }
+
+        RecordChange(
+            campaign, index, ActivityState.Completed, applied, ChangeReason.None with { Figures = succeeded.Figures });
+        foreach (int child in campaign.Graph.Children(index))
+        {
+            if (campaign.Activities[child].State == ActivityState.Created
+                && --campaign.Activities[child].OpenParents == 0)
+            {
+                MakeReady(campaign, child, applied);
+            }
+        }
+    }
+
+    /// <summary>Handles a failed attempt, retrying it as far as its policy allows.</summary>
+    private void Fail(CampaignRecord campaign, int index, ActivityOutcome.Failed failed, ApplyResult applied)
+    {
+        ref ActivityRecord record = ref campaign.Activities[index];
+        campaign.MarkFailedAt(index, record.Holder.Agent);
+        applied.Ended.Add(new EndedRun(campaign.Graph, index, record.Holder.Agent, -1));
+        if (failed.Code.IsInfrastructure()
+            || EligibleMembers.ShouldTryAnother(campaign, index, failed.Code, View, Silent))
+        {
+            Requeue(campaign, index, new ChangeReason(failed.Code, failed.Message), applied);
+        }
+        else if (failed.Code.IsRetryable() && record.Tries < campaign.Graph.Activities[index].Retries)
+        {
+            record.Tries++;
+            string next = campaign.HasControls
+                ? RetryEscalation.Apply(campaign, index, failed.Code, View, _micros) : "";
+            ChangeReason reason = new(failed.Code, FailureMessage.AfterCause(failed.Message, next), failed.Figures);
+            RecordChange(campaign, index, ActivityState.Failed, applied, reason);
+            record.Attempt = record.Attempt.Next;
+            campaign.Set(index, ActivityState.Created);
+            AwaitParents(campaign, index, applied);
+        }
+        else
+        {
+            FailPermanently(campaign, index, new ChangeReason(failed.Code, failed.Message, failed.Figures), applied);
+        }
+    }
+
+    /// <summary>Handles an attempt that its holder released.</summary>
+    private void Release(CampaignRecord campaign, int index, ActivityOutcome.Released released, ApplyResult applied)
+    {
+        ActivityId producer = new(campaign.Graph.Id, released.MissingProducer);
+        bool missing = released.Code == ErrorCode.InputMissing && producer.Index >= 0
+            && campaign.Graph.Parents(index).Contains(producer.Index);
+        AgentId holder = campaign.Activities[index].Holder.Agent;
+        bool gone = missing && IsMissingForAll(campaign, producer, index, holder);
+
+        if (!missing && released.Code != ErrorCode.Draining)
+        {
+            applied.Ended.Add(new EndedRun(campaign.Graph, index, holder, -1));
+        }
+
+        // This applies to a missing input too: other agents must try next, so that several can confirm that it is
+        // missing.
+        campaign.MarkFailedAt(index, holder);
+        if (!TryNextAttempt(campaign, index, new ChangeReason(released.Code, released.Message), applied))
+        {
+            return;
+        }
+
+        if (gone)
+        {
+            if (campaign.IsReused(producer.Index) || campaign.Graph.Activities[producer.Index].IsRepeatable)
+            {
+                campaign.Reuse.MustRun(producer.Index, "no agent holds its outputs any more");
+            }
+
+            Reopen(campaign, producer.Index, applied);
+            Requeue(campaign, producer.Index, new ChangeReason(ErrorCode.InputMissing, released.Message), applied);
+        }
+
+        // The producer may just have failed permanently, which skips this activity.
+        if (!campaign.Activities[index].State.IsFinal())
+        {
+            AwaitParents(campaign, index, applied);
+        }
+    }
+
+    private bool IsMissingForAll(CampaignRecord campaign, ActivityId producer, int index, AgentId witness)
+    {
+        if (campaign.Activities[producer.Index].State != ActivityState.Completed)
+        {
+            return false;
+        }
+
+        if (!_missing.TryGetValue(producer, out SortedSet<AgentId>? witnesses))
+        {
+            _missing[producer] = witnesses = [];
+        }
+
+        witnesses.Add(witness);
+        return witnesses.Count >= EligibleMembers.RequiredWitnesses(campaign, index, View, _limits().MaxReleases);
+    }
+
+    /// <summary>Withdraws the result of a completed activity; its readers wait for it again.</summary>
+    internal void Reopen(CampaignRecord campaign, int producer, ApplyResult applied)
+    {
+        _missing.Remove(new ActivityId(campaign.Graph.Id, producer));
+        foreach (int child in campaign.Graph.Children(producer))
+        {
+            ref ActivityRecord record = ref campaign.Activities[child];
+            if (record.State == ActivityState.Queued)
+            {
+                Ready.Remove(campaign.Ready(child));
+                campaign.Set(child, ActivityState.Created);
+                RecordChange(campaign, child, ActivityState.Created, applied, ChangeReason.None);
+            }
+
+            record.OpenParents += record.State == ActivityState.Created ? 1 : 0;
+            if (record.State != ActivityState.Created)
+            {
+                campaign.Reuse.ReplaceInput(child, producer, campaign.Activities[producer].Outputs!);
+            }
+        }
+
+        campaign.Activities[producer].Outputs = null;
+        campaign.Reuse.Forget(producer);
+    }
+
+    /// <summary>Revokes an attempt from a holder that reports no progress.</summary>
+    private void Revoke(CampaignRecord campaign, int index, ApplyResult applied)
+    {
+        if (campaign.Activities[index].State.IsOpen())
+        {
+            AgentId holder = campaign.Activities[index].Holder.Agent;
+            campaign.MarkFailedAt(index, holder);
+            Silent.Add(holder);
+            applied.Ended.Add(new EndedRun(campaign.Graph, index, holder, -1));
+            Close(campaign, index, false, applied);
+            Requeue(campaign, index, new ChangeReason(ErrorCode.NoProgress, "its agent reported no progress"), applied);
+            EndIfFinal(campaign, applied);
+        }
+    }
+
+    /// <summary>Requeues an activity. After too many requeues it fails with the last reason.</summary>
+    private void Requeue(CampaignRecord campaign, int index, ChangeReason reason, ApplyResult applied)
+    {
+        if (TryNextAttempt(campaign, index, reason, applied))
+        {
+            AwaitParents(campaign, index, applied);
+        }
+    }
+
+    private bool TryNextAttempt(CampaignRecord campaign, int index, ChangeReason reason, ApplyResult applied)
+    {
+        if (campaign.IsReuseCheck(index))
+        {
+            NextAttempt(campaign, index, reason, applied);
+            return true;
+        }
+
+        // An interrupted attempt that advanced its checkpoint was not in vain: a long run may outlast many pilots.
+        bool hasAdvanced = campaign.Checkpoints.TakeProgress(index)
+            && reason.Code is ErrorCode.Draining or ErrorCode.JobLost or ErrorCode.AgentLost;
+        ref ActivityRecord record = ref campaign.Activities[index];
+        record.Releases = (ushort)(hasAdvanced ? 1 : record.Releases + 1);
+        if (record.Releases > _limits().MaxReleases)
+        {
+            string message = $"requeued {record.Releases} times; last: {reason.Message}";
+            FailPermanently(campaign, index, new ChangeReason(ErrorCode.TooManyReleases, message), applied);
+            return false;
+        }
+
+        NextAttempt(campaign, index, reason, applied);
+        return true;
+    }
+
+    /// <summary>Ends an attempt without a result; the activity is created again.</summary>
+    internal void NextAttempt(CampaignRecord campaign, int index, ChangeReason reason, ApplyResult applied)
+    {
+        ref ActivityRecord record = ref campaign.Activities[index];
+        RecordChange(campaign, index, ActivityState.Created, applied, reason);
+        record.Attempt = record.Attempt.Next;
+        campaign.Set(index, ActivityState.Created);
+    }
+
+    /// <summary>Fails an activity permanently and skips its dependents.</summary>
+    private void FailPermanently(CampaignRecord campaign, int index, ChangeReason reason, ApplyResult applied)
+    {
+        if (campaign.RootCause < 0)
+        {
+            campaign.RootCause = index;
+            campaign.RootCauseMessage = reason.Message;
+        }
+
+        Finish(campaign, index, ActivityState.Failed, reason, applied);
+        SkipDependents(campaign, index, index, applied);
+    }
+
+    /// <summary>Skips the activities that depend on one that will not complete.</summary>
+    private void SkipDependents(CampaignRecord campaign, int index, int cause, ApplyResult applied)
+    {
+        string because = $"'{campaign.Graph.Activities[cause].Name}' {Describe(campaign.Activities[cause].State)}";
+        Stack<int> below = new([index]);
+        while (below.TryPop(out int node))
+        {
+            foreach (int child in campaign.Graph.Children(node))
+            {
+                if (!campaign.Activities[child].State.IsFinal())
+                {
+                    Close(campaign, child, false, applied);
+                    Finish(
+                        campaign, child, ActivityState.Skipped, new ChangeReason(ErrorCode.Skipped, because), applied);
+                    below.Push(child);
+                }
+            }
+        }
+    }
+
+    private static string Describe(ActivityState state) => state switch
+    {
+        ActivityState.Failed => "failed",
+        ActivityState.Canceled => "was canceled",
+        _ => "was skipped",
+    };
+
+    /// <summary>
+    /// Makes a created activity ready if all its parents are completed. The parents are recounted because some may have
+    /// been reopened. If one of them did not succeed, the activity is skipped.
+    /// </summary>
+    internal void AwaitParents(CampaignRecord campaign, int index, ApplyResult applied)
+    {
+        int open = 0;
+        foreach (int parent in campaign.Graph.Parents(index))
+        {
+            ActivityState state = campaign.Activities[parent].State;
+            open += state == ActivityState.Completed ? 0 : 1;
+            if (state.IsFinal() && state != ActivityState.Completed)
+            {
+                string because = $"'{campaign.Graph.Activities[parent].Name}' {Describe(state)}";
+                Finish(campaign, index, ActivityState.Skipped, new ChangeReason(ErrorCode.Skipped, because), applied);
+                SkipDependents(campaign, index, parent, applied);
+                return;
+            }
+        }
+
+        campaign.Activities[index].OpenParents = open;
+        if (open == 0)
+        {
+            MakeReady(campaign, index, applied);
+        }
+    }
+
+    /// <summary>Adds an activity to the ready set, unless a reuse check intercepts it.</summary>
+    internal void MakeReady(CampaignRecord campaign, int index, ApplyResult applied)
+    {
+        if (Reuse.Intercept(campaign, index, applied))
+        {
+            return;
+        }
+
+        ref ActivityRecord record = ref campaign.Activities[index];
+        record.ReadyMicros = _micros;
+        record.ReadySequence = _sequence;
+        record.WasReady = true;
+        record.Holder = default;
+        record.Urgency = _policy.Urgency(campaign.Work(index));
+        campaign.Set(index, ActivityState.Queued);
+        Ready.Add(campaign, index);
+        RecordChange(campaign, index, ActivityState.Queued, applied, ChangeReason.None);
+    }
+
+    /// <summary>Opens an attempt at a member.</summary>
+    private void OpenAttempt(CampaignRecord campaign, int index, MemberKey winner)
+    {
+        Ready.Remove(campaign.Ready(index));
+        campaign.Set(index, ActivityState.Assigned);
+        campaign.Activities[index].Holder = winner;
+        campaign.Activities[index].DelayMillis = 0;
+        Hold(winner.Agent, campaign.Graph.Activities[index].Resources.MilliCores);
+        Ready.OnAssigned(campaign, index);
+        SetDeadline(campaign, index, _limits().StartWaitMicros);
+    }
+
+    /// <summary>Closes an activity's open attempt, or removes it from the ready set.</summary>
+    internal void Close(CampaignRecord campaign, int index, bool accepted, ApplyResult applied)
+    {
+        ActivityRecord record = campaign.Activities[index];
+        if (record.State == ActivityState.Queued)
+        {
+            Ready.Remove(campaign.Ready(index));
+        }
+        else if (record.State.IsOpen())
+        {
+            ClearDeadline(campaign, index);
+            if (campaign.IsReuseCheck(index))
+            {
+                campaign.Reuse.OpenChecks--;
+            }
+            else
+            {
+                Ready.OnClosed(campaign, index);
+                Hold(record.Holder.Agent, -campaign.Graph.Activities[index].Resources.MilliCores);
+            }
+
+            applied.Closed.Add((new ActivityId(campaign.Graph.Id, index), record.Attempt, record.Holder, accepted));
+        }
+    }
+
+    private void Hold(AgentId agent, int milliCores) =>
+        _held[agent] = (HeldMilliCores(agent) + milliCores, _micros);
+
+    /// <summary>Moves an activity to a final state.</summary>
+    private void Finish(
+        CampaignRecord campaign, int index, ActivityState state, ChangeReason reason, ApplyResult applied)
+    {
+        campaign.Reuse.SetCheck(index, null);
+        campaign.Set(index, state);
+        RecordChange(campaign, index, state, applied, reason);
+    }
+
+    /// <summary>Marks the campaign as running at its first assignment.</summary>
+    internal void StartCampaign(CampaignRecord campaign, ApplyResult applied)
+    {
+        if (campaign.State == ActivityState.Created)
+        {
+            campaign.State = ActivityState.Running;
+            RecordChange(campaign, -1, ActivityState.Running, applied, ChangeReason.None);
+        }
+    }
+
+    /// <summary>Ends the campaign if all its activities are final.</summary>
+    private void EndIfFinal(CampaignRecord campaign, ApplyResult applied)
+    {
+        if (campaign.IsFinal || campaign.FinalCount < campaign.Activities.Length)
+        {
+            return;
+        }
+
+        campaign.State = campaign.Count(ActivityState.Failed) > 0 ? ActivityState.Failed
+            : campaign.Count(ActivityState.Canceled) > 0 ? ActivityState.Canceled
+            : ActivityState.Completed;
+        campaign.EndedMicros = _micros;
+        RecordChange(
+            campaign, -1, campaign.State, applied, ChangeReason.None with { Message = campaign.RootCauseMessage });
+    }
+
+    /// <summary>Numbers a change and adds it to the result.</summary>
+    internal void RecordChange(
+        CampaignRecord campaign, int index, ActivityState state, ApplyResult applied, ChangeReason reason)
+    {
+        campaign.LastChange++;
+        Attempt attempt = index < 0 ? default : campaign.Activities[index].Attempt;
+        AgentId? agent = index < 0 || campaign.Activities[index].Holder == default
+            ? null : campaign.Activities[index].Holder.Agent;
+        RunFigures? figures = reason.Figures is { IsReused: false } ran
+            && campaign.RerunReason(index) is { Length: > 0 } why ? ran with { RerunReason = why } : reason.Figures;
+        applied.Changes.Add(new CampaignChange(
+            campaign.Graph.Id,
+            campaign.LastChange,
+            _micros,
+            index,
+            state,
+            attempt,
+            agent,
+            reason.Code,
+            reason.Message,
+            figures));
+    }
 }

@@ -3,7 +3,7 @@ using Swarm.Core.Views;
 namespace Swarm.Core.State.Ledger;
 
 /// <summary>The state changes of an activity that may reuse an earlier result instead of running.</summary>
-internal sealed class ReuseTransitions(LedgerMoves transitions, ReuseFinder finder, Func<ReplayLimits> limits)
+internal sealed class ReuseTransitions(CampaignLedger ledger, ReuseFinder finder, Func<ReplayLimits> limits)
 {
     private readonly ReuseQueue _checks = new();
 
@@ -12,7 +12,7 @@ internal sealed class ReuseTransitions(LedgerMoves transitions, ReuseFinder find
     internal bool Intercept(CampaignRecord campaign, int index, ApplyResult applied)
     {
         campaign.Reuse.ResetInputs(index);
-        if (finder.Find(campaign, index, transitions.View) is { } check)
+        if (finder.Find(campaign, index, ledger.View) is { } check)
         {
             _checks.Add(campaign, index, check);
             return true;
@@ -28,15 +28,15 @@ internal sealed class ReuseTransitions(LedgerMoves transitions, ReuseFinder find
         ReuseCheck check = campaign.Reuse.CheckOf(index)!;
         if (outcome is ActivityOutcome.Succeeded reused && reused.Outputs.Digest == check.Candidate.Outputs.Digest)
         {
-            transitions.Close(campaign, index, true, applied);
+            ledger.Close(campaign, index, true, applied);
             campaign.Reuse.Adopt(index, check);
             RunFigures figures = reused.Figures with { IsReused = true };
-            transitions.Complete(
+            ledger.Complete(
                 campaign, index, new ActivityOutcome.Succeeded(check.Candidate.Outputs, figures), applied);
             return;
         }
 
-        transitions.Close(campaign, index, false, applied);
+        ledger.Close(campaign, index, false, applied);
         string reason = outcome switch
         {
             ActivityOutcome.Released released => released.Message,
@@ -49,8 +49,8 @@ internal sealed class ReuseTransitions(LedgerMoves transitions, ReuseFinder find
             campaign.Reuse.MustRun(index, reason);
         }
 
-        transitions.NextAttempt(campaign, index, new ChangeReason(ErrorCode.None, $"not reused: {reason}"), applied);
-        transitions.AwaitParents(campaign, index, applied);
+        ledger.NextAttempt(campaign, index, new ChangeReason(ErrorCode.None, $"not reused: {reason}"), applied);
+        ledger.AwaitParents(campaign, index, applied);
     }
 
     /// <summary>Assigns the reuse checks that wait, as far as their campaigns have room for them.</summary>
@@ -58,10 +58,10 @@ internal sealed class ReuseTransitions(LedgerMoves transitions, ReuseFinder find
     {
         while (!_checks.IsEmpty && _checks.Take() is (CampaignRecord campaign, int index))
         {
-            if (ReuseQueue.CheckerOf(campaign, index, transitions.View, transitions.Silent) is not { } checker)
+            if (ReuseQueue.CheckerOf(campaign, index, ledger.View, ledger.Silent) is not { } checker)
             {
                 campaign.Reuse.MustRun(index, "no agent could check its earlier result");
-                transitions.MakeReady(campaign, index, applied);
+                ledger.MakeReady(campaign, index, applied);
                 continue;
             }
 
@@ -69,15 +69,15 @@ internal sealed class ReuseTransitions(LedgerMoves transitions, ReuseFinder find
             record.ReadyMicros = brokerMicros;
             record.WasReady = true;
             record.Holder = default;
-            transitions.RecordChange(campaign, index, ActivityState.Queued, applied, ChangeReason.None);
+            ledger.RecordChange(campaign, index, ActivityState.Queued, applied, ChangeReason.None);
             campaign.Reuse.CheckOf(index)!.Tried.Add(checker.Agent);
             campaign.Reuse.OpenChecks++;
             campaign.Set(index, ActivityState.Assigned);
             record.Holder = checker.Key;
-            transitions.SetDeadline(campaign, index, limits().StartWaitMicros);
+            ledger.SetDeadline(campaign, index, limits().StartWaitMicros);
             applied.Opened.Add((new ActivityId(campaign.Graph.Id, index), record.Attempt, checker.Key));
-            transitions.RecordChange(campaign, index, ActivityState.Assigned, applied, ChangeReason.None);
-            transitions.StartCampaign(campaign, applied);
+            ledger.RecordChange(campaign, index, ActivityState.Assigned, applied, ChangeReason.None);
+            ledger.StartCampaign(campaign, applied);
         }
     }
 
@@ -91,9 +91,9 @@ internal sealed class ReuseTransitions(LedgerMoves transitions, ReuseFinder find
                 && campaign.Reuse.Demand(producer))
             {
                 string why = $"'{campaign.Graph.Activities[index].Name}' has to run and needs its outputs";
-                transitions.Reopen(campaign, producer, applied);
-                transitions.NextAttempt(campaign, producer, new ChangeReason(ErrorCode.None, why), applied);
-                transitions.AwaitParents(campaign, producer, applied);
+                ledger.Reopen(campaign, producer, applied);
+                ledger.NextAttempt(campaign, producer, new ChangeReason(ErrorCode.None, why), applied);
+                ledger.AwaitParents(campaign, producer, applied);
                 isWaiting = true;
             }
         }

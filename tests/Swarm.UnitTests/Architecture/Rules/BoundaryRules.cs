@@ -11,7 +11,7 @@ internal static class BoundaryRules
         Loop, "src/Swarm.Agent/Execution/", "src/Swarm.Agent/Rpc/ServerErrorInterceptor.cs", "src/Swarm.Cli/Program.cs",
     ];
 
-    private const string Loop = "src/Swarm.Agent/AgentLoop.cs";
+    private const string Loop = "src/Swarm.Agent/Loop/AgentLoop.cs";
 
     private const string Queue =
         @"\bChannel\.Create\w+|\bnew\s+(BlockingCollection|ConcurrentQueue|ConcurrentBag|BufferBlock|Pipe)\b";
@@ -19,16 +19,16 @@ internal static class BoundaryRules
     public static IReadOnlyList<TidyRule> All { get; } =
     [
         Only("NATS.Client.Core", @"\bNATS\.Client\b", "the broker's client",
-            "src/Swarm.Agent/Pool/", "src/Swarm.Agent/Broker/"),
+            "src/Swarm.Agent/EventLog/"),
         Only("Swarm.Protocol", @"(?<!namespace\s+)\bSwarm\.Protocol\b", "the wire's types",
             "src/Swarm.Protocol/", "src/Swarm.Agent/Wire/", "src/Swarm.Agent/Peers/", "src/Swarm.Agent/Control/",
             "src/Swarm.Agent/Rpc/", "src/Swarm.Sdk/SwarmClient.cs", "src/Swarm.Sdk/Wire/"),
         Only("ECDsa", @"\b(ECDsa|ECDiffieHellman|RSA|DSA|Aes\w*|RandomNumberGenerator|CertificateRequest)\b",
-            "keys and signatures", "src/Swarm.Agent/Identity/", "src/Swarm.Sdk/Wire/"),
+            "keys and signatures", "src/Swarm.Agent/Platform/RandomBytes", "src/Swarm.Agent/Security/", "src/Swarm.Sdk/Wire/"),
         Only("X509Certificate2", @"\bX509\w+", "certificates",
-            "src/Swarm.Agent/Identity/", "src/Swarm.Sdk/Wire/"),
+            "src/Swarm.Agent/Security/", "src/Swarm.Sdk/Wire/"),
         Only("SHA256", @"\b(SHA\d\w*|HMAC\w*|MD5|IncrementalHash)\b", "hashing",
-            "src/Swarm.Model/Digest", "src/Swarm.Agent/Pool/", "src/Swarm.Agent/Identity/",
+            "src/Swarm.Model/Digest", "src/Swarm.Agent/EventLog/", "src/Swarm.Agent/Security/",
             "src/Swarm.Sdk/Wire/"),
         new("Only the agent loop, the activity runner, the gRPC server and the entry point catch every exception",
             tree => tree.Sources

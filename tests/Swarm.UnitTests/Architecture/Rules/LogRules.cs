@@ -13,17 +13,18 @@ internal static class LogRules
     private static readonly Dictionary<string, int> s_ranges = new()
     {
         [Agent] = 1000,
-        [Agent + "Pool/"] = 1100,
-        [Agent + "Broker/"] = 1200,
+        [Agent + "EventLog/"] = 1100,
+        [Agent + "EventLog/Broker/"] = 1200,
         [Agent + "Peers/"] = 1300,
         [Agent + "Control/"] = 1400,
         [Agent + "Execution/"] = 1500,
-        [Agent + "Fabric/"] = 1600,
-        [Agent + "Identity/"] = 1700,
+        [Agent + "Storage/"] = 1600,
+        [Agent + "Staging/"] = 1600,
+        [Agent + "Security/"] = 1700,
         [Agent + "Pilots/"] = 1800,
         [Agent + "Lab/"] = 1900,
         ["src/Swarm.Plugins/"] = 2000,
-        [Agent + "Pool/Connection/"] = 3000,
+        [Agent + "EventLog/Connection/"] = 3000,
         [Agent + "Rpc/"] = 3100,
     };
 
@@ -63,7 +64,7 @@ internal static class LogRules
             Bad =
             [
                 .. TidyRule.Samples(
-                    Agent + "Pool/Log.cs",
+                    Agent + "EventLog/Log.cs",
                     "class A { [LoggerMessage(1001)] void F(); }",
                     "class A { [LoggerMessage(Level = B)] void F(); }"),
                 .. TidyRule.Samples("src/Swarm.Cli/Log.cs", "class A { [LoggerMessage(1001)] void F(); }"),
@@ -71,7 +72,7 @@ internal static class LogRules
             Good =
             [
                 .. TidyRule.Samples(
-                    Agent + "Pool/Log.cs", "class A { [LoggerMessage(Level = B, EventId = 1199)] void F(); }"),
+                    Agent + "EventLog/Log.cs", "class A { [LoggerMessage(Level = B, EventId = 1199)] void F(); }"),
                 .. TidyRule.Samples(Agent + "Wire/Log.cs", "class A { [LoggerMessage(1000)] void F(); }"),
             ],
         },

@@ -6,7 +6,7 @@ namespace Swarm.UnitTests.Architecture.Rules;
 internal static class PageRules
 {
     private static readonly (string Path, string Text)[] s_composed =
-        [("src/Swarm.Agent/AgentLoop.cs", ""), ("src/Swarm.Cli/Program.cs", "run();")];
+        [("src/Swarm.Agent/Loop/AgentLoop.cs", ""), ("src/Swarm.Cli/Program.cs", "run();")];
 
     public static IReadOnlyList<TidyRule> All { get; } =
     [

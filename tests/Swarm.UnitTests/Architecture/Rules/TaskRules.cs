@@ -8,9 +8,9 @@ internal static class TaskRules
     /// <summary>Where work is put on another thread, and who waits for its end.</summary>
     private static readonly Dictionary<string, string> s_mayStart = new()
     {
-        ["src/Swarm.Agent/AgentLoop.cs"] = "the one deciding thread; the host awaits it",
-        ["src/Swarm.Agent/Execution/ChildWatcher.cs"] = "waits in epoll for programs; Dispose ends and joins it",
-        ["src/Swarm.Agent/Execution/Limits/ThreadCell.cs"] = "starts programs in a group; Dispose ends and joins it",
+        ["src/Swarm.Agent/Loop/AgentLoop.cs"] = "the one deciding thread; the host awaits it",
+        ["src/Swarm.Agent/Execution/Spawning/ChildWatcher.cs"] = "waits in epoll for programs; Dispose ends and joins it",
+        ["src/Swarm.Agent/Execution/Cgroups/MemoryCgroupV1.cs"] = "starts programs in a group; Dispose ends and joins it",
     };
 
     public static IReadOnlyList<TidyRule> All { get; } =
@@ -37,7 +37,7 @@ internal static class TaskRules
                 "src/A.cs", "var t = Task.Run(() => 1);", "new Thread(F).Start();", "Task.Factory.StartNew(F);"),
             Good =
             [
-                .. TidyRule.Samples("src/Swarm.Agent/AgentLoop.cs", "Task.Run(F);"),
+                .. TidyRule.Samples("src/Swarm.Agent/Loop/AgentLoop.cs", "Task.Run(F);"),
                 .. TidyRule.Samples("src/A.cs", "Task.RunAll();", "await Task.Run(F);", "return Task.Run(F);"),
             ],
         },
