@@ -60,7 +60,7 @@ done
 # Debian 12 lacks these tools. With micromamba they are installed from conda-forge below the build's output; without
 # it their tests are skipped.
 forge=artifacts/tools/conda-forge
-FORGE="apptainer conda grpcurl mypy parsl ruff seaweedfs"
+FORGE="apptainer conda grpcurl mkdocs mypy parsl ruff seaweedfs"
 if [ "$list" = no ] && [ "$tests" = yes ] && [ "$(cat $forge/complete 2>/dev/null)" != "$FORGE" ] && command -v micromamba >/dev/null; then
   echo "Installing $FORGE from conda-forge (log: artifacts/conda-forge.log)" >&2
   mkdir -p artifacts

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the linters that the build does not: dotnet format, shellcheck, ruff and mypy.
+# Runs the linters that the build does not: dotnet format, shellcheck, ruff and mypy, and a strict build of the manual.
 # A missing linter is skipped, unless SWARM_REQUIRE_TOOLS=1 and scripts/install.sh could have installed it.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
@@ -28,6 +28,7 @@ mapfile -t python < <(scripts '*.py')
 lint shellcheck "${shell[@]}"
 lint ruff check --no-cache --line-length 120 "${python[@]}"
 lint mypy --strict --ignore-missing-imports --cache-dir artifacts/mypy "${python[@]}"
+lint mkdocs build --strict --quiet
 
 # The build has already run the analyzers and the code style rules, with warnings as errors, and an architecture test
 # checks the order of imports. That leaves whitespace, for which no project has to be loaded.

@@ -1,10 +1,10 @@
-using Swarm.Agent.EventLog.Connection;
-
 namespace Swarm.Agent.Configuration;
 
 /// <summary>The location and limits of the replicated log.</summary>
 public sealed record PoolOptions
 {
+    internal const int MaxNameLength = 32;
+
     /// <summary>
     /// An external broker, as <c>tls://host:port</c> or a comma-separated list; on this host also
     /// <c>nats://127.0.0.1:port</c>. Default: none; the founding agent runs an embedded broker and gives its address to
@@ -25,7 +25,10 @@ public sealed record PoolOptions
     public string Name { get; init; } = "main";
 
     /// <summary>Whether <see cref="Name"/> is valid.</summary>
-    public bool HasName => LogSubjects.IsName(Name);
+    public bool HasName => IsName(Name);
+
+    internal static bool IsName(string name) =>
+        name.Length is > 0 and <= MaxNameLength && name.All(char.IsAsciiLetterOrDigit);
 
     /// <summary>The file with an external broker's token, readable only by its owner. Default: no token.</summary>
     public string? TokenFile { get; init; }

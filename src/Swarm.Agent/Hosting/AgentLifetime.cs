@@ -1,4 +1,5 @@
 using Swarm.Agent.Control;
+using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Hosting;
 
@@ -9,6 +10,7 @@ internal sealed class AgentLifetime(TimeProvider time) : IDisposable
 
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _interrupted = new();
+    private readonly TaskSet _watchers = new();
     private ShutdownRequest? _request;
 
     /// <summary>The timestamp at which the agent began to start.</summary>
@@ -39,16 +41,16 @@ internal sealed class AgentLifetime(TimeProvider time) : IDisposable
     }
 
     /// <summary>Ends the agent when a task that should run forever ends.</summary>
-    internal void Supervise(Task task) => _ = EndAfterAsync(task, () => Task.FromResult(InterruptedReason));
+    internal void Supervise(Task task) => EndAfter(task, () => Task.FromResult(InterruptedReason));
 
     /// <summary>Stops the agent when the task yields a reason.</summary>
-    internal void StopWhen(Task<string> reason) => _ = EndAfterAsync(reason, () => reason);
+    internal void StopWhen(Task<string> reason) => EndAfter(reason, () => reason);
 
     /// <summary>Ends the agent as crashed when the task yields an unexpected exception.</summary>
     internal void CrashWhen(Task<Exception> failure) =>
-        _ = EndAfterAsync(failure, async () => throw new InvariantViolationException((await failure).ToString()));
+        EndAfter(failure, async () => throw new InvariantViolationException((await failure).ToString()));
 
-    private async Task EndAfterAsync(Task task, Func<Task<string>> getReason)
+    private void EndAfter(Task task, Func<Task<string>> getReason) => _watchers.Start(async () =>
     {
         async Task<string> OutcomeAsync()
         {
@@ -59,5 +61,5 @@ internal sealed class AgentLifetime(TimeProvider time) : IDisposable
         Task<string> outcome = OutcomeAsync();
         await ((Task)outcome).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _ended.TrySetFromTask(outcome);
-    }
+    });
 }

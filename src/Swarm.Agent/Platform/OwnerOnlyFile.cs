@@ -50,10 +50,9 @@ internal sealed record OwnerOnlyFile(string Path, string Description)
         }
     }
 
-    /// <summary>Writes a key unless the file already exists.</summary>
+    /// <summary>Writes a PEM text unless the file already exists.</summary>
     /// <exception cref="SwarmException">It cannot be written.</exception>
-    internal void Create(System.Security.Cryptography.ECDsa key) =>
-        Create(System.Text.Encoding.UTF8.GetBytes(key.ExportPkcs8PrivateKeyPem() + "\n"));
+    internal void CreatePem(string pem) => Create(System.Text.Encoding.UTF8.GetBytes(pem + "\n"));
 
     private static SwarmException Refuse(string message, Exception? inner = null) =>
         new(ErrorCode.PeerRefused, message, inner);

@@ -1,9 +1,7 @@
-using Swarm.Core.Messages;
-
 namespace Swarm.Core.Primitives;
 
 /// <summary>
-/// Identifies one process of an agent by the sequence number of its <see cref="LogEntry.Joining"/> entry. A restarted
+/// Identifies one process of an agent by the sequence number of its join entry. A restarted
 /// agent has a new incarnation, so it cannot contradict votes that it has forgotten.
 /// </summary>
 public readonly record struct Incarnation(ulong Sequence)

@@ -16,12 +16,10 @@ public sealed class HostingTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public async Task Invalid_options_are_refused_together_before_anything_starts()
+    public void Invalid_options_are_refused_together_before_anything_starts()
     {
-        await using WebApplication app = Build(Options() with { Cores = 0, Gpus = -1 });
-
         OptionsValidationException refused =
-            await Assert.ThrowsAsync<OptionsValidationException>(() => app.RunSwarmAgentAsync(CancellationToken.None));
+            Assert.Throws<OptionsValidationException>(() => Build(Options() with { Cores = 0, Gpus = -1 }));
 
         Assert.Equal(2, refused.Failures.Count());
         Assert.Contains("'cores'", refused.Message, StringComparison.Ordinal);

@@ -10,8 +10,8 @@ internal static class ConfigurationReference
     {
         StringBuilder page = new(GeneratedPage.Header("Configuration"));
         page.Append("""
-            An agent reads its YAML file (`--config FILE`), then `SWARM_*` variables, then flags and `--set KEY=VALUE`; a
-            later source wins. The variable for `fabric.transferSlots` is `SWARM_FABRIC__TRANSFERSLOTS`. A duration is
+            An agent reads its YAML file (`--config FILE`), then `SWARM_*` variables, then flags and `--set KEY=VALUE`.
+            A later source wins. The variable for `fabric.transferSlots` is `SWARM_FABRIC__TRANSFERSLOTS`. A duration is
             written as `90s`, `1h30m` or `48:00:00`. `swarm agent doctor` prints the effective settings, and
             `swarm agent schema` prints a JSON Schema for editors.
 

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Swarm.Agent.Configuration;
 using Swarm.Core.Messages;
 
 namespace Swarm.Agent.EventLog.Connection;
@@ -14,7 +15,6 @@ namespace Swarm.Agent.EventLog.Connection;
 /// </remarks>
 internal sealed class LogSubjects
 {
-    private const int MaxNameLength = 32;
     private const int Tokens = 6;
     private const int AuthorToken = 4;
 
@@ -22,11 +22,11 @@ internal sealed class LogSubjects
 
     internal LogSubjects(string swarm)
     {
-        if (!IsName(swarm))
+        if (!PoolOptions.IsName(swarm))
         {
             throw new SwarmException(
                 ErrorCode.BrokerRefused,
-                $"'{Printable.Of(swarm)}' is not a valid log name: pool.name must be 1 to {MaxNameLength} letters and "
+                $"'{Printable.Of(swarm)}' is not a valid log name: pool.name must be 1 to {PoolOptions.MaxNameLength} letters and "
                 + "digits");
         }
 
@@ -34,10 +34,6 @@ internal sealed class LogSubjects
         Blobs = $"SWARM_BLOBS_{swarm}";
         _prefix = $"_R_.swarm.{swarm}.log.";
     }
-
-    /// <summary>Whether a string is a valid short name for a swarm.</summary>
-    internal static bool IsName(string swarm) =>
-        swarm.Length is > 0 and <= MaxNameLength && swarm.All(char.IsAsciiLetterOrDigit);
 
     /// <summary>The name of the log stream.</summary>
     internal string Stream { get; }

@@ -80,7 +80,7 @@ internal sealed class AuthorityFolder : IDisposable
             Roots = [CertificateAuthority.NewRoot(key, swarm, time)],
             Revocations = [],
         };
-        KeyFile(folder, KeyName).Create(key);
+        KeyFile(folder, KeyName).CreatePem(key.ExportPkcs8PrivateKeyPem());
         AuthorityFolder made = new(folder, SignedTrust.Sign(bundle, [key]), [key], log, time);
         DurableFile.Replace(Path.Combine(folder, TrustName), made.TrustText);
         return made;

@@ -40,7 +40,7 @@ internal sealed class AgentKey : IDisposable
         if (!File.Exists(path))
         {
             using ECDsa made = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-            file.Create(made);
+            file.CreatePem(made.ExportPkcs8PrivateKeyPem());
             Log.KeyCreated(log, path);
         }
 

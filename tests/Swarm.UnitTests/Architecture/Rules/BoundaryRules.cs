@@ -8,6 +8,7 @@ internal static class BoundaryRules
 {
     private static readonly string[] s_catchAll =
     [
+        "src/Swarm.Agent/Platform/TaskSet.cs",
         Loop, "src/Swarm.Agent/Execution/", "src/Swarm.Agent/Rpc/ServerErrorInterceptor.cs", "src/Swarm.Cli/Program.cs",
     ];
 

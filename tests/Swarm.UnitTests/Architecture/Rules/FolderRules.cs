@@ -68,7 +68,7 @@ internal static class FolderRules
                 && node.GetFirstToken().GetPreviousToken().Text != "." && node.Span.Length < 100)
             .Select(node => node.ToString()).Distinct()
             .Select(name => scopes.Select(scope => NamespaceDeclaring(scope + name)).FirstOrDefault(found => found != null));
-        return imported.Concat(named.OfType<string>()).Where(types.Contains).Distinct();
+        return imported.Concat(named.OfType<string>()).Distinct();
 
         string? NamespaceDeclaring(string fullName) =>
             fullName.LastIndexOf('.') is > 0 and int dot && types[fullName[..dot]].Contains(fullName[(dot + 1)..])

@@ -1,0 +1,75 @@
+using System.Text.RegularExpressions;
+using Xunit;
+
+namespace Swarm.EndToEndTests;
+
+/// <summary>
+/// Runs the <c>sh</c> blocks of each tutorial in an empty folder. A <c>text</c> block shows the output of the block
+/// before it: each of its lines must occur there, with "…" as a wildcard.
+/// </summary>
+public sealed partial class TutorialTests
+{
+    private const string Separator = "=== end of block ===";
+
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(10);
+
+    [RequiresTool("nats-server")]
+    public Task First_campaign() => FollowAsync("first-campaign");
+
+    [RequiresTool("nats-server")]
+    public Task Sample_sheet() => FollowAsync("sample-sheet");
+
+    [RequiresTool("nats-server")]
+    public Task Three_hosts() => FollowAsync("three-hosts");
+
+    [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
+    public async Task Slurm_site()
+    {
+        await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 1);
+        await FollowAsync("slurm", new KeyValuePair<string, string?>("SLURM_CONF", cluster.Configuration));
+    }
+
+    private static async Task FollowAsync(string tutorial, params KeyValuePair<string, string?>[] variables)
+    {
+        string page = await File.ReadAllTextAsync(
+            Path.Combine(SwarmBinary.Repository, "docs", "tutorials", $"{tutorial}.md"));
+        List<(string Commands, List<string> Expected)> steps = [];
+        foreach (Match block in CodeBlock().Matches(page))
+        {
+            if (block.Groups["kind"].Value == "sh")
+            {
+                steps.Add((block.Groups["body"].Value, []));
+            }
+            else if (block.Groups["kind"].Value == "text")
+            {
+                steps[^1].Expected.AddRange(block.Groups["body"].Value.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+            }
+        }
+
+        await using TestHome home = new();
+        string script = home.File(
+            "tutorial.sh", "exec 2>&1\n" + string.Concat(steps.Select(step => $"{step.Commands}echo '{Separator}'\n")));
+        await using ChildProgram shell = ChildProgram.Start(
+            ["bash", "-e", "-o", "pipefail", script],
+            [
+                .. home.Variables, .. variables,
+                new("PATH", $"{SwarmBinary.Folder}:{Environment.GetEnvironmentVariable("PATH")}"),
+            ],
+            Directory.CreateDirectory(home.File("empty")).FullName);
+        CommandResult result = await shell.WaitAsync(s_timeout);
+
+        Assert.True(result.ExitCode == 0, result.Output);
+        Assert.Contains(steps, step => step.Expected.Count > 0);
+        foreach ((var step, string output) in steps.Zip(result.Output.Split(Separator)))
+        {
+            Assert.All(step.Expected, line => Assert.True(
+                Regex.IsMatch(output, PatternOf(line)), $"'{line}' is not in the output of\n{step.Commands}{output}"));
+        }
+    }
+
+    private static string PatternOf(string line) =>
+        Regex.Replace(Regex.Escape(line.Trim()), @"(\\ )+", " +").Replace(" +… +", "…").Replace("…", ".*");
+
+    [GeneratedRegex(@"^```(?<kind>\w*)\n(?<body>.*?)^```$", RegexOptions.Multiline | RegexOptions.Singleline)]
+    private static partial Regex CodeBlock();
+}
