@@ -1,5 +1,3 @@
-using Swarm.Core.Views;
-
 namespace Swarm.Core.Primitives;
 
 /// <summary>
@@ -13,7 +11,7 @@ public static class ProtocolVersion
     public const int Oldest = 4;
 
     /// <summary>
-    /// The founding entry carries the <see cref="ReplayLimits"/>, and <see cref="Capabilities.AnyPlace"/> is honoured.
+    /// The founding entry carries the <c>ReplayLimits</c>, and <c>Capabilities.AnyPlace</c> is honoured.
     /// </summary>
     public const int FoundingLimits = 5;
 

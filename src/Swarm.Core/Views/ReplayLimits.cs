@@ -1,6 +1,3 @@
-using Swarm.Core.Primitives;
-using Swarm.Core.Settings;
-
 namespace Swarm.Core.Views;
 
 /// <summary>
@@ -35,14 +32,14 @@ public sealed record ReplayLimits(
     public const long MaxMicros = 86_400_000_000;
 
     /// <summary>
-    /// The limits of a swarm founded with <see cref="ProtocolVersion.Oldest"/>. Stored logs depend on these values.
+    /// The limits of a swarm founded with <c>ProtocolVersion.Oldest</c>. Stored logs depend on these values.
     /// </summary>
     public static ReplayLimits Original { get; } =
         new(10_000_000, 45_000_000, 120_000_000, 600_000_000, 20_000_000, 8, 3);
 
     /// <summary>
     /// The limits of a new swarm. The loss wait is above a broker cluster's failover of 3 to 7 s. The start and
-    /// progress waits are three and eight report intervals (<see cref="CoreSettings.ProgressMicros"/>).
+    /// progress waits are three and eight report intervals (<c>CoreSettings.ProgressMicros</c>).
     /// </summary>
     public static ReplayLimits Default => Original;
 

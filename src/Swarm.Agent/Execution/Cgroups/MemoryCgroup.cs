@@ -1,5 +1,4 @@
 using System.Globalization;
-using Swarm.Agent.Execution.Spawning;
 using Swarm.Agent.Platform;
 
 namespace Swarm.Agent.Execution.Cgroups;
@@ -39,7 +38,7 @@ internal abstract class MemoryCgroup : IDisposable
     /// <exception cref="IOException">The kernel cannot lower it that far now.</exception>
     internal abstract void SetLimit(long sizeBytes);
 
-    /// <summary>Starts a program in the cgroup. The callback receives <see cref="SpawnDescriptors.Cgroup"/>.</summary>
+    /// <summary>Starts a program in the cgroup. The callback receives <c>SpawnDescriptors.Cgroup</c>.</summary>
     internal abstract int Run(Func<int, int> start);
 
     /// <summary>Kills all members; false if there were none.</summary>

@@ -1,11 +1,10 @@
 using System.Globalization;
-using Swarm.Agent.Execution.Cgroups;
 using Swarm.Agent.Storage.Workspaces;
 
 namespace Swarm.Agent.Execution.Isolation;
 
 /// <summary>
-/// Measures the usage of a podman container in a batch job. The job cannot wait for its <see cref="ConmonProcess"/>, so
+/// Measures the usage of a podman container in a batch job. The job cannot wait for its <c>ConmonProcess</c>, so
 /// the job's shell samples that process tree four times a second.
 /// </summary>
 internal static class ConmonUsageSampler

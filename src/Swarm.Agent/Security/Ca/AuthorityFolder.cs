@@ -161,7 +161,7 @@ internal sealed class AuthorityFolder : IDisposable
 
         ECDsa next = CertificateKeys.New();
         CleanUpInterruptedRotation();
-        KeyFile(_folder, NextKeyName).Create(next);
+        KeyFile(_folder, NextKeyName).CreatePem(next.ExportPkcs8PrivateKeyPem());
         _keys.Add(next);
         Sign(Bundle with { Roots = [Bundle.Roots[^1], CertificateAuthority.NewRoot(next, Bundle.Swarm, _time)] });
     }
