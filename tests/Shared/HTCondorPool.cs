@@ -51,7 +51,7 @@ internal sealed class HTCondorPool : IAsyncDisposable
         return output.Trim();
     }
 
-    /// <summary>Waits for something that the pool does.</summary>
+    /// <summary>Polls until a condition holds; a timeout reports the pool's logs.</summary>
     internal async Task HoldsAsync(Func<Task<bool>> condition, string what)
     {
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(200));

@@ -5,12 +5,12 @@ using Microsoft.Win32.SafeHandles;
 namespace Swarm.Tests;
 
 /// <summary>
-/// A file system in a file, ext4 unless another is named, mounted through a loop device. The file holds what a disk
-/// would hold after a power cut: what was synced or written back, and nothing else.
+/// A loop-mounted file system, ext4 by default, for simulating power cuts. The image holds only what was synced or
+/// written back.
 /// </summary>
 /// <remarks>
-/// A cut shuts the file system down as a whole, between two writes. A copy of the file is no cut: it takes a while, and
-/// holds its first blocks as they were before its last ones.
+/// A cut shuts down the whole file system between two writes. Copying the image would not be atomic: its first blocks
+/// would be older than its last.
 /// </remarks>
 internal sealed partial class LoopDisk : IAsyncDisposable
 {
@@ -23,17 +23,17 @@ internal sealed partial class LoopDisk : IAsyncDisposable
 
     private LoopDisk(string folder) => _folder = folder;
 
-    /// <summary>Where it is mounted, before and after a cut.</summary>
+    /// <summary>The mount point, before and after a cut.</summary>
     public string Path => System.IO.Path.Combine(_folder, "m");
 
-    /// <summary>Why this machine can have none with a broker on it; null when it can.</summary>
+    /// <summary>Why this machine cannot run a broker on a loop disk, or null if it can.</summary>
     public static string? WhyNot() =>
         RequiresToolAttribute.WhyNot(s_tools)
         ?? (!Environment.IsPrivilegedProcess ? "mounting a disk needs root"
             : !File.Exists("/dev/loop-control") ? "there are no loop devices here"
             : null);
 
-    /// <summary>Makes and mounts one, below a folder that is there or one of its own.</summary>
+    /// <summary>Creates and mounts a disk below an existing folder or a new temporary one.</summary>
     public static async Task<LoopDisk> CreateAsync(int sizeMiB, string? under = null, string kind = "ext4")
     {
         LoopDisk disk = new(under is null
@@ -46,7 +46,7 @@ internal sealed partial class LoopDisk : IAsyncDisposable
         return disk;
     }
 
-    /// <summary>Cuts the power: from now on nothing reaches the disk. Whoever writes should be frozen.</summary>
+    /// <summary>Cuts the power: no further write reaches the disk. Writers should be stopped first.</summary>
     public void CutPower()
     {
         using SafeFileHandle folder = Open(Path, FolderForReading);
@@ -58,11 +58,11 @@ internal sealed partial class LoopDisk : IAsyncDisposable
         }
     }
 
-    /// <summary>Power is back: the journal is played, and what was not on the disk is gone.</summary>
+    /// <summary>Remounts the disk. The journal is replayed and unsynced data is lost.</summary>
     public async Task ComeBackAsync()
     {
-        // Whoever made a mount namespace meanwhile keeps the dead file system alive, and mounting the same file would
-        // give that one again. Nothing writes to it any more, so a copy is the same disk.
+        // A mount namespace created meanwhile keeps the old file system alive, and mounting the same file would return
+        // it. Nothing writes to the image any more, so a copy is equivalent.
         await RunAsync("umount", "-l", Path);
         await RunAsync("cp", "--sparse=always", Image(), $"{Image()}.next");
         File.Move($"{Image()}.next", Image(), overwrite: true);
@@ -81,7 +81,7 @@ internal sealed partial class LoopDisk : IAsyncDisposable
         }
     }
 
-    // Lazily, so that a test that failed with a server still running shows its own error and not this one's.
+    // Unmounts lazily, so that a test that failed with a server still running reports its own error.
     public async ValueTask DisposeAsync()
     {
         await RunAsync("umount", "-l", Path);

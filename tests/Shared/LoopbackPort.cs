@@ -7,8 +7,8 @@ namespace Swarm.Tests;
 internal static class LoopbackPort
 {
     /// <summary>
-    /// A port on which nobody listens. A closed connection lingers on it, so for a minute the kernel gives it to nobody
-    /// who asks for just any port.
+    /// Returns a free port. A closed connection lingers on it in TIME_WAIT, so for a minute the kernel does not assign
+    /// it as an ephemeral port.
     /// </summary>
     internal static int Reserve()
     {
@@ -19,11 +19,11 @@ internal static class LoopbackPort
         caller.Connect(address);
         using Socket called = listener.AcceptSocket();
 
-        // The side that ends first is the one that lingers.
+        // The side that closes first enters TIME_WAIT.
         called.Shutdown(SocketShutdown.Both);
         return address.Port;
     }
 
-    /// <summary>So many different ones.</summary>
+    /// <summary>Returns distinct free ports.</summary>
     internal static int[] Reserve(int count) => [.. Enumerable.Range(0, count).Select(_ => Reserve())];
 }

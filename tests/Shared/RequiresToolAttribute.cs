@@ -3,24 +3,24 @@ using Xunit;
 namespace Swarm.Tests;
 
 /// <summary>
-/// A test that needs programs of this machine. Where one is missing it is skipped and says which; with
-/// <c>SWARM_REQUIRE_TOOLS=1</c>, as in continuous integration, it runs and fails instead.
+/// A test that needs external programs. It is skipped if one is missing, unless <c>SWARM_REQUIRE_TOOLS=1</c> (as in
+/// CI), when it runs and fails.
 /// </summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class RequiresToolAttribute : FactAttribute
 {
-    /// <summary>Names the programs, as one would type them: <c>nats-server</c>, or an absolute path.</summary>
+    /// <summary>Takes program names, such as <c>nats-server</c>, or absolute paths.</summary>
     public RequiresToolAttribute(params string[] tools) => Skip = WhyNot(tools);
 
-    /// <summary>Whether only root can make the fault, for example by mounting a small disk.</summary>
+    /// <summary>Whether the test needs root, for example to mount a small disk.</summary>
     public bool AsRoot
     {
         get => false;
-        set => Skip ??= value && !Environment.IsPrivilegedProcess ? "only root can make this fault" : null;
+        set => Skip ??= value && !Environment.IsPrivilegedProcess ? "injecting this fault needs root" : null;
     }
 
-    // These no package of Debian has. Where there is micromamba, scripts/install.sh puts them below the build's output,
-    // where these tests are too; elsewhere nobody promises them.
+    // Debian does not package these. scripts/install.sh installs them below the build output if micromamba is
+    // available; otherwise they are optional.
     private static readonly string[] s_ofForge = ["apptainer", "conda", "grpcurl", "parsl-perf", "weed"];
     private static readonly string s_own = Path.GetFullPath("../../../tools/conda-forge/bin", AppContext.BaseDirectory);
 
@@ -28,7 +28,7 @@ public sealed class RequiresToolAttribute : FactAttribute
     private static readonly string[] s_ofHTCondor = ["condor_master", "condor_submit"];
     private static readonly string s_condor = Path.GetFullPath("../../../tools/htcondor/bin", AppContext.BaseDirectory);
 
-    /// <summary>Why a test that needs these programs is to be skipped; null when it is to run.</summary>
+    /// <summary>Why a test that needs these programs is skipped, or null if it runs.</summary>
     public static string? WhyNot(params string[] tools)
     {
         string[] missing = [.. tools.Where(tool => Find(tool) is null)];
@@ -40,7 +40,7 @@ public sealed class RequiresToolAttribute : FactAttribute
             : null;
     }
 
-    /// <summary>The path of a program, or null. Daemons often lie in folders that only root has on its PATH.</summary>
+    /// <summary>The path of a program, or null. Also searches the folders that only root has on its PATH.</summary>
     public static string? Find(string tool) =>
         $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin:/usr/local/sbin:{s_condor}:{s_own}".Split(':')
             .Where(folder => folder.Length > 0)

@@ -3,18 +3,15 @@ using System.Diagnostics;
 namespace Swarm.Tests;
 
 /// <summary>
-/// Who may use a private cluster, and how much: Slurm's own accounting, on a database that is in the cluster's folder.
-/// The database has no port at all; Slurm's daemon listens on loopback, for which it takes root.
+/// Slurm accounting for a private cluster, with its database in the cluster's folder. The database has no TCP port;
+/// slurmdbd listens on loopback, which needs root.
 /// </summary>
-/// <param name="cluster">Whose it is.</param>
-/// <param name="folder">The cluster's folder.</param>
-/// <param name="port">Where it listens.</param>
 internal sealed class SlurmAccounting(SlurmCluster cluster, string folder, int port)
 {
-    /// <summary>The programs it needs.</summary>
+    /// <summary>The required programs.</summary>
     internal static readonly string[] Tools = ["slurmdbd", "mariadbd", "unshare"];
 
-    // Of the qualities of service, the user may have all but the last.
+    // The user may use every QOS except the last.
     private static readonly string[] s_rules =
     [
         "add cluster swarm",
@@ -29,7 +26,7 @@ internal sealed class SlurmAccounting(SlurmCluster cluster, string folder, int p
 
     private readonly string _books = Path.Combine(folder, "books");
 
-    /// <summary>What the cluster's configuration says of it.</summary>
+    /// <summary>The accounting lines of slurm.conf.</summary>
     internal string Configuration => $"""
         AccountingStorageType=accounting_storage/slurmdbd
         AccountingStorageHost=127.0.0.1
@@ -39,8 +36,8 @@ internal sealed class SlurmAccounting(SlurmCluster cluster, string folder, int p
         AccountingStorageTRES=gres/gpu
         """;
 
-    /// <summary>Starts the database and the daemon, and writes the rules down.</summary>
-    /// <param name="started">Takes each process, in the order in which they start.</param>
+    /// <summary>Starts the database and slurmdbd, and creates the accounts and limits.</summary>
+    /// <param name="started">Receives each process as it starts.</param>
     internal async Task StartAsync(Action<Process> started)
     {
         const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -64,7 +61,7 @@ internal sealed class SlurmAccounting(SlurmCluster cluster, string folder, int p
             """);
         File.SetUnixFileMode(settings, Owner);
 
-        // It listens where the name of its host leads.
+        // slurmdbd listens on the address that the host name resolves to.
         started(cluster.StartDaemon(
             "env", $"MYSQL_UNIX_PORT={_books}/socket", "unshare", "--uts",
             "sh", "-c", "hostname localhost && exec slurmdbd -D"));

@@ -4,10 +4,11 @@ using NATS.Client.Core;
 
 namespace Swarm.Tests;
 
-/// <summary>Three nats-servers that keep every entry three times; any of them may die and come back.</summary>
+/// <summary>
+/// A three-node nats-server cluster with a replication factor of 3. Any server can be killed and restarted.
+/// </summary>
 internal sealed class BrokerCluster : IAsyncDisposable
 {
-    /// <summary>How many servers there are.</summary>
     internal const int Count = 3;
 
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
@@ -19,13 +20,13 @@ internal sealed class BrokerCluster : IAsyncDisposable
 
     private BrokerCluster(string folder) => _folder = folder;
 
-    /// <summary>All their addresses, as an agent is told them.</summary>
+    /// <summary>The comma-separated server URLs, as passed to an agent.</summary>
     internal string Url => string.Join(',', _ports.Take(Count).Select(port => $"nats://127.0.0.1:{port}"));
 
-    /// <summary>Starts three servers in a folder and waits until they can keep a log.</summary>
-    /// <param name="folder">Where their stores and their own logs are.</param>
+    /// <summary>Starts the servers and waits until JetStream is available.</summary>
+    /// <param name="folder">The folder for their stores and logs.</param>
     /// <param name="isDurable">
-    /// Whether what they acknowledge survives a power cut, by the synchronous attribute; else it survives their death.
+    /// Whether to set the synchronous attribute, so that acknowledged writes survive a power cut as well as a crash.
     /// </param>
     internal static async Task<BrokerCluster> StartAsync(string folder, bool isDurable = false)
     {
@@ -56,7 +57,7 @@ internal sealed class BrokerCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts a server, or starts it again with what it had.</summary>
+    /// <summary>Starts a server, or restarts it with its existing store.</summary>
     internal void Start(int server)
     {
         string folder = Directory.CreateDirectory(Path.Combine(_folder, $"n{server}")).FullName;
@@ -75,7 +76,6 @@ internal sealed class BrokerCluster : IAsyncDisposable
         _servers[server] = Run("nats-server", "-c", config);
     }
 
-    /// <summary>Kills a server at once.</summary>
     internal async Task KillAsync(int server)
     {
         if (_servers[server] is { HasExited: false } process)
@@ -85,10 +85,10 @@ internal sealed class BrokerCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>The server that leads a stream; null while there is none.</summary>
-    /// <param name="stream">Its name.</param>
+    /// <summary>Returns the leader of a stream, or null if there is none.</summary>
+    /// <param name="stream">The stream name.</param>
     /// <param name="answerLimit">
-    /// How long to wait for a word, if not 5 s: nobody answers who was asked before somebody led.
+    /// The request timeout, 5 s by default. A request sent before the election gets no reply.
     /// </param>
     internal async Task<int?> LeaderOfAsync(string stream, TimeSpan? answerLimit = null) =>
         await AskAsync($"$JS.API.STREAM.INFO.{stream}", answerLimit ?? s_answerLimit) is { } answer
@@ -106,7 +106,7 @@ internal sealed class BrokerCluster : IAsyncDisposable
         }
     }
 
-    // Whatever is made in the folder takes after it.
+    // Files created in the folder inherit the attribute.
     private async Task SynchroniseAsync()
     {
         using Process chattr = Run("chattr", "+S", _folder);
@@ -133,7 +133,7 @@ internal sealed class BrokerCluster : IAsyncDisposable
         }
     }
 
-    // Daemons lie in folders that only root has on its path; env becomes the program.
+    // Daemons are in folders that only root has on its PATH. env execs the program, so the PID is the program's.
     private static Process Run(params string[] command)
     {
         ProcessStartInfo start = new("/usr/bin/env", command);

@@ -1,9 +1,9 @@
 namespace Swarm.Tests;
 
-/// <summary>What the programs that tests start must not inherit from whoever runs the tests.</summary>
+/// <summary>The environment that child processes must not inherit from the test runner.</summary>
 internal static class Ambient
 {
-    /// <summary>Variables to take away: settings of ours, and what a test host sets for itself.</summary>
+    /// <summary>The variables to unset: Swarm's settings and those of the test host.</summary>
     internal static IEnumerable<KeyValuePair<string, string?>> Variables { get; } =
     [
         .. Environment.GetEnvironmentVariables().Keys.Cast<string>()

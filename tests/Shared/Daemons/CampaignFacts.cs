@@ -7,11 +7,10 @@ internal sealed class CampaignFacts(JsonElement report)
 {
     internal string State => report.GetProperty("state").GetString()!;
 
-    /// <summary>The lines that say why it failed.</summary>
+    /// <summary>The lines that explain why the campaign failed.</summary>
     internal string RootCause => string.Join(
         '\n', report.GetProperty("rootCause").EnumerateArray().Select(line => line.GetString()));
 
-    /// <summary>The names of its activities.</summary>
     internal IEnumerable<string> Activities => report.GetProperty("activities").EnumerateArray()
         .Select(row => row.GetProperty("activity").GetString()!);
 

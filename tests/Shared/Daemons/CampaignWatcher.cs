@@ -2,13 +2,13 @@ using System.Text.Json;
 
 namespace Swarm.Tests;
 
-/// <summary>A client that watches a campaign, line by line.</summary>
+/// <summary>Wraps a running <c>swarm campaign watch</c> and parses its output.</summary>
 internal sealed class CampaignWatcher(ChildProgram program) : IAsyncDisposable
 {
-    /// <summary>What it was told so far, as it was written.</summary>
+    /// <summary>The raw output lines so far.</summary>
     internal IReadOnlyList<string> Lines => program.Output;
 
-    /// <summary>The changes it was told so far.</summary>
+    /// <summary>The changes received so far.</summary>
     internal IReadOnlyList<ChangeFacts> Changes =>
         [.. Lines.Select(line => new ChangeFacts(JsonDocument.Parse(line).RootElement))];
 
@@ -22,7 +22,7 @@ internal sealed class CampaignWatcher(ChildProgram program) : IAsyncDisposable
                 + string.Join('\n', program.Error));
     }
 
-    /// <summary>Waits until the watch ends, which it does with its campaign.</summary>
+    /// <summary>Waits for the command to exit, which it does when the campaign ends.</summary>
     internal Task<CommandResult> EndAsync(TimeSpan limit) => program.WaitAsync(limit);
 
     public ValueTask DisposeAsync() => program.DisposeAsync();

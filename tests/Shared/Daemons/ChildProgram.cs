@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace Swarm.Tests;
 
-/// <summary>A program that a test runs beside itself; what it says is kept, line by line.</summary>
+/// <summary>A child process of a test, with its output captured line by line.</summary>
 internal sealed class ChildProgram : IAsyncDisposable
 {
     private readonly Process _process;
@@ -16,13 +16,12 @@ internal sealed class ChildProgram : IAsyncDisposable
 
     internal bool HasExited => _process.HasExited;
 
-    /// <summary>What it wrote to standard output so far.</summary>
+    /// <summary>Standard output so far.</summary>
     internal IReadOnlyList<string> Output => [.. _output];
 
-    /// <summary>What it wrote to standard error so far.</summary>
+    /// <summary>Standard error so far.</summary>
     internal IReadOnlyList<string> Error => [.. _error];
 
-    /// <summary>Starts a program.</summary>
     internal static ChildProgram Start(
         IReadOnlyList<string> command,
         IEnumerable<KeyValuePair<string, string?>> variables,
@@ -53,8 +52,8 @@ internal sealed class ChildProgram : IAsyncDisposable
         return program;
     }
 
-    /// <summary>Waits for its end; the answer is what it said and its exit code.</summary>
-    /// <exception cref="TimeoutException">It did not end in time; it is killed then.</exception>
+    /// <summary>Waits for the process to exit and returns its output and exit code.</summary>
+    /// <exception cref="TimeoutException">The process did not exit in time and was killed.</exception>
     internal async Task<CommandResult> WaitAsync(TimeSpan limit)
     {
         using CancellationTokenSource late = new(limit);
@@ -67,13 +66,13 @@ internal sealed class ChildProgram : IAsyncDisposable
             _process.Kill(entireProcessTree: true);
             throw new TimeoutException(
                 $"'{string.Join(' ', _process.StartInfo.ArgumentList)}' did not end within {limit.TotalSeconds} s; "
-                + $"it said:\n{string.Join('\n', _output)}\n{string.Join('\n', _error)}");
+                + $"output:\n{string.Join('\n', _output)}\n{string.Join('\n', _error)}");
         }
 
         return new CommandResult(_process.ExitCode, string.Join('\n', _output), string.Join('\n', _error));
     }
 
-    /// <summary>Ends it at once, without a word.</summary>
+    /// <summary>Sends SIGKILL and waits for the exit.</summary>
     internal async Task KillAsync()
     {
         Signals.Kill(ProcessId);

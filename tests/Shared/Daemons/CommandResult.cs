@@ -3,18 +3,15 @@ using Xunit;
 
 namespace Swarm.Tests;
 
-/// <summary>How a command ended and what it said.</summary>
-/// <param name="ExitCode">Its exit code.</param>
-/// <param name="Output">Standard output: data.</param>
-/// <param name="Error">Standard error: talk.</param>
+/// <summary>The exit code, standard output and standard error of a command.</summary>
 internal sealed record CommandResult(int ExitCode, string Output, string Error)
 {
     private const int MaxRefusalLines = 6;
 
-    /// <summary>Its output as JSON.</summary>
+    /// <summary>Standard output parsed as JSON.</summary>
     internal JsonElement Json => JsonDocument.Parse(Output).RootElement;
 
-    /// <summary>Demands that it ended well.</summary>
+    /// <summary>Asserts that the exit code is 0.</summary>
     internal CommandResult Well()
     {
         Assert.True(ExitCode == 0, $"ended with {ExitCode}\n{Output}\n{Error}");
@@ -22,7 +19,7 @@ internal sealed record CommandResult(int ExitCode, string Output, string Error)
     }
 
     /// <summary>
-    /// Demands a refusal: this exit code, a few lines that say these words, no stack trace, and no word of a bug.
+    /// Asserts a clean error: this exit code, a short message with these fragments, and no stack trace or bug report.
     /// </summary>
     internal CommandResult Refused(int exitCode, params string[] words)
     {

@@ -3,8 +3,7 @@ using System.Text.RegularExpressions;
 namespace Swarm.Tests;
 
 /// <summary>
-/// A process that hears nothing of a server of this host on the connections it has now: the packets of one direction
-/// are dropped, until this is disposed of. Only root can make it.
+/// Drops the packets from a local server to a process on their existing connections, until disposed. Requires root.
 /// </summary>
 internal sealed class Deafness : IAsyncDisposable
 {
@@ -16,13 +15,11 @@ internal sealed class Deafness : IAsyncDisposable
     {
     }
 
-    /// <summary>
-    /// It can still tell the server everything, for what only confirms that something came in is let through.
-    /// </summary>
+    /// <summary>Drops only data. Bare ACKs pass, so the process can still send to the server.</summary>
     internal static Task<Deafness> OfAsync(int processId, int serverPort) =>
         DropAsync(processId, serverPort, "--tcp-flags", "PSH", "PSH");
 
-    /// <summary>Nothing is confirmed either: it says its first words again and again, and the rest waits.</summary>
+    /// <summary>Drops ACKs too, so the process retransmits its first segments and the rest stays queued.</summary>
     internal static Task<Deafness> TotalAsync(int processId, int serverPort) => DropAsync(processId, serverPort);
 
     public async ValueTask DisposeAsync()

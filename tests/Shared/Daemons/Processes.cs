@@ -2,12 +2,12 @@ using System.Text;
 
 namespace Swarm.Tests;
 
-/// <summary>Finds and ends processes by a folder of the test's own that they name.</summary>
+/// <summary>Finds and kills the processes that refer to a test's own folder.</summary>
 internal static class Processes
 {
     private static readonly TimeSpan s_endLimit = TimeSpan.FromSeconds(10);
 
-    /// <summary>The processes that name a text in their command line or their variables.</summary>
+    /// <summary>Returns the processes whose command line or environment contains the text.</summary>
     internal static IReadOnlyList<int> Naming(string text) =>
     [
         .. Directory.EnumerateDirectories("/proc")
@@ -15,7 +15,9 @@ internal static class Processes
             .Where(processId => processId > 1 && processId != Environment.ProcessId && Names(processId, text)),
     ];
 
-    /// <summary>Ends them at once, and those they start meanwhile, and waits until the last thread is gone.</summary>
+    /// <summary>
+    /// Kills the matching processes, including any that they start meanwhile, and waits until all their threads exit.
+    /// </summary>
     internal static async Task EndAsync(string text)
     {
         HashSet<int> killed = [];
@@ -35,7 +37,7 @@ internal static class Processes
             $"the processes that name {text} end");
     }
 
-    /// <summary>Whether any thread of a process is there; one that nobody has collected is none.</summary>
+    /// <summary>Whether any thread of the process is running. A zombie does not count.</summary>
     private static bool IsAlive(int processId)
     {
         try

@@ -3,29 +3,29 @@ using System.Runtime.InteropServices;
 
 namespace Swarm.Tests;
 
-/// <summary>Signals to processes that a test started, by their number.</summary>
+/// <summary>Sends signals, by PID, to processes that a test started.</summary>
 internal static partial class Signals
 {
     private const int NoSuchProcess = 3;
 
-    /// <summary>Asks it and its group to end, as Ctrl-C does; it must lead a group of its own.</summary>
+    /// <summary>Sends SIGINT to the process group, as Ctrl-C does. The process must be the group leader.</summary>
     internal static void InterruptGroup(int processId) => Send(processId, 2, toGroup: true);
 
-    /// <summary>Asks it alone to end, as Ctrl-C does.</summary>
+    /// <summary>Sends SIGINT to the process only.</summary>
     internal static void Interrupt(int processId) => Send(processId, 2);
 
-    /// <summary>Ends it at once; it cannot say a word.</summary>
+    /// <summary>Sends SIGKILL.</summary>
     internal static void Kill(int processId) => Send(processId, 9);
 
-    /// <summary>Freezes it.</summary>
+    /// <summary>Sends SIGSTOP.</summary>
     internal static void Stop(int processId) => Send(processId, 19);
 
-    /// <summary>Lets it go on.</summary>
+    /// <summary>Sends SIGCONT.</summary>
     internal static void Continue(int processId) => Send(processId, 18);
 
     private static void Send(int processId, int signal, bool toGroup = false)
     {
-        // 0 and below mean whole groups, the tests' own among them.
+        // A PID of 0 or less addresses process groups, including the test runner's.
         ArgumentOutOfRangeException.ThrowIfLessThan(processId, 2);
         if (SendSignal(toGroup ? -processId : processId, signal) != 0
             && Marshal.GetLastPInvokeError() is not NoSuchProcess and int error)

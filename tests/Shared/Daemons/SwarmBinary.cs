@@ -1,9 +1,9 @@
 namespace Swarm.Tests;
 
-/// <summary>Where the built programs are, relative to the tests' own.</summary>
+/// <summary>Locates the built programs relative to the test assembly.</summary>
 internal static class SwarmBinary
 {
-    /// <summary>The configuration of this test run, as the folder is called.</summary>
+    /// <summary>The build configuration, as spelled in the output folder's name.</summary>
     internal static string Configuration =>
         Path.GetFileName(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory));
 
@@ -11,8 +11,8 @@ internal static class SwarmBinary
     internal static string Repository { get; } = FindRepository();
 
     /// <summary>
-    /// The folder of <c>swarm</c>: <c>SWARM_PUBLISHED</c>, which the scripts set to try what people use, or else where
-    /// it was built with the tests.
+    /// The folder of <c>swarm</c>: <c>SWARM_PUBLISHED</c>, which the scripts set to test the published build, or else
+    /// the build output.
     /// </summary>
     internal static string Folder { get; } =
         Environment.GetEnvironmentVariable("SWARM_PUBLISHED") ?? Built("Swarm.Cli");
@@ -31,7 +31,7 @@ internal static class SwarmBinary
             folder = folder.Parent;
         }
 
-        return folder?.FullName ?? throw new DirectoryNotFoundException("the tests lie outside the repository");
+        return folder?.FullName ?? throw new DirectoryNotFoundException("the tests are outside the repository");
     }
 
     /// <summary>The build output folder of a project.</summary>

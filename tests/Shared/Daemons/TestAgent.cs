@@ -2,11 +2,11 @@ using System.Text.RegularExpressions;
 
 namespace Swarm.Tests;
 
-/// <summary>An agent of a test: a real daemon with its own process, started from the built binary.</summary>
-/// <param name="home">Where it lives.</param>
-/// <param name="name">Its name.</param>
-/// <param name="configuration">The file that says its name and more; without one it is told its name.</param>
-/// <param name="place">Where and under what it runs, if not as every other program here.</param>
+/// <summary>An agent daemon in its own process, started from the built binary.</summary>
+/// <param name="home">The test's home directory.</param>
+/// <param name="name">The agent name.</param>
+/// <param name="configuration">The configuration file; without one, <c>--name</c> is passed.</param>
+/// <param name="place">Launch options, or null for the defaults.</param>
 internal sealed partial class TestAgent(
     TestHome home, string name, string? configuration = null, AgentPlace? place = null) : IAsyncDisposable
 {
@@ -17,39 +17,39 @@ internal sealed partial class TestAgent(
 
     internal string Name => name;
 
-    /// <summary>Where peers and clients reach it, as <c>host:port</c>.</summary>
+    /// <summary>The <c>host:port</c> for peers and clients.</summary>
     internal string Endpoint { get; private set; } = "";
 
-    /// <summary>Where it keeps what must survive a restart.</summary>
+    /// <summary>The folder for state that survives a restart.</summary>
     internal string StateFolder { get; private set; } = home.StateOf(name);
 
     internal int ProcessId => Life.ProcessId;
 
     internal bool HasExited => Life.HasExited;
 
-    /// <summary>The process number of the broker it runs.</summary>
+    /// <summary>The PID of the agent's broker.</summary>
     internal int BrokerProcessId => FindBroker()
         ?? throw new InvalidOperationException($"agent {name} runs no broker");
 
-    /// <summary>The port of the broker it runs.</summary>
+    /// <summary>The port of the agent's broker.</summary>
     internal int BrokerPort => int.Parse(File.ReadAllText(Path.Combine(StateFolder, "broker", "port")));
 
-    /// <summary>What it has said in its present life.</summary>
+    /// <summary>The output of the current process.</summary>
     internal IReadOnlyList<string> Log => [.. Life.Output, .. Life.Error];
 
-    /// <summary>What it has said in all its lives.</summary>
+    /// <summary>The output across all restarts.</summary>
     internal IReadOnlyList<string> Story => [.. _lives.SelectMany(life => life.Output.Concat(life.Error))];
 
     private ChildProgram Life => _lives[^1];
 
-    /// <summary>Starts it, or starts it again, and waits until it is ready.</summary>
+    /// <summary>Starts or restarts the agent and waits until it is ready.</summary>
     internal async Task StartAsync(params string[] flags)
     {
         Launch(flags);
         await ReadyAsync();
     }
 
-    /// <summary>Starts it and does not wait.</summary>
+    /// <summary>Starts the agent without waiting.</summary>
     internal void Launch(params string[] flags)
     {
         if (Array.IndexOf(flags, "--state") is >= 0 and int at)
@@ -62,7 +62,7 @@ internal sealed partial class TestAgent(
             place ?? AgentPlace.Here, ["agent", "start", .. who, "--port", "0", .. place?.Flags ?? [], .. flags]));
     }
 
-    /// <summary>Waits until it says that it is ready.</summary>
+    /// <summary>Waits until the agent reports that it is ready.</summary>
     internal async Task ReadyAsync()
     {
         await Until.HoldsAsync(
@@ -71,7 +71,7 @@ internal sealed partial class TestAgent(
             ?? throw new InvalidOperationException($"agent {name} ended:\n{string.Join('\n', Log)}");
     }
 
-    /// <summary>Starts it although the others will not have it, and waits until it ends and says why.</summary>
+    /// <summary>Starts an agent that the swarm will refuse, waits for it to exit and asserts on the reason.</summary>
     internal async Task StaysOutAsync(TimeSpan limit, string reason, params string[] flags)
     {
         Launch(flags);
@@ -79,16 +79,14 @@ internal sealed partial class TestAgent(
         Xunit.Assert.Contains(Log, line => line.Contains(reason, StringComparison.Ordinal));
     }
 
-    /// <summary>Waits until it has said any of these words in its present life.</summary>
+    /// <summary>Waits until the current process has logged any of these fragments.</summary>
     internal Task SaysAsync(params string[] anyOf) =>
         Until.HoldsAsync(
             () => Log.Any(line => anyOf.Any(words => line.Contains(words, StringComparison.Ordinal))), s_saysLimit,
             $"{name} says '{anyOf[0]}'");
 
-    /// <summary>Waits for its end.</summary>
     internal Task<CommandResult> EndAsync(TimeSpan limit) => Life.WaitAsync(limit);
 
-    /// <summary>kill -9: it cannot say good-bye.</summary>
     internal Task KillAsync() => Life.KillAsync();
 
     public async ValueTask DisposeAsync()
@@ -99,7 +97,7 @@ internal sealed partial class TestAgent(
         }
     }
 
-    /// <summary>The process number of the broker it runs, or null while there is none.</summary>
+    /// <summary>The PID of the agent's broker, or null if there is none.</summary>
     internal int? FindBroker()
     {
         string file = Path.Combine(StateFolder, "broker", "nats.pid");

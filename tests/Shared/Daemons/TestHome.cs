@@ -1,8 +1,8 @@
 namespace Swarm.Tests;
 
 /// <summary>
-/// A private world of one test: a folder that is home to every agent, broker and program it starts. At its end all of
-/// them are ended by their process numbers, and the folder is gone.
+/// A temporary home directory for every agent, broker and program of one test. Disposal kills them by PID and deletes
+/// the directory.
 /// </summary>
 internal sealed class TestHome : IAsyncDisposable
 {
@@ -16,10 +16,9 @@ internal sealed class TestHome : IAsyncDisposable
             Path.Combine(Folder, "run"), UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
     }
 
-    /// <summary>The folder, below which everything lies.</summary>
     internal string Folder { get; }
 
-    /// <summary>The variables that make a program live here.</summary>
+    /// <summary>The environment variables that point a program at this home.</summary>
     internal IEnumerable<KeyValuePair<string, string?>> Variables =>
     [
         .. Ambient.Variables,
@@ -28,7 +27,7 @@ internal sealed class TestHome : IAsyncDisposable
         new("XDG_RUNTIME_DIR", Path.Combine(Folder, "run")),
         new("NO_COLOR", "1"),
 
-        // Compiling busy code once more takes a daemon seconds of the processor, and none here lives until that pays.
+        // Tiered recompilation costs a daemon seconds of CPU time, and test daemons exit before it pays off.
         new("DOTNET_TC_CallCounting", "0"),
     ];
 
@@ -38,7 +37,7 @@ internal sealed class TestHome : IAsyncDisposable
     /// <summary>The control socket of an agent.</summary>
     internal string SocketOf(string agent) => Path.Combine(Folder, "run", "swarm", $"{agent}.sock");
 
-    /// <summary>A file of the test's own.</summary>
+    /// <summary>Returns the path of a file in the home, and writes it if content is given.</summary>
     internal string File(string name, string? content = null)
     {
         string path = Path.Combine(Folder, name);
@@ -50,33 +49,33 @@ internal sealed class TestHome : IAsyncDisposable
         return path;
     }
 
-    /// <summary>What makes a program one of another user, whose data lie in a folder of their own.</summary>
+    /// <summary>The variable that gives a program another user's data folder.</summary>
     internal KeyValuePair<string, string?> DataOf(string user) => new("XDG_DATA_HOME", File($"of-{user}"));
 
-    /// <summary>Starts <c>swarm</c> and returns at once.</summary>
+    /// <summary>Starts <c>swarm</c> without waiting.</summary>
     internal ChildProgram Start(IEnumerable<string> words, params KeyValuePair<string, string?>[] variables) =>
         ChildProgram.Start([.. SwarmBinary.Command, .. words], [.. Variables, .. variables], Folder);
 
-    /// <summary>Starts <c>swarm</c> in a place of its own and returns at once.</summary>
+    /// <summary>Starts <c>swarm</c> with launch options, without waiting.</summary>
     internal ChildProgram Start(AgentPlace place, IEnumerable<string> words) =>
         ChildProgram.Start(
             [.. place.Prefix, .. SwarmBinary.Command, .. words], [.. Variables, .. place.Variables], Folder);
 
-    /// <summary>Runs <c>swarm</c> to its end.</summary>
+    /// <summary>Runs <c>swarm</c> to completion.</summary>
     internal async Task<CommandResult> RunAsync(params string[] words)
     {
         await using ChildProgram program = Start(words);
         return await program.WaitAsync(CommandLimit);
     }
 
-    /// <summary>Runs <c>swarm</c> to its end as another user.</summary>
+    /// <summary>Runs <c>swarm</c> to completion as another user.</summary>
     internal async Task<CommandResult> RunAsAsync(string user, params string[] words)
     {
         await using ChildProgram program = Start(words, DataOf(user));
         return await program.WaitAsync(CommandLimit);
     }
 
-    /// <summary>Runs <c>swarm</c> to its end and tells it something on its standard input.</summary>
+    /// <summary>Runs <c>swarm</c> to completion with the given standard input.</summary>
     internal async Task<CommandResult> TellAsync(string input, params string[] words)
     {
         await using ChildProgram program =
@@ -84,7 +83,7 @@ internal sealed class TestHome : IAsyncDisposable
         return await program.WaitAsync(CommandLimit);
     }
 
-    /// <summary>The processes that live here: they name the folder in their command line or their variables.</summary>
+    /// <summary>The PIDs of the processes whose command line or environment refers to this home.</summary>
     internal IReadOnlyList<int> Residents() => Processes.Naming(Folder);
 
     public async ValueTask DisposeAsync()

@@ -4,8 +4,8 @@ using Xunit.Abstractions;
 namespace Swarm.Tests;
 
 /// <summary>
-/// Agents as separate daemons on this host, the first of them with the broker, and what a test does with them. Its end
-/// ends them all; their last words go to the test's output, which is shown when it failed.
+/// A swarm of agent daemons on this host; the first runs the broker. Disposal kills them and writes the tails of their
+/// logs to the test output.
 /// </summary>
 internal sealed class TestSwarm : IAsyncDisposable
 {
@@ -30,21 +30,21 @@ internal sealed class TestSwarm : IAsyncDisposable
 
     internal TestHome Home { get; } = new();
 
-    /// <summary>Who is a member in the eyes of an agent; by default the command line is asked.</summary>
+    /// <summary>Returns the members in an agent's view. By default it runs <c>swarm agent list</c>.</summary>
     internal Func<string, Task<HashSet<string>>> SeenByAsync { get; set; }
 
     /// <summary>The agent that founded the swarm and runs its broker.</summary>
     internal TestAgent Founder => _agents[0];
 
-    /// <summary>The agents, in the order in which they came.</summary>
+    /// <summary>The agents, in the order in which they were added.</summary>
     internal IReadOnlyList<TestAgent> Agents => _agents;
 
     internal TestAgent this[string name] => _agents.Single(agent => agent.Name == name);
 
-    /// <summary>The file to which every run of a program appends a line: what was truly executed.</summary>
+    /// <summary>The file to which each execution of a task appends a line.</summary>
     internal string Witness => Home.File("witness");
 
-    /// <summary>A copy of the secret that whoever joins must know; its mode comes along.</summary>
+    /// <summary>A copy of the join secret, with the same file mode.</summary>
     internal string SecretFile
     {
         get
@@ -55,7 +55,7 @@ internal sealed class TestSwarm : IAsyncDisposable
         }
     }
 
-    /// <summary>A swarm to which agents are still to be added, looked at by the home's user or another one.</summary>
+    /// <summary>Creates a swarm without agents, observed as the home's user or as another.</summary>
     internal static TestSwarm Empty(TestPrograms programs, ITestOutputHelper output, string? observer = null) =>
         new(programs, output, observer);
 
@@ -64,7 +64,7 @@ internal sealed class TestSwarm : IAsyncDisposable
         TestPrograms programs, ITestOutputHelper output, params string[] names) =>
         StartAsync(new TestSwarm(programs, output), [.. names.Select(name => (name, (string?)null))]);
 
-    /// <summary>Starts a swarm of agents that are each named like their configuration.</summary>
+    /// <summary>Starts one agent for each configuration file, named after the file.</summary>
     internal static Task<TestSwarm> StartFromFilesAsync(
         TestPrograms programs, ITestOutputHelper output, params string[] files) =>
         StartAsync(
@@ -94,11 +94,11 @@ internal sealed class TestSwarm : IAsyncDisposable
     internal Task<TestAgent> AddAsync(string name, params string[] flags) =>
         AddAsync(new TestAgent(Home, name), flags);
 
-    /// <summary>Starts one more agent in a place of its own.</summary>
+    /// <summary>Starts one more agent with launch options.</summary>
     internal Task<TestAgent> AddAsync(string name, AgentPlace place, params string[] flags) =>
         AddAsync(new TestAgent(Home, name, null, place), flags);
 
-    /// <summary>Starts one more agent with these flags alone: it knows of itself whom to join, if anybody.</summary>
+    /// <summary>Starts one more agent with only these flags; no join flags are added.</summary>
     internal Task<TestAgent> AddAsToldAsync(string name, string[] flags, string? configuration = null) =>
         AddAsToldAsync(new TestAgent(Home, name, configuration), flags);
 
@@ -117,7 +117,7 @@ internal sealed class TestSwarm : IAsyncDisposable
         ? ["--join", Founder.Endpoint, "--secret-file", SecretFile]
         : ["--join", Founder.Endpoint];
 
-    /// <summary>Waits until these agents, and only they, are the swarm in the eyes of each of them.</summary>
+    /// <summary>Waits until the view of each of these agents holds exactly these agents.</summary>
     internal async Task AgreesOnAsync(params string[] names)
     {
         foreach (string name in names)
@@ -126,21 +126,21 @@ internal sealed class TestSwarm : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until these agents, and only they, are the swarm in the eyes of one.</summary>
+    /// <summary>Waits until one agent's view holds exactly these agents.</summary>
     internal Task SeesAsync(string name, params string[] names) =>
         Until.HoldsAsync(
             async () => (await SeenByAsync(name)).SetEquals(names), s_viewLimit,
             $"{name} sees {string.Join(", ", names)}");
 
-    /// <summary>Runs <c>swarm</c>, talking to the first agent unless the words name another.</summary>
+    /// <summary>Runs <c>swarm</c> against the first agent, unless the arguments name another.</summary>
     internal Task<CommandResult> RunAsync(params string[] words) =>
         Home.RunAsync(words.Contains("--agent") || words[0] == "agent" ? words : [.. words, "--agent", Founder.Name]);
 
-    /// <summary>Runs <c>swarm</c> for its data.</summary>
+    /// <summary>Runs <c>swarm</c> and parses its JSON output.</summary>
     internal async Task<JsonElement> JsonAsync(params string[] words) =>
         (await RunAsync([.. words, "--output", "json"])).Well().Json;
 
-    /// <summary>Dispatches a campaign by one agent; the answer is its id.</summary>
+    /// <summary>Dispatches a campaign through an agent and returns its id.</summary>
     internal async Task<string> DispatchAsync(string agent, params string[] shape) =>
         (await TryDispatchAsync(agent, null, shape)).Well().Output.Trim();
 
@@ -148,7 +148,7 @@ internal sealed class TestSwarm : IAsyncDisposable
     internal Task<CommandResult> TryDispatchAsync(string agent, string? id, params string[] shape) =>
         TryDispatchAsync(agent, id, TestHome.CommandLimit, shape);
 
-    /// <summary>Dispatches a campaign that may be refused, and gives the answer so long.</summary>
+    /// <summary>Dispatches a campaign that may be refused, with a timeout.</summary>
     internal async Task<CommandResult> TryDispatchAsync(
         string agent, string? id, TimeSpan limit, IReadOnlyList<string> shape)
     {
@@ -159,7 +159,7 @@ internal sealed class TestSwarm : IAsyncDisposable
         return await program.WaitAsync(limit);
     }
 
-    /// <summary>Watches a campaign by one agent, or by several in turn.</summary>
+    /// <summary>Watches a campaign through one agent, or several with failover.</summary>
     internal CampaignWatcher Watch(string campaign, string agents, long from = 0)
     {
         CampaignWatcher watcher = new(Home.Start(
@@ -171,13 +171,15 @@ internal sealed class TestSwarm : IAsyncDisposable
         return watcher;
     }
 
-    /// <summary>Waits until an agent has read of a campaign: only the one that accepted it surely has.</summary>
+    /// <summary>
+    /// Waits until an agent has applied the submission. Only the accepting agent is sure to have done so.
+    /// </summary>
     internal Task KnownToAsync(string campaign, string agent) => Until.HoldsAsync(
         async () => (await RunAsync("campaign", "show", campaign, "--agent", agent)).ExitCode == 0,
         s_campaignLimit,
         $"{agent} knows campaign {campaign}");
 
-    /// <summary>Waits until a campaign ends; the answer is how it stands then.</summary>
+    /// <summary>Waits until a campaign ends and returns its final state.</summary>
     internal async Task<CampaignFacts> EndOfAsync(string campaign, string agent)
     {
         await KnownToAsync(campaign, agent);
@@ -186,20 +188,20 @@ internal sealed class TestSwarm : IAsyncDisposable
             (await Home.RunAsync("campaign", "show", campaign, "--agent", agent, "--output", "json")).Well().Json);
     }
 
-    /// <summary>A line of shell that says in the witness who runs it.</summary>
+    /// <summary>A shell command that appends the activity, attempt and agent to the execution log.</summary>
     internal string Testify => $"echo \"$SWARM_ACTIVITY $SWARM_ATTEMPT $SWARM_AGENT\" >> {Witness}";
 
-    /// <summary>A line of shell that waits until a test opens a gate, and a minute at most.</summary>
+    /// <summary>A shell command that waits, for at most a minute, until the test opens a gate.</summary>
     internal string WaitFor(string gate) =>
         $"for i in $(seq 1200); do [ -e {Home.File(gate)} ] && break; sleep 0.05; done";
 
     /// <summary>Opens a gate.</summary>
     internal void Open(string gate) => Home.File(gate, "open");
 
-    /// <summary>What was truly executed, one line for each run.</summary>
+    /// <summary>The execution log, one line for each run.</summary>
     internal IReadOnlyList<string> Testimonies() => File.Exists(Witness) ? File.ReadAllLines(Witness) : [];
 
-    /// <summary>Waits for so many runs of an activity; the answer names the agent of the last one.</summary>
+    /// <summary>Waits for the given number of runs of an activity and returns the agent of the last.</summary>
     internal async Task<string> RunsOfAsync(string activity, int count)
     {
         string[] Runs() => [.. Testimonies().Where(line => line.StartsWith(activity + " ", StringComparison.Ordinal))];

@@ -1,6 +1,6 @@
 namespace Swarm.Tests;
 
-/// <summary>A disk of a few megabytes below a test's folder; only root can make one.</summary>
+/// <summary>A tmpfs of a few megabytes below a test's folder. Requires root.</summary>
 internal sealed class TinyDisk : IAsyncDisposable
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(10);

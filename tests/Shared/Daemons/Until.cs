@@ -1,25 +1,25 @@
 namespace Swarm.Tests;
 
-/// <summary>Waits for what other processes do, within a limit.</summary>
+/// <summary>Polls for a condition, with a timeout.</summary>
 internal static class Until
 {
     private static readonly TimeSpan s_shortestRest = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan s_longestRest = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns once a condition holds.</summary>
-    /// <exception cref="TimeoutException">It did not in time.</exception>
+    /// <exception cref="TimeoutException">The timeout expired.</exception>
     internal static async Task HoldsAsync(Func<bool> condition, TimeSpan limit, string what) =>
         await HoldsAsync(() => Task.FromResult(condition()), limit, what);
 
-    /// <summary>Lets time pass while a fault lasts: for that there is no event to wait for.</summary>
+    /// <summary>Waits for a fixed time, for faults that have no event to wait for.</summary>
     internal static async Task PassesAsync(TimeSpan span)
     {
         using PeriodicTimer timer = new(span);
         await timer.WaitForNextTickAsync();
     }
 
-    /// <summary>Returns once a condition that takes asking holds.</summary>
-    /// <exception cref="TimeoutException">It did not in time.</exception>
+    /// <summary>Returns once an asynchronous condition holds.</summary>
+    /// <exception cref="TimeoutException">The timeout expired.</exception>
     internal static async Task HoldsAsync(Func<Task<bool>> condition, TimeSpan limit, string what)
     {
         long begun = TimeProvider.System.GetTimestamp();
@@ -31,8 +31,8 @@ internal static class Until
                 throw new TimeoutException($"not within {limit.TotalSeconds} s: {what}");
             }
 
-            // Asking may start a program: without a rest it takes a whole core from those who are waited for. What
-            // takes long is known to a twentieth of its time.
+            // A poll may start a process, so polling without a pause would take a whole core from the system under
+            // test. The interval grows to a twentieth of the time waited.
             TimeSpan rest = (3 * TimeProvider.System.GetElapsedTime(asked)) + (waited / 20);
             await PassesAsync(TimeSpan.FromTicks(Math.Clamp(rest.Ticks, s_shortestRest.Ticks, s_longestRest.Ticks)));
         }

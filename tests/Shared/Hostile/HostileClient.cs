@@ -10,10 +10,7 @@ using Swarm.Protocol.V1;
 
 namespace Swarm.Tests;
 
-/// <summary>
-/// Speaks to an agent's port or socket without any of our own client's care: whole frames, halves of them, and bytes
-/// that are none.
-/// </summary>
+/// <summary>A raw client for an agent's port or socket that sends valid frames, truncated frames and garbage.</summary>
 internal sealed class HostileClient : IDisposable
 {
     private const int PrefixBytes = 5;
@@ -22,10 +19,10 @@ internal sealed class HostileClient : IDisposable
 
     private static readonly TimeSpan s_answerLimit = TimeSpan.FromSeconds(20);
 
-    // Field 2 is a message, or a digest. It claims almost 2 GiB, and so does an unknown field in it.
+    // Field 2 is a message or a digest. It claims a length of almost 2 GiB, and so does an unknown field in it.
     private static readonly byte[] s_lyingLengths = Convert.FromHexString("000000000c12fdffffff077ab0ffffff07");
 
-    // Nothing here, read as an empty request, would stop or drain an agent.
+    // None of these methods stops or drains an agent when it gets an empty request.
     private static readonly string[] s_peerMethods =
         ["Hello", "Trust", "Enrol", "Renew", "Enter", "Blob", "Keep", "Logs", "NoSuchMethod"];
 
@@ -47,10 +44,10 @@ internal sealed class HostileClient : IDisposable
         _draw = draw;
     }
 
-    /// <summary>How often each answer came, shortened; what was no answer is among them.</summary>
+    /// <summary>The count of each (shortened) response, including failures to respond.</summary>
     internal SortedDictionary<string, long> Answers { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Of an agent's port, with a certificate or, as a stranger, without.</summary>
+    /// <summary>Creates a client for an agent's port, with or without a client certificate.</summary>
     internal static HostileClient OfPort(string endpoint, X509Certificate2Collection? certificates, Random draw)
     {
         SslStreamCertificateContext? shown = certificates is null
@@ -66,7 +63,7 @@ internal sealed class HostileClient : IDisposable
         return new HostileClient(handler, new Uri($"https://{endpoint}"), new HostileLink(endpoint, shown), draw);
     }
 
-    /// <summary>Of an agent's own socket, as whoever may open it.</summary>
+    /// <summary>Creates a client for an agent's control socket.</summary>
     internal static HostileClient OfSocket(string path, Random draw) => new(
         new SocketsHttpHandler
         {
@@ -81,29 +78,29 @@ internal sealed class HostileClient : IDisposable
         null,
         draw);
 
-    /// <summary>Says whole frames on the link to a port.</summary>
+    /// <summary>Sends valid frames on the peer link.</summary>
     internal async Task LinkAsync(IEnumerable<PeerFrame> frames, CancellationToken ct) =>
         Keep(await _link!.SayAsync(frames, ct));
 
-    /// <summary>Says what is no frame there. But for its flag, what is in front of a message is the same.</summary>
+    /// <summary>Sends a corrupt frame on the peer link, whose prefix is gRPC's without the flag byte.</summary>
     internal async Task SpoilLinkAsync(PeerFrame around, CancellationToken ct) =>
         Keep(await _link!.SpoilAsync(Spoilt(around).AsSpan(1), ct));
 
-    /// <summary>Says what is no message to a method drawn among those of a service.</summary>
+    /// <summary>Sends a corrupt message to a random method of a service.</summary>
     internal Task SpoilAsync(string service, IMessage around, CancellationToken ct)
     {
         string[] methods = service == "Control" ? s_controlMethods : s_peerMethods;
         return PostAsync($"/swarm.v1.{service}/{methods[_draw.Next(methods.Length)]}", Spoilt(around), ct);
     }
 
-    /// <summary>Connects and says bytes that are no handshake.</summary>
+    /// <summary>Connects and sends random bytes instead of a TLS handshake.</summary>
     internal static async Task MumbleAsync(string endpoint, Random draw, CancellationToken ct)
     {
         byte[] noise = new byte[draw.Next(1, 4096)];
         draw.NextBytes(noise);
         if (draw.Next(2) == 0)
         {
-            // The beginning of a handshake that promises more than comes.
+            // The start of a handshake record that announces more bytes than follow.
             Convert.FromHexString("16030100ff").AsSpan(0, Math.Min(5, noise.Length)).CopyTo(noise);
         }
 

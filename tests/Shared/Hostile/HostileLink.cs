@@ -9,20 +9,20 @@ using Swarm.Protocol.V1;
 namespace Swarm.Tests;
 
 /// <summary>
-/// A link to an agent as somebody opens it who holds a member's certificate, or none: it lasts until the agent ends it.
+/// A raw peer link, opened with a member's certificate or without one. It stays open until the agent closes it.
 /// </summary>
 internal sealed class HostileLink(string endpoint, SslStreamCertificateContext? shown) : IDisposable
 {
     private const int PrefixBytes = 4;
 
-    // It claims to support every protocol version, so that it is let in whichever one is active.
+    // Claims every protocol version, so that it is admitted whichever one is active.
     private static readonly EnterRequest s_greeting =
         new() { Version = "evil", Protocol = 4, MaxProtocol = int.MaxValue };
 
     private SslStream? _stream;
 
-    /// <summary>Says whole frames, and waits until the last was read.</summary>
-    /// <returns>What the agent said to that.</returns>
+    /// <summary>Sends frames and waits until the last is acknowledged.</summary>
+    /// <returns>The agent's response.</returns>
     internal async Task<string> SayAsync(IEnumerable<PeerFrame> frames, CancellationToken ct)
     {
         PeerFrame[] all = [.. frames];
@@ -31,10 +31,10 @@ internal sealed class HostileLink(string endpoint, SslStreamCertificateContext? 
     }
 
     /// <summary>
-    /// Says bytes that may be no frames, then a frame that asks for an answer, and no more: they may have announced a
-    /// frame that never comes.
+    /// Sends arbitrary bytes and a frame that requests a reply, then half-closes, because the bytes may announce a
+    /// frame that never arrives.
     /// </summary>
-    /// <returns>What the agent said to that.</returns>
+    /// <returns>The agent's response.</returns>
     internal Task<string> SpoilAsync(ReadOnlySpan<byte> bytes, CancellationToken ct) =>
         ExchangeAsync([.. bytes, .. Framed(new PeerFrame { Asks = true })], isLast: true, ct);
 

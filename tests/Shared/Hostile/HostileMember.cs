@@ -6,8 +6,8 @@ using Swarm.Protocol.V1;
 namespace Swarm.Tests;
 
 /// <summary>
-/// A member of a swarm that was taken over: its process is killed, and from then on somebody else speaks with its
-/// certificate, its key and its incarnation, fast enough that nobody takes it for dead.
+/// A Byzantine member. The real agent is killed and impersonated with its certificate, key and incarnation, before the
+/// failure detector notices.
 /// </summary>
 internal sealed class HostileMember : IDisposable
 {
@@ -43,13 +43,12 @@ internal sealed class HostileMember : IDisposable
         _sockets = [.. _targets.Select(agent => HostileClient.OfSocket(swarm.Home.SocketOf(agent.Name), Fork()))];
     }
 
-    /// <summary>What it says.</summary>
     internal HostileWords Words { get; }
 
-    /// <summary>How many messages it has sent, spoilt and whole.</summary>
+    /// <summary>The number of messages sent, valid or corrupt.</summary>
     internal long Sent { get; private set; }
 
-    /// <summary>How often each answer came.</summary>
+    /// <summary>The count of each response.</summary>
     internal IEnumerable<(string Answer, long Count)> Answers =>
         from client in _links.Concat(_strangers).Concat(_sockets)
         from answer in client.Answers
@@ -57,7 +56,6 @@ internal sealed class HostileMember : IDisposable
         orderby same.Key
         select (same.Key, same.Sum());
 
-    /// <summary>Takes a member over.</summary>
     internal static async Task<HostileMember> TakeOverAsync(TestSwarm swarm, TestAgent taken, Random draw)
     {
         CommandResult status = await swarm.Home.RunAsync("agent", "status", taken.Name, "--output", "json");
@@ -66,7 +64,7 @@ internal sealed class HostileMember : IDisposable
         return member;
     }
 
-    /// <summary>Reads what an agent shows: its certificate with its key, and those of who signed it.</summary>
+    /// <summary>Reads an agent's certificate chain and private key.</summary>
     internal static X509Certificate2Collection ReadCertificates(string stateFolder)
     {
         X509Certificate2Collection chain = [];
@@ -78,11 +76,11 @@ internal sealed class HostileMember : IDisposable
         return chain;
     }
 
-    /// <summary>Votes twice, with signatures that hold, in each of so many slots, and tells all others.</summary>
+    /// <summary>Broadcasts two conflicting, validly signed votes in each of the given number of slots.</summary>
     internal Task EquivocateAsync(int slots, CancellationToken ct) =>
         SayAsync(Enumerable.Range(0, slots).SelectMany(slot => Words.Equivocate(slot)), ct);
 
-    /// <summary>Tells all others the same words, and that it lives.</summary>
+    /// <summary>Broadcasts the messages with a heartbeat.</summary>
     internal async Task SayAsync(IEnumerable<PeerEnvelope> words, CancellationToken ct)
     {
         PeerFrame frame = new() { Incarnation = Words.Incarnation };
@@ -92,7 +90,7 @@ internal sealed class HostileMember : IDisposable
         await Task.WhenAll(_links.Select(link => link.LinkAsync([frame], ct)));
     }
 
-    /// <summary>Sends so many messages to all others at once, and returns when each was answered.</summary>
+    /// <summary>Sends this many messages to the other members concurrently and waits for the responses.</summary>
     internal async Task AttackAsync(long messages, CancellationToken ct)
     {
         long end = Sent + messages;

@@ -4,15 +4,12 @@ using Swarm.Protocol.V1;
 
 namespace Swarm.Tests;
 
-/// <summary>
-/// What a member that was taken over could say: words that can be read and are not true, drawn from a seed. It has its
-/// own key, and signs with it what it must not.
-/// </summary>
-/// <param name="self">Who it is in the view.</param>
-/// <param name="others">Whom it pretends to be.</param>
-/// <param name="epoch">The number of the view.</param>
-/// <param name="key">What it signs with.</param>
-/// <param name="draw">Draws all that is said.</param>
+/// <summary>Generates well-formed but invalid messages of a Byzantine member from a seed.</summary>
+/// <param name="self">The member's identity in the view.</param>
+/// <param name="others">The members to impersonate.</param>
+/// <param name="epoch">The view's epoch.</param>
+/// <param name="key">The member's signing key.</param>
+/// <param name="draw">The source of randomness.</param>
 internal sealed class HostileWords(
     MemberKey self, IReadOnlyList<string> others, long epoch, ECDsa key, Random draw)
 {
@@ -21,23 +18,23 @@ internal sealed class HostileWords(
 
     private long _heartbeats;
 
-    /// <summary>Words that were true once, such as votes out of the log; they are said again and again.</summary>
+    /// <summary>Messages that were once valid, such as votes from the log, for replay.</summary>
     internal List<PeerEnvelope> Recorded { get; } = [];
 
-    /// <summary>The id of the swarm: what is signed for it holds.</summary>
+    /// <summary>The swarm id that valid signatures cover.</summary>
     internal required byte[] Swarm { get; init; }
 
-    /// <summary>Which process it pretends to be still.</summary>
+    /// <summary>The incarnation being impersonated.</summary>
     internal ulong Incarnation => self.Incarnation;
 
-    /// <summary>How often each lie was told.</summary>
+    /// <summary>The count of each kind of invalid message.</summary>
     internal SortedDictionary<string, long> Told { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>What keeps it a member: the one thing it says that is true.</summary>
+    /// <summary>A valid heartbeat, which keeps the member in the view.</summary>
     internal PeerEnvelope Heartbeat() =>
         new() { Heartbeat = new PeerEnvelope.Types.Heartbeat { Number = ++_heartbeats } };
 
-    /// <summary>A frame of so many lies.</summary>
+    /// <summary>A frame with this many invalid messages.</summary>
     internal PeerFrame Frame(int words)
     {
         PeerFrame frame = new() { Incarnation = self.Incarnation };
@@ -56,7 +53,7 @@ internal sealed class HostileWords(
         return frame;
     }
 
-    /// <summary>Two votes in one place for two different batches, each with a signature that holds.</summary>
+    /// <summary>Two validly signed votes for different batches in one slot.</summary>
     internal IEnumerable<PeerEnvelope> Equivocate(long number)
     {
         Tell("two votes in one place");
@@ -72,14 +69,14 @@ internal sealed class HostileWords(
         }
     }
 
-    /// <summary>A vote with a true signature of its own, which was given for another swarm.</summary>
+    /// <summary>A vote signed with the member's key for another swarm.</summary>
     internal PeerEnvelope VoteOfAnotherSwarm() => Cast(Sign(VoteInPlace(), Bytes(DigestBytes), epoch));
 
-    /// <summary>A vote with a true signature of its own, which was given for another epoch.</summary>
+    /// <summary>A vote signed with the member's key for another epoch.</summary>
     internal PeerEnvelope VoteOfAnotherEpoch() =>
         Cast(Sign(VoteInPlace(), Swarm, epoch + (draw.Next(2) == 0 ? -1 : 1)));
 
-    // Of the bucket that every view has: what is about another may be dropped before its signature is looked at.
+    // Bucket 0 exists in every view. A vote for another bucket may be dropped before its signature is checked.
     private SignedVote VoteInPlace()
     {
         SignedVote vote = Vote(epoch, self, []);
@@ -87,14 +84,14 @@ internal sealed class HostileWords(
         return vote;
     }
 
-    // Whatever epoch the vote says, what is signed is that it is of this one.
+    // Signs for the given epoch, whichever epoch the vote names.
     private SignedVote Sign(SignedVote vote, byte[] swarm, long of)
     {
         vote.Signature = ByteString.CopyFrom(key.SignHash(Statement(vote, swarm, of)));
         return vote;
     }
 
-    // As docs/protocol.md has it: whatever has a length is preceded by it, numbers are of eight bytes, highest first.
+    // The protocol's encoding: variable-length fields are length-prefixed, and numbers are 8 bytes, big-endian.
     private static byte[] Statement(SignedVote vote, byte[] swarm, long of)
     {
         using MemoryStream bytes = new();
@@ -149,7 +146,7 @@ internal sealed class HostileWords(
         return lie.say();
     }
 
-    // Nothing is wrong with it but its time.
+    // Valid except for its epoch.
     private PeerEnvelope TrueVote(long of) => Cast(Sign(Vote(of, self, []), Swarm, of));
 
     private void Tell(string lie) => Told[lie] = Told.GetValueOrDefault(lie) + 1;
@@ -216,7 +213,7 @@ internal sealed class HostileWords(
         return new PeerEnvelope { PreparesCollected = collected };
     }
 
-    // Only the liar is in it.
+    // A view that holds only the Byzantine member.
     private PeerEnvelope Cut() => new()
     {
         CutProposed = new PeerEnvelope.Types.CutProposed

@@ -5,15 +5,14 @@ using Google.Protobuf.Reflection;
 
 namespace Swarm.Tests;
 
-/// <summary>Makes bad messages of good ones.</summary>
+/// <summary>Mutates valid messages for fuzzing.</summary>
 internal static class Spoiling
 {
-    /// <summary>How many seeds a test that fuzzes takes: two, or <c>SWARM_FUZZ</c>.</summary>
+    /// <summary>The number of seeds for each fuzz test: <c>SWARM_FUZZ</c>, or 2.</summary>
     internal static int Seeds =>
         int.Parse(Environment.GetEnvironmentVariable("SWARM_FUZZ") ?? "2", CultureInfo.InvariantCulture);
 
-    /// <summary>A message's bytes with bits turned over, the end cut off, or a field at the edge of its range.
-    /// </summary>
+    /// <summary>Flips bits in a message, truncates it, or sets a field to a boundary value.</summary>
     internal static byte[] Spoil(byte[] good, MessageParser parser, Random random)
     {
         byte[] bytes = [.. good];
@@ -34,11 +33,11 @@ internal static class Spoiling
         }
     }
 
-    /// <summary>Spoils one field of a message, which one being up to the choice.</summary>
+    /// <summary>Mutates the one field that the choice selects.</summary>
     internal static T Spoil<T>(T message, (int Part, int Field, int Value, int Place) choice)
         where T : IMessage
     {
-        // Every kind of part is as likely as any other, however many there are of it.
+        // Each message type is equally likely, however many instances it has.
         IMessage[][] kinds = [.. PartsOf(message).GroupBy(part => part.Descriptor).Select(kind => kind.ToArray())];
         IMessage[] kind = kinds[choice.Part % kinds.Length];
         IMessage part = kind[choice.Place % kind.Length];
