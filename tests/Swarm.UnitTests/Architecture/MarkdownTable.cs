@@ -1,6 +1,6 @@
 namespace Swarm.UnitTests.Architecture;
 
-/// <summary>Reads the tables of a page, so that what people read is also what tests check.</summary>
+/// <summary>Parses Markdown tables, so that tests can check the code against the docs.</summary>
 internal static class MarkdownTable
 {
     /// <summary>The rows of every table that has at least these columns.</summary>

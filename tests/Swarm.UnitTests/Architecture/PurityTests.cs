@@ -5,8 +5,8 @@ using Xunit;
 namespace Swarm.UnitTests.Architecture;
 
 /// <summary>
-/// The core cannot touch the world: no member mentions a task, a clock, chance or I/O. BannedSymbols.txt sees what is
-/// called; this sees what is only named in a signature.
+/// Checks that no signature in the core mentions a task, a clock, randomness or I/O. BannedSymbols.txt covers calls,
+/// but not types that appear only in signatures.
 /// </summary>
 public sealed class PurityTests
 {
@@ -29,7 +29,7 @@ public sealed class PurityTests
         "System.Collections.Frozen.FrozenSet`1",
     ];
 
-    /// <summary>What the platform's nouns are made of, and our own.</summary>
+    /// <summary>The assemblies that the core may reference.</summary>
     private static readonly HashSet<string> s_assemblies =
     [
         "System.Runtime", "System.Collections", "System.Collections.Immutable", "System.Linq", "System.Memory",
@@ -98,7 +98,7 @@ public sealed class PurityTests
     private static IEnumerable<Type> Constraints(MethodInfo method) =>
         method.GetGenericArguments().SelectMany(argument => argument.GetGenericParameterConstraints());
 
-    /// <summary>A type and everything it is made of.</summary>
+    /// <summary>A type with its element types and generic arguments, recursively.</summary>
     private static IEnumerable<Type> Parts(Type type) => type.HasElementType
         ? Parts(type.GetElementType()!)
         : type.GetGenericArguments().Where(argument => !argument.IsGenericParameter).SelectMany(Parts).Append(type);
@@ -111,7 +111,7 @@ public sealed class PurityTests
                 || (type.Namespace?.StartsWith(space + ".", StringComparison.Ordinal) ?? false));
     }
 
-    /// <summary>What the core must never look like.</summary>
+    /// <summary>Members that the check must reject.</summary>
     private abstract class Impure
     {
         protected Random _chance = Random.Shared;
@@ -129,7 +129,7 @@ public sealed class PurityTests
         protected abstract void Name(ref Guid id);
     }
 
-    /// <summary>What the core may look like.</summary>
+    /// <summary>Members that the check must accept.</summary>
     private abstract class Pure
     {
         protected abstract IReadOnlyList<(ulong, TimeSpan)> Step(

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Architecture;
 
-/// <summary>The arrows between projects are exactly those of ARCHITECTURE.md.</summary>
+/// <summary>Checks that project references match ARCHITECTURE.md exactly.</summary>
 public sealed class ReferenceTests
 {
     private const string AspNet = "Microsoft.AspNetCore.App";
@@ -131,7 +131,7 @@ public sealed class ReferenceTests
             To: Words(match.Groups["to"].Value).Where(s_allowed.ContainsKey).ToArray())))
         .ToDictionary(arrow => arrow.From, arrow => arrow.To);
 
-    /// <summary>The words of a cell; a dash or "none" is no word.</summary>
+    /// <summary>The comma-separated items of a cell, without dashes and "none".</summary>
     private static string[] Words(string cell) =>
         Sorted(cell.Split(',').Select(word => word.Trim('`', ' '))
             .Where(word => word.Length > 0 && word is not ("–" or "-" or "none")));

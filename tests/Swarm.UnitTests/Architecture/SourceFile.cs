@@ -3,7 +3,7 @@ using Microsoft.CodeAnalysis.CSharp;
 
 namespace Swarm.UnitTests.Architecture;
 
-/// <summary>One text file of the repository; what is derived from its text is made when first asked for.</summary>
+/// <summary>A text file of the repository, parsed lazily.</summary>
 internal sealed class SourceFile
 {
     private readonly Lazy<SyntaxNode> _syntax;
@@ -22,12 +22,12 @@ internal sealed class SourceFile
 
     public string Text { get; }
 
-    /// <summary>The lines, without the empty one behind the last line break.</summary>
+    /// <summary>The lines, without the empty one after the last line break.</summary>
     public string[] Lines { get; }
 
     public SyntaxNode Syntax => _syntax.Value;
 
-    /// <summary>The text without comments and without what literals contain.</summary>
+    /// <summary>The text without comments and the contents of literals.</summary>
     public string Code => _split.Value.Code;
 
     /// <summary>The comments and preprocessor lines alone.</summary>
@@ -41,6 +41,6 @@ internal sealed class SourceFile
 
     public int LineOf(int offset) => Text.AsSpan(0, offset).Count('\n') + 1;
 
-    /// <summary>A finding at a place in this file.</summary>
+    /// <summary>Formats a violation at an offset in this file.</summary>
     public string At(int offset, string what) => $"{Path}:{LineOf(offset)}: {what}";
 }

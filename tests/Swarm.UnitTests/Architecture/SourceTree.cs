@@ -9,7 +9,7 @@ internal sealed class SourceTree
     /// <summary>The folder that holds the solution.</summary>
     public static string Root { get; } = FindRoot();
 
-    /// <summary>The repository as it lies there.</summary>
+    /// <summary>The working tree of the repository.</summary>
     public static SourceTree Repository { get; } = Load(Root);
 
     public IReadOnlyList<SourceFile> Files { get; }
@@ -18,8 +18,7 @@ internal sealed class SourceTree
     public IEnumerable<SourceFile> Sources => CSharp("src");
 
     /// <summary>
-    /// Whether the one composition root and the loop it starts have been written. Until then nothing can be expected to
-    /// be used, listed or described, because what would use it is not there.
+    /// Whether the tree has the agent loop and a real entry point. Completeness rules apply only to such trees.
     /// </summary>
     public bool IsComposed => Find("src/Swarm.Agent/AgentLoop.cs") is not null
         && Find("src/Swarm.Cli/Program.cs") is { } program && program.Text.Trim() != "return 0;";

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Broker;
 
-/// <summary>What the broker's parts say and read, without a broker.</summary>
+/// <summary>Broker configuration, version parsing and durability checks that need no running broker.</summary>
 public sealed class BrokerWordsTests : IDisposable
 {
     private readonly AuthorityFixture _swarm = new();

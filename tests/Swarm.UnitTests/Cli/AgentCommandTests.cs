@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Cli;
 
-/// <summary>What starting and stopping one agent does to others, and to other programs.</summary>
+/// <summary>Starting and stopping an agent, and the effects on other agents and processes.</summary>
 public sealed class AgentCommandTests : IAsyncLifetime
 {
     private FakeControl _agent = null!;
@@ -20,14 +20,14 @@ public sealed class AgentCommandTests : IAsyncLifetime
     {
         string settings = Path.Combine(_agent.Folder.FullName, "agent.yaml");
 
-        // No agent can have these cores: nothing is started, whatever is looked at first.
+        // The core count is invalid, so no agent starts whichever check runs first.
         await File.WriteAllTextAsync(settings, $"name: fake\nsocket: {_agent.Socket}\ncores: 0\n");
         string state = Path.Combine(_agent.Folder.FullName, "other");
         SwarmLine swarm = new();
 
         Assert.Equal(78, await swarm.RunAsync("agent", "start", "--config", settings, "--state", state));
 
-        Assert.Contains($"An agent answers at '{_agent.Socket}' already", swarm.Error);
+        Assert.Contains($"An agent with another state folder already listens at '{_agent.Socket}'", swarm.Error);
         Assert.Equal("fake", (await _agent.Connect().StatusAsync()).Agent);
     }
 
@@ -67,7 +67,7 @@ public sealed class AgentCommandTests : IAsyncLifetime
     {
         SwarmLine swarm = new();
 
-        // No agent can have these cores: nothing is started, whatever is looked at first.
+        // The core count is invalid, so no agent starts whichever check runs first.
         Assert.Equal(78, await StartAsync(swarm, new string('x', 100), "--port", "0", "--set", "cores=0"));
 
         Assert.Contains("longer than the 107 bytes", swarm.Error);

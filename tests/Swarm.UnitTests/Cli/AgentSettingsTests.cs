@@ -6,14 +6,14 @@ using Xunit;
 
 namespace Swarm.UnitTests.Cli;
 
-/// <summary>Settings from three places, and no word that nobody reads.</summary>
+/// <summary>Merging and validation of settings from the file, the environment and flags.</summary>
 public sealed class AgentSettingsTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("swarm-ut-");
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    /// <summary>Options with everything that options have.</summary>
+    /// <summary>Options with every kind of property.</summary>
     public sealed record Sample
     {
         public string Name { get; init; } = "nobody";
@@ -27,7 +27,7 @@ public sealed class AgentSettingsTests : IDisposable
         public IReadOnlyDictionary<string, string> Aliases { get; init; } = new Dictionary<string, string>();
     }
 
-    /// <summary>Options within options.</summary>
+    /// <summary>A nested section.</summary>
     public sealed record Inner
     {
         public string? Url { get; init; }
@@ -131,9 +131,9 @@ public sealed class AgentSettingsTests : IDisposable
 
         Assert.Equal(
             [
-                "agent.yaml:2: 'soon' is no time such as 90s, 15m, 1h30m, 7d, 48:00:00 or 2-00:00:00; correct "
+                "agent.yaml:2: 'soon' is not a duration such as 90s, 15m, 1h30m, 7d, 48:00:00 or 2-00:00:00; correct "
                 + "'pool.killGrace'",
-                "--port: 'many' is no whole number that fits; correct 'port'",
+                "--port: 'many' is not an integer within range; correct 'port'",
             ],
             wrong.Message.Split('\n'));
     }
@@ -156,7 +156,7 @@ public sealed class AgentSettingsTests : IDisposable
         Assert.Equal(meant, Read($"pool:\n  killGrace: {written}\n", [], []).Get("pool:killGrace"));
 
     [Theory]
-    [InlineData("30")] // which the platform takes for 30 days
+    [InlineData("30")] // which .NET parses as 30 days
     [InlineData("1h30")]
     [InlineData("00:61:00")]
     [InlineData("999999w999999w")]
@@ -167,7 +167,7 @@ public sealed class AgentSettingsTests : IDisposable
         HostConfigurationException wrong = Assert.Throws<HostConfigurationException>(
             () => Read($"pool:\n  killGrace: {written}\n", [], []));
 
-        Assert.Contains($"agent.yaml:2: '{written}' is no time such as 90s", wrong.Message, StringComparison.Ordinal);
+        Assert.Contains($"agent.yaml:2: '{written}' is not a duration such as 90s", wrong.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -187,7 +187,7 @@ public sealed class AgentSettingsTests : IDisposable
     {
         HostConfigurationException wrong = Assert.Throws<HostConfigurationException>(() => Read(yaml, [], []));
 
-        Assert.Contains("agent.yaml:1: 'join' is a list of nothing", wrong.Message, StringComparison.Ordinal);
+        Assert.Contains("agent.yaml:1: 'join' is an empty list", wrong.Message, StringComparison.Ordinal);
     }
 
     [Fact]

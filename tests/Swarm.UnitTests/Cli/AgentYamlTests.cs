@@ -118,7 +118,7 @@ public sealed class AgentYamlTests : IDisposable
         Assert.Equal(0, await swarm.RunAsync("agent", "schema"));
 
         Assert.Contains(
-            "\"description\": \"How many cores runs may use together.", swarm.Output, StringComparison.Ordinal);
+            "\"description\": \"The total cores available to activities.", swarm.Output, StringComparison.Ordinal);
         Assert.True(
             swarm.Output == await File.ReadAllTextAsync(Path.Combine(SourceTree.Root, "agents", "agent.schema.json")),
             "run: swarm agent schema > agents/agent.schema.json");

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Cli;
 
-/// <summary>What the doctor says of two clocks.</summary>
+/// <summary>The doctor's check of clock skew between this host and the broker.</summary>
 public sealed class BrokerClockCheckTests
 {
     [Theory]

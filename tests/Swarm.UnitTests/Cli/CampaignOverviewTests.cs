@@ -10,7 +10,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.UnitTests.Cli;
 
-/// <summary>What a person reads while a campaign runs and when it has ended.</summary>
+/// <summary>The live display and final summary of a campaign.</summary>
 public sealed class CampaignOverviewTests
 {
     private static readonly DateTimeOffset s_start = DateTimeOffset.UnixEpoch.AddDays(1);
@@ -45,7 +45,7 @@ public sealed class CampaignOverviewTests
         Assert.DoesNotContain("align-s12", line.Output, StringComparison.Ordinal);
         Assert.Contains(
             """
-            7 activities failed alike: 'align-s53', 'align-s54', 'align-s55', 'align-s56', 'align-s57' and 2 more. The first one:
+            7 activities failed with the same error: 'align-s53', 'align-s54', 'align-s55', 'align-s56', 'align-s57' and 2 more. The first one:
               exit code 1; stderr ends:
                 reading input
                 s53.fq: not found

@@ -11,7 +11,7 @@ using OutputFile = Swarm.Model.OutputFile;
 
 namespace Swarm.UnitTests.Cli;
 
-/// <summary>Whole command lines, from their words to what they print and how they end.</summary>
+/// <summary>The output and exit codes of complete command lines.</summary>
 public sealed class CommandTests : IAsyncLifetime
 {
     private FakeControl _agent = null!;
@@ -257,7 +257,7 @@ public sealed class CommandTests : IAsyncLifetime
         SwarmLine swarm = new(("XDG_DATA_HOME", _agent.Folder.FullName));
 
         Assert.Equal(2, await swarm.RunAsync("ca", "init", "--owner", "Ann"));
-        Assert.Contains("'Ann' is no name", swarm.Error);
+        Assert.Contains("'Ann' is not a valid name", swarm.Error);
         Assert.False(Directory.Exists(Path.Combine(_agent.Folder.FullName, "swarm")));
     }
 

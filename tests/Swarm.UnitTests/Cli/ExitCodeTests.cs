@@ -9,7 +9,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.UnitTests.Cli;
 
-/// <summary>Every failure has the exit code of the documentation, and a line that is no stack trace.</summary>
+/// <summary>Failures map to the documented exit codes and print no stack trace.</summary>
 public sealed class ExitCodeTests
 {
     [Theory]

@@ -8,10 +8,10 @@ using ErrorCode = Swarm.Model.ErrorCode;
 
 namespace Swarm.UnitTests.Cli;
 
-/// <summary>What is left behind when somebody interrupts a campaign's program.</summary>
+/// <summary>The effect on submitted campaigns when the user interrupts the campaign program.</summary>
 public sealed class InterruptTests : IAsyncLifetime
 {
-    // Instead of 'dotnet': the second campaign waits to be heard before the first one is told.
+    // Replaces 'dotnet'. The notice of the second campaign is already pending when that of the first is sent.
     private const string Program = """
         #!/usr/bin/env python3
         import json, os, signal, socket

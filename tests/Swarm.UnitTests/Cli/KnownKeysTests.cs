@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Cli;
 
-/// <summary>A choice may be written in any case, as the agents' own examples do; other words are refused.</summary>
+/// <summary>Enum settings are case-insensitive, and unknown values are refused.</summary>
 public sealed class KnownKeysTests
 {
     private readonly KnownKeys _keys = new(typeof(AgentOptions));

@@ -132,7 +132,7 @@ public sealed class LocalOptionTests : IDisposable
 
     [Theory]
     [InlineData(null, "durable (nats-server 2.10.27 with sync_interval: always)", null)]
-    [InlineData(null, "not durable (it lies in memory (tmpfs); data loss accepted)", "it lies in memory (tmpfs)")]
+    [InlineData(null, "not durable (it is in memory (tmpfs); data loss accepted)", "it is in memory (tmpfs)")]
     [InlineData(
         "nfs4", "durable (nats-server 2.10.27 with sync_interval: always)", "it is on a network file system (nfs4)")]
     public void Durability_counts_as_proved_only_on_a_local_disk(string? network, string reported, string? reason) =>

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Cli;
 
-/// <summary>What the doctor says of memory limits, by the mounts that hosts have.</summary>
+/// <summary>The doctor's advice on memory limits for each cgroup mount layout.</summary>
 public sealed class MemoryCheckTests
 {
     private const string Version1 =
@@ -22,7 +22,7 @@ public sealed class MemoryCheckTests
         DoctorFinding finding = HostChecks.Memory(null, isVersion2);
 
         Assert.Equal("note", finding.VerdictText);
-        Assert.Contains("kept by looking", finding.What, StringComparison.Ordinal);
+        Assert.Contains("enforced by polling", finding.What, StringComparison.Ordinal);
         Assert.Contains(advice, finding.What, StringComparison.Ordinal);
     }
 }

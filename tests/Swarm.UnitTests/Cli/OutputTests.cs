@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Cli;
 
-/// <summary>One report, three forms.</summary>
+/// <summary>Table, JSON and quiet output of a report.</summary>
 public sealed class OutputTests
 {
     private readonly StringBuilder _written = new();

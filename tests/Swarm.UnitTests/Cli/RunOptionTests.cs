@@ -47,7 +47,7 @@ public sealed class RunOptionTests : IDisposable
         Assert.Equal(expected, string.Join(' ', ResumeOption.Disambiguate(line.Split(' '))));
 
     [Theory]
-    [InlineData("FILE --resume --no-reuse", "Leave one of them out")]
+    [InlineData("FILE --resume --no-reuse", "Use only one of them")]
     [InlineData("FILE --detach --results out", "swarm data get CAMPAIGN DIR")]
     [InlineData("FILE --detach --cancel-on-exit", "Leave out --cancel-on-exit")]
     [InlineData("FILE --results FILE", "needs a folder")]

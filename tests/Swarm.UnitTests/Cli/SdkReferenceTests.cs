@@ -16,7 +16,7 @@ public sealed class SdkReferenceTests
     public void Directives_before_the_code_name_it(string file, bool isNamed) =>
         Assert.Equal(isNamed, SdkReference.IsNamedIn(file.Split('\n')));
 
-    // 'dotnet run' looks for the native compiler, on the net, before it reads what would tell it not to.
+    // 'dotnet run' fetches the native compiler before it reads the project setting that disables it.
     [Fact]
     public void A_first_campaign_asks_for_no_package()
     {

@@ -4,7 +4,7 @@ using Swarm.Cli.Output;
 
 namespace Swarm.UnitTests.Cli;
 
-/// <summary>A command line that runs in this process, with what it said.</summary>
+/// <summary>Runs the CLI in this process and captures its output.</summary>
 internal sealed class SwarmLine(params (string Name, string Value)[] variables)
 {
     private readonly StringBuilder _output = new();
@@ -19,7 +19,7 @@ internal sealed class SwarmLine(params (string Name, string Value)[] variables)
     /// <summary>Interrupts it, as Ctrl-C does.</summary>
     public CancellationToken Interrupt { get; init; }
 
-    /// <summary>Runs it as the program does; the answer is the exit code.</summary>
+    /// <summary>Runs a command line and returns its exit code.</summary>
     public async Task<int> RunAsync(params string[] words)
     {
         Terminal terminal = new(new StringWriter(_output), new StringWriter(_error), false, false);

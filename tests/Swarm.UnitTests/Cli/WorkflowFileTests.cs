@@ -13,7 +13,7 @@ using OutputFile = Swarm.Model.OutputFile;
 
 namespace Swarm.UnitTests.Cli;
 
-/// <summary>WfFormat instances on the command line: run, planned, refused, and written of a campaign.</summary>
+/// <summary>Running, planning, validating and exporting WfFormat instances from the command line.</summary>
 public sealed class WorkflowFileTests : IAsyncLifetime
 {
     private FakeControl _agent = null!;
@@ -131,7 +131,7 @@ public sealed class WorkflowFileTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("{}", "no workflow of a known format (WfFormat)")]
+    [InlineData("{}", "not in a known workflow format (WfFormat)")]
     [InlineData("{\"schemaVersion\": \"1.5\"}", "$ (line 1, column 1): 'name' is missing; add it")]
     public async Task A_bad_document_is_exit_2_with_every_problem(string text, string says)
     {
@@ -170,7 +170,7 @@ public sealed class WorkflowFileTests : IAsyncLifetime
         Assert.Equal(
             [("B___flat.fits", 0L), ("take_m17.images_1.fits", 77L), ("take_m17.log", 5L)],
             written.Files.Select(file => (file.Id, file.SizeBytes)).Order());
-        Assert.Contains("1 activities have not ended well", swarm.Error);
+        Assert.Contains("1 activities have not succeeded", swarm.Error);
     }
 
     private void TellOfTwo()

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Control;
 
-/// <summary>Who is listed, in which state, and for how long after it is gone.</summary>
+/// <summary>Which agents are listed, in which state, and for how long after they are gone.</summary>
 public sealed class AgentEntriesTests
 {
     private readonly AgentId _self = AgentId.Parse("z");
@@ -34,7 +34,7 @@ public sealed class AgentEntriesTests
         AgentListBuilder entries = new(reading, _self, _read.Plus(60_000_000));
         long[] silent = [.. entries.List(false).Select(entry => entry.SilentMicros)];
 
-        // The entry of the goodbye came one before the last, each a second after the other.
+        // The leave entry is the second to last, and entries are one second apart.
         Assert.Equal([60_000_000, 60_000_000, 61_000_000], silent);
     }
 

@@ -6,13 +6,13 @@ using Xunit;
 
 namespace Swarm.UnitTests.Control;
 
-/// <summary>What is refused before a campaign gets into the log.</summary>
+/// <summary>Checks that run before a campaign is appended to the log.</summary>
 public sealed class CampaignDoorTests
 {
     [Theory]
     [InlineData("solo://file", null)]
-    [InlineData("sloo://file", "no agent that is here is 'sloo'; did you mean 'solo'?")]
-    [InlineData("elsewhere://file", "no agent that is here is 'elsewhere'")]
+    [InlineData("sloo://file", "no agent in the swarm matches 'sloo'; did you mean 'solo'?")]
+    [InlineData("elsewhere://file", "no agent in the swarm matches 'elsewhere'")]
     public void An_input_at_an_agent_that_is_not_here_is_refused_with_the_name_that_was_meant(
         string reference, string? problem)
     {
@@ -30,7 +30,7 @@ public sealed class CampaignDoorTests
         string[] problems = [.. SubmissionHandler.Unplaceable(graph, CampaignOwner.Local, agent.Core.Queries)];
 
         Assert.Equal(
-            problem is null ? [] : [$"'use': it reads '{reference}', and {problem}"],
+            problem is null ? [] : [$"'use': it reads '{reference}', but {problem}"],
             problems);
     }
 }

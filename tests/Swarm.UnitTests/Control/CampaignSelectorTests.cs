@@ -6,7 +6,6 @@ using Xunit;
 
 namespace Swarm.UnitTests.Control;
 
-/// <summary>Names that are mistyped.</summary>
 public sealed class CampaignSelectorTests
 {
     private readonly SoloSwarm _swarm = new();

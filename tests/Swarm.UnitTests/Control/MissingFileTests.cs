@@ -4,20 +4,20 @@ using Xunit;
 
 namespace Swarm.UnitTests.Control;
 
-/// <summary>What is said to who asks for a file that an activity did not leave.</summary>
+/// <summary>The message for a requested file that an activity did not produce.</summary>
 public sealed class MissingFileTests
 {
     [Theory]
-    [InlineData(ActivityState.Failed, 0, "'mean' failed, so it left nothing")]
-    [InlineData(ActivityState.Skipped, 0, "'mean' was skipped, so it left nothing")]
-    [InlineData(ActivityState.Completed, 0, "'mean' left nothing")]
-    [InlineData(ActivityState.Completed, 1, "'mean' left only 0.txt")]
+    [InlineData(ActivityState.Failed, 0, "'mean' failed, so it has no outputs")]
+    [InlineData(ActivityState.Skipped, 0, "'mean' was skipped, so it has no outputs")]
+    [InlineData(ActivityState.Completed, 0, "'mean' produced no files")]
+    [InlineData(ActivityState.Completed, 1, "'mean' produced only 0.txt")]
     [InlineData(
         ActivityState.Completed,
         12,
-        "'mean' left only 0.txt, 1.txt, 2.txt, 3.txt, 4.txt, 5.txt, 6.txt, 7.txt, 8.txt, 9.txt and 2 more")]
+        "'mean' produced only 0.txt, 1.txt, 2.txt, 3.txt, 4.txt, 5.txt, 6.txt, 7.txt, 8.txt, 9.txt and 2 more")]
     [InlineData(
-        ActivityState.Running, 0, "'mean' has not ended yet; what it leaves is there when it is completed")]
+        ActivityState.Running, 0, "'mean' has not ended yet; its outputs are available once it completes")]
     public void It_says_what_became_of_the_activity(ActivityState state, int files, string words)
     {
         OutputFile[] left =

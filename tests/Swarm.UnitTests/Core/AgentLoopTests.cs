@@ -15,7 +15,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>The loop itself, with a pool of its own and no other hands.</summary>
+/// <summary>The agent loop with an in-memory log and no other adapters.</summary>
 public sealed class AgentLoopTests : IDisposable
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(20);
@@ -64,7 +64,7 @@ public sealed class AgentLoopTests : IDisposable
         Assert.Contains(story, line => line.Contains("see view 1 (a@1)", StringComparison.Ordinal));
     }
 
-    /// <summary>A pool that stores and shows what it stored.</summary>
+    /// <summary>An event log that delivers each appended entry straight to the mailbox.</summary>
     private sealed class StoringPool(AgentId author, AgentMailbox mailbox) : IEventLog
     {
         private ulong _sequence;
@@ -92,7 +92,7 @@ public sealed class AgentLoopTests : IDisposable
             throw new NotSupportedException();
     }
 
-    /// <summary>Meters that nobody reads.</summary>
+    /// <summary>A meter factory without listeners.</summary>
     private sealed class NoMeters : IMeterFactory
     {
         private readonly List<Meter> _meters = [];

@@ -9,7 +9,8 @@ using Xunit;
 namespace Swarm.UnitTests.Core;
 
 /// <summary>
-/// One append of a purpose at a time; only reading the entry frees the purpose, whenever its answer comes.
+/// Only one append per purpose is in flight. Applying the entry frees the purpose, whether its acknowledgement arrives
+/// before or after.
 /// </summary>
 public sealed class AppendTableTests
 {

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>Whether a holder is too late is a matter of the log alone.</summary>
+/// <summary>Whether an attempt is overdue depends only on the log.</summary>
 public sealed class DeadlineTests
 {
     private const long SecondMicros = 1_000_000;
@@ -53,7 +53,9 @@ public sealed class DeadlineTests
         Assert.True(_fold.Ledger.IsOverdue(_run.Activity, _run.Attempt));
     }
 
-    /// <summary>A member that has read further than the proposer must not take its proposal for a lie.</summary>
+    /// <summary>
+    /// A member that has applied more of the log than the proposer must not treat the proposal as Byzantine.
+    /// </summary>
     [Fact]
     public void A_report_that_comes_too_late_voids_the_line_but_not_the_proposers_honesty()
     {
@@ -82,7 +84,7 @@ public sealed class DeadlineTests
         Assert.False(_fold.Ledger.IsSilent(Agent));
     }
 
-    /// <summary>Nobody could report while the broker was away.</summary>
+    /// <summary>No agent can report during a broker outage.</summary>
     [Fact]
     public void However_long_the_log_was_silent_a_holder_is_not_overdue_at_once()
     {

@@ -6,14 +6,14 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>Whole swarms that are given an activity which kills whoever runs it.</summary>
+/// <summary>Simulated swarms with a poison activity, which kills the agent that runs it.</summary>
 public sealed class DeadlyRunTests
 {
     private const int Activities = 60;
     private const int Beside = 2;
     private const long AtMicros = 10_000_000;
 
-    /// <summary>Whether agents come back, with or without what else goes wrong in the same seconds.</summary>
+    /// <summary>Covers agents that restart or stay down, with and without concurrent faults.</summary>
     [Theory]
     [InlineData(5, 0, false)]
     [InlineData(7, 0, true)]
@@ -43,7 +43,7 @@ public sealed class DeadlyRunTests
         }
     }
 
-    // What lay beside it both times waits with it: nobody can tell them apart. All else is done.
+    // Activities that ran alongside it both times are equally suspect and wait too. The rest completes.
     [Fact]
     public void The_last_agent_is_spared()
     {
@@ -58,7 +58,9 @@ public sealed class DeadlyRunTests
         }
     }
 
-    /// <summary>What a process held that was only left out did not kill it; a new process cannot say so.</summary>
+    /// <summary>
+    /// A process that survives its removal from the view can clear the activities it held; a new process cannot.
+    /// </summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

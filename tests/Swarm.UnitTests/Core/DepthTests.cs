@@ -6,7 +6,9 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>Later slots of a bucket are agreed on before earlier ones are in the log, and stand in order.</summary>
+/// <summary>
+/// Pipelining: later slots of a bucket are decided before earlier ones reach the log, and are applied in order.
+/// </summary>
 public sealed class DepthTests
 {
     private const int Activities = 8;
@@ -106,7 +108,7 @@ public sealed class DepthTests
         return agent;
     }
 
-    // Decisions are kept back; all else that it writes is in the log at once.
+    // Holds decisions back and stores all other appends at once.
     private void Turn(LoneAgent agent)
     {
         for (int i = 0; i < Turns; i++)

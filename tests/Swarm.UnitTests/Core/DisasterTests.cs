@@ -5,9 +5,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>
-/// A seed of each disaster of a small swarm: nothing is lost, and whoever signs two things is named.
-/// </summary>
+/// <summary>Runs one seed of each small-swarm disaster: no work is lost and every equivocator is identified.</summary>
 public sealed class DisasterTests
 {
     private const int Small = 10;
@@ -20,16 +18,17 @@ public sealed class DisasterTests
     [MemberData(nameof(Names))]
     public void A_small_swarm_comes_through(string name) => ComesThrough(name, 1);
 
-    // A proposer that had nothing decided, slot after slot, kept all work to itself for ever.
+    // Regression: a proposer of empty batches blocked all work indefinitely.
     [Fact]
     public void Work_goes_on_under_a_proposer_of_nothing() => ComesThrough("liars_4.alltoall", 29);
 
-    // Where all hear all, beats that were never meant for this agent counted as lost: all took themselves for deaf.
+    // Regression: in a full mesh, heartbeats sent only to other agents counted as lost, so every agent assumed inbound
+    // loss.
     [Fact]
     public void A_large_swarm_that_becomes_a_small_one_misses_nobody_who_is_there() =>
         ComesThrough("killed_15_of_30", 32);
 
-    // One observer that named others and took it back, again and again, kept the dead in for ever.
+    // Regression: an observer that kept raising and withdrawing suspicions blocked the removal of failed members.
     [Fact]
     public void Nobody_can_keep_the_dead_in()
     {
@@ -43,7 +42,7 @@ public sealed class DisasterTests
         Assert.Equal(1, run.Cuts);
     }
 
-    // Each bucket decides by what an agent told it: who told two of them of the same room was given too much.
+    // Regression: an agent that offered the same capacity to two buckets was overcommitted.
     [Fact]
     public void Nothing_waits_while_there_is_room_for_all()
     {

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>A process that ended before it published is followed by one that does.</summary>
+/// <summary>A restarted agent publishes the results that its previous process left unpublished.</summary>
 public sealed class EarlierRunsTests
 {
     private static readonly ActivityOutcome s_made =

@@ -5,7 +5,8 @@ using Xunit;
 namespace Swarm.UnitTests.Core;
 
 /// <summary>
-/// Every order of one slot's messages, at four members, as far as a few seconds go; the program goes on to the end.
+/// Explores the message orders of one slot with four members for a few seconds. The simulator program explores them
+/// exhaustively.
 /// </summary>
 public sealed class ExplorerTests
 {

@@ -11,14 +11,14 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>Writes a log, entry by entry as agents would, and folds it.</summary>
+/// <summary>Builds a log entry by entry, as agents would, and applies it to a <see cref="ReplicatedState"/>.</summary>
 internal sealed class FoldedLog
 {
     private const long Epoch = 1_700_000_000_000_000;
 
     private readonly Capabilities _offer;
 
-    /// <summary>Begins a log of agents that all offer the same.</summary>
+    /// <summary>Starts a log whose agents all have the same capabilities.</summary>
     internal FoldedLog(int cores = 1, long memoryBytes = 0)
     {
         _offer = new Capabilities(["noop"], [], [], new Resources(1000 * cores, memoryBytes), 1000);
@@ -41,14 +41,14 @@ internal sealed class FoldedLog
             Protocol = protocol,
         });
 
-    /// <summary>Has a process ask to join: a new one, or one that a view left out.</summary>
+    /// <summary>Appends a join request of a new process, or of one that was removed from the view.</summary>
     internal MemberKey Join(string name, Incarnation before = default) => Join(name, _offer, before);
 
-    /// <summary>Has a process ask to join that offers something else than the others.</summary>
+    /// <summary>Appends a join request with the given capabilities.</summary>
     internal MemberKey Join(string name, Capabilities offer, Incarnation before = default) =>
         Come(name, nonce => new LogEntry.Joining(nonce, KeyOf(name), $"{name}:1", offer) { Previous = before });
 
-    /// <summary>Installs the view of these members, with the votes of those.</summary>
+    /// <summary>Installs a view of the given members with the given votes.</summary>
     internal void Install(MemberKey[] votes, params MemberKey[] members)
     {
         MemberView view = MemberView.Of(
@@ -61,11 +61,11 @@ internal sealed class FoldedLog
             view, [.. votes.Select(voter => Sign(new ViewVote(view.Epoch, digest, voter, default)))], 0));
     }
 
-    /// <summary>Submits a campaign of activities, each with the names of those whose outputs it reads.</summary>
+    /// <summary>Submits a campaign; each activity lists the activities whose outputs it reads.</summary>
     internal CampaignGraph Submit(params (string Name, string[] Reads)[] activities) =>
         Submit(Placement.Anywhere, activities);
 
-    /// <summary>Submits a campaign whose activities are all to run in one place.</summary>
+    /// <summary>Submits a campaign whose activities share one placement.</summary>
     internal CampaignGraph Submit(Placement on, params (string Name, string[] Reads)[] activities) =>
         Submit(CampaignOwner.Anonymous, on, activities);
 
@@ -101,22 +101,22 @@ internal sealed class FoldedLog
         return graph;
     }
 
-    /// <summary>Gives the open attempt of an activity to the first member, who ends it so.</summary>
+    /// <summary>Assigns an activity's open attempt to the first member and finishes it with the outcome.</summary>
     internal void Run(CampaignGraph graph, int index, ActivityOutcome outcome) =>
         Run(graph, index, Fold.View.Members[0].Key, outcome);
 
-    /// <summary>Gives the open attempt of an activity to a member, who ends it so.</summary>
+    /// <summary>Assigns an activity's open attempt to a member and finishes it with the outcome.</summary>
     internal void Run(CampaignGraph graph, int index, MemberKey winner, ActivityOutcome outcome) =>
         End(Give(graph, index, winner), winner, outcome);
 
-    /// <summary>Has the holder of an attempt end it so.</summary>
+    /// <summary>Appends the holder's result for an attempt.</summary>
     internal void End((ActivityId Activity, Attempt Attempt) run, MemberKey holder, ActivityOutcome outcome)
     {
         Read(holder.Agent.Text, new LogEntry.Finished(holder, [new RunResult(run.Activity, run.Attempt, outcome)]));
         Assert.Empty(News.Refused);
     }
 
-    /// <summary>Gives the open attempt of an activity to a member, by a decision that all sign.</summary>
+    /// <summary>Assigns an activity's open attempt to a member with a quorum certificate.</summary>
     internal (ActivityId Activity, Attempt Attempt) Give(CampaignGraph graph, int index, MemberKey winner)
     {
         ActivityId activity = new(graph.Id, index);
@@ -134,7 +134,7 @@ internal sealed class FoldedLog
         return (activity, attempt);
     }
 
-    /// <summary>Appends an entry, a second after the one before, and folds it.</summary>
+    /// <summary>Appends and applies an entry, one second after the previous one.</summary>
     internal void Read(string author, LogEntry entry)
     {
         Log.Add(new AgentInput.LogEntryRead(

@@ -11,8 +11,8 @@ using Xunit;
 namespace Swarm.UnitTests.Core;
 
 /// <summary>
-/// A batch that a new ballot must take up was found sound by an honest member that had read more of the log. Small
-/// seed 2976 of the simulator found members that blamed the proposer for it.
+/// A batch that a new ballot is forced to adopt was validated by an honest member that had applied more of the log, so
+/// members must not blame the proposer for it (simulator small seed 2976).
 /// </summary>
 public sealed class ForcedBatchTests
 {
@@ -54,7 +54,7 @@ public sealed class ForcedBatchTests
         replica.OnMessage(proposal.Vote.Voter, proposal, default, _outbox);
     }
 
-    // What is to be run is ready at its first attempt here, not at its second.
+    // The batch names the second attempt, but only the first is ready on this member.
     private PeerMessage.Proposal Proposal(bool isLocked)
     {
         Slot slot = _committees.Slot;

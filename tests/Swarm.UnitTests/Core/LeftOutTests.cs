@@ -15,7 +15,7 @@ public sealed class LeftOutTests
         swarm.LeaveOut();
 
         Assert.Equal(
-            new Effect.Cancel(run.Activity, run.Attempt, "the swarm went on without this agent") { LeavesJobs = true },
+            new Effect.Cancel(run.Activity, run.Attempt, "this agent was removed from the view") { LeavesJobs = true },
             Assert.Single(swarm.Canceled));
     }
 }

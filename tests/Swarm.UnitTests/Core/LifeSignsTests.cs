@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>Entries that say nothing are written when a wait depends on the log's time, and never else.</summary>
+/// <summary>No-op entries are appended only when a deadline depends on log time.</summary>
 public sealed class LifeSignsTests
 {
     private const long MinuteMicros = 60_000_000;
@@ -52,7 +52,7 @@ public sealed class LifeSignsTests
         Assert.Equal(new Attempt(2), _swarm.Core.Queries.Find(graph.Id)!.Activity(0).Attempt);
         Assert.Equal(2, _swarm.Runs.Count);
 
-        // One to move the log's time beyond the limit, one to show that it can write.
+        // One advances log time past the limit, and one shows that the agent can append.
         Assert.Equal(2, _swarm.EmptyReports);
     }
 

@@ -8,7 +8,7 @@ using Swarm.Simulation;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>A core that reads a log, and what it then wants done with results.</summary>
+/// <summary>Drives a single core with log entries and returns its effects.</summary>
 internal sealed class LoneAgent(ulong seed, string name = "solo", int maxBatch = Batch.MaxItems, int depth = 4)
 {
     internal const string Solo = "solo";
@@ -29,7 +29,7 @@ internal sealed class LoneAgent(ulong seed, string name = "solo", int maxBatch =
         AgentId.Parse(name),
         seed);
 
-    /// <summary>Everything it wants after one input.</summary>
+    /// <summary>Returns all effects of one input.</summary>
     internal IReadOnlyList<Effect> Step(AgentInput input)
     {
         _outbox.Clear();
@@ -37,11 +37,11 @@ internal sealed class LoneAgent(ulong seed, string name = "solo", int maxBatch =
         return [.. _outbox.Effects];
     }
 
-    /// <summary>What is to become of results after some entries.</summary>
+    /// <summary>Applies entries and returns the publish and discard effects.</summary>
     internal IReadOnlyList<Effect> Read(IEnumerable<AgentInput.LogEntryRead> entries) =>
         [.. entries.SelectMany(entry => OfResults(Step(entry)))];
 
-    /// <summary>What is to become of results when the log was read.</summary>
+    /// <summary>Signals that the log is caught up and returns the publish and discard effects.</summary>
     internal IReadOnlyList<Effect> CatchUp() => [.. OfResults(Step(new AgentInput.CaughtUp()))];
 
     private static IEnumerable<Effect> OfResults(IEnumerable<Effect> effects) =>

@@ -8,10 +8,10 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>An activity that kills whoever runs it is given up after three agents, and no other with it.</summary>
+/// <summary>A poison activity fails after it has killed three agents, and no other activity fails with it.</summary>
 public sealed class LossTests
 {
-    // It ends long before; one seed in a thousand took more than 400.
+    // A generous bound: one seed in a thousand took more than 400 steps.
     private const int Steps = 4_000;
     private const int Others = 12;
 
@@ -145,7 +145,7 @@ public sealed class LossTests
         Assert.Equal(ActivityState.Assigned, StateOf(graph, 2));
     }
 
-    // Whatever lies beside it when it strikes, and however often agents come back.
+    // Holds for any colocated activities and any number of agent restarts.
     [Fact]
     public void One_killer_is_given_up_after_three_agents_and_takes_nothing_else_with_it() =>
         Check.QuickThrowOnFailure(Prop.ForAll(Gen.Choose(0, int.MaxValue).ToArbitrary(), Live));
@@ -169,8 +169,8 @@ public sealed class LossTests
             Enumerable.Range(1, Others), index => run.StateOf(graph, index) == ActivityState.Failed);
     }
 
-    // Somebody is given something, though not where it went wrong; now and then whoever holds the killer dies and comes
-    // back.
+    // Assigns a random activity to a member where it has not failed. At random, the holder of the poison activity
+    // crashes and rejoins.
     private void Step(CampaignGraph graph, Rng rng, SortedSet<string> killed)
     {
         int index = (int)rng.Below(graph.Activities.Count);
@@ -208,7 +208,7 @@ public sealed class LossTests
     private void Cut(string name) => Install(
         [.. _log.Fold.View.Members.Where(member => member.Agent.Text != name).Select(member => member.Key)]);
 
-    // By the votes of all who are members before and after; of two that is one, which never suffices, so both vote.
+    // All members of the current view vote, because the remaining one of two is not a quorum.
     private void Install(MemberKey[] members)
     {
         long epoch = _log.Fold.View.Epoch;

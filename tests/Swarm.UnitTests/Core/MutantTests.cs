@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>The list of mutants keeps step with the core: each still says what to change, and where.</summary>
+/// <summary>Checks that the mutants still match the source of the core.</summary>
 public sealed class MutantTests
 {
     private static readonly IReadOnlyList<Mutant> s_mutants =

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>Orders of users in the log: they stand if who asked may give them, whichever agent wrote them.</summary>
+/// <summary>A user request in the log applies if the requester is authorized, whichever agent appended it.</summary>
 public sealed class OrderTests
 {
     private static readonly AgentId s_liar = AgentId.Parse("b");

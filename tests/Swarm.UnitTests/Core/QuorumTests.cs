@@ -9,9 +9,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>
-/// What makes agreement safe: quorums overlap in an honest member, and a new ballot keeps a decision.
-/// </summary>
+/// <summary>Consensus safety: quorums overlap in an honest member, and a new ballot preserves a decision.</summary>
 public sealed class QuorumTests
 {
     private static readonly Slot s_slot = new(1, 0, 0);
@@ -22,15 +20,15 @@ public sealed class QuorumTests
         for (int n = 1; n <= 200; n++)
         {
             Quorum quorum = new(n);
-            Assert.True(2 * quorum.Size - n >= quorum.Faults + 1, $"n = {n}: two quorums may share only liars");
+            Assert.True(2 * quorum.Size - n >= quorum.Faults + 1, $"n = {n}: two quorums may share only Byzantine members");
             Assert.True(n - quorum.Size >= quorum.Faults || n <= 3, $"n = {n}: {quorum.Faults} silent members block");
             Assert.True(3 * quorum.Faults < n);
         }
     }
 
     /// <summary>
-    /// If q members committed a batch in a ballot, whatever q members speak in a later one, the choice is that batch or
-    /// not settled yet, never another and never free. Up to f of those who speak lie.
+    /// If a quorum committed a batch in one ballot, the ballot changes of any later quorum force that batch or leave
+    /// the choice unknown, even with f Byzantine senders.
     /// </summary>
     [Fact]
     public void A_decided_batch_is_never_chosen_against()

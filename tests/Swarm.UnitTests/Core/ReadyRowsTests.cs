@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>The ready work in rows is what a sorted set of it would be.</summary>
+/// <summary>Compares <see cref="SortedReadyList"/> with a sorted set.</summary>
 public sealed class ReadyRowsTests
 {
     private static readonly CampaignId s_campaign = CampaignId.Parse("c");

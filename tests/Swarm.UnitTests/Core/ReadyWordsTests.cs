@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>What is said of an activity that is ready and that nobody runs.</summary>
+/// <summary>The explanation for a ready activity that is not running.</summary>
 public sealed class ReadyWordsTests
 {
     private readonly SoloSwarm _swarm = new();

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>What was done is made again when its outputs are gone, and a campaign ends all the same.</summary>
+/// <summary>A completed activity reruns when its outputs are lost, and the campaign still terminates.</summary>
 public sealed class ReopeningTests
 {
     private static readonly ActivityOutcome s_done =
@@ -32,7 +32,7 @@ public sealed class ReopeningTests
         Assert.Equal(ActivityState.Completed, _log.Fold.Ledger.Find(graph.Id)!.State);
     }
 
-    // Found by the simulator: it waited for what had failed, for ever.
+    // Regression from the simulator: the activity waited indefinitely for a failed parent.
     [Fact]
     public void What_has_to_be_made_again_from_something_that_failed_meanwhile_is_skipped()
     {
@@ -66,7 +66,7 @@ public sealed class ReopeningTests
         Assert.Equal(0, _log.Fold.Ledger.Ready.Count);
     }
 
-    // Found by a power cut: the same agent was asked nine times, and nobody else could bear it witness.
+    // Regression from a power cut: one agent got all nine attempts, so no other could confirm the loss.
     [Fact]
     public void Who_misses_an_output_is_asked_again_only_after_the_others()
     {

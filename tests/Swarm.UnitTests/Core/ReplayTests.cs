@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>What an agent recorded is repeated step by step, and a recording never stands in its way.</summary>
+/// <summary>Recordings replay step by step, and recording never blocks the agent.</summary>
 public sealed class ReplayTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("swarm-replay");

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>What is handed back again and again is tried ever later: a short outage fails nothing.</summary>
+/// <summary>Repeatedly released activities back off, so a short outage does not fail them.</summary>
 public sealed class RestTests
 {
     private const int Tries = 9;

@@ -3,7 +3,9 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Swarm.UnitTests.Architecture.Rules;
 
-/// <summary>Which room may know what. The arrows between projects are ReferenceTests' business.</summary>
+/// <summary>
+/// Rules that confine APIs to folders. <see cref="ReferenceTests"/> checks the references between projects.
+/// </summary>
 internal static class BoundaryRules
 {
     private static readonly string[] s_catchAll =
@@ -18,9 +20,9 @@ internal static class BoundaryRules
 
     public static IReadOnlyList<TidyRule> All { get; } =
     [
-        Only("NATS.Client.Core", @"\bNATS\.Client\b", "the broker's client",
+        Only("NATS.Client.Core", @"\bNATS\.Client\b", "NATS client types",
             "src/Swarm.Agent/Pool/", "src/Swarm.Agent/Broker/"),
-        Only("Swarm.Protocol", @"(?<!namespace\s+)\bSwarm\.Protocol\b", "the wire's types",
+        Only("Swarm.Protocol", @"(?<!namespace\s+)\bSwarm\.Protocol\b", "protocol types",
             "src/Swarm.Protocol/", "src/Swarm.Agent/Wire/", "src/Swarm.Agent/Peers/", "src/Swarm.Agent/Control/",
             "src/Swarm.Agent/Rpc/", "src/Swarm.Sdk/SwarmClient.cs", "src/Swarm.Sdk/Wire/"),
         Only("ECDsa", @"\b(ECDsa|ECDiffieHellman|RSA|DSA|Aes\w*|RandomNumberGenerator|CertificateRequest)\b",
@@ -64,9 +66,9 @@ internal static class BoundaryRules
         },
     ];
 
-    /// <summary>A rule that a word is spoken only under some folders or in some files.</summary>
+    /// <summary>A rule that a pattern appears only in the given folders or files.</summary>
     private static TidyRule Only(string sample, string pattern, string what, params string[] places) =>
-        new($"Only {string.Join(", ", places)} know {what}", tree => TidyRule.Matches(
+        new($"Only {string.Join(", ", places)} may use {what}", tree => TidyRule.Matches(
             tree.Sources.Where(file => !places.Any(place => file.Path.StartsWith(place, StringComparison.Ordinal))),
             pattern,
             $"{what} belong to {string.Join(", ", places)}"))
@@ -79,13 +81,13 @@ internal static class BoundaryRules
             ],
         };
 
-    /// <summary>Handlers for everything; one that tidies up and throws on is none.</summary>
+    /// <summary>Finds catch-all handlers, except those that rethrow.</summary>
     private static IEnumerable<string> CatchAlls(SourceFile file) =>
         file.Syntax.DescendantNodes().OfType<CatchClauseSyntax>()
             .Where(clause => clause.Filter is null
                 && clause.Declaration?.Type.ToString() is null or "Exception" or "System.Exception"
                 && clause.Block.Statements.LastOrDefault() is not ThrowStatementSyntax { Expression: null })
-            .Select(clause => file.At(clause.SpanStart, "catch what you can name, or filter with when"));
+            .Select(clause => file.At(clause.SpanStart, "catch a specific exception, or filter with when"));
 
     private static IEnumerable<string> Queues(SourceTree tree)
     {
@@ -108,7 +110,7 @@ internal static class BoundaryRules
         {
             if (tree.Find($"src/Swarm.{row["File"].Trim('`')}") is null)
             {
-                yield return $"ARCHITECTURE.md: {row["File"]} is not there any more";
+                yield return $"ARCHITECTURE.md: {row["File"]} no longer exists";
             }
         }
     }

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Swarm.UnitTests.Architecture.Rules;
 
-/// <summary>Nothing unfinished, nothing silenced, nothing that only holds on one machine.</summary>
+/// <summary>Rules against unfinished code, unexplained suppressions and machine-specific settings.</summary>
 internal static class HygieneRules
 {
     private const string Registry =
@@ -13,7 +13,7 @@ internal static class HygieneRules
     public static IReadOnlyList<TidyRule> All { get; } =
     [
         new("No #region", tree =>
-            Comments(Ours(tree), @"^[ \t]*#\s*(end)?region", "a file that needs regions needs to be two"))
+            Comments(Ours(tree), @"^[ \t]*#\s*(end)?region", "split the file instead"))
         {
             Bad = TidyRule.Samples("src/A.cs", "#region A\n#endregion"),
             Good = TidyRule.Samples("src/A.cs", "string s = \"\"\"\n#region\n\"\"\";"),
@@ -23,15 +23,15 @@ internal static class HygieneRules
             Bad = TidyRule.Samples("src/A.cs", "using B;\nusing A;", "using A;\nusing System.Text;"),
             Good = TidyRule.Samples("src/A.cs", "using System.Text;\nusing A;\nusing A.B;\nusing C = A.C;"),
         },
-        new("No this.", tree => TidyRule.Matches(Ours(tree), @"\bthis\s*\.", "the underscore already says it"))
+        new("No this.", tree => TidyRule.Matches(Ours(tree), @"\bthis\s*\.", "remove the this qualifier"))
         {
             Bad = TidyRule.Samples("src/A.cs", "this.a = b;", "s = $\"{this.A}\";"),
             Good = TidyRule.Samples(
                 "src/A.cs", "return this;", "F(this A a)", "// this.", "c = '\"'; s = @\"\\\"; x = \"this.\";"),
         },
-        new("Nothing is left for later", tree => Ours(tree).SelectMany(Unfinished).Concat(
+        new("No unfinished work", tree => Ours(tree).SelectMany(Unfinished).Concat(
             tree.Files.Where(file => !file.IsCSharp && !file.Path.EndsWith(".md", StringComparison.Ordinal))
-                .SelectMany(file => Find(file, file.Text, Later, "do it or leave it"))))
+                .SelectMany(file => Find(file, file.Text, Later, "finish the work or remove the marker"))))
         {
             Bad =
             [
@@ -53,13 +53,13 @@ internal static class HygieneRules
                 "s = \"#pragma warning disable\";",
                 "#pragma warning restore CA1"),
         },
-        new("No path of one machine", tree =>
-            Text(tree, @"(?<![\w.})@*~-])/(work|farm|root)/", "say where it lies relative to the clone"))
+        new("No machine-specific path", tree =>
+            Text(tree, @"(?<![\w.})@*~-])/(work|farm|root)/", "use a path relative to the repository"))
         {
             Bad = TidyRule.Samples("a.md", "see /wo" + "rk/x", "\"/ro" + "ot/x\"", "cd /fa" + "rm/"),
             Good = TidyRule.Samples("a.md", "$DIR/wo" + "rk/x", "src/root/x", "@workingdir/x"),
         },
-        new("No package registry by name", tree => Text(tree, Registry, "leave it to the machine"))
+        new("No package registry by name", tree => Text(tree, Registry, "use the machine's configured registry"))
         {
             Bad = TidyRule.Samples("nuget.config", "https://api.nuget" + ".org/v3", "=http://registry" + ".a"),
             Good = TidyRule.Samples("a.md", "a NuGet package", "the registry"),
@@ -88,7 +88,7 @@ internal static class HygieneRules
         Regex.Matches(text, pattern, RegexOptions.Multiline).Select(match => file.At(match.Index, what));
 
     private static IEnumerable<string> Unfinished(SourceFile file) =>
-        Find(file, file.Comments, Later, "do it or leave it")
+        Find(file, file.Comments, Later, "finish the work or remove the marker")
             .Concat(Find(file, file.Code, @"\bNotImplementedException\b", "implement it or leave it out"));
 
     private static IEnumerable<(string Where, bool HasReason)> Suppressions(SourceFile file) =>

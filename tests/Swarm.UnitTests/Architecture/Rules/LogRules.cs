@@ -4,12 +4,12 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Swarm.UnitTests.Architecture.Rules;
 
-/// <summary>Every log line has a number of its own, in the range of its folder.</summary>
+/// <summary>Rules that each log message has a unique event id in its folder's range.</summary>
 internal static class LogRules
 {
     private const string Agent = "src/Swarm.Agent/";
 
-    /// <summary>Where each hundred belongs; the longest folder that fits decides.</summary>
+    /// <summary>The first event id of each folder's range of 100. The longest matching folder applies.</summary>
     private static readonly Dictionary<string, int> s_ranges = new()
     {
         [Agent] = 1000,
@@ -29,10 +29,10 @@ internal static class LogRules
 
     public static IReadOnlyList<TidyRule> All { get; } =
     [
-        new("A folder's log lines are in its Log.cs", tree => TidyRule.Matches(
+        new("A folder's log messages are in its Log.cs", tree => TidyRule.Matches(
             tree.Sources.Where(file => file.Name != "Log"),
             @"\[LoggerMessage\b",
-            "say it in Log.cs")
+            "declare it in Log.cs")
             .Concat(TidyRule.Matches(
                 tree.Sources, @"\.Log(Trace|Debug|Information|Warning|Error|Critical)\s*\(", "use [LoggerMessage]")))
         {
@@ -47,7 +47,7 @@ internal static class LogRules
                 .. TidyRule.Samples("src/A.cs", "Math.Log(e);"),
             ],
         },
-        new("An event's number is its own", tree => Events(tree).GroupBy(line => line.Id)
+        new("Event ids are unique", tree => Events(tree).GroupBy(line => line.Id)
             .Where(same => same.Count() > 1 && same.Key is not null)
             .SelectMany(same => same.Select(line => line.File.At(line.Offset, $"{same.Key} is taken"))))
         {
@@ -58,7 +58,7 @@ internal static class LogRules
             ],
             Good = [Two("[LoggerMessage(EventId = 1001)]", "[LoggerMessage(1002)]")],
         },
-        new("An event's number is in the hundred of its folder", tree => Events(tree).SelectMany(Strays))
+        new("An event id is in its folder's range", tree => Events(tree).SelectMany(Strays))
         {
             Bad =
             [
@@ -92,7 +92,7 @@ internal static class LogRules
         int? from = RangeOf(line.File.Path);
         if (line.Id is not { } id || from is null || id < from || id >= from + 100)
         {
-            yield return line.File.At(line.Offset, $"{line.Id} is not in the hundred that begins at {from}");
+            yield return line.File.At(line.Offset, $"{line.Id} is not in the range of 100 that begins at {from}");
         }
     }
 

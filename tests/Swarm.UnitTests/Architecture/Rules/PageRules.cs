@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Swarm.UnitTests.Architecture.Rules;
 
-/// <summary>What people read is there, and points at what is there.</summary>
+/// <summary>Rules that READMEs exist and that documentation links resolve.</summary>
 internal static class PageRules
 {
     private static readonly (string Path, string Text)[] s_composed =
@@ -23,7 +23,7 @@ internal static class PageRules
                 SourceTree.Of([.. s_composed, ("src/Swarm.A/Swarm.A.csproj", ""), ("src/Swarm.A/README.md", "")]),
             ],
         },
-        new("A link in a page leads somewhere", tree => tree.Files
+        new("Documentation links resolve", tree => tree.Files
             .Where(file => file.Path.EndsWith(".md", StringComparison.Ordinal)).SelectMany(file => Dead(tree, file)))
         {
             Bad = TidyRule.Samples(
@@ -50,7 +50,7 @@ internal static class PageRules
             bool isOutside = Regex.IsMatch(to, "^[a-z]+:");
             if (!isOutside && (!Exists(tree, path) || (parts.Length > 1 && !HasHeading(tree, path, parts[1]))))
             {
-                yield return page.At(link.Index, $"{to} leads nowhere");
+                yield return page.At(link.Index, $"{to} is a broken link");
             }
         }
     }

@@ -2,13 +2,13 @@ using System.Text.RegularExpressions;
 
 namespace Swarm.UnitTests.Architecture.Rules;
 
-/// <summary>Every started task is awaited by somebody, and every wait is for an event.</summary>
+/// <summary>Rules that every started task is awaited and that tests wait for events instead of sleeping.</summary>
 internal static class TaskRules
 {
-    /// <summary>Where work is put on another thread, and who waits for its end.</summary>
+    /// <summary>The files that may start a thread or task, and how each one is joined.</summary>
     private static readonly Dictionary<string, string> s_mayStart = new()
     {
-        ["src/Swarm.Agent/AgentLoop.cs"] = "the one deciding thread; the host awaits it",
+        ["src/Swarm.Agent/AgentLoop.cs"] = "the core's thread; the host awaits it",
         ["src/Swarm.Agent/Execution/ChildWatcher.cs"] = "waits in epoll for programs; Dispose ends and joins it",
         ["src/Swarm.Agent/Execution/Limits/ThreadCell.cs"] = "starts programs in a group; Dispose ends and joins it",
     };
@@ -19,7 +19,7 @@ internal static class TaskRules
         {
             Bad = TidyRule.Samples("src/A.cs", "class A { async void F() { } }"),
         },
-        new("No task is thrown away", tree => TidyRule.Matches(
+        new("No task is discarded", tree => TidyRule.Matches(
             Ours(tree),
             @"(?<![\w.])_\s*=(?![=>])(?!\s*\(*await\b)[^;=]*?\b(\w+Async\s*(<[^;()]*>)?\s*\(|Task\.Run)",
             "await it"))
@@ -28,7 +28,7 @@ internal static class TaskRules
             Good = TidyRule.Samples(
                 "src/A.cs", "_ = await FAsync();", "_ = a;\nawait FAsync();", "f(_ => GAsync());", "_a = FAsync();"),
         },
-        new("Nothing is started that nobody owns", tree => TidyRule.Matches(
+        new("Every started thread or task has an owner", tree => TidyRule.Matches(
             tree.Sources.Where(file => !s_mayStart.ContainsKey(file.Path)),
             @"(?<!\b(await|return)\s+)\b(Task\.Run|Task\.Factory|ThreadPool\.\w*Queue\w*|new\s+Thread)\s*[<(.]",
             "let the caller await it, or name the owner in TaskRules.cs"))
@@ -41,7 +41,7 @@ internal static class TaskRules
                 .. TidyRule.Samples("src/A.cs", "Task.RunAll();", "await Task.Run(F);", "return Task.Run(F);"),
             ],
         },
-        new("Libraries leave the caller's context, nobody else thinks about it", tree => TidyRule.Matches(
+        new("Only libraries call ConfigureAwait", tree => TidyRule.Matches(
             tree.Sources.Where(file => !file.IsUnder("src/Swarm.Sdk") && !file.IsUnder("src/Swarm.Protocol/Rpc")),
             @"\.ConfigureAwait\s*\(\s*(false|true)",
             "only the SDK calls ConfigureAwait"))
@@ -53,7 +53,7 @@ internal static class TaskRules
                 .. TidyRule.Samples("src/A.cs", "await a.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);"),
             ],
         },
-        // A benchmark measures an agent at rest over real time; it is no test and asserts nothing.
+        // Benchmarks are exempt: they measure an idle agent over real time.
         new("A test never sleeps", tree => tree.CSharp("tests")
             .Where(file => !file.Path.StartsWith("tests/Swarm.Benchmarks/", StringComparison.Ordinal))
             .SelectMany(Sleeps))
@@ -71,7 +71,7 @@ internal static class TaskRules
                 "// Thread.Sleep(1)",
                 "s = \"Thread.Sleep(1)\";"),
         },
-        new("A test is skipped for a reason found while running, never for good", tree => TidyRule.Matches(
+        new("No test is skipped unconditionally", tree => TidyRule.Matches(
             tree.CSharp("tests"), @"\bSkip\s*=\s*""", "delete the test or make it pass"))
         {
             Bad = TidyRule.Samples("tests/A.cs", "[Fact(Skip = \"later\")]"),

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Authorisation;
 
-/// <summary>What an agent does for whom: nothing but what a rule allows.</summary>
+/// <summary>An agent runs only the work that one of its allow rules permits.</summary>
 public sealed class AllowanceTests
 {
     private static readonly AgentId s_agent = AgentId.Parse("hpc");
@@ -131,7 +131,7 @@ public sealed class AllowanceTests
             rule.GetRefusalReason(plain with { Options = new Dictionary<string, string> { ["shell"] = "/bin/bash" } }),
             StringComparison.Ordinal);
         Assert.Contains(
-            "brings along",
+            "is an input of the activity",
             rule.GetRefusalReason(plain with { Inputs = [new ActivityInput(new DataRef.Relative("python3"), "x")] }),
             StringComparison.Ordinal);
         Assert.Contains(
@@ -201,7 +201,7 @@ public sealed class AllowanceTests
         Assert.Null(CampaignPermissions.GetRefusalReason(operating, s_ann, "cancel it"));
         Assert.Null(CampaignPermissions.GetRefusalReason(operating, CampaignOwner.Anonymous, "cancel it"));
         Assert.Equal(
-            "the campaign is of user ann, and only its owner or a user of the group 'operator' may cancel it; you are "
+            "the campaign belongs to user ann, and only its owner or a member of the group 'operator' may cancel it; you are "
             + "user bob",
             CampaignPermissions.GetRefusalReason(s_bob, s_ann, "cancel it"));
         Assert.Contains("swarm ca user", CampaignPermissions.GetRefusalReason(CampaignOwner.Anonymous, s_ann, "x"),

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Authorisation;
 
-/// <summary>Who may read and write which paths at agents.</summary>
+/// <summary>Which users may read and write which paths on agents.</summary>
 public sealed class DataPermitTests
 {
     private static readonly CampaignOwner s_ann = new("ann", []);

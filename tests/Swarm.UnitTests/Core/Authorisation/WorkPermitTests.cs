@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Authorisation;
 
-/// <summary>A whole core obeys what its agent allows: before it bids, and before it runs.</summary>
+/// <summary>The core enforces the agent's allow rules before it bids and before it runs.</summary>
 public sealed class WorkPermitTests
 {
     private const long Second = 1_000_000;
@@ -30,7 +30,7 @@ public sealed class WorkPermitTests
         Assert.Contains("nobody signed the campaign", RefusalOf(solo, "nobodys"), StringComparison.Ordinal);
         Assert.Contains("the certificate was revoked", RefusalOf(solo, "doubted"), StringComparison.Ordinal);
         Assert.Contains(
-            "no agent that is here can run it: solo: the 'allow' of solo names neither user bob",
+            "no current member can run it: solo: the 'allow' of solo names neither user bob",
             solo.Core.Queries.Explain(CampaignId.Parse("theirs"), 0, default)[0],
             StringComparison.Ordinal);
     }

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Fabric;
 
-/// <summary>Whom an agent of a large swarm asks for what it needs.</summary>
+/// <summary>Which peers an agent of a large swarm queries for data.</summary>
 public sealed class NeedTableTests
 {
     private const long WaitMicros = 300_000;

@@ -10,7 +10,7 @@ using Xunit;
 namespace Swarm.UnitTests.Core.Membership;
 
 /// <summary>
-/// One view leaves out all who are lost: it waits a moment for those whom several observers miss, and not for ever.
+/// A single view change removes all failed members. It waits a bounded time for members that several observers suspect.
 /// </summary>
 public sealed class CutTests
 {
@@ -19,7 +19,7 @@ public sealed class CutTests
     private static readonly MemberView s_view = ObserverRingsTests.ViewOf(200);
     private static readonly ObserverRings s_rings = new(s_view);
 
-    // None observes another: an observer that is missed itself does not count.
+    // No subject observes another, because reports of a suspected observer do not count.
     private static readonly Member[] s_subjects = FindApart(4);
 
     private readonly FailureDetector _detector = new(new CoreSettings
@@ -29,7 +29,6 @@ public sealed class CutTests
         Endpoint = "a:1",
     });
 
-    /// <summary>Begins to watch.</summary>
     public CutTests() => _detector.Watch(s_view.Members.Skip(1), s_view, s_view.Members[0].Key, At(0));
 
     [Theory]
@@ -62,7 +61,6 @@ public sealed class CutTests
         Assert.False(_detector.IsLost(s_subjects[1].Agent, At(15)));
     }
 
-    // Each observer names those whom it misses, all at once.
     private void Report(Func<Member, int> observers, Instant now)
     {
         foreach (Member observer in s_view.Members)

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Membership;
 
-/// <summary>Who counts as lost in a large swarm when so many die at once that most observers are dead.</summary>
+/// <summary>Failure detection in a large swarm, including mass failures that take out most observers.</summary>
 public sealed class FailureDetectorTests
 {
     private const int Members = 30;
@@ -68,7 +68,8 @@ public sealed class FailureDetectorTests
         Assert.False(detector.IsLost(subject, At(0)));
     }
 
-    // Each of four heard every tenth beat of the others until the lines were well again, and none has spoken since.
+    // Each of four members received only every tenth heartbeat until the network recovered, and all have been silent
+    // since.
     [Fact]
     public void Whoever_took_itself_for_deaf_speaks_again_when_nobody_does()
     {
@@ -93,7 +94,7 @@ public sealed class FailureDetectorTests
         Assert.False(detector.HasInboundLoss);
     }
 
-    // Seen in the lab: the log comes over the same poor line, and brought that view 85 s late.
+    // The log arrives over the same lossy path: in the lab, the view came 85 s late.
     [Theory]
     [InlineData(5, true)]
     [InlineData(1, false)]
@@ -115,8 +116,8 @@ public sealed class FailureDetectorTests
         Assert.Equal(isDeaf, detector.HasInboundLoss);
     }
 
-    // Six seconds in which the living observers name the dead, two observers name some of the living, and who is named
-    // and lives speaks.
+    // Simulates six seconds in which live observers report the failed members, two observers also report some live
+    // ones, and those respond.
     private FailureDetector After(HashSet<AgentId> dead, HashSet<AgentId> named)
     {
         MemberKey self = s_view.Members[0].Key;

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Membership;
 
-/// <summary>Who is hardly heard is told from who is heard over a poor link.</summary>
+/// <summary>Distinguishes a nearly unreachable member from one behind a lossy link.</summary>
 public sealed class HeardBeatsTests
 {
     [Theory]

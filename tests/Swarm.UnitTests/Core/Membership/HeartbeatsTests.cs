@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Membership;
 
-/// <summary>When signs of life are said, and when it is told that others say none, however ticks fall.</summary>
+/// <summary>When heartbeats and suspicions are sent, regardless of tick alignment.</summary>
 public sealed class HeartbeatsTests
 {
     private const int Members = 20;

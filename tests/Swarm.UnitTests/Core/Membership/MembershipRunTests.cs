@@ -3,16 +3,16 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Membership;
 
-/// <summary>Whole swarms come together and leave out whoever cannot take part, in virtual time.</summary>
+/// <summary>Simulated swarms form and remove the members that cannot take part.</summary>
 public sealed class MembershipRunTests
 {
     private const int Agents = 30;
     private const long SoonMicros = 3_000_000;
 
-    // Whoever hears or says little is known by its last ten seconds of heartbeats.
+    // Heavy message loss is detected from the last ten seconds of heartbeats.
     private const long SlowlyMicros = 15_000_000;
 
-    // It takes as long until whoever hears nobody falls silent, and again until it is missed.
+    // One timeout until a member that receives nothing stops sending, and another until it is suspected.
     private const long TwiceMicros = 2 * SoonMicros;
 
     [Theory]

@@ -4,15 +4,16 @@ using Xunit;
 namespace Swarm.UnitTests.Core.Membership;
 
 /// <summary>
-/// What Rapid and memberlist are tested with, seen from outside (docs/membership.md): agents come and go, and all who
-/// are left name the same members. All start at 17 sites, in virtual time.
+/// The test scenarios of Rapid and memberlist (docs/membership.md): agents join and fail, and the remaining ones agree
+/// on the view. They run at 17 sites in virtual time.
 /// </summary>
 public sealed class MembershipStoryTests
 {
     private const long HeartbeatMicros = 500_000;
     private const long SoonMicros = 5_000_000;
 
-    // Up to sixteen who come at once are not waited for, and what those far from the broker ask is written later.
+    // Up to sixteen simultaneous joiners are not batched, and the requests of those far from the broker are appended
+    // later.
     private const int FewViews = 4;
 
     [Theory]
@@ -70,7 +71,7 @@ public sealed class MembershipStoryTests
         Assert.InRange(story.Settle(), 1, FewViews);
     }
 
-    // Half of the members would have the newcomer in, and the others would not.
+    // Only half of the members would admit the joiner.
     [Theory]
     [InlineData(12)]
     [InlineData(30)]
@@ -122,7 +123,7 @@ public sealed class MembershipStoryTests
         Assert.InRange(story.TookMicros, 1, 2 * SoonMicros);
     }
 
-    // It hears nobody and falls silent, and still it asks the absent in the log whether they are there.
+    // The survivor stops sending heartbeats, but still claims the others as lost in the log.
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
@@ -137,7 +138,7 @@ public sealed class MembershipStoryTests
         Assert.InRange(story.TookMicros, 1, 3 * SoonMicros);
     }
 
-    // That they hear each other shows when one of them dies: the others miss it and agree.
+    // Killing one member shows that they have reconnected: the others detect it and agree on a view.
     [Theory]
     [InlineData(4, 1)]
     [InlineData(4, 3)]
@@ -234,7 +235,7 @@ public sealed class MembershipStoryTests
         MembershipStory story = Gathered(20, 20);
         int asked = story.Asked;
 
-        // It is beside the broker: its entries are written before the others can have agreed on a view.
+        // This agent is next to the broker, so its entries are appended before the others can agree on a view.
         Range one = 17..18;
         for (int restart = 0; restart < Restarts; restart++)
         {

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Membership;
 
-/// <summary>Who observes whom: everybody in a small swarm, about ten in a large one, the same for all.</summary>
+/// <summary>Observer assignment: all members in a small swarm, about ten per member in a large one.</summary>
 public sealed class ObserverRingsTests
 {
     [Theory]

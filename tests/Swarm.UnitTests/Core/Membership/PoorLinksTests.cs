@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Membership;
 
-/// <summary>Over poor links each misses another for a moment now and then: nobody is put out for that.</summary>
+/// <summary>Brief suspicions caused by lossy links remove no member.</summary>
 public sealed class PoorLinksTests
 {
     private const long HourMicros = 3_600_000_000;

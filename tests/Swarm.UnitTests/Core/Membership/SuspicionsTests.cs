@@ -80,7 +80,7 @@ public sealed class SuspicionsTests
         Assert.False(suspicions.IsLost(s_subject, At(60)));
     }
 
-    // While anybody is missed, everybody is given less time.
+    // Timeouts are shorter for all members while any member is suspected.
     [Fact]
     public void A_report_that_faded_makes_nobody_impatient()
     {

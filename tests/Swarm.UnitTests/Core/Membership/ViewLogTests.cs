@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Membership;
 
-/// <summary>Which views follow one another, and what makes two of them the same.</summary>
+/// <summary>Validation of view changes and loss claims, and view digests.</summary>
 public sealed class ViewLogTests
 {
     private readonly FoldedLog _log = new();
@@ -91,7 +91,7 @@ public sealed class ViewLogTests
         Assert.Equal([other, .. claims[1..]], _log.Fold.Views.Claims.Select(claim => claim.Sequence));
     }
 
-    /// <summary>Else who claims it first could take it back by claims of its own that drive it out.</summary>
+    /// <summary>Otherwise the first claimant could cancel the claim by displacing it with newer ones.</summary>
     [Fact]
     public void What_one_claims_another_can_claim_too()
     {

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
 
-/// <summary>A member is named in the log only on evidence that noisy measurements cannot produce.</summary>
+/// <summary>A member is accused in the log only on evidence that noisy measurements cannot produce.</summary>
 public sealed class AccusationTests
 {
     private readonly FoldedLog _log = new();

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
 
-/// <summary>News over the rings: everybody hears it, and passes it on once.</summary>
+/// <summary>Gossip over the rings: every member receives a message and forwards it once.</summary>
 public sealed class GossipTests
 {
     private const int Members = 24;
@@ -71,7 +71,7 @@ public sealed class GossipTests
         Assert.Empty(outbox.Effects);
     }
 
-    // Else another member could say something under the next number, and what the first says would be taken for known.
+    // Otherwise another member could send under the next number, and the real message would be dropped as a duplicate.
     [Fact]
     public void Nobody_can_tell_the_number_of_what_comes_next()
     {

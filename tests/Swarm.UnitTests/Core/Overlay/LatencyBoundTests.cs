@@ -13,7 +13,7 @@ public sealed class LatencyBoundTests
     [Fact]
     public void With_all_links_only_the_shortest_paths_count()
     {
-        // From 0 to 2 the way over 1 is shorter than the direct one.
+        // The path from 0 to 2 through 1 is shorter than the direct link.
         LatencyMatrix latencies = new(3, (a, b) => (a, b) is (0, 2) ? 100 : 10);
 
         Assert.Equal(20, LatencyBound.Of(latencies, 8));

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
 
-/// <summary>What members say of their latencies becomes one matrix, whoever lies.</summary>
+/// <summary>Merges the members' latency reports into one matrix, despite false reports.</summary>
 public sealed class LatencyRowsTests
 {
     private static readonly LatencyMatrix s_true = Matrices.Sites(20, 1);

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
 
-/// <summary>What an agent takes for the latency to another, and when it tells others of it.</summary>
+/// <summary>How an agent estimates its latency to peers, and when it reports it.</summary>
 public sealed class LatencySurveyTests
 {
     private const int Kept = 8;

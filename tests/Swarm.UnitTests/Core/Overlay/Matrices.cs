@@ -5,12 +5,10 @@ using Swarm.Core.Topology;
 
 namespace Swarm.UnitTests.Core.Overlay;
 
-/// <summary>
-/// Latency matrices to try things on: many ties, few ties, and nodes that stand close together in sites.
-/// </summary>
+/// <summary>Test latency matrices: with many ties, with few ties, and with nodes clustered in sites.</summary>
 internal static class Matrices
 {
-    /// <summary>A matrix of any kind with a number of rings and a seed for what is drawn.</summary>
+    /// <summary>Generates a matrix of any kind, a ring count and a random seed.</summary>
     internal static Gen<(LatencyMatrix Latencies, int Rings, ulong Seed)> Cases(int maxNodes) =>
         from nodes in Gen.Choose(2, maxNodes)
         from rings in Gen.Choose(1, 4)
@@ -24,7 +22,7 @@ internal static class Matrices
         return new LatencyMatrix(nodes, (_, _) => least + (int)rng.Below(most - least + 1));
     }
 
-    /// <summary>Five sites on a line, 20 ms apart; within a site everybody is near.</summary>
+    /// <summary>Five sites on a line, 20 ms apart, with low latency within a site.</summary>
     internal static LatencyMatrix Sites(int nodes, ulong seed)
     {
         Rng rng = new(seed);

@@ -22,7 +22,7 @@ public sealed class MoveTrialTests
             rows.SetThreshold(diameter * 2 / 3, diameter);
             for (int step = 0; step < 40 && links.Nodes > 4; step++)
             {
-                // Every second move may cost what it will, so that some are made and some are taken back.
+                // Half of the moves have no cost limit, so that some are kept and some are undone.
                 long limit = rng.Below(2) == 0 ? rows.Excess : long.MaxValue / 2;
                 int ring = (int)rng.Below(links.Rings);
                 int x = (int)rng.Below(links.Nodes);

@@ -27,7 +27,7 @@ public sealed class OverlayBuilderTests
             bool areRings = built.Rings is not { } rings || Enumerable.Range(0, rings.Count).All(
                 ring => rings.Order(ring).ToArray().Order().SequenceEqual(Enumerable.Range(0, nodes)));
 
-            // What Perigee may have chosen before it knew better, and its ring, come on top.
+            // Perigee may keep earlier choices, and its ring adds links too.
             int most = built.Rings is null ? (2 * one.Rings) + 2 : 2 * one.Rings;
             return areRings && built.Graph.MaxDegree <= most
                 && built.Graph.Diameter().Latency < OverlayGraph.Unreachable;
@@ -43,7 +43,7 @@ public sealed class OverlayBuilderTests
             Links(s_all.Single(one => one.Name == name).Build(latencies, 3, new Rng(seed)).Graph))];
 
         Assert.Equal(drawn[0], drawn[1]);
-        // The learned one draws nothing here: it tries every start.
+        // The learned builder uses no randomness here: it tries every start node.
         Assert.Equal(name == "dgro-dqn", drawn[0] == drawn[2]);
     }
 

@@ -29,7 +29,7 @@ public sealed class OverlayRunTests
         Assert.All(figures.News, news => Assert.InRange(
             news.TookMicros, news.FarthestMicros * 9 / 10, (news.FarthestMicros * 115 / 100) + 2_000));
 
-        // Two heartbeats a second to ten observers, and as many answers; what is for measuring alone is a tenth of it.
+        // Two heartbeats a second to ten observers, and as many replies. Latency probes add a tenth.
         Assert.InRange(figures.BytesPerSecond, 1, 4_000);
     }
 
@@ -37,7 +37,7 @@ public sealed class OverlayRunTests
     [InlineData("missing", "18 nodes, not 19")]
     [InlineData("doubled", "twice")]
     [InlineData("foreign", "does not exist")]
-    [InlineData("absurd", "none below")]
+    [InlineData("absurd", "below the lower bound")]
     [InlineData("praised", "is measured")]
     public void A_proposer_that_lies_is_refused_and_named(string lie, string reason)
     {

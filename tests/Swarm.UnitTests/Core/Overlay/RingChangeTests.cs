@@ -13,7 +13,7 @@ public sealed class RingChangeTests
     public void Who_leaves_is_passed_over_and_who_comes_is_in_every_ring() =>
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(40).ToArbitrary(), one =>
         {
-            // The numbers of the next view are drawn: some old nodes get one, the others of them are new.
+            // Draws the indexes of the next view: some go to old nodes, and the rest are new nodes.
             Rng rng = new(one.Seed);
             int before = 1 + (int)rng.Below(one.Latencies.Count);
             int[] free = Rings.Random(one.Latencies.Count, rng);
@@ -40,7 +40,7 @@ public sealed class RingChangeTests
     [Fact]
     public void A_newcomer_is_put_where_the_ring_gets_longer_by_the_least()
     {
-        // On a line: 0, 10, 20, 30; the newcomer at 12 belongs between the second and the third.
+        // Nodes on a line at 0, 10, 20 and 30: the joiner at 12 belongs between the second and the third.
         int[] at = [0, 10, 20, 30, 12];
         LatencyMatrix latencies = new(5, (a, b) => Math.Abs(at[a] - at[b]));
 
@@ -49,7 +49,7 @@ public sealed class RingChangeTests
         Assert.Equal([0, 1, 4, 2, 3], next.Order(0).ToArray());
     }
 
-    // Who stays comes in the same order as before.
+    // Whether the remaining nodes keep their order.
     private static bool IsKept(ReadOnlySpan<int> old, ReadOnlySpan<int> next, int[] places)
     {
         HashSet<int> stayed = [.. places.Where(place => place >= 0)];

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
 
-/// <summary>What a proposer that lies, or starts anew, does to the choice of rings.</summary>
+/// <summary>Ring agreement with a Byzantine or restarted proposer.</summary>
 public sealed class RingCouncilTests
 {
     private const long Second = 1_000_000;
@@ -63,7 +63,7 @@ public sealed class RingCouncilTests
         Assert.Equal(0, finding.CurrentDiameter);
     }
 
-    // The first proposer shows each of the others other rings, all better than those of the two honest ones.
+    // The first proposer sends different rings to each member, all better than those of the two honest proposers.
     [Fact]
     public void Who_proposes_something_else_to_each_keeps_nobody_from_agreeing()
     {

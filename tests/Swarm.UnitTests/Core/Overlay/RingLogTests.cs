@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
 
-/// <summary>Which rings stand in the log, and which a view has when its members change.</summary>
+/// <summary>Which ring entries are applied, and how rings follow view changes.</summary>
 public sealed class RingLogTests
 {
     private readonly FoldedLog _log = new();

@@ -12,7 +12,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Overlay;
 
-/// <summary>Whatever the rings, news reaches everybody once, as fast as the rings allow.</summary>
+/// <summary>On any rings, a broadcast reaches each member once, by the shortest path.</summary>
 public sealed class RingMapTests
 {
     [Fact]

@@ -32,8 +32,8 @@ public sealed class RingProposalTests
     [InlineData("missing", "19 nodes, not 20")]
     [InlineData("foreign", "node 20, which does not exist")]
     [InlineData("unmeasured", "links are missing")]
-    [InlineData("invented", "links are said")]
-    [InlineData("impossible", "none below")]
+    [InlineData("invented", "links differ from the measured")]
+    [InlineData("impossible", "below the lower bound")]
     [InlineData("better", "is measured")]
     [InlineData("worse", "is measured")]
     public void A_lie_is_refused_with_the_reason(string lie, string reason)

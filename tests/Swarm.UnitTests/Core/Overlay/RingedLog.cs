@@ -9,12 +9,12 @@ using Swarm.Simulation;
 
 namespace Swarm.UnitTests.Core.Overlay;
 
-/// <summary>A log whose members agree on rings.</summary>
+/// <summary>Helpers that add ring agreement to a test log.</summary>
 internal static class RingedLog
 {
     private const int Letters = 26;
 
-    /// <summary>Founds a swarm of so many members: a to z, a-1 to z-1 and so on.</summary>
+    /// <summary>Founds a swarm whose members are named a to z, a-1 to z-1 and so on.</summary>
     internal static MemberKey[] Gather(this FoldedLog log, int count)
     {
         MemberKey first = log.Found("a");
@@ -26,14 +26,14 @@ internal static class RingedLog
     private static string NameOf(int i) =>
         $"{(char)('a' + (i % Letters))}{(i < Letters ? "" : $"-{i / Letters}")}";
 
-    /// <summary>The rings of the view in force.</summary>
+    /// <summary>The rings of the current view.</summary>
     internal static RingMap Rings(this FoldedLog log) => log.Fold.Rings.In(log.Fold.View);
 
-    /// <summary>Who votes for rings.</summary>
+    /// <summary>The committee that votes on rings.</summary>
     internal static Committee RingCommittee(this FoldedLog log) =>
         RingState.CommitteeOf(log.Fold.Views.Swarm, log.Fold.View);
 
-    /// <summary>The first rings that somebody proposes for the view.</summary>
+    /// <summary>A first ring proposal for the current view.</summary>
     internal static RingProposal ProposeRings(this FoldedLog log, ulong seed = 1)
     {
         int nodes = log.Fold.View.Members.Count;
@@ -42,7 +42,7 @@ internal static class RingedLog
         return RingProposal.Of(log.Fold.View.Epoch, rings, latencies, 1);
     }
 
-    /// <summary>Writes rings into the log with the votes of these, or of the whole committee.</summary>
+    /// <summary>Installs rings with the given votes, or with those of the whole committee.</summary>
     internal static void Install(this FoldedLog log, RingProposal rings, params MemberKey[] voters) => log.Read(
         "a",
         new LogEntry.RingsInstalled(

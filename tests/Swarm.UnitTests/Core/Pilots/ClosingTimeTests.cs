@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Pilots;
 
-/// <summary>An agent that will leave takes only what ends before.</summary>
+/// <summary>An agent with a limited lifetime takes only work that ends in time.</summary>
 public sealed class ClosingTimeTests
 {
     private const long Second = 1_000_000;

@@ -14,7 +14,7 @@ public sealed class ShiftTests
         LifetimeMonitor shift = new(new LifetimeRules(At(100), null));
         Assert.Null(shift.GetLeaveReason(isMember: true, isBusy: false, isDisconnected: false, At(99)));
         Assert.Equal(
-            "its time is over", shift.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: false, At(100)));
+            "it reached the end of its lifetime", shift.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: false, At(100)));
     }
 
     [Fact]
@@ -24,7 +24,7 @@ public sealed class ShiftTests
         Assert.Null(shift.GetLeaveReason(isMember: true, isBusy: false, isDisconnected: false, At(9)));
         Assert.Null(shift.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: false, At(20)));
         Assert.Null(shift.GetLeaveReason(isMember: true, isBusy: false, isDisconnected: false, At(29)));
-        Assert.Equal("it had nothing to do for 10 s",
+        Assert.Equal("it was idle for 10 s",
             shift.GetLeaveReason(isMember: true, isBusy: false, isDisconnected: false, At(30)));
     }
 
@@ -36,7 +36,7 @@ public sealed class ShiftTests
         Assert.Null(shift.GetLeaveReason(isMember: true, isBusy: false, isDisconnected: false, At(60)));
         Assert.Null(shift.GetLeaveReason(isMember: true, isBusy: false, isDisconnected: false, At(69)));
         Assert.Equal(
-            "it had nothing to do for 10 s",
+            "it was idle for 10 s",
             shift.GetLeaveReason(isMember: false, isBusy: false, isDisconnected: false, At(70)));
     }
 
@@ -48,7 +48,7 @@ public sealed class ShiftTests
         Assert.Null(shift.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: false, At(130)));
         Assert.Null(shift.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: true, At(249)));
         Assert.Equal(
-            "it is cut off from the agent that it works for",
+            "it is cut off from the agent that launched it",
             shift.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: true, At(250)));
     }
 
