@@ -29,7 +29,7 @@ public sealed class ReadyWordsTests
         int waiting = 1 - Assert.Single(_swarm.Runs).Activity.Index;
 
         Assert.Equal(
-            ["it is ready; solo could run it and is busy or about to"],
+            ["it is ready; solo could run it and is busy or about to start it"],
             _swarm.Core.Queries.Explain(graph.Id, waiting, _swarm.Now));
     }
 }

@@ -8,7 +8,7 @@ using static Swarm.Model.ActivityState;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>Which earlier results the log offers for reuse, and what follows from the agent's check.</summary>
+/// <summary>Which earlier results are offered for reuse, and how the outcome of the reuse check is applied.</summary>
 public sealed class ResumeTests
 {
     private readonly FoldedLog _log = new();

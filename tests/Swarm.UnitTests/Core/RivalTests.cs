@@ -7,7 +7,7 @@ using Xunit;
 namespace Swarm.UnitTests.Core;
 
 /// <summary>
-/// The majority of live views that ours is compared with is a fair one: left in peace, it runs nearly every job once.
+/// Checks that the live-majority baselines are fair comparisons: without faults they run nearly every job once.
 /// </summary>
 public sealed class RivalTests
 {
@@ -27,7 +27,7 @@ public sealed class RivalTests
         Assert.True(twice * 100 > jobs, $"only {twice} of {jobs} ran twice");
     }
 
-    // Nobody can know better than to wait where neither side is most of the swarm: the others run it on both sides.
+    // Swarm waits when neither side has a quorum; the baselines run the job on both sides.
     [Theory]
     [InlineData("parted_3_of_10")]
     [InlineData("parted_5_of_10")]
@@ -83,7 +83,7 @@ public sealed class RivalTests
         Assert.True(tiers.SelectionMicros.Average() > flat.SelectionMicros.Average());
     }
 
-    // Five groups of six, and all work at once after ten seconds.
+    // Five groups of six; all work is submitted after ten seconds.
     private static LiveMajorityWorld Run(Contender rules, params Fault[] faults)
     {
         LiveMajorityWorld world = new(1, new Disaster("", 30, 300, (_, _) => faults).OptionsFor(1), rules);

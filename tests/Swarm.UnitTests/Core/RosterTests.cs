@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>Whom a view leaves out is gone, until its agent comes back as another incarnation.</summary>
+/// <summary>A member removed from the view is gone until its agent rejoins as a new incarnation.</summary>
 public sealed class RosterTests
 {
     private readonly FoldedLog _log = new();

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>A long run goes on where it was left.</summary>
+/// <summary>A long simulation can be resumed from its saved totals.</summary>
 public sealed class RunSumsTests
 {
     [Fact]

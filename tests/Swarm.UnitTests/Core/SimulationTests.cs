@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>Whole swarms in one thread: the shipped core under drawn faults, and the same seed twice.</summary>
+/// <summary>Runs the production core in simulated swarms with random faults, and checks determinism.</summary>
 public sealed class SimulationTests
 {
     private static readonly SimOptions s_healthy = new() { Plan = FaultPlan.None, IsUserSteady = true };
@@ -23,7 +23,7 @@ public sealed class SimulationTests
             simulator.Run();
             steps += simulator.Steps;
 
-            // A log once filled with claims of loss and answers to them.
+            // Regression: loss claims and refutations flooded the log.
             Assert.InRange(simulator.Entries, 1, 2_000);
         }
 
@@ -110,9 +110,9 @@ public sealed class SimulationTests
     }
 
     /// <summary>
-    /// Alive to probes, dead to work, and nobody else writes: the log's time is moved on, the run is taken back, and
-    /// the agent is given nothing more. Found two agents of which the one that collected the votes was mute: it alone
-    /// knew the decision, and did not go on to the next ballot with the other.
+    /// The agent answers probes but cannot append, and no other agent writes. Log time must advance, the run must be
+    /// revoked, and the agent must get no more work. Regression: of two agents, the mute collector alone knew the
+    /// decision and did not join the next ballot.
     /// </summary>
     [Theory]
     [InlineData(AgreementMode.AllToAll)]
@@ -137,8 +137,7 @@ public sealed class SimulationTests
     }
 
     /// <summary>
-    /// Found activities that went wrong at everybody but the silent agent: all left them to it, and it is given
-    /// nothing.
+    /// Regression: an activity that had failed on all other agents waited for the mute one, which gets no assignments.
     /// </summary>
     [Fact]
     public void What_failed_elsewhere_is_not_left_to_an_agent_that_cannot_write()

@@ -29,7 +29,7 @@ internal sealed class SoloLog
 
     internal List<AgentInput.LogEntryRead> Entries { get; } = [];
 
-    /// <summary>Runs a campaign; the attempts of each activity end in these ways, one after the other.</summary>
+    /// <summary>Runs a campaign in which successive attempts of each activity have the given outcomes.</summary>
     internal static SoloLog Of(int activities, params ActivityOutcome[] outcomes)
     {
         SoloLog log = new(activities, outcomes);

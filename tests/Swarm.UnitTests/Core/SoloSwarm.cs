@@ -14,7 +14,7 @@ using Swarm.Simulation;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>One core alone with a log that answers at once; its runs last until the test ends them.</summary>
+/// <summary>A single core with a log that acknowledges at once. Runs last until the test ends them.</summary>
 internal sealed class SoloSwarm
 {
     private const long Epoch = 1_700_000_000_000_000;
@@ -58,19 +58,19 @@ internal sealed class SoloSwarm
 
     internal List<Effect.Cancel> Canceled { get; } = [];
 
-    /// <summary>The moment.</summary>
+    /// <summary>The current virtual time.</summary>
     internal Instant Now => new(_now);
 
-    /// <summary>Whether what the core appends is lost.</summary>
+    /// <summary>Whether the core's appends are lost.</summary>
     internal bool IsMute { get; set; }
 
     /// <summary>Whether the broker's clock stands still.</summary>
     internal bool IsClockStopped { get; set; }
 
-    /// <summary>Entries that only show that somebody wrote.</summary>
+    /// <summary>The number of no-op entries.</summary>
     internal int EmptyReports => Log.Count(entry => entry.Event is LogEntry.Running { Runs.Count: 0 });
 
-    /// <summary>Submits a campaign of single activities.</summary>
+    /// <summary>Submits a campaign of the given activities.</summary>
     internal CampaignGraph Submit(params ActivitySpec[] activities)
     {
         CampaignGraph graph = CampaignGraph.Create(CampaignId.Parse("c"), "campaign", activities, []);
@@ -91,7 +91,7 @@ internal sealed class SoloSwarm
         Pass(1_000_000);
     }
 
-    /// <summary>Gives the only agent an activity that it did not bid for.</summary>
+    /// <summary>Assigns the only agent an activity that it did not bid for.</summary>
     internal void Assign(ActivityId activity)
     {
         ReplicatedState fold = new(Settings);
@@ -104,7 +104,7 @@ internal sealed class SoloSwarm
         Append(new LogEntry.Assigned(slot, batch, new Certificate(slot, 0, digest, [vote])));
     }
 
-    /// <summary>Has another agent come, and the swarm go on with that one alone.</summary>
+    /// <summary>Adds another agent and installs a view that contains only that one.</summary>
     internal void LeaveOut()
     {
         AgentId other = AgentId.Parse("other");
@@ -124,7 +124,7 @@ internal sealed class SoloSwarm
         Pass(TickMicros);
     }
 
-    /// <summary>Ends a run well.</summary>
+    /// <summary>Ends a run successfully.</summary>
     internal void End(RunOrder run, OutputManifest outputs)
     {
         _inputs.Enqueue(new AgentInput.RunEnded(new RunResult(
@@ -136,18 +136,18 @@ internal sealed class SoloSwarm
     internal void Fail(RunOrder run) => _inputs.Enqueue(new AgentInput.RunEnded(new RunResult(
         run.Activity, run.Attempt, new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", RunFigures.None))));
 
-    /// <summary>Hands a run back.</summary>
+    /// <summary>Releases a run.</summary>
     internal void HandBack(RunOrder run) => _inputs.Enqueue(new AgentInput.RunEnded(new RunResult(
         run.Activity, run.Attempt, new ActivityOutcome.Released(ErrorCode.PeerUnreachable, "nobody answers"))));
 
-    /// <summary>Says that a run went on.</summary>
+    /// <summary>Reports a run's progress.</summary>
     internal void Advance(RunOrder run, ActivityState state, string note = "") =>
         _inputs.Enqueue(new AgentInput.RunAdvanced(new RunReport(run.Activity, run.Attempt, state, note)));
 
-    /// <summary>Has an operator order something.</summary>
+    /// <summary>Sends an operator command.</summary>
     internal void Order(OperatorCommand command) => _inputs.Enqueue(new AgentInput.Operator(command));
 
-    /// <summary>Lets time go by.</summary>
+    /// <summary>Advances virtual time.</summary>
     internal void Pass(long micros)
     {
         for (long end = _now + micros; _now < end; _now += TickMicros)

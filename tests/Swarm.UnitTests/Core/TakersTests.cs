@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>Who is given an activity after it went wrong somewhere.</summary>
+/// <summary>Which members may be assigned an activity after it failed on some.</summary>
 public sealed class TakersTests
 {
     private static readonly ActivityOutcome s_refused =

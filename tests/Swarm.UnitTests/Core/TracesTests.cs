@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>What agents do for a campaign is one trace, whoever does it.</summary>
+/// <summary>All spans of a campaign belong to one trace, whichever agent emits them.</summary>
 public sealed class TracesTests : IDisposable
 {
     private readonly ConcurrentQueue<Activity> _ended = new();
@@ -23,7 +23,7 @@ public sealed class TracesTests : IDisposable
             Sample = (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllDataAndRecorded,
             ActivityStopped = span =>
             {
-                // Other tests run beside this one.
+                // Other tests run in parallel.
                 if (Environment.CurrentManagedThreadId == _thread)
                 {
                     _ended.Enqueue(span);

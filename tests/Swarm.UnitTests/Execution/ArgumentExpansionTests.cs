@@ -101,7 +101,7 @@ public sealed class ArgumentExpansionTests
             s_expansion.Expand(argument) == ExpandPieces(argument.Split('='))));
     }
 
-    // The rule again, told in another way: each piece between '=' on its own, the longest text first.
+    // A reference implementation: expands each piece between '=' separately, longest match first.
     private static string ExpandPieces(string[] pieces) =>
         string.Join('=', pieces.Select((piece, i) => ExpandWord(piece, isLast: i == pieces.Length - 1)));
 

@@ -55,7 +55,7 @@ public sealed class PluginCallTests
         return PluginCall.RunInTimeAsync(plugin, context, progress, null, cancellationToken).AsTask();
     }
 
-    /// <summary>A plugin that hangs whatever happens.</summary>
+    /// <summary>A plugin that hangs and ignores cancellation.</summary>
     private sealed class DeafPlugin : IActivityPlugin
     {
         internal bool WasCanceled { get; private set; }

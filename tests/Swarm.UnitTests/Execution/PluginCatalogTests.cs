@@ -36,7 +36,7 @@ public sealed class PluginCatalogTests
         Assert.Contains("no tool", Assert.Single(reports["noop"].Findings), StringComparison.Ordinal);
     }
 
-    /// <summary>A plugin that has another's name, and a bug.</summary>
+    /// <summary>A plugin with a duplicate name whose report throws.</summary>
     private sealed class BrokenPlugin : IActivityPlugin
     {
         public string Name => "noop";

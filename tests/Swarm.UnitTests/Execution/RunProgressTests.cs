@@ -19,7 +19,7 @@ public sealed class RunProgressTests
         RunProgress progress = Make(isWaiting: true);
         progress.Report(new ActivityProgress("Priority") { IsWaiting = true });
 
-        // The clock stands still, so that its rest lasts until all of the many are said.
+        // The clock is stopped, so the throttle interval covers all the following reports.
         Assert.Equal((ActivityState.StagingIn, "Priority"), await _told.Reader.ReadAsync());
         for (int i = 0; i <= 10; i++)
         {
@@ -53,7 +53,7 @@ public sealed class RunProgressTests
     private RunProgress Make(bool isWaiting) => new(
         (state, note) => _told.Writer.WriteAsync((state, note)), isWaiting, _time, CancellationToken.None);
 
-    // Moves the clock until something is told: what is told later waits on it.
+    // Advances the clock until a throttled report is sent.
     private async Task<(ActivityState State, string Note)> Next()
     {
         (ActivityState, string) told;

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Execution;
 
-/// <summary>Whoever started tasks waits for all of them, however they end.</summary>
+/// <summary>The owner of a task set awaits all its tasks, however they end.</summary>
 public sealed class TaskSetTests
 {
     [Fact]

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Identity;
 
-/// <summary>The agent's key: made once, readable by its owner only; what it signs, its public half checks.</summary>
+/// <summary>The agent's key is created once, is readable only by its owner, and signs verifiably.</summary>
 public sealed class AgentKeyTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("swarm-key-").FullName;
@@ -86,7 +86,7 @@ public sealed class AgentKeyTests : IDisposable
             SwarmException refusal =
                 Assert.Throws<SwarmException>(() => AgentKey.LoadOrCreate(KeyFile, NullLogger.Instance));
 
-            Assert.Contains("no P-256 key", refusal.Message, StringComparison.Ordinal);
+            Assert.Contains("not a P-256 key", refusal.Message, StringComparison.Ordinal);
         }
     }
 

@@ -13,7 +13,7 @@ using Swarm.UnitTests.Support;
 
 namespace Swarm.UnitTests.Identity;
 
-/// <summary>An authority in a folder of its own, with a clock that a test moves.</summary>
+/// <summary>A CA in a temporary folder, with a fake clock.</summary>
 internal sealed class AuthorityFixture : IDisposable
 {
     private readonly List<IDisposable> _made = [];

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Identity;
 
-/// <summary>Who is let in by a certificate, and what those who are not are told.</summary>
+/// <summary>Which certificates are accepted, and the reasons for rejecting the others.</summary>
 public sealed class CertificateTests : IDisposable
 {
     private readonly AuthorityFixture _swarm = new();
@@ -39,7 +39,7 @@ public sealed class CertificateTests : IDisposable
 
         Assert.Contains("swarm ca join", _swarm.Judge(null).Reason!, StringComparison.Ordinal);
         string reason = _swarm.Judge(other.Issue(other.AgentOf("hpc"))).Reason!;
-        Assert.Contains("of agent hpc is not of this swarm's authority", reason, StringComparison.Ordinal);
+        Assert.Contains("of agent hpc was not issued by this swarm's authority", reason, StringComparison.Ordinal);
         Assert.Null(_swarm.Judge(other.Issue(other.AgentOf("hpc"))).Who);
     }
 
@@ -49,7 +49,7 @@ public sealed class CertificateTests : IDisposable
         Principal foreign = new(new string('0', Principal.SwarmLength), PrincipalKind.Agent, "hpc");
 
         Assert.Contains(
-            "no name that this swarm knows", _swarm.Judge(_swarm.Issue(foreign)).Reason!, StringComparison.Ordinal);
+            "no valid name for this swarm", _swarm.Judge(_swarm.Issue(foreign)).Reason!, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class CertificateTests : IDisposable
 
         using AuthorityFixture early = new();
         CertificateVerdict verdict = new ChainValidator(_swarm.Authority.Bundle, early.Time).Validate(later, []);
-        Assert.Contains("set the clocks", verdict.Reason!, StringComparison.Ordinal);
+        Assert.Contains("synchronize the clocks", verdict.Reason!, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -162,7 +162,7 @@ public sealed class CertificateTests : IDisposable
         X509Certificate2 forged = Forge(delegation, _swarm.AgentOf("mallory"), names: names.Build());
 
         Assert.Contains(
-            "no name that this swarm knows", _swarm.Judge(forged, delegation).Reason!, StringComparison.Ordinal);
+            "no valid name for this swarm", _swarm.Judge(forged, delegation).Reason!, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -189,7 +189,7 @@ public sealed class CertificateTests : IDisposable
             _swarm.Ca, Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance, _swarm.Time);
     }
 
-    // What somebody signs who has a key and does not care about the rules.
+    // Signs a certificate with any key, bypassing the issuing rules.
     private static X509Certificate2 Forge(
         X509Certificate2 by, Principal who, bool isAuthority = false, X509Extension? names = null)
     {

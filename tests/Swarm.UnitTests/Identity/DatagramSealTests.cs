@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Identity;
 
-/// <summary>A sealed datagram opens once, in whatever order they come, and a changed one never.</summary>
+/// <summary>A sealed datagram is accepted once, in any order, and never if it was altered.</summary>
 public sealed class DatagramSealTests : IDisposable
 {
     private readonly DatagramCipher _from;

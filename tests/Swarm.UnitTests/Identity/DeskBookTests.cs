@@ -4,14 +4,14 @@ using Xunit;
 
 namespace Swarm.UnitTests.Identity;
 
-/// <summary>The book of who enrols, when many come at once.</summary>
+/// <summary>Concurrent access to the store of issued certificates.</summary>
 public sealed class DeskBookTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("swarm-desk-").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
-    /// <summary>A swarm that starts has all its agents at the door, on hosts that have better things to do.</summary>
+    /// <summary>When a swarm starts, all its agents enrol at once on busy hosts.</summary>
     [Fact]
     public async Task Whoever_waits_behind_others_of_the_same_process_has_its_turn_however_long_that_takes()
     {
@@ -29,7 +29,7 @@ public sealed class DeskBookTests : IDisposable
         Assert.Equal(all.Length, book.ReadCertificates().Count);
     }
 
-    /// <summary>Each look at the clock is a second later.</summary>
+    /// <summary>A clock that advances one second on every read.</summary>
     private sealed class HastyTime : TimeProvider
     {
         private long _looks;

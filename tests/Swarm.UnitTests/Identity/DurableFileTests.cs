@@ -3,13 +3,13 @@ using Xunit;
 
 namespace Swarm.UnitTests.Identity;
 
-/// <summary>What an agent keeps for itself.</summary>
+/// <summary>Durable writes of an agent's own files.</summary>
 public sealed class DurableFileTests
 {
     [Fact]
     public void A_disk_that_fails_to_keep_something_says_so()
     {
-        // What nobody can keep: the framework's own Flush takes it for kept.
+        // fsync fails on /dev/null, but the framework's Flush ignores the error.
         using FileStream nowhere = new("/dev/null", FileMode.Open, FileAccess.Write);
         nowhere.Flush(flushToDisk: true);
 

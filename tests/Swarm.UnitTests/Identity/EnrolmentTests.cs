@@ -15,7 +15,9 @@ using Xunit;
 
 namespace Swarm.UnitTests.Identity;
 
-/// <summary>Tokens let one in, once and soon; what they give is checked before it is kept.</summary>
+/// <summary>
+/// Tokens are single-use and short-lived, and issued certificates are validated before they are stored.
+/// </summary>
 public sealed class EnrolmentTests : IDisposable
 {
     private readonly AuthorityFixture _swarm = new("lab");
@@ -97,7 +99,7 @@ public sealed class EnrolmentTests : IDisposable
             EnrolmentValidator.Accept(enrolled, token.Authority, key, _swarm.Time);
     }
 
-    // A delegation that ends soon cuts short what it signs; the next one is to make up for it.
+    // A delegation near its expiry shortens the certificates it signs; the next one restores the full lifetime.
     [Fact]
     public async Task A_certificate_that_was_cut_short_by_the_end_of_a_delegation_is_renewed_in_full()
     {
@@ -118,7 +120,7 @@ public sealed class EnrolmentTests : IDisposable
         Assert.Equal(TimeSpan.FromDays(7), next.Chain[0].NotAfter - _swarm.Time.GetUtcNow());
     }
 
-    // It falls by its own name, whoever signed: others may help it when its own delegation ends.
+    // Revocation is by name, whichever issuer signed, so other issuers may renew it when its own delegation ends.
     [Fact]
     public async Task Who_renewed_itself_by_its_own_delegation_can_be_renewed_by_others()
     {
@@ -139,7 +141,7 @@ public sealed class EnrolmentTests : IDisposable
         Assert.NotNull(_swarm.Trust.GetRevocationReason(next));
     }
 
-    // All who know the secret have delegations of the founder's, which nobody renews: it has to take them back.
+    // Holders of the secret have delegations that are never renewed, so the founder must take over their renewals.
     [Fact]
     public async Task A_throw_away_authority_renews_whom_another_renewed_before_and_in_full()
     {
@@ -224,7 +226,7 @@ public sealed class EnrolmentTests : IDisposable
             }
         })));
 
-        // A desk that finds the book taken waits on this clock.
+        // An issuer that finds the store locked waits on this clock.
         using CancellationTokenSource over = new();
         while (!all.IsCompleted)
         {
@@ -282,7 +284,7 @@ public sealed class EnrolmentTests : IDisposable
         using ECDsa other = CertificateKeys.New();
         await alice.Issuer!.AdmitAsync(Request("edge", one), default);
 
-        // It has joined, and every agent reads so.
+        // The agent has joined, so every agent knows its key from the log.
         bob.RegisteredKeyOf = name => name == "edge" ? CertificateKeys.DigestOf(one) : null;
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(
             () => bob.Issuer!.AdmitAsync(Request("edge", other), default));
@@ -301,7 +303,7 @@ public sealed class EnrolmentTests : IDisposable
         using ECDsa one = CertificateKeys.New();
         using ECDsa other = CertificateKeys.New();
 
-        // The first has shown its token, and its certificate is not signed yet.
+        // The first has redeemed its token, but its certificate is not signed yet.
         await book.RedeemAsync(
             Digest.Of(tokens[0].Secret.Span), CertificateKeys.DigestOf(one), "edge", _ => { }, default);
         using CertificateIssuer desk = _swarm.Authority.OpenIssuer();

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Identity;
 
-/// <summary>Proofs are bound to nonces, names, certificate and direction; pending introductions are bounded.</summary>
+/// <summary>Proofs are bound to the nonces, names, certificate and direction; pending handshakes are bounded.</summary>
 public sealed class IntroductionTests
 {
     private static readonly AgentId Alice = AgentId.Parse("alice");

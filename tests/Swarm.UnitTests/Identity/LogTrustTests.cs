@@ -15,7 +15,9 @@ using Xunit;
 
 namespace Swarm.UnitTests.Identity;
 
-/// <summary>Whose orders stand follows from the log alone, and from no agent's word.</summary>
+/// <summary>
+/// The requester of an order is authenticated from the log alone, without trusting the agent that appended it.
+/// </summary>
 public sealed class LogTrustTests : IDisposable
 {
     private readonly AuthorityFixture _swarm = new();
@@ -45,12 +47,12 @@ public sealed class LogTrustTests : IDisposable
             other.Issue(new(other.Authority.Bundle.Swarm, PrincipalKind.User, "ann"), groups: "operator");
         X509Certificate2 agent = _swarm.Issue(_swarm.AgentOf("hpc"));
 
-        Says("nobody signed", Requester.Local);
-        Says("nobody signed", new Requester(new CampaignOwner("ann", ["operator"]), Now));
-        Says("signature of user ann is wrong", Signed(ann, "pardon hpc"));
-        Says("signature of user ann is wrong", Signed(ann, "evict hpc") with { AtMicros = Now - 1 });
-        Says("not of this swarm's authority", Signed(stranger, "evict hpc"));
-        Says("orders are of users", Signed(agent, "evict hpc"));
+        Says("is unsigned", Requester.Local);
+        Says("is unsigned", new Requester(new CampaignOwner("ann", ["operator"]), Now));
+        Says("signature of user ann is invalid", Signed(ann, "pardon hpc"));
+        Says("signature of user ann is invalid", Signed(ann, "evict hpc") with { AtMicros = Now - 1 });
+        Says("not issued by this swarm's authority", Signed(stranger, "evict hpc"));
+        Says("only users may give orders", Signed(agent, "evict hpc"));
     }
 
     [Fact]
@@ -83,7 +85,7 @@ public sealed class LogTrustTests : IDisposable
         OwnerProof proof = Signed(ann, "evict hpc").User.Proof!;
         byte[] authority = _swarm.Authority.Bundle.Roots[0].RawData;
 
-        Says("authority's own", new Requester(
+        Says("authority's root", new Requester(
             CampaignOwner.Anonymous with { Proof = proof with { Certificates = [authority] } }, Now));
     }
 

@@ -13,7 +13,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Identity;
 
-/// <summary>Whose a campaign is follows from a signature and the authority's word, and from nothing else.</summary>
+/// <summary>A campaign's owner is established only by a signature and a certificate from the CA.</summary>
 public sealed class OwnerBookTests : IDisposable
 {
     private static readonly Digest s_body = Digest.Of("campaign"u8);
@@ -43,11 +43,11 @@ public sealed class OwnerBookTests : IDisposable
         UserAuthenticator book = await BookAsync();
         CampaignOwner ann = book.Authenticate(Prove(User("ann"), s_body), s_body);
 
-        Says("nobody signed", DoubtOf(book, CampaignOwner.Anonymous));
-        Says("nobody signed", DoubtOf(book, ann with { Proof = null }));
-        Says("says that it is of bob", DoubtOf(book, ann with { Name = "bob" }));
-        Says("says that it is of ann", DoubtOf(book, ann with { Groups = ["founder"] }));
-        Says("signature of user ann is wrong", book.Authenticate(ann.Proof!, Digest.Of("x"u8)).VerificationError);
+        Says("is unsigned", DoubtOf(book, CampaignOwner.Anonymous));
+        Says("is unsigned", DoubtOf(book, ann with { Proof = null }));
+        Says("names bob as its owner", DoubtOf(book, ann with { Name = "bob" }));
+        Says("names ann as its owner", DoubtOf(book, ann with { Groups = ["founder"] }));
+        Says("signature of user ann is invalid", book.Authenticate(ann.Proof!, Digest.Of("x"u8)).VerificationError);
         OwnerProof cut = ann.Proof! with { Signature = ann.Proof!.Signature[..63] };
         Assert.NotNull(book.Authenticate(cut, s_body).VerificationError);
         OwnerProof garbage = ann.Proof with { Certificates = [new byte[] { 1, 2, 3 }] };
@@ -62,8 +62,8 @@ public sealed class OwnerBookTests : IDisposable
         X509Certificate2 stranger = other.Issue(new(other.Authority.Bundle.Swarm, PrincipalKind.User, "ann"));
         X509Certificate2 agent = _swarm.Issue(_swarm.AgentOf("hpc"));
 
-        Says("not of this swarm's authority", book.Authenticate(Prove(stranger, s_body), s_body).VerificationError);
-        Says("campaigns are of users", book.Authenticate(Prove(agent, s_body), s_body).VerificationError);
+        Says("not issued by this swarm's authority", book.Authenticate(Prove(stranger, s_body), s_body).VerificationError);
+        Says("only users may own campaigns", book.Authenticate(Prove(agent, s_body), s_body).VerificationError);
     }
 
     [Fact]

@@ -67,7 +67,7 @@ public sealed class PilotFleetTests : IDisposable
         public string ScriptOf(PilotStart start) => "";
     }
 
-    /// <summary>A batch system that takes one job of a user at a time.</summary>
+    /// <summary>A batch system that accepts one job per user at a time.</summary>
     private sealed class FullQueue : IPilotHost
     {
         private string? _taken;

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Identity;
 
-/// <summary>A renewal that cannot help is not signed.</summary>
+/// <summary>A renewal that would not extend the certificate is refused.</summary>
 public sealed class RenewalTests : IDisposable
 {
     private readonly AuthorityFixture _swarm = new();

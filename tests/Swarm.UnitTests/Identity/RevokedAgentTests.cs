@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Identity;
 
-/// <summary>Who was revoked comes back by a new token and by nothing else.</summary>
+/// <summary>A revoked agent can return only with a new token.</summary>
 public sealed class RevokedAgentTests : IDisposable
 {
     private readonly AuthorityFixture _swarm = new();

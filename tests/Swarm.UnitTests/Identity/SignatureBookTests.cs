@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Identity;
 
-/// <summary>A signature is computed with once, however many ask, and a wrong one never holds.</summary>
+/// <summary>A valid signature is verified once for all callers, and an invalid one is never cached.</summary>
 public sealed class SignatureBookTests
 {
     [Fact]

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Identity;
 
-/// <summary>The secret's file: made once, readable by its owner only, and exactly as long as it is.</summary>
+/// <summary>The secret file is created once, is readable only by its owner, and has an exact length.</summary>
 public sealed class SwarmSecretTests : IDisposable
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

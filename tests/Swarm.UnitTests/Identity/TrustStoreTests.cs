@@ -13,7 +13,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Identity;
 
-/// <summary>The list of whom a swarm trusts: newer ones are taken from anybody, if the authority signed them.</summary>
+/// <summary>A newer trust list is adopted from any source if the CA signed it.</summary>
 public sealed class TrustStoreTests : IDisposable
 {
     private readonly AuthorityFixture _swarm = new();
@@ -65,7 +65,7 @@ public sealed class TrustStoreTests : IDisposable
         TrustStore store = TrustStore.Load(path, NullLogger.Instance, _swarm.Time);
         _swarm.Authority.Revoke(new Revocation(PrincipalKind.Agent, "hpc", null, _swarm.Time.GetUtcNow(), "lost"));
 
-        // As on a full disk, nothing can be written in its place.
+        // The file cannot be replaced, as on a full disk.
         File.Delete(path);
         Directory.CreateDirectory(path);
         Assert.True(store.TryAdopt(_swarm.Authority.TrustText));
@@ -229,7 +229,7 @@ public sealed class TrustStoreTests : IDisposable
             _swarm.Time);
     }
 
-    // A bit that JSON or base64 does not look at changes nothing that was signed.
+    // Flipping a bit that JSON or base64 ignores leaves the signed content unchanged.
     private bool SaysTheSame(TrustStore store) =>
         store.Bundle.Version == _swarm.Authority.Bundle.Version
         && store.Bundle.Revocations.SequenceEqual(_swarm.Authority.Bundle.Revocations);

@@ -14,7 +14,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Identity;
 
-/// <summary>The log hears of a newer list of whom the swarm trusts, and is not filled with it.</summary>
+/// <summary>Appends a newer trust list to the log without flooding it.</summary>
 public sealed class TrustTellerTests : IDisposable
 {
     private readonly AuthorityFixture _swarm = new();
@@ -28,7 +28,7 @@ public sealed class TrustTellerTests : IDisposable
         TrustListAppender teller = await TellerAsync();
         for (int i = 0; i < 2; i++)
         {
-            // After two changes, nobody whom the log trusts has signed the list.
+            // After two rotations, no key that the log trusts has signed the list.
             _swarm.Authority.BeginRotation();
             _swarm.Authority.FinishRotation();
             Assert.True(Own.TryAdopt(_swarm.Authority.TrustText));

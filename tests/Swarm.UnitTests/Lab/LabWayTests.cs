@@ -15,7 +15,7 @@ public sealed class LabWayTests : IAsyncDisposable
     private readonly CancellationTokenSource _limit = new(TimeSpan.FromSeconds(20));
     private readonly CancellationTokenSource _stop = new();
 
-    // Whoever writes waits until the way has taken it.
+    // A write blocks until the path has read it.
     private readonly Pipe _start = new(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1));
     private readonly Pipe _end = new();
     private Task _carrying = Task.CompletedTask;
@@ -114,14 +114,14 @@ public sealed class LabWayTests : IAsyncDisposable
         _carrying =
             new EmulatedPath(s_latency, 0, () => _loss, _time).ForwardAsync(_start.Reader, _end.Writer, _stop.Token);
 
-    // Returns when the word is under way: the clock must not move before.
+    // Returns once the data is in flight; the clock must not advance before that.
     private async Task SayAsync(string word)
     {
         await _start.Writer.WriteAsync(Encoding.UTF8.GetBytes(word), _limit.Token);
         await _time.WaitForTimerAsync(_limit.Token);
     }
 
-    // One, 20 ms later one that is lost, and another; each is under way before the next is said.
+    // Sends one datagram and, 20 ms later, a lost one and another. Each is in flight before the next is sent.
     private async IAsyncEnumerable<ReadOnlyMemory<byte>> SignalAsync(TaskCompletionSource said)
     {
         yield return "one"u8.ToArray();

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Lines;
 
-/// <summary>A line is lossy by what is sent again, and still by what neither comes nor goes.</summary>
+/// <summary>A connection is lossy by its retransmissions, and idle when no data moves in either direction.</summary>
 public sealed class LineQualityTests
 {
     private readonly TcpLossMonitor _line = new();
@@ -17,7 +17,7 @@ public sealed class LineQualityTests
             Gen.Choose(0, 100_000_000).ToArbitrary(),
             lost =>
             {
-                // The system's counts run over on the way.
+                // The kernel's counters wrap around during the test.
                 Look(sent: 20 * (uint)lost, resent: (uint)lost);
                 return !_line.IsLossy;
             }));

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Model;
 
-/// <summary>A campaign is checked once and completely.</summary>
+/// <summary>Campaign validation reports all problems in one pass.</summary>
 public sealed class CampaignGraphTests
 {
     [Fact]
@@ -24,7 +24,7 @@ public sealed class CampaignGraphTests
         Assert.All(
             new[]
             {
-                "in a circle: 'b' -> 'a' -> 'b'", "-0.001 cores", "'b': its name is taken", "'nobody', which is not",
+                "form a cycle: 'b' -> 'a' -> 'b'", "-0.001 cores", "'b': its name is taken", "'nobody', which is not",
                 "looks like a path", "control character", "'missing.txt', which is not beside", "10000000 bytes",
                 "'c', which declares none",
             },
@@ -64,7 +64,7 @@ public sealed class CampaignGraphTests
     {
         CampaignProblem problem = Assert.Single(ProblemsOf([Carried(path)], Noop("a")).Problems);
 
-        Assert.Contains("is no plain path", problem.What, StringComparison.Ordinal);
+        Assert.Contains("does not have a plain relative path", problem.What, StringComparison.Ordinal);
         Assert.DoesNotContain('\n', problem.ToString());
     }
 
@@ -74,7 +74,7 @@ public sealed class CampaignGraphTests
         CampaignProblem problem = Assert.Single(
             ProblemsOf([Carried("x"), Carried("b"), Carried("x")], Noop("a")).Problems);
 
-        Assert.Contains("'x' along twice", problem.What, StringComparison.Ordinal);
+        Assert.Contains("'x' is bundled twice", problem.What, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Model;
 
-/// <summary>References: what is written is what is read, and nothing leaves its root.</summary>
+/// <summary>References round-trip through text and never escape their root.</summary>
 public sealed class DataRefTests
 {
     private const string Told = "#sha256=0a1b2c3d4e5f60718293a4b5c6d7e8f90a1b2c3d4e5f60718293a4b5c6d7e8f9";

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Model;
 
-/// <summary>Which files a path means.</summary>
+/// <summary>Which files a path selects.</summary>
 public sealed class RefPathTests
 {
     [Theory]

@@ -5,7 +5,9 @@ using Xunit;
 
 namespace Swarm.UnitTests.Nats;
 
-/// <summary>Whose word it takes that a stream has lost what was read: seen in <c>leader-killed</c>, seed 2.</summary>
+/// <summary>
+/// Only a replica with a leader can report that a stream lost messages (fault scenario <c>leader-killed</c>, seed 2).
+/// </summary>
 public sealed class LostMessagesTests
 {
     [Theory]

@@ -91,12 +91,12 @@ public sealed class LatencyFileTests
             () => LatencyFile.Read(new StringReader(Text), s_strict)).Message;
 
         Assert.Contains("'A' to 'B' is missing", said);
-        Assert.Contains("'A' to 'C' is -3, no length of time", said);
-        Assert.Contains("'B' to 'C' is Infinity, no length of time", said);
-        Assert.Contains("'C' to 'B' is 'soon', no number", said);
-        Assert.Contains("row 4 is called 'X' and its column 'D'", said);
+        Assert.Contains("'A' to 'C' is -3, which is not a valid latency", said);
+        Assert.Contains("'B' to 'C' is Infinity, which is not a valid latency", said);
+        Assert.Contains("'C' to 'B' is 'soon', which is not a number", said);
+        Assert.Contains("row 4 is named 'X' and its column 'D'", said);
         Assert.Contains("'B' to 'D' is 8 and 9 the other way", said);
-        Assert.Contains("'C' to 'D' is missing, both ways", said);
+        Assert.Contains("'C' to 'D' is missing in both directions", said);
         Assert.Contains("9 problems", said);
         Assert.Contains("--mend", said);
     }
@@ -104,7 +104,7 @@ public sealed class LatencyFileTests
     [Theory]
     [InlineData("", "2 to 8192 columns")]
     [InlineData("site,A", "2 to 8192 columns")]
-    [InlineData("site,A,A\nA,0,1\nA,1,0", "2 columns are called 'A'")]
+    [InlineData("site,A,A\nA,0,1\nA,1,0", "2 columns are named 'A'")]
     [InlineData("site,A,B\nA,0,1", "there are 1 rows and 2 columns")]
     [InlineData("site,A,B\nA,0,1\nB,1,0\nC,1,0", "there are 3 rows and 2 columns")]
     [InlineData("site,A,B\nA,0,1,4\nB,1,0", "row 'A' has 3 cells instead of 2")]

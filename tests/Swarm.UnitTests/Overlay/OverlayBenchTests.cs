@@ -65,9 +65,9 @@ public sealed class OverlayBenchTests : IDisposable
 
     [Theory]
     [InlineData("--builders random,best", "There is no builder 'best'")]
-    [InlineData("--k 99", "99 rings is not possible")]
-    [InlineData("--n 1", "1 nodes is not possible")]
-    [InlineData("--steps -5", "-5 steps is not possible")]
+    [InlineData("--k 99", "99 rings is out of range")]
+    [InlineData("--n 1", "1 nodes is out of range")]
+    [InlineData("--steps -5", "-5 steps is out of range")]
     public async Task Wrong_wishes_are_refused_with_what_is_possible(string flags, string reason)
     {
         await File.WriteAllTextAsync(_file, Four);

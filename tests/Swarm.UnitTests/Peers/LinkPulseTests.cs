@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Peers;
 
-/// <summary>A dead peer is noticed soon, and a slow line is given time.</summary>
+/// <summary>A failed peer is detected quickly, and a slow path gets a longer timeout.</summary>
 public sealed class LinkPulseTests
 {
     private static readonly TimeSpan s_shortest = TimeSpan.FromSeconds(2);
@@ -55,7 +55,7 @@ public sealed class LinkPulseTests
         Assert.False(_pulse.DatagramsArrive);
         Answer(TimeSpan.FromMilliseconds(150), isSignHeard: true);
 
-        // The question or its answer was lost on the way, and signs are too.
+        // A late reply suggests loss on the path, which would also explain the missing datagram.
         Answer(TimeSpan.FromMilliseconds(351));
         _pulse.Reset();
         Assert.True(_pulse.DatagramsArrive);

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Peers;
 
-/// <summary>What is written on a link is read from it, in whatever pieces it comes, and nothing else.</summary>
+/// <summary>Framed messages round-trip however the bytes are split, and invalid frames are refused.</summary>
 public sealed class LinkWireTests
 {
     private const int MaxBytes = 1_000;
@@ -66,7 +66,7 @@ public sealed class LinkWireTests
         return bytes.ToArray();
     }
 
-    /// <summary>Gives its bytes in small pieces.</summary>
+    /// <summary>Returns its bytes in small reads.</summary>
     private sealed class SlicedStream(byte[] bytes, int piece) : MemoryStream(bytes, writable: false)
     {
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Peers;
 
-/// <summary>How often a peer that is away is tried: often at first, once a minute in the end.</summary>
+/// <summary>Reconnect backoff for an unreachable peer: short at first, then once a minute.</summary>
 public sealed class PeerLinkTests
 {
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(60);
@@ -20,7 +20,7 @@ public sealed class PeerLinkTests
             Assert.True(pause <= away / 8 || pause == TimeSpan.FromMilliseconds(50), $"{pause} after {away}");
         }));
 
-    // Each link lives until the other process has waited for as long as it does.
+    // Each link lasts until the other process's equal backoff ends.
     [Fact]
     public void Two_processes_that_end_each_others_links_do_so_twice_a_second_at_most()
     {

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Peers;
 
-/// <summary>What agents of different versions say to each other.</summary>
+/// <summary>Protocol version negotiation between agents.</summary>
 public sealed class PeerVersionTests
 {
     [Fact]

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Plugins;
 
-/// <summary>The journal of a map outlives whoever wrote it.</summary>
+/// <summary>A map's journal survives a crash of its writer.</summary>
 public sealed class ElementJournalTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("swarm-ut-");

@@ -8,13 +8,13 @@ using Swarm.Simulation;
 
 namespace Swarm.UnitTests.Core.Scheduling;
 
-/// <summary>Agents and work for policies to choose from.</summary>
+/// <summary>Generates agents and work for scheduling policy tests.</summary>
 internal static class Bench
 {
     private static readonly AgentId[] s_names =
         [.. Enumerable.Range(0, 12).Select(i => AgentId.Parse($"agent-{i:D2}"))];
 
-    /// <summary>One agent as it is drawn.</summary>
+    /// <summary>A generated agent.</summary>
     internal sealed record Drawn(int Cores, int SpeedPermille, int Busy, long MoveMicros, long ShipMicros);
 
     internal static Gen<Drawn[]> Fleets =>
@@ -30,7 +30,7 @@ internal static class Bench
         from ship in Gen.Choose(0, 3)
         select new Drawn(cores, speed, busy, move * 1_000_000L, ship * 1_000_000L);
 
-    /// <summary>A campaign of activities that wait for nobody, all alike.</summary>
+    /// <summary>A campaign of independent activities with equal resources.</summary>
     internal static CampaignGraph Bag(int activities, int milliCores = 1000) => CampaignGraph.Create(
         CampaignId.Parse("bag"),
         "bag",

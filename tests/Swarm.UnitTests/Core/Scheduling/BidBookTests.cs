@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Scheduling;
 
-/// <summary>A proposer's batches: what other slots may give away is left out of them, for as long as it may.</summary>
+/// <summary>A proposer's batches exclude activities and capacity that other open slots may assign.</summary>
 public sealed class BidBookTests
 {
     private static readonly Dictionary<ActivityId, BatchItem> s_nothing = [];
@@ -48,7 +48,7 @@ public sealed class BidBookTests
         Assert.Null(Make(Open(first, second)));
     }
 
-    /// <summary>The bidder does not know what is proposed to it, so it bids with all that it has.</summary>
+    /// <summary>The bidder does not know about open proposals, so it bids its whole capacity.</summary>
     [Fact]
     public void An_open_batch_takes_its_part_of_a_bid_that_leaves_its_activity_out()
     {
@@ -106,7 +106,7 @@ public sealed class BidBookTests
         Assert.Equal(Enumerable.Repeat(honest, 4), batch.Items.Select(item => item.Winner));
     }
 
-    /// <summary>It would be chosen for everything, and everything kept for it.</summary>
+    /// <summary>Otherwise the member would win every activity, and all would be reserved for it.</summary>
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

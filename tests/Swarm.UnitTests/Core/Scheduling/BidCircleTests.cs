@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Scheduling;
 
-/// <summary>Who bids for an activity in a large swarm: all agents have to draw the same few.</summary>
+/// <summary>In a large swarm, all agents must draw the same sample of bidders for an activity.</summary>
 public sealed class BidCircleTests
 {
     private readonly FoldedLog _log = new();

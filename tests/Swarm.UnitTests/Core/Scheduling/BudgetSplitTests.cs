@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Scheduling;
 
-/// <summary>One core between two buckets: what it is offered to, and what was said of it before.</summary>
+/// <summary>How one core is split between two buckets, given earlier bids.</summary>
 public sealed class BudgetSplitTests
 {
     private const int Members = 32;

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Scheduling;
 
-/// <summary>The one executor of all policies, the lanes it fills, and the plan it may follow.</summary>
+/// <summary>Tests of <see cref="Assigner"/>, <see cref="LaneSchedule"/> and <see cref="HeftPlan"/>.</summary>
 public sealed class DealerTests
 {
     public static TheoryData<PolicyKind> All => [.. Enum.GetValues<PolicyKind>()];

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Scheduling;
 
-/// <summary>Whole fleets in virtual time: every policy finishes the work, and ours does it well.</summary>
+/// <summary>Simulated fleets: every policy finishes the work, and Swarm's policy is competitive.</summary>
 public sealed class FleetTests
 {
     private const int Tasks = 60;

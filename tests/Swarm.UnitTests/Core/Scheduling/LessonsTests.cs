@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Scheduling;
 
-/// <summary>What is learned of runs, of links and of how agents behave.</summary>
+/// <summary>Estimates learned from runs, transfers and failures.</summary>
 public sealed class LessonsTests
 {
     private static readonly AgentId s_here = AgentId.Parse("here");

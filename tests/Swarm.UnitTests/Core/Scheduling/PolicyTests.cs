@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Scheduling;
 
-/// <summary>What holds of every policy, and what makes each of them itself.</summary>
+/// <summary>Properties common to all policies, and the behaviour specific to each.</summary>
 public sealed class PolicyTests
 {
     private const int Works = 40;
@@ -113,7 +113,7 @@ public sealed class PolicyTests
         }
     }
 
-    // One core of two and a second of twenty, idle: weights 0.6, 0.21, 0.07 of cores, memory and accelerators.
+    // One of two cores for one second on an idle agent; cores, memory and accelerators weigh 0.6, 0.21 and 0.07.
     [Fact]
     public void The_formula_of_swarm_plus_is_as_it_was_published()
     {

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Scheduling;
 
-/// <summary>What waits for something scarce stands in nobody's way.</summary>
+/// <summary>Activities that wait for a scarce resource neither block others nor starve.</summary>
 public sealed class ScarceTests
 {
     [Theory]

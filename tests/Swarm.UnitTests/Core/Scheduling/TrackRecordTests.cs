@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Scheduling;
 
-/// <summary>How far an agent is believed: as far as the log shows its runs to be what it says.</summary>
+/// <summary>An agent's claimed speed is corrected by the run times in the log.</summary>
 public sealed class TrackRecordTests
 {
     private static readonly Capabilities s_boast = new(["noop"], [], [], Resources.OneCore, 1_000_000);
@@ -52,7 +52,7 @@ public sealed class TrackRecordTests
 
     private int SpeedOf(MemberKey member) => _log.Fold.Performance.SpeedOf(_log.Fold.View.Find(member.Agent)!);
 
-    // In turn, each for a second by the log.
+    // The two members alternate; each run takes one second of log time.
     private void Run(int activities, long micros)
     {
         for (int i = 0; i < activities; i++)

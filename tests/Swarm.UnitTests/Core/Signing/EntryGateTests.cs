@@ -13,7 +13,8 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Signing;
 
-/// <summary>What stands in the log, given who signed what: the gate takes out what does not hold, the fold counts.
+/// <summary>
+/// The verifier strips invalid signatures from entries, and the replicated state counts the remaining votes.
 /// </summary>
 public sealed class EntryGateTests
 {
@@ -243,7 +244,7 @@ public sealed class EntryGateTests
         from order in Gen.Shuffle(Enumerable.Range(0, members).ToArray())
         select (members, ballot, votes.Select((vote, i) => i < members ? (order[i], vote) : (i, vote)).ToArray());
 
-    // Most votes are good, so that about half of the certificates are.
+    // Most votes are valid, so that about half of the certificates are.
     private static Gen<Forgery> Votes => Gen.Frequency(
         (12, Gen.Constant(Forgery.None)), (1, Gen.Elements(Enum.GetValues<Forgery>())));
 
@@ -275,7 +276,7 @@ public sealed class EntryGateTests
         return (fold, news);
     }
 
-    /// <summary>Counts what it is asked.</summary>
+    /// <summary>Counts verifications.</summary>
     private sealed class CountingSignatures : ISignatureVerifier
     {
         private readonly StandInSignatures _inner = new();

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Signing;
 
-/// <summary>What one member can say in good form, and what once ended or stalled all who heard it.</summary>
+/// <summary>Well-formed messages with extreme values must not crash or stall their receivers.</summary>
 public sealed class ExtremesTests : IDisposable
 {
     private readonly Loopback _swarm = new(3, new SwarmRules(AgreementMode.AllToAll, 4));
@@ -20,7 +20,7 @@ public sealed class ExtremesTests : IDisposable
 
     public void Dispose() => _swarm.Dispose();
 
-    // An honest member writes one too, when it is late and the view has shrunk.
+    // An honest member can append one too, if it is late and the view has shrunk.
     [Fact]
     public void A_decision_for_a_bucket_that_the_view_does_not_have_is_ignored()
     {
@@ -60,7 +60,7 @@ public sealed class ExtremesTests : IDisposable
     [Fact]
     public void A_host_that_cannot_be_written_on_the_wire_is_no_address()
     {
-        // As Punycode its first part would have more than 63 letters.
+        // In Punycode, the first label would exceed 63 characters.
         string endpoint = string.Concat(Enumerable.Range(0, 25).Select(i => (char)(0x4e00 + (i * 811)))) + ".org:7000";
 
         Assert.Throws<UriFormatException>(() => new Uri($"https://{endpoint}").IdnHost);

@@ -5,7 +5,7 @@ using Swarm.Simulation;
 
 namespace Swarm.UnitTests.Core.Signing;
 
-/// <summary>The ways in which a commit vote in a certificate is not what it should be.</summary>
+/// <summary>The ways in which a commit vote in a certificate can be invalid.</summary>
 internal enum Forgery
 {
     None,
@@ -23,10 +23,10 @@ internal enum Forgery
     OfAStranger,
 }
 
-/// <summary>Makes votes that are wrong in one way.</summary>
+/// <summary>Creates invalid votes.</summary>
 internal static class Forgeries
 {
-    /// <summary>A vote that claims what the good one says, and is wrong in one way.</summary>
+    /// <summary>A copy of a valid vote with one defect.</summary>
     internal static SignedVote Of(SignedSwarm swarm, SignedVote good, Forgery forgery)
     {
         MemberKey earlier = good.Voter with { Incarnation = new Incarnation(99) };
@@ -53,7 +53,7 @@ internal static class Forgeries
         };
     }
 
-    // What was signed for something else, held out as if it were for this.
+    // The vote with the signature of a different one.
     private static SignedVote Signed(SignedSwarm swarm, SignedVote good, SignedVote other) =>
         good with { Signature = swarm.Sign(other).Signature };
 

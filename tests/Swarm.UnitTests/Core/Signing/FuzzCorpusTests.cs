@@ -9,8 +9,8 @@ using PeerEnvelope = Swarm.Protocol.V1.PeerEnvelope;
 namespace Swarm.UnitTests.Core.Signing;
 
 /// <summary>
-/// The shortest message that was ever refused for each reason is kept, and is refused for it again.
-/// <c>SWARM_REWRITE=1</c> looks for them anew.
+/// The corpus holds the shortest rejected message for each reason, and each must still be rejected for that reason.
+/// <c>SWARM_REWRITE=1</c> regenerates it.
 /// </summary>
 public sealed class FuzzCorpusTests
 {
@@ -54,7 +54,7 @@ public sealed class FuzzCorpusTests
         return shortest;
     }
 
-    // Numbers and names in a reason are those of one message.
+    // Masks the numbers and names that vary between messages.
     private static string? WhyRefused(byte[] bytes)
     {
         try

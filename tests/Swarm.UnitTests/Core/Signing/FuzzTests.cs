@@ -17,16 +17,15 @@ using PoolEntry = Swarm.Protocol.V1.PoolEntry;
 namespace Swarm.UnitTests.Core.Signing;
 
 /// <summary>
-/// A member says whatever bytes can say, in the middle of honest work: broken, spoiled, old and misplaced messages. It
-/// is dropped, counted and named; nobody falls over, nobody else is blamed, and the work is done.
-/// <c>SWARM_FUZZ=SEEDS</c> goes on for longer.
+/// One member sends corrupt, stale and misplaced messages during honest work. They must be dropped, counted and
+/// attributed to it, no agent may crash, and the work must finish. <c>SWARM_FUZZ=SEEDS</c> runs more seeds.
 /// </summary>
 public sealed class FuzzTests
 {
     private const int SpoiledPerLetter = 4;
     private const int SpoiledPerEntry = 20;
 
-    // Each answer to a spoiled letter is a letter too: without an end, the babble could feed on itself for ever.
+    // Replies to mutated messages are mutated too, so without a cap the fuzzing might never end.
     private const int MaxSpoiled = 10_000;
     private const int MaxSpoiledEntries = 2_000;
     private const int Activities = 40;
@@ -50,10 +49,10 @@ public sealed class FuzzTests
             }
         });
 
-    /// <summary>Runs a campaign with a member that babbles.</summary>
-    /// <param name="mode">How the others agree.</param>
-    /// <param name="random">What is spoiled, and how.</param>
-    /// <param name="said">Gets everything that the member says.</param>
+    /// <summary>Runs a campaign while one member sends mutated messages.</summary>
+    /// <param name="mode">The agreement mode.</param>
+    /// <param name="random">Chooses the messages and mutations.</param>
+    /// <param name="said">Receives every mutated message.</param>
     internal static void Babble(AgreementMode mode, Random random, Action<byte[]> said)
     {
         using Loopback swarm = new(4, new SwarmRules(mode, 4));
@@ -87,7 +86,7 @@ public sealed class FuzzTests
         Assert.Equal(ActivityState.Completed, campaign.State);
     }
 
-    // What it writes are entries of any kind, and spoiled ones that honest members wrote.
+    // The member appends mutations of generated entries and of those from honest members.
     private static void Scribble(Random random)
     {
         using Loopback swarm = new(4, new SwarmRules(AgreementMode.AllToAll, 4));

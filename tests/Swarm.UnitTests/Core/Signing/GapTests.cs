@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Signing;
 
-/// <summary>A slot whose proposals are lost does not hold up those after it: somebody else decides it.</summary>
+/// <summary>A slot whose proposals are lost is decided in a later ballot and does not block later slots.</summary>
 public sealed class GapTests
 {
     [Theory]
@@ -38,7 +38,7 @@ public sealed class GapTests
         Assert.Empty(swarm.Seen);
     }
 
-    /// <summary>All that is ready lies in later slots, which wait for one that nobody has anything for.</summary>
+    /// <summary>All ready work is in later slots, which wait for a slot that has none.</summary>
     [Theory]
     [InlineData(AgreementMode.AllToAll)]
     [InlineData(AgreementMode.Collector)]
@@ -77,7 +77,7 @@ public sealed class GapTests
         Assert.Empty(swarm.Seen);
     }
 
-    // The first of each slot: who writes by rank may write it once more.
+    // The first entry of each slot: members append by rank, so a decision can appear twice.
     private static List<LogEntry.Assigned> Decided(Loopback swarm, long epoch) =>
     [
         .. swarm.Log.Select(entry => entry.Event).OfType<LogEntry.Assigned>()

@@ -4,8 +4,8 @@ using Swarm.Model;
 
 namespace Swarm.UnitTests.Core.Signing;
 
-/// <summary>A message on its way.</summary>
-/// <param name="From">Whose link it comes over.</param>
-/// <param name="To">Who hears it.</param>
-/// <param name="Message">What it says.</param>
+/// <summary>A peer message in flight.</summary>
+/// <param name="From">The member whose link carries it.</param>
+/// <param name="To">The recipient.</param>
+/// <param name="Message">The payload.</param>
 internal sealed record Letter(MemberKey From, AgentId To, PeerMessage Message);

@@ -8,8 +8,7 @@ using Xunit;
 namespace Swarm.UnitTests.Core.Signing;
 
 /// <summary>
-/// Members that lie, as many as a committee withstands: nothing wrong is decided, work goes on, and who signed two
-/// things is named in the log.
+/// With up to f Byzantine members, consensus stays safe and live, and equivocators are identified in the log.
 /// </summary>
 public sealed class LiarTests
 {
@@ -144,7 +143,7 @@ public sealed class LiarTests
         InvalidOperationException stuck =
             Assert.Throws<InvalidOperationException>(() => swarm.RunCampaign("unsigned", 2));
 
-        Assert.Contains("without an end", stuck.Message, StringComparison.Ordinal);
+        Assert.Contains("timed out", stuck.Message, StringComparison.Ordinal);
         Assert.DoesNotContain(swarm.Log, entry => entry.Event is LogEntry.Assigned);
     }
 
@@ -155,7 +154,7 @@ public sealed class LiarTests
         return swarm;
     }
 
-    // A liar on the links says, as itself, what others should have said, and what it should have said otherwise.
+    // Forged variants of a message: votes of other members, and altered votes of the sender.
     private static IEnumerable<Letter> Forge(Loopback swarm, Letter letter)
     {
         MemberKey another = swarm.Agents.Select(agent => agent.Core.Self).First(key => key != letter.From);
@@ -206,14 +205,14 @@ public sealed class LiarTests
 
     private static SignedVote Sign(Loopback swarm, SignedVote vote) => SignFor(swarm, vote, vote.Slot.Epoch);
 
-    // Whatever epoch the vote says, what is signed is that it is of this one; and of another swarm if one is named.
+    // Signs the vote as if it were of the given epoch and, optionally, of another swarm.
     private static SignedVote SignFor(Loopback swarm, SignedVote vote, long epoch, Digest? another = null) => vote with
     {
         Signature = swarm.Of(vote.Voter.Agent).Key.Sign(Statement.Of(
             vote with { Slot = vote.Slot with { Epoch = epoch } }, another ?? swarm.Agents[0].Core.Queries.Swarm)),
     };
 
-    // Everything was done, each attempt by one agent, and each slot has one decision.
+    // Asserts that the campaign completed and that each slot has one decision.
     private static void AssertSound(Loopback swarm, AgreementMode mode)
     {
         foreach (IGrouping<Slot, LogEntry.Assigned> slot in swarm.Log.Select(entry => entry.Event)

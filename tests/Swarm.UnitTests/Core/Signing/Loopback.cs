@@ -9,8 +9,8 @@ using PeerEnvelope = Swarm.Protocol.V1.PeerEnvelope;
 namespace Swarm.UnitTests.Core.Signing;
 
 /// <summary>
-/// Whole agents without their hands in one thread, with real keys and the real wire between them, and somebody on the
-/// network who may do with each message what it likes.
+/// Runs agent cores in one thread with real keys and wire encoding but no adapters. A test can drop, alter or inject
+/// any message.
 /// </summary>
 internal sealed class Loopback : IDisposable
 {
@@ -32,22 +32,22 @@ internal sealed class Loopback : IDisposable
 
     internal IReadOnlyList<AgentInput.LogEntryRead> Log => _log;
 
-    /// <summary>What events the cores told, of trouble only.</summary>
+    /// <summary>The misbehaviour and ban events that the cores reported.</summary>
     internal List<AgentEvent> Seen { get; } = [];
 
-    /// <summary>What becomes of a message; nothing is changed by default.</summary>
+    /// <summary>Maps each sent message to the messages that are delivered. The default delivers it unchanged.</summary>
     internal Func<Letter, IEnumerable<Letter>> Network { get; set; } = letter => [letter];
 
     /// <summary>Whether an entry reaches the log; all do by default.</summary>
     internal Func<AgentId, LogEntry, bool> Stores { get; set; } = (_, _) => true;
 
-    /// <summary>What happens after a campaign was submitted, before its end is waited for.</summary>
+    /// <summary>Runs after a campaign is submitted, before the wait for its end.</summary>
     internal Action WhenSubmitted { get; set; } = () => { };
 
-    /// <summary>How many steps of virtual time were waited for.</summary>
+    /// <summary>The elapsed virtual time.</summary>
     internal long ElapsedMicros => _now;
 
-    /// <summary>Runs until everybody is a member of one view.</summary>
+    /// <summary>Runs until all agents are in one view.</summary>
     internal void Form() => Until(() =>
         Agents.TrueForAll(agent => agent.Core.Queries.View.Members.Count == Agents.Count));
 
@@ -66,7 +66,7 @@ internal sealed class Loopback : IDisposable
     {
         for (long limit = _now + 120_000_000; !done();)
         {
-            Assert(_now < limit, "two minutes of virtual time went by without an end");
+            Assert(_now < limit, "timed out after two minutes of virtual time");
             bool idle = true;
             foreach (LoopbackAgent agent in Agents)
             {
@@ -82,7 +82,7 @@ internal sealed class Loopback : IDisposable
         }
     }
 
-    /// <summary>Puts an entry into the log, as whoever it says.</summary>
+    /// <summary>Appends an entry with the given author.</summary>
     internal ulong Append(AgentId author, LogEntry entry)
     {
         LogEntry wire = entry is LogEntry.CampaignSubmitted
@@ -93,8 +93,8 @@ internal sealed class Loopback : IDisposable
         return stored.Sequence;
     }
 
-    /// <summary>Brings a message to a gate.</summary>
-    /// <returns>Whether it passed.</returns>
+    /// <summary>Delivers a message to the recipient's filter.</summary>
+    /// <returns>Whether the filter accepted it.</returns>
     internal bool Arrive(Letter letter)
     {
         byte[] wire = PeerCodec.Encode(letter.Message).ToByteArray();

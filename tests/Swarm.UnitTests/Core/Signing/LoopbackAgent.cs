@@ -9,7 +9,7 @@ using Swarm.Model;
 
 namespace Swarm.UnitTests.Core.Signing;
 
-/// <summary>One agent as it is shipped, from its gates to its core, without a loop or hands.</summary>
+/// <summary>An agent's production verifiers and core, without the loop or adapters.</summary>
 internal sealed class LoopbackAgent : IDisposable
 {
     internal LoopbackAgent(AgentId id, SwarmRules rules, int maxBatch, bool founds)
@@ -52,7 +52,7 @@ internal sealed class LoopbackAgent : IDisposable
 
     internal List<string> Complaints { get; } = [];
 
-    /// <summary>Reads the next entry, as the agent's reader does.</summary>
+    /// <summary>Verifies and queues the next entry, as the agent's log reader does.</summary>
     internal void Read(AgentInput.LogEntryRead entry)
     {
         AgentInput.LogEntryRead good = EntryGate.Check(entry);

@@ -8,7 +8,7 @@ using Swarm.Simulation;
 
 namespace Swarm.UnitTests.Core.Signing;
 
-/// <summary>The log of a small swarm, and the hands of its members to sign whatever a test wants signed.</summary>
+/// <summary>The log of a small swarm, with helpers to sign anything as any member.</summary>
 internal sealed class SignedSwarm
 {
     private readonly List<AgentInput.LogEntryRead> _log = [];
@@ -55,7 +55,7 @@ internal sealed class SignedSwarm
 
     internal static LogEntryVerifier NewGate() => new(new StandInSignatures());
 
-    /// <summary>Installs the next view, with everybody in it and everybody's vote.</summary>
+    /// <summary>Installs the next view with all members and all their votes.</summary>
     internal void Install(params AgentId[] barred)
     {
         MemberView view = MemberView.Of(

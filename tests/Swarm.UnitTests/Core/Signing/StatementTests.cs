@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core.Signing;
 
-/// <summary>What is signed: two things that differ in anything have different statements.</summary>
+/// <summary>Values that differ in any field have different signed statements.</summary>
 public sealed class StatementTests
 {
     [Fact]
@@ -48,7 +48,7 @@ public sealed class StatementTests
         Assert.Equal(statements.Length, statements.Distinct().Count());
     }
 
-    // Few values of each, so that equal ones and those that differ in one thing come often.
+    // Small ranges make equal and nearly equal pairs frequent.
     private static Gen<SignedVote> SmallVotes =>
         from numbers in Gen.Choose(0, 1).ArrayOf(7)
         select new SignedVote(

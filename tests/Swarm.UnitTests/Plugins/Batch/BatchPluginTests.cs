@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Plugins.Batch;
 
-/// <summary>What becomes of jobs when something fails around their submission.</summary>
+/// <summary>Failures around job submission.</summary>
 public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
@@ -225,12 +225,12 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
     private static ActivitySpec Elements(int count, string atOnce = "") =>
         s_job with { Options = new Dictionary<string, string> { ["elements"] = $"{count}", ["at-once"] = atOnce } };
 
-    // The agent dies while the array waits; it has ended when the next process comes.
+    // The agent dies while the array is queued, and the array ends before the next process starts.
     private async Task<PluginOutcome?> DieAndAttachAsync()
     {
         using CancellationTokenSource death = new();
         Task<PluginOutcome> run = ExecuteAsync(s_array, ct: death.Token);
-        while (!_told.Any(line => line.Contains("waits as job", StringComparison.Ordinal)))
+        while (!_told.Any(line => line.Contains("queued as job", StringComparison.Ordinal)))
         {
             await Task.Yield();
         }

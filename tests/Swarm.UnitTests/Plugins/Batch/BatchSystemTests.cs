@@ -8,10 +8,9 @@ using Xunit;
 namespace Swarm.UnitTests.Plugins.Batch;
 
 /// <summary>
-/// What batch systems print. Slurm's lines were printed by Slurm 22.05.8, except those with CODE:SIGNAL, which
-/// follow the source of 23.02. Of the others, a line with a source has the
-/// values that a real installation printed there (OWNER/REPOSITORY#ISSUE at GitHub), in the columns that we ask for;
-/// the rest follow their manuals.
+/// Parsing of batch system output. The Slurm lines come from Slurm 22.05.8, except those with CODE:SIGNAL, which follow
+/// the source of 23.02. For other systems, a line with a source (OWNER/REPOSITORY#ISSUE on GitHub) has the values that
+/// a real installation printed, in the columns that Swarm requests; the rest follow the manuals.
 /// </summary>
 public sealed class BatchSystemTests
 {

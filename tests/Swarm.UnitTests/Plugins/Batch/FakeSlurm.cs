@@ -3,20 +3,20 @@ using Swarm.Plugins;
 
 namespace Swarm.UnitTests.Plugins.Batch;
 
-/// <summary>What Slurm's commands say, without Slurm: its jobs stay as they are until they are canceled.</summary>
+/// <summary>Fakes Slurm's commands. Jobs keep their state until they are canceled.</summary>
 internal sealed class FakeSlurm : IProcessRunner
 {
     private readonly Lock _gate = new();
     private readonly SortedDictionary<int, Job> _jobs = [];
     private readonly List<string> _calls = [];
 
-    /// <summary>In which state jobs are from the moment that they are submitted.</summary>
+    /// <summary>The state of newly submitted jobs.</summary>
     internal string State { get; set; } = "PENDING";
 
-    /// <summary>How many of the next listings get no answer.</summary>
+    /// <summary>How many of the next listings fail.</summary>
     internal int Silences { get; set; }
 
-    /// <summary>The submission that is refused for good.</summary>
+    /// <summary>The ordinal of the submission that is permanently refused.</summary>
     internal int Refused { get; set; }
 
     /// <summary>How many unfinished jobs and elements the user may have.</summary>
@@ -34,13 +34,13 @@ internal sealed class FakeSlurm : IProcessRunner
         }
     }
 
-    /// <summary>Whether it tells no ids of new jobs.</summary>
+    /// <summary>Whether sbatch omits the job id.</summary>
     internal bool IsQuiet { get; set; }
 
-    /// <summary>What happens while the answer to a listing is on its way.</summary>
+    /// <summary>Runs after a listing is written, before it is returned.</summary>
     internal Action WhileListing { get; set; } = () => { };
 
-    /// <summary>What was submitted and canceled.</summary>
+    /// <summary>The sbatch and scancel calls so far.</summary>
     internal string[] Calls
     {
         get
@@ -52,7 +52,7 @@ internal sealed class FakeSlurm : IProcessRunner
         }
     }
 
-    /// <summary>All jobs end well.</summary>
+    /// <summary>Completes all jobs.</summary>
     internal void EndAll()
     {
         lock (_gate)
@@ -64,7 +64,7 @@ internal sealed class FakeSlurm : IProcessRunner
         }
     }
 
-    /// <summary>Adds a job that somebody submitted before.</summary>
+    /// <summary>Adds a job that was submitted earlier.</summary>
     internal void Add(int id, string name, string state) => _jobs[id] = new Job(name, state, 0);
 
     public ValueTask<ProcessResult> RunAsync(ProcessSpec process, CancellationToken cancellationToken)
