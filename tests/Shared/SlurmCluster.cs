@@ -4,15 +4,15 @@ using System.Net;
 namespace Swarm.Tests;
 
 /// <summary>
-/// A private Slurm cluster on this host: one controller and virtual nodes, on free ports, as children of the test. Its
-/// end cancels all jobs and ends every process of it by its number.
+/// A private Slurm cluster on this host: one controller and virtual nodes on free ports. Disposal cancels all jobs and
+/// kills its processes by PID.
 /// </summary>
 internal sealed class SlurmCluster : IAsyncDisposable
 {
-    /// <summary>The programs it needs.</summary>
+    /// <summary>The required programs.</summary>
     internal static readonly string[] Tools = ["slurmctld", "slurmd", "munged", "sbatch"];
 
-    /// <summary>How many cores each node says it has, whatever this host has.</summary>
+    /// <summary>The core count that each node reports, regardless of the host.</summary>
     internal const int CoresOfNode = 4;
 
     private const string Groups = "/sys/fs/cgroup/memory";
@@ -29,30 +29,30 @@ internal sealed class SlurmCluster : IAsyncDisposable
     private Process? _munge;
     private Process? _controller;
 
-    // Groups are named after nodes alone, so of clusters side by side only one may have them.
+    // Slurm names cgroups after nodes only, so only one of several concurrent clusters may use them.
     private readonly bool _hasGroups;
 
     private SlurmCluster(bool isManaged) => _hasGroups = isManaged && WatchesMemory;
 
-    /// <summary>The configuration, by which every program finds the cluster: the value of <c>SLURM_CONF</c>.</summary>
+    /// <summary>The value of <c>SLURM_CONF</c>.</summary>
     internal string Configuration => Path.Combine(_folder, "slurm.conf");
 
     /// <summary>
-    /// Whether the kernel can end a job of a managed cluster for its memory: this Slurm does it by groups of version 1.
+    /// Whether the kernel can enforce a managed cluster's memory limits. This Slurm needs cgroups v1 for that.
     /// </summary>
     internal static bool WatchesMemory => File.Exists($"{Groups}/memory.limit_in_bytes");
 
-    /// <summary>How much the controller has logged.</summary>
+    /// <summary>The size of the controller's log.</summary>
     internal long LoggedBytes => new FileInfo(Log).Length;
 
     private string Log => $"{_folder}/log/slurmctld.log";
 
-    /// <summary>Starts a cluster and waits until all of its nodes are idle.</summary>
-    /// <param name="nodes">How many there are.</param>
-    /// <param name="graceSeconds">How long a job may go on that was asked to end.</param>
+    /// <summary>Starts a cluster and waits until all its nodes are idle.</summary>
+    /// <param name="nodes">The number of nodes.</param>
+    /// <param name="graceSeconds">The time between SIGTERM and SIGKILL.</param>
     /// <param name="isManaged">
-    /// Whether it has what sites have: accounts and their limits, accelerators (which are none), features, memory that
-    /// the kernel watches, and the partition <c>urgent</c>, which takes its machines from the others.
+    /// Whether to add accounts and limits, fake GPUs, features, kernel memory limits and the preempting partition
+    /// <c>urgent</c>.
     /// </param>
     internal static async Task<SlurmCluster> StartAsync(int nodes, int graceSeconds = 2, bool isManaged = false)
     {
@@ -84,7 +84,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Runs one of Slurm's programs; the answer is what it printed.</summary>
+    /// <summary>Runs a Slurm command and returns its output.</summary>
     internal async Task<string> AskAsync(string program, params string[] arguments)
     {
         using Process process = Start(program, arguments);
@@ -99,20 +99,19 @@ internal sealed class SlurmCluster : IAsyncDisposable
     internal async Task<string[]> JobsAsync() =>
         (await AskAsync("squeue", "-h", "-o", "%i")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>Starts the controller, or starts it again.</summary>
+    /// <summary>Starts or restarts the controller.</summary>
     internal void StartController() => _controller = StartDaemon("slurmctld", "-D", "-f", Configuration);
 
-    /// <summary>kill -9 for the controller.</summary>
     internal async Task KillControllerAsync() => await EndAsync(_controller);
 
-    /// <summary>kill -9 for a node's daemon, and the controller is told that the node is lost.</summary>
+    /// <summary>Kills a node's daemon and marks the node as down.</summary>
     internal async Task LoseNodeAsync(string name)
     {
         await EndAsync(_nodes[int.Parse(name[1..]) - 1]);
         await AskAsync("scontrol", "update", $"nodename={name}", "state=down", "reason=lost");
     }
 
-    /// <summary>Waits for something that the cluster does.</summary>
+    /// <summary>Polls until a condition holds; a timeout reports the controller's log.</summary>
     internal async Task HoldsAsync(Func<Task<bool>> condition, string what)
     {
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(50));
@@ -153,7 +152,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    // Daemons that are killed leave their groups behind; a group is busy until the last process in it is gone.
+    // Killed daemons leave their cgroups behind. A cgroup is busy until its last process exits.
     private static bool RemoveGroups()
     {
         try
@@ -182,7 +181,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
         }
     }
 
-    // What a lost node ran goes on without its daemon. It carries our configuration in its environment.
+    // The jobs of a lost node outlive its daemon. They have this cluster's SLURM_CONF in their environment.
     private void EndStrays()
     {
         foreach (Process process in Process.GetProcesses())
@@ -200,20 +199,19 @@ internal sealed class SlurmCluster : IAsyncDisposable
                 catch (Exception gone) when (gone is IOException or UnauthorizedAccessException
                     or InvalidOperationException)
                 {
-                    // It ended by itself.
+                    // The process has already exited.
                 }
             }
         }
     }
 
-    // Daemons tell all that they log to their terminal as well. A pipe that nobody reads is full after some hundred
-    // jobs, and who writes into it then stands still.
+    // Daemons also log to their terminal. An unread pipe fills after a few hundred jobs and blocks the daemon.
     internal Process StartDaemon(string program, params string[] arguments) =>
         Start("/bin/sh", ["-c", "exec \"$@\" >/dev/null 2>&1", "sh", program, .. arguments]);
 
     private Process Start(string program, params string[] arguments)
     {
-        // Its daemons lie in folders that only root has on its PATH; env becomes the program.
+        // The daemons are in folders that only root has on its PATH. env execs the program.
         ProcessStartInfo start = new("/usr/bin/env", [program, .. arguments])
         {
             RedirectStandardOutput = true,
@@ -288,7 +286,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
         return accounting;
     }
 
-    // Accelerators must be devices: these every machine has.
+    // GPUs must be device files, and these exist on every machine.
     private string WriteManaged(SlurmAccounting accounting)
     {
         File.WriteAllText($"{_folder}/gres.conf", "Name=gpu File=/dev/zero\nName=gpu File=/dev/full\n");

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>Attempts that continue from a checkpoint or with raised limits, at whole agents.</summary>
+/// <summary>Attempts that continue from a checkpoint or with raised limits, on full agents.</summary>
 public sealed class CheckpointTests
 {
     // The first attempt saves its state and waits; a later one finds the state, must be able to write it, and ends.

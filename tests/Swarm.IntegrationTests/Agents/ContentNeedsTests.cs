@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>What the log says that an agent must keep, and that a store with a budget lives by it.</summary>
+/// <summary>The content that the log requires an agent to keep, and eviction from a store with a budget.</summary>
 public sealed class ContentNeedsTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);

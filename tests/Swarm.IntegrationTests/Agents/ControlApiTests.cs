@@ -27,7 +27,9 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>The gRPC server of a real agent: guard, limits, callers, counting, logs, reflection and health.</summary>
+/// <summary>
+/// The gRPC server of a real agent: request validation, limits, authentication, counters, logs, reflection and health.
+/// </summary>
 public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFixture<ControlApiTests.OneAgent>
 {
     private const string Submit = "/swarm.v1.Control/Submit";

@@ -13,7 +13,7 @@ using V1 = Swarm.Protocol.V1;
 namespace Swarm.IntegrationTests.Agents;
 
 /// <summary>
-/// What comes over the socket is no better than what comes over the port. <c>SWARM_FUZZ=SEEDS</c> spoils more.
+/// Fuzzes the control socket, whose input is as untrusted as the port's. <c>SWARM_FUZZ=SEEDS</c> runs more seeds.
 /// </summary>
 public sealed class HostileControlTests
 {
@@ -21,7 +21,7 @@ public sealed class HostileControlTests
     private const int AtOnce = 50;
     private const int PrefixBytes = 5;
 
-    // Requests that an agent once took for a fault of its own, and what it says of them now.
+    // Regression corpus: requests that must be refused as invalid, with the expected reasons.
     private static readonly (string Method, string Hex, string Reason)[] s_corpus =
     [
         // Field 2 of a submission is a digest. It claims almost 2 GiB, and so does an unknown field in it.
@@ -75,7 +75,7 @@ public sealed class HostileControlTests
 
     private static bool IsFault(string words) => words.Contains("The server failed", StringComparison.Ordinal);
 
-    // Of all methods but those that stop or drain. A campaign is spoiled in itself, and starts no programs.
+    // Covers every method except those that stop or drain. The campaign is mutated separately and starts no programs.
     private static (string, IMessage)[] Requests(int number, Random random)
     {
         V1.OwnerProof proof = new() { Certificates = { Noise(40) }, Signature = Noise(64) };
@@ -149,7 +149,7 @@ public sealed class HostileControlTests
         };
         if (method == "WatchCampaign")
         {
-            // Without a name it watches the last campaign, a spoiled one, which need not end.
+            // Without a name it watches the last campaign, which is mutated and may never end.
             request.Headers.Add("grpc-timeout", "2S");
         }
 

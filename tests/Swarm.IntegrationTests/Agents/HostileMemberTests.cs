@@ -16,7 +16,7 @@ using ShowCampaignRequest = Swarm.Protocol.V1.ShowCampaignRequest;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>What one member puts into the log for good, the others read for good: it must not end them.</summary>
+/// <summary>Log entries are permanent, so a bad entry from one member must not crash the others.</summary>
 public sealed class HostileMemberTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);

@@ -22,7 +22,7 @@ using Digest = Swarm.Model.Digest;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>A whole agent in this process: its port, its socket, its hands and its loop, at a real broker.</summary>
+/// <summary>A full in-process agent, with its port, socket, adapters and loop, connected to a real broker.</summary>
 internal sealed class LiveAgent : IAsyncDisposable
 {
     private const int PieceBytes = 256 * 1024;
@@ -55,7 +55,7 @@ internal sealed class LiveAgent : IAsyncDisposable
 
     internal Protocol.V1.Control.ControlClient Client => new(Invoker);
 
-    /// <summary>What it and the libraries have logged.</summary>
+    /// <summary>The log entries of the agent and its libraries.</summary>
     internal LogCollector Log => _app.Services.GetServices<ILoggerProvider>().OfType<LogCollector>().Single();
 
     /// <summary>The paths of all gRPC methods that it serves.</summary>
@@ -84,18 +84,18 @@ internal sealed class LiveAgent : IAsyncDisposable
         return live;
     }
 
-    /// <summary>Waits until these are the members in its eyes.</summary>
+    /// <summary>Waits until the agent's view holds exactly these members.</summary>
     internal Task SeesAsync(params string[] names) => Until.HoldsAsync(
         async () => (await AskAsync(core => core.Queries.View.Members.Select(member => member.Agent.Text).ToArray()))
             .SequenceEqual(names.Order()),
         s_patience,
         $"{Name} sees {string.Join(", ", names)}");
 
-    /// <summary>What its core believes.</summary>
+    /// <summary>Queries the agent's core.</summary>
     internal Task<T> AskAsync<T>(Func<AgentCore, T> question) =>
         Get<ICoreReader>().QueryAsync((core, _) => question(core), CancellationToken.None).WaitAsync(s_patience);
 
-    /// <summary>Puts content over its socket.</summary>
+    /// <summary>Uploads content over the socket.</summary>
     internal async Task<PutReply> PutAsync(byte[] content)
     {
         using CancellationTokenSource limit = new(s_patience);
@@ -114,13 +114,13 @@ internal sealed class LiveAgent : IAsyncDisposable
         }
         catch (RpcException)
         {
-            // The status says why it reads no more.
+            // The call's status says why the agent stopped reading.
             await call;
             throw;
         }
     }
 
-    /// <summary>Submits a campaign over its socket, perhaps one for an agent that is still to come.</summary>
+    /// <summary>Submits a campaign, optionally one that no current member can run.</summary>
     internal Task<SubmitReply> SubmitAsync(CampaignGraph graph, bool allowUnplaceable = false) =>
         SubmitAsync(new SubmitRequest
         {
@@ -128,45 +128,40 @@ internal sealed class LiveAgent : IAsyncDisposable
             AllowUnplaceable = allowUnplaceable,
         });
 
-    /// <summary>Submits a campaign over its socket as a client wrote it.</summary>
+    /// <summary>Submits a raw request.</summary>
     internal Task<SubmitReply> SubmitAsync(SubmitRequest request) =>
         CallAsync(Client.SubmitAsync, request);
 
-    /// <summary>Asks over its socket what plugins and movers it has.</summary>
     internal Task<ListPluginsReply> PluginsAsync() =>
         CallAsync(Client.ListPluginsAsync, new ListPluginsRequest());
 
-    /// <summary>Asks over its socket how it is.</summary>
     internal Task<AgentStatusReply> StatusAsync() =>
         CallAsync(Client.AgentStatusAsync, new AgentStatusRequest());
 
-    /// <summary>Asks over its socket what came to it, for one campaign or for all.</summary>
+    /// <summary>Lists the agent's transfers, for one campaign or for all.</summary>
     internal async Task<IReadOnlyList<LinkTraffic>> TransfersAsync(string campaign = "") =>
         (await CallAsync(
             Client.TransfersAsync, new TransfersRequest { Campaign = campaign })).Links;
 
-    /// <summary>Asks over its socket where a campaign stands.</summary>
     internal Task<ShowCampaignReply> ShowAsync(ShowCampaignRequest request) =>
         CallAsync(Client.ShowCampaignAsync, request);
 
-    /// <summary>Asks over its socket what is known of an activity.</summary>
     internal Task<ActivityReply> ShowAsync(ActivityRequest request) =>
         CallAsync(Client.ShowActivityAsync, request);
 
-    /// <summary>Asks over its socket why an activity stands where it does.</summary>
     internal async Task<IReadOnlyList<string>> ExplainAsync(CampaignId campaign, string activity) =>
         (await CallAsync(
             Client.ExplainActivityAsync,
             new ActivityRequest { Campaign = campaign.Text, Activity = activity })).Reasons;
 
-    /// <summary>Runs a campaign to its end.</summary>
+    /// <summary>Runs a campaign to completion.</summary>
     internal async Task<CampaignQueries> RunAsync(CampaignGraph graph)
     {
         await SubmitAsync(graph);
         return await EndOfAsync(graph.Id);
     }
 
-    /// <summary>Waits until a campaign has ended, and for what it publishes here.</summary>
+    /// <summary>Waits until a campaign has ended and this agent has published its outputs.</summary>
     internal async Task<CampaignQueries> EndOfAsync(CampaignId campaign)
     {
         CampaignQueries? reading = null;
@@ -179,17 +174,16 @@ internal sealed class LiveAgent : IAsyncDisposable
         return reading!;
     }
 
-    /// <summary>Whether it holds content.</summary>
     internal bool Holds(Digest digest) => Store.SizeOf(digest) is not null;
 
-    /// <summary>A file below its root, or null.</summary>
+    /// <summary>Reads a file below the agent's root, or returns null.</summary>
     internal string? Read(string path)
     {
         string place = Path.Combine(Options.Fabric.Root, path);
         return File.Exists(place) ? File.ReadAllText(place) : null;
     }
 
-    /// <summary>Ends it without a word to anybody, as a crash would.</summary>
+    /// <summary>Stops the agent without leaving the swarm, as a crash would.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_isOver)

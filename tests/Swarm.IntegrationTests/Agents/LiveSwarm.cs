@@ -5,7 +5,7 @@ using Swarm.IntegrationTests.Support;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>Agents in this process that share a broker in another one, so that any of them can be lost.</summary>
+/// <summary>In-process agents that share an external broker, so that any of them can fail.</summary>
 internal sealed class LiveSwarm : IAsyncDisposable
 {
     private readonly TempFolder _folder = new();
@@ -20,7 +20,7 @@ internal sealed class LiveSwarm : IAsyncDisposable
 
     internal NatsServer Broker => _broker;
 
-    /// <summary>Starts agents, which then all see each other.</summary>
+    /// <summary>Starts agents and waits until they share a view.</summary>
     internal static async Task<LiveSwarm> StartAsync(params string[] names)
     {
         LiveSwarm swarm = new(await NatsServer.StartAsync());
@@ -40,10 +40,10 @@ internal sealed class LiveSwarm : IAsyncDisposable
         }
     }
 
-    /// <summary>Starts one more, or one that was lost, on what it left behind.</summary>
-    /// <param name="name">Its name.</param>
-    /// <param name="change">What is unusual in how it treats data.</param>
-    /// <param name="stand">Puts something before its port; gives the port at which others are to reach it.</param>
+    /// <summary>Starts a new agent, or restarts a failed one on its existing state.</summary>
+    /// <param name="name">The agent name.</param>
+    /// <param name="change">Adjusts the data plane options.</param>
+    /// <param name="stand">Puts a proxy in front of the agent's port and returns the port to advertise.</param>
     internal async Task<LiveAgent> AddAsync(
         string name, Func<FabricOptions, FabricOptions>? change = null, Func<int, int>? stand = null)
     {
@@ -73,7 +73,7 @@ internal sealed class LiveSwarm : IAsyncDisposable
         return _agents[name];
     }
 
-    /// <summary>Ends an agent without a word to anybody.</summary>
+    /// <summary>Stops an agent as a crash would.</summary>
     internal async Task LoseAsync(string name)
     {
         if (_agents.Remove(name, out LiveAgent? agent))
@@ -82,7 +82,7 @@ internal sealed class LiveSwarm : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits until the others go on without those that were lost.</summary>
+    /// <summary>Waits until the failed agents are removed from every view.</summary>
     internal async Task GoesOnAsync()
     {
         foreach (LiveAgent agent in _agents.Values)

@@ -8,7 +8,7 @@ using CampaignOwner = Swarm.Core.Authorisation.CampaignOwner;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>What programs say, asked of an agent that does not run them.</summary>
+/// <summary>Reading task output through an agent that does not run the task.</summary>
 public sealed class LogsTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
@@ -26,7 +26,7 @@ public sealed class LogsTests
 
         Task<string> following = TextOf(alpha.Get<ActivityRequestHandler>().LogsAsync(request, owner, limit.Token));
 
-        // Its loop answers in order: the one who follows was heard when this is.
+        // The loop answers in order, so the follow request has been handled when this query returns.
         await alpha.AskAsync(_ => true);
         await swarm.AddAsync("beta");
 

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>What an agent says of its plugins and movers.</summary>
+/// <summary>The agent's list of plugins and movers.</summary>
 public sealed class PluginListTests
 {
     [RequiresTool("nats-server")]
@@ -15,12 +15,12 @@ public sealed class PluginListTests
 
         Assert.Equal(
             [
-                "http: fetches https://, fetches http://, costs 0.1 s, for 1,000 files 100 s",
-                "rsync: fetches and sends rsync://, costs 0.1 s, for 1,000 files 0.2 s",
-                "rsync-ssh: fetches and sends sftp://, costs 1 s, for 1,000 files 1.1 s",
-                "sftp: fetches and sends sftp://, costs 1.5 s, for 1,000 files 6.5 s",
-                "globus: fetches and sends globus://, costs 10 s, for 1,000 files 11 s",
-                "s3: costs 0.1 s, for 1,000 files 20.1 s", // It reaches no place until it is configured.
+                "http: fetches https://, fetches http://, overhead 0.1 s, for 1,000 files 100 s",
+                "rsync: fetches and sends rsync://, overhead 0.1 s, for 1,000 files 0.2 s",
+                "rsync-ssh: fetches and sends sftp://, overhead 1 s, for 1,000 files 1.1 s",
+                "sftp: fetches and sends sftp://, overhead 1.5 s, for 1,000 files 6.5 s",
+                "globus: fetches and sends globus://, overhead 10 s, for 1,000 files 11 s",
+                 "s3: overhead 0.1 s, for 1,000 files 20.1 s", // No schemes until it is configured.
             ],
             movers.Select(one => $"{one.Name}: {string.Join(", ", one.Offers)}"));
     }

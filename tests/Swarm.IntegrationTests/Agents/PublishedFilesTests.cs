@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>What activities left is shown to the last file, whoever is asked.</summary>
+/// <summary>Every agent lists all published files.</summary>
 public sealed class PublishedFilesTests
 {
     [RequiresTool("nats-server")]

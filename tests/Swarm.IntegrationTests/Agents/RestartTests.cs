@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>An agent that is started again on what an earlier process of it left behind.</summary>
+/// <summary>An agent restarted on the state of its previous process.</summary>
 public sealed class RestartTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
@@ -19,7 +19,7 @@ public sealed class RestartTests
             Orders.Sh("make", "echo 1 > x; mkdir d; echo 2 > d/y", "x", "d") with { Placement = new("alpha") });
         string folder = Path.Combine(swarm["alpha"].Options.Fabric.Root, "campaigns", graph.Id.Text, "make");
 
-        // Nothing can be published where folders are in the way: as far as anybody sees, the process ended before.
+        // Folders at the destinations block publishing, which looks like a crash before publication.
         Directory.CreateDirectory(Path.Combine(folder, "x"));
         Directory.CreateDirectory(Path.Combine(folder, "d", "y"));
         Assert.Equal(ActivityState.Completed, (await swarm["alpha"].RunAsync(graph)).State);

@@ -9,7 +9,9 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>Resumed campaigns and repeatable activities at whole agents. Each run adds its name to a journal.</summary>
+/// <summary>
+/// Resumed campaigns and repeatable activities on full agents. Each run appends its name to a journal.
+/// </summary>
 public sealed class ResumeTests : IDisposable
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);

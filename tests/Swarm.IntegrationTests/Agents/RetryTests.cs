@@ -11,7 +11,7 @@ using Digest = Swarm.Model.Digest;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>Who is told that a campaign is tried anew does not see its old end any more.</summary>
+/// <summary>After a retry is acknowledged, the client no longer sees the campaign's previous end.</summary>
 public sealed class RetryTests
 {
     [RequiresTool("nats-server")]
@@ -34,7 +34,7 @@ public sealed class RetryTests
         await pool.Appended;
     }
 
-    /// <summary>A log whose entries are read a while after they were stored.</summary>
+    /// <summary>A log whose entries become readable some time after they are acknowledged.</summary>
     private sealed class LatePool(IEventLog pool) : IEventLog
     {
         private static readonly TimeSpan s_late = TimeSpan.FromMilliseconds(500);

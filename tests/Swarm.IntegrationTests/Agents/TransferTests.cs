@@ -8,7 +8,7 @@ using Digest = Swarm.Model.Digest;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>What travels between whole agents, and what they tell of it.</summary>
+/// <summary>Transfers between full agents, and their statistics.</summary>
 public sealed class TransferTests
 {
     private const int LongBytes = 8 << 20;
@@ -50,7 +50,7 @@ public sealed class TransferTests
         Assert.Equal(graphs[1].Id.Text, Assert.Single(await beta.TransfersAsync(graphs[1].Id.Text)).CampaignId);
         Assert.Equal(0, (await swarm["alpha"].StatusAsync()).Quarantined);
         Assert.Equal(1, (await beta.StatusAsync()).Quarantined);
-        string damage = $"'x' (content {made.Short}) was damaged on the disk of beta, found at ";
+        string damage = $"'x' (content {made.Short}) was corrupt on the disk of beta, found at ";
         foreach (string activity in new[] { "make", "use" })
         {
             IReadOnlyList<string> reasons = await beta.ExplainAsync(graphs[1].Id, activity);
@@ -58,7 +58,7 @@ public sealed class TransferTests
         }
     }
 
-    // Made of zeros: the same length is the same content.
+    // The file holds zeros, so equal lengths mean equal content.
     private static CampaignGraph Moving(int sizeBytes) => Orders.Graph(
         [],
         Orders.Sh("make", $"head -c {sizeBytes} /dev/zero > x", "x") with { Placement = new("alpha") },

@@ -12,7 +12,7 @@ using ErrorCode = Swarm.Model.ErrorCode;
 
 namespace Swarm.IntegrationTests.Agents;
 
-/// <summary>What is too large for the broker lies at two agents before anybody is told that it is safe.</summary>
+/// <summary>An upload that is too large for the broker is stored on two agents before it is acknowledged.</summary>
 public sealed class UploadTests
 {
     private const int LargeBytes = (64 << 20) + 1;
@@ -81,9 +81,9 @@ public sealed class UploadTests
         PutReply put = await swarm["alpha"].PutAsync(content);
         SubmitReply accepted = await swarm["alpha"].SubmitAsync(Reading(digest, swarm["alpha"].Name));
 
-        Assert.Contains("lies on alpha only", put.Warning, StringComparison.Ordinal);
+        Assert.Contains("is stored on alpha only", put.Warning, StringComparison.Ordinal);
         string warning = Assert.Single(accepted.Warnings);
-        Assert.Contains("'big.bin': a file of 64 MiB lies on alpha only", warning, StringComparison.Ordinal);
+        Assert.Contains("'big.bin': a file of 64 MiB is stored on alpha only", warning, StringComparison.Ordinal);
     }
 
     [RequiresTool("nats-server")]
@@ -94,7 +94,7 @@ public sealed class UploadTests
 
         PutReply put = await swarm["alpha"].PutAsync(Large(4).Content);
 
-        Assert.Contains("lies on alpha only (beta has no copy: ", put.Warning, StringComparison.Ordinal);
+        Assert.Contains("is stored on alpha only (beta has no copy: ", put.Warning, StringComparison.Ordinal);
         Assert.Contains("fabric.contentMaxBytes", put.Warning, StringComparison.Ordinal);
     }
 

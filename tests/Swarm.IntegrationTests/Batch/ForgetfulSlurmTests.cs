@@ -10,8 +10,8 @@ using Xunit;
 namespace Swarm.IntegrationTests.Batch;
 
 /// <summary>
-/// A controller that forgets jobs, or answers late or not at all: scripted commands stand first on PATH, and each
-/// listing gives the next of the answers that a test wrote.
+/// A controller that forgets jobs or responds late or never. Scripted commands come first on PATH, and each listing
+/// returns the test's next response.
 /// </summary>
 public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
 {
@@ -47,11 +47,11 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
         ActivityOutcome.Failed failed = await SiteWith(Forgotten).Fail(
             Orders.Single(Job($"touch {_tools.Below("ran")}")));
 
-        Assert.Equal((ErrorCode.JobLost, "Slurm does not know job 7 any more"), (failed.Code, failed.Message));
+        Assert.Equal((ErrorCode.JobLost, "Slurm no longer knows job 7"), (failed.Code, failed.Message));
         Assert.InRange(Listings(), 3, int.MaxValue);
         Assert.Equal("7\n", File.ReadAllText(_tools.Below("canceled")));
 
-        // The controller remembers it after all.
+        // The controller runs the job after all.
         using Process late = Process.Start("sh", _tools.Below("copy"));
         await late.WaitForExitAsync();
         Assert.NotEqual(0, late.ExitCode);
@@ -87,7 +87,7 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
         Assert.Equal(2, Listings());
         Assert.Contains(
             site.Seen.OfType<AgentInput.RunAdvanced>(),
-            told => told.Report.Note.Contains("does not answer: it took too long", StringComparison.Ordinal));
+            told => told.Report.Note.Contains("is not responding: it timed out", StringComparison.Ordinal));
         Assert.False(File.Exists(_tools.Below("canceled")));
     }
 
@@ -111,7 +111,7 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
         Directory.CreateDirectory(inTheWay);
         Task<ActivityOutcome> end = site.Start(Orders.Single(Job("echo 1 > x")));
         while (!end.IsCompleted && !site.Seen.OfType<AgentInput.RunAdvanced>().Any(
-            told => told.Report.Note.Contains("does not answer", StringComparison.Ordinal)))
+            told => told.Report.Note.Contains("is not responding", StringComparison.Ordinal)))
         {
             await Task.Yield();
         }
@@ -159,7 +159,7 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
         RunOrder order = Orders.Single(Job("echo 1 > x"));
         Task<ActivityOutcome> first = site.Start(order);
         while (!site.Seen.OfType<AgentInput.RunAdvanced>().Any(
-            told => told.Report.Note.Contains("is job 7", StringComparison.Ordinal)))
+            told => told.Report.Note.Contains("as job 7", StringComparison.Ordinal)))
         {
             await Task.Yield();
         }

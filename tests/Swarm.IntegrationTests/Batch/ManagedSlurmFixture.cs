@@ -1,6 +1,6 @@
 namespace Swarm.IntegrationTests.Batch;
 
-/// <summary>The same with all that sites have, for who is root.</summary>
+/// <summary>A cluster with accounting, limits and preemption. Requires root.</summary>
 public sealed class ManagedSlurmFixture : SlurmFixture
 {
     private protected override bool IsManaged => true;

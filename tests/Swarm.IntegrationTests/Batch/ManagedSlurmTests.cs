@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Batch;
 
-/// <summary>What a site gives out and forbids: accounts, limits, accelerators, licences, and others' urgency.</summary>
+/// <summary>Site policies: accounts, limits, GPUs, licences and preemption.</summary>
 public sealed class ManagedSlurmTests(ManagedSlurmFixture slurm)
     : TestOnCluster(slurm), IClassFixture<ManagedSlurmFixture>
 {
@@ -37,7 +37,7 @@ public sealed class ManagedSlurmTests(ManagedSlurmFixture slurm)
                 "sacct", "-n", "-P", "-X", "-j", id, "-o", "account,qos,state,alloctres"))
                 is { } paid && paid.StartsWith("lab42|one-job|COMPLETED|", StringComparison.Ordinal)
                 && paid.Contains("gres/gpu=2", StringComparison.Ordinal),
-            "it is in the books");
+            "sacct lists the job");
     }
 
     [RequiresTool("slurmctld", "slurmd", "slurmdbd", "mariadbd", AsRoot = true)]
@@ -86,7 +86,7 @@ public sealed class ManagedSlurmTests(ManagedSlurmFixture slurm)
     [RequiresTool("slurmctld", "slurmd", "slurmdbd", "mariadbd", AsRoot = true)]
     public async Task A_job_that_the_cluster_ends_for_its_time_or_memory_is_told_as_that()
     {
-        // Slurm counts walltimes in minutes; who runs it may shorten one.
+        // Slurm counts walltimes in minutes, but an administrator can shorten one.
         Task<ActivityOutcome.Failed> slow = _site.Fail(Orders.Single(Job(
             "scontrol update jobid=$SLURM_JOB_ID endtime=now+5; sleep 300", ("walltime", "0:01:00"))));
         Task<ActivityOutcome.Failed> greedy = _site.Fail(Orders.Single(Job(
@@ -132,7 +132,7 @@ public sealed class ManagedSlurmTests(ManagedSlurmFixture slurm)
         }
     }
 
-    // The first of two jobs goes on until the second one says why it waits; then both run.
+    // The first job runs until the second reports why it is queued; then both complete.
     private async Task WaitsFor(string reason, (string, string) option)
     {
         string gate = Path.Combine(_site.Root, "gate");

@@ -1,12 +1,11 @@
 namespace Swarm.IntegrationTests.Batch;
 
 /// <summary>
-/// The commands of LSF, PBS and Flux as scripts: they print what the manuals say, and run a job while they are asked
-/// about it for the second time.
+/// Scripted LSF, PBS and Flux commands. They print what the manuals describe, and run a job during its second listing.
 /// </summary>
 internal static class ScriptedBatch
 {
-    // A job is a file job.NUMBER.INDEX with its name and script; a file beside it has the exit code when it was run.
+    // A job is a file job.NUMBER.INDEX with its name and script. A sibling file holds the exit code once it has run.
     private const string Submit = """
         #!/bin/sh
         cd "$(dirname "$0")"; exec 9>lock; flock 9; for script; do :; done
@@ -43,7 +42,7 @@ internal static class ScriptedBatch
             echo "Job <$n> is submitted to default queue <normal>."
             """,
 
-        // Of many a job that was killed LSF has no exit code.
+        // LSF reports no exit code for many killed jobs.
         ["bjobs"] = List + """
             say() { echo "$n|$i|$1|${2:--}|-|-|hostA|$name"; }
             waiting() { say PEND; }; running() { say RUN; }

@@ -7,7 +7,9 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Batch;
 
-/// <summary>LSF, PBS and Flux by <see cref="ScriptedBatch">scripted commands</see> that stand first on PATH.</summary>
+/// <summary>
+/// LSF, PBS and Flux through <see cref="ScriptedBatch">scripted commands</see> that come first on PATH.
+/// </summary>
 public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
 {
     private readonly TempFolder _tools = new();
@@ -88,7 +90,7 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
     [InlineData("flux")]
     public async Task Jobs_end_as_their_programs_do_and_are_asked_about_together(string plugin)
     {
-        // No listing ends before all are submitted: else their number would tell how slow the disk is.
+        // Listings block until all jobs are submitted; otherwise their count would depend on disk speed.
         _tools.Write("awaited", "10");
         TestSite site = _net.Add("alpha");
         ActivitySpec good = Job(plugin, "echo 1 > x") with { Outputs = [DataRef.Parse("x")] };

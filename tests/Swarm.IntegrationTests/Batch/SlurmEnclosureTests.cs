@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Batch;
 
-/// <summary>What stands around the programs of jobs of a real cluster, and what is known of them afterwards.</summary>
+/// <summary>Sandboxes, containers and resource usage of jobs on a real cluster.</summary>
 public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<SlurmFixture>, IAsyncLifetime
 {
     private readonly TestNet _net = TestNet.Create();
@@ -23,12 +23,13 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "bwrap")]
     public async Task Each_element_is_in_a_sandbox_of_its_own()
     {
-        // A machine of the cluster need not have every folder that the agent's own has.
+        // A compute node may lack folders that the agent's host has.
         _net.Private.Add("/no-such-folder/keys");
         TestSite site = _net.Add("alpha");
         site.Write("secret", "beam time");
 
-        // The elements share a log, and cat complains in pieces that would mingle: each says all in one write.
+        // The elements share a log, and cat writes its errors in pieces that would interleave, so each element writes
+        // once.
         RunOrder order = Orders.Single(Job(
             $"said=$(cat {site.Root}/secret 2>&1; touch /usr/x 2>&1); echo \"$said\" >&2; ls -A /run; "
             + "echo $SWARM_ELEMENT $LD_DEBUG > $SWARM_ELEMENT.txt",
@@ -116,13 +117,13 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
         await slurm.Cluster.HoldsAsync(
             () => Task.FromResult(File.Exists(log) && new FileInfo(log).Length > 0), "it runs");
 
-        // By this it says that it is alive; to kill it would be to kill the test.
+        // The PID registry marks the first agent as alive, and killing it would kill the test.
         File.Delete(first.Folders.RunRecords);
         TestSite second = _net.Add("alpha", fabric: new FabricOptions { Root = first.Root });
         Task<OutputManifest> run = second.Succeed(order with { Attempt = new Attempt(2) });
         await slurm.Cluster.HoldsAsync(
             () => Task.FromResult(second.Seen.OfType<AgentInput.RunAdvanced>().Any(seen =>
-                seen.Report.Note.Contains("is job", StringComparison.Ordinal))),
+                seen.Report.Note.Contains("as job", StringComparison.Ordinal))),
             "it found the job");
         File.WriteAllText(
             Path.Combine(first.Folders.Run(order.Activity, order.Attempt), "view", "job", "gate"), "");
@@ -138,7 +139,8 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
         _net.Variables["SLURM_CONF"] = cluster.Configuration;
         TestSite site = _net.Add("alpha");
 
-        // It takes longer than the cluster to tell that a job is gone, which must not be before.
+        // Saving takes longer than the cluster needs to report the job as gone, which must not happen before it is
+        // done.
         const string Line = "trap 'sleep 5; echo saved; exit' TERM; echo begun; while :; do sleep 0.1; done";
         RunOrder[] orders = [Orders.Single(Job(Line)), Orders.Single(Job(Line, ("sandbox", "yes")))];
         Array.ForEach(orders, order => _ = site.Start(order));
@@ -171,7 +173,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
 
     private async Task JobsAreInsideAsync(TempFolder folder, ExecutionOptions options)
     {
-        // Who removes a container needs more than the moment that other tests give.
+        // Removing a container needs a longer grace period than the other tests give.
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 1, graceSeconds: 30);
         _net.Variables["SLURM_CONF"] = cluster.Configuration;
         TestSite site = _net.Add("alpha", options);
@@ -252,7 +254,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
         TestSite site = _net.Add("alpha", PrivatePodman.OptionsIn(folder));
         await PrivatePodman.MakeAsync(folder, PrivatePodman.SmallImage, Path.Combine(site.Root, "image.tar"));
 
-        // It holds all until somebody takes it, for the time of many looks.
+        // tail holds its memory until the reader exits, which spans many samples.
         ActivityOutcome outcome = await site.Start(Orders.Single(InContainer(
             "head -c 200M /dev/zero | tail -c 200M | { head -c 1 >/dev/null; sleep 4; }", ("elements", "2"))));
 
@@ -262,7 +264,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
         Assert.InRange(both.WrittenBytes, 2 * Bytes, 4 * Bytes);
     }
 
-    // Where the attempt's folder is not to be seen, this writes nowhere.
+    // Writes nothing if the attempt's folder is hidden.
     private static string Forge(string line) => $"(echo '{line}' > ../../$script)";
 
     private static bool IsLeft(string process)

@@ -39,7 +39,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
             ("true", [("partition", "nope")], ErrorCode.PluginRefused, "partition"),
             ("true", [("nodes", "9")], ErrorCode.PluginRefused, "PartitionConfig"),
             ("true", [("licenses", "nope")], ErrorCode.PluginRefused, "license"),
-            ("scancel $SLURM_JOB_ID; sleep 60", [], ErrorCode.Canceled, "somebody canceled"),
+            ("scancel $SLURM_JOB_ID; sleep 60", [], ErrorCode.Canceled, "was canceled outside Swarm"),
         ];
         ActivityOutcome.Failed[] failed = await Task.WhenAll(
             ends.Select(end => _site.Fail(Orders.Single(Job(end.Line, end.Options)))));
@@ -139,7 +139,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
         {
             Outputs = [DataRef.Parse("0.txt"), DataRef.Parse("39.txt")],
 
-            // Names that the script of the job could have for its own, and some that belong to the shell.
+            // Names that the job script might use itself, and some of the shell's.
             Environment = new[] { "element", "marks", "began", "ended", "code", "heed", "IFS", "UID" }
                 .ToDictionary(name => name, name => "Fe"),
         };
@@ -162,7 +162,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
             Arguments = ["/bin/sh", "-c", "printf %s \"$1\" > $SWARM_ELEMENT.txt", "sh", "{word}"],
             Outputs = [DataRef.Parse("0.txt"), DataRef.Parse("1.txt")],
 
-            // Around each program nothing is started that would have to be found: a thousand elements would pay for it.
+            // The wrapper must start no helper from PATH, because every element of a large array would pay for it.
             Environment = new Dictionary<string, string> { ["PATH"] = "/nowhere" },
         });
         await _site.Succeed(order);
@@ -246,7 +246,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 1);
         await cluster.AskAsync("scontrol", "setdebug", "debug5");
 
-        // More than a pipe holds that nobody reads.
+        // More than an unread pipe can hold.
         await cluster.HoldsAsync(
             async () =>
             {
@@ -260,7 +260,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_job_outlives_its_controller()
     {
-        // One of its own: a controller that was killed may give ids anew that its nodes remember.
+        // A separate cluster: a killed controller may reuse job ids that its nodes remember.
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 1);
         _net.Variables["SLURM_CONF"] = cluster.Configuration;
         TestSite site = _net.Add("beta");
@@ -268,13 +268,13 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
         string line = $"echo > {site.Root}/begun; while [ ! -e {gate} ]; do sleep 0.1; done; echo 1 > x";
         Task<OutputManifest> run = site.Succeed(Orders.Single(Job(line) with { Outputs = [DataRef.Parse("x")] }));
 
-        // The controller calls it running before it has told the node.
+        // The controller reports the job as running before it has told the node.
         await cluster.HoldsAsync(() => Task.FromResult(site.Has("begun")), "it runs");
         await cluster.KillControllerAsync();
         await cluster.HoldsAsync(
             () => Task.FromResult(site.Seen.OfType<AgentInput.RunAdvanced>().Any(seen =>
-                seen.Report.Note.Contains("does not answer", StringComparison.Ordinal))),
-            "its silence is told");
+                seen.Report.Note.Contains("is not responding", StringComparison.Ordinal))),
+            "the outage is reported");
         await File.WriteAllTextAsync(gate, "");
         cluster.StartController();
 
@@ -289,7 +289,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
         TestSite site = _net.Add("beta");
         Task<ActivityOutcome.Failed> run = site.Fail(Orders.Single(Job($"echo > {site.Root}/begun; sleep 300")));
 
-        // Before its program has begun, Slurm itself would keep it for another node.
+        // Before the program starts, Slurm itself would requeue the job for another node.
         await cluster.HoldsAsync(() => Task.FromResult(site.Has("begun")), "its program has begun");
         await cluster.HoldsAsync(
             async () => (await cluster.AskAsync("squeue", "-h", "-o", "%T %M")).Split(' ') is ["RUNNING", not "0:00"],

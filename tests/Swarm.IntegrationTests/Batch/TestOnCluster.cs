@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Batch;
 
-/// <summary>A test of an agent on the login node of a cluster.</summary>
+/// <summary>Base class for tests of an agent on a cluster's login node.</summary>
 public abstract class TestOnCluster(SlurmFixture slurm) : IAsyncLifetime
 {
     private protected readonly TestNet _net = TestNet.Create();
@@ -20,7 +20,9 @@ public abstract class TestOnCluster(SlurmFixture slurm) : IAsyncLifetime
 
     public async Task DisposeAsync() => await _net.DisposeAsync();
 
-    /// <summary>An attempt ends by the marks of its job, which the cluster has for a moment longer.</summary>
+    /// <summary>
+    /// An attempt ends when its job's marker files appear, and the cluster lists the job a little longer.
+    /// </summary>
     private protected Task EarlierJobsAreGoneAsync() =>
         Cluster.HoldsAsync(async () => (await Cluster.JobsAsync()).Length == 0, "the jobs of earlier tests are gone");
 }

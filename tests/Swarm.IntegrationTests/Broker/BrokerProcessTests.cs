@@ -70,7 +70,7 @@ public sealed class BrokerProcessTests
             many.Add(await state.IdentityAsync(name));
         }
 
-        // Each is written to the disk first: they come at once only if the server does nothing meanwhile.
+        // Each admission is written to disk first, so they only coincide if the server is stopped meanwhile.
         int pid = broker.Pid!.Value;
         await Until.FrozenAsync(pid);
         Task[] admitted = [.. many.Select(one => broker.AdmitAsync(one.Verdict, None))];
@@ -145,7 +145,7 @@ public sealed class BrokerProcessTests
 
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => broker.StartAsync(None));
 
-        Assert.Contains("says nothing", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("--version' timed out", refused.Message, StringComparison.Ordinal);
     }
 
     [RequiresTool("nats-server", "setsid", "sh", "sed")]
@@ -365,7 +365,7 @@ public sealed class BrokerProcessTests
         Assert.Contains("cannot be written", refused.Message, StringComparison.Ordinal);
     }
 
-    // Else its owner would be locked out once the certificate has run out that it had at the start.
+    // Otherwise the owner would be locked out when its original certificate expires.
     [RequiresTool("nats-server", "setsid")]
     public async Task Its_owner_stays_in_by_a_renewed_certificate()
     {

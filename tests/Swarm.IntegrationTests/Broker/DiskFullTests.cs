@@ -10,7 +10,10 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Broker;
 
-/// <summary>The broker's disk fills up: refusals say so, nothing is lost, work goes on when space returns.</summary>
+/// <summary>
+/// The broker's disk fills up: appends are refused with the reason, nothing is lost, and writes resume once space is
+/// freed.
+/// </summary>
 public sealed class DiskFullTests
 {
     private static readonly CancellationToken None = CancellationToken.None;
@@ -64,7 +67,7 @@ public sealed class DiskFullTests
         SaysFull(refused);
         SaysFull(campaign);
         Assert.Equal(ErrorCode.PoolFull, upload.Code);
-        Assert.Contains("free space", upload.Message, StringComparison.Ordinal);
+        Assert.Contains("once space is freed", upload.Message, StringComparison.Ordinal);
         Assert.IsType<AppendOutcome.Stored>(again);
     }
 
@@ -126,7 +129,7 @@ public sealed class DiskFullTests
     {
         AppendOutcome.Refused refused = Assert.IsType<AppendOutcome.Refused>(outcome);
         Assert.Equal(ErrorCode.PoolFull, refused.Code);
-        Assert.Contains("free space", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("once space is freed", refused.Message, StringComparison.Ordinal);
     }
 
     private static async Task<JetStreamEventLog> NewPoolAsync(BrokerAccess access, bool founding = true)
@@ -154,7 +157,7 @@ public sealed class DiskFullTests
         return filler;
     }
 
-    // Each entry is large, and says its number in its reason.
+    // Each entry is large and has its number in the campaign id.
     private static ValueTask<AppendOutcome> AppendAsync(JetStreamEventLog pool, ulong number) =>
         pool.AppendAsync(
             new LogEntry.CampaignCanceled(CampaignId.Parse($"c{number}"), new string('x', 200_000)), None);

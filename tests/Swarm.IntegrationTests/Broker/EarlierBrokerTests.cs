@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Broker;
 
-/// <summary>A broker that was started before its agents had an account of their own.</summary>
+/// <summary>A broker started with a single-account configuration.</summary>
 public sealed class EarlierBrokerTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);

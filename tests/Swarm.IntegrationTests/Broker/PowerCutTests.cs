@@ -14,7 +14,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Broker;
 
 /// <summary>
-/// Cuts the power of the broker's disk while entries are written, and counts what was acknowledged and is gone.
+/// Cuts the power of the broker's disk during writes, and checks for acknowledged entries that are lost.
 /// </summary>
 public sealed class PowerCutTests
 {
@@ -85,7 +85,7 @@ public sealed class PowerCutTests
         Assert.Contains(acknowledged, number => !kept.Contains(number));
     }
 
-    // Every sandbox that another test starts has a copy of all mounts, for as long as it lives.
+    // A sandbox started by another test holds a copy of all mounts while it runs.
     [SkippableFact]
     public async Task The_harness_brings_a_disk_back_that_a_sandbox_still_holds()
     {
@@ -124,7 +124,7 @@ public sealed class PowerCutTests
             acknowledged.AddRange(await WriteAsync(pool, first + ((ulong)batch * 32)));
         }
 
-        // These are still on their way when the power goes.
+        // These appends are in flight during the power cut.
         Task<List<ulong>> last = WriteAsync(pool, first + 50_000);
         await Until.FrozenAsync(pid);
         disk.CutPower();
@@ -166,7 +166,7 @@ public sealed class PowerCutTests
         await disk.ComeBackAsync();
     }
 
-    // Ends with the log open, closed, or half way.
+    // Ends with the log writable, read-only, or in the middle of an update.
     private static async Task ChangeAsync(LogStreams streams, CancellationToken stop)
     {
         try

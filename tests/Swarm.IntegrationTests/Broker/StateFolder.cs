@@ -10,7 +10,7 @@ using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Broker;
 
-/// <summary>An agent's state folder of one test, and the brokers it starts there; all are gone at its end.</summary>
+/// <summary>A temporary agent state folder and the brokers started in it. Disposal removes both.</summary>
 public sealed class StateFolder : IAsyncDisposable
 {
     private readonly List<BrokerProcess> _brokers = [];
@@ -44,7 +44,7 @@ public sealed class StateFolder : IAsyncDisposable
         return broker;
     }
 
-    /// <summary>Lets an agent use a broker; the answer is how it connects.</summary>
+    /// <summary>Authorizes an agent at a broker and returns its connection settings.</summary>
     internal async Task<BrokerAccess> LetInAsync(BrokerProcess broker, string agent)
     {
         AgentIdentity identity = await IdentityAsync(agent);
@@ -52,7 +52,7 @@ public sealed class StateFolder : IAsyncDisposable
         return await AccessAsync(broker, agent);
     }
 
-    /// <summary>How an agent connects to a broker that may not know it.</summary>
+    /// <summary>Returns an agent's connection settings without authorizing it.</summary>
     internal async Task<BrokerAccess> AccessAsync(BrokerProcess broker, string agent)
     {
         AgentIdentity identity = await IdentityAsync(agent);
@@ -63,7 +63,6 @@ public sealed class StateFolder : IAsyncDisposable
         };
     }
 
-    /// <summary>An agent's identity.</summary>
     internal async Task<AgentIdentity> IdentityAsync(string agent)
     {
         if (!_identities.TryGetValue(agent, out AgentIdentity? identity))
@@ -88,7 +87,7 @@ public sealed class StateFolder : IAsyncDisposable
         Directory.Delete(Path, recursive: true);
     }
 
-    // A test that lets a broker go on its own, and then fails, leaves it running.
+    // A test that detaches from a broker and then fails leaves it running.
     private async Task EndLeftoverAsync()
     {
         try
@@ -102,7 +101,7 @@ public sealed class StateFolder : IAsyncDisposable
         }
         catch (IOException)
         {
-            // The disk below it is gone: what the test found matters, and not this.
+            // The disk is gone. This must not hide the test's own failure.
         }
     }
 }

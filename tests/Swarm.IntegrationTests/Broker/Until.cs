@@ -3,18 +3,18 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Broker;
 
-/// <summary>Waits for what another process does, within a limit.</summary>
+/// <summary>Polls for a condition, with a timeout.</summary>
 internal static class Until
 {
     private const int SigStop = 19;
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Returns once a condition holds.</summary>
-    /// <exception cref="TimeoutException">It did not in time.</exception>
+    /// <exception cref="TimeoutException">The timeout expired.</exception>
     public static Task HoldsAsync(Func<bool> condition, TimeSpan limit, string what) =>
         HoldsAsync(() => Task.FromResult(condition()), limit, what);
 
-    /// <summary>Waits until a condition that has to be asked for holds.</summary>
+    /// <summary>Returns once an asynchronous condition holds.</summary>
     public static async Task HoldsAsync(Func<Task<bool>> condition, TimeSpan limit, string what)
     {
         using PeriodicTimer timer = new(Look);
@@ -30,12 +30,11 @@ internal static class Until
         }
     }
 
-    /// <summary>Whether any thread of a process runs; a zombie that nobody has reaped is none.</summary>
+    /// <summary>Whether any thread of a process is running. A zombie does not count.</summary>
     public static bool IsAlive(int pid) => ProcessStat.Read(pid) is { IsGone: false };
 
     /// <summary>
-    /// Freezes a process and returns once each of its threads stands still: the signal only asks for that, and a
-    /// thread that waits for the disk, or for a processor, goes on for a while.
+    /// Sends SIGSTOP and waits until every thread has stopped. A thread that waits for the disk or a CPU stops late.
     /// </summary>
     public static async Task FrozenAsync(int pid)
     {
@@ -46,7 +45,7 @@ internal static class Until
             $"each thread of process {pid} stands still");
     }
 
-    // What follows the name, which may hold anything.
+    // The fields after the command name, which may contain any character.
     private static string[] Fields(string path)
     {
         string stat = File.ReadAllText(path);

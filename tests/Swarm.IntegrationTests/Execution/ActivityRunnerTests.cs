@@ -223,13 +223,13 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     [Theory]
     [InlineData("ln -s OUTSIDE/secret d/out", "is a link that leads out, to 'OUTSIDE/secret'")]
     [InlineData("ln -s ../../../../../../../../../../../../OUTSIDE d/out", "is a link that leads out")]
-    [InlineData("ln -s nowhere d/out", "is a link that leads nowhere")]
-    [InlineData("ln -s . d/out", "leads in a circle")]
+    [InlineData("ln -s nowhere d/out", "is a broken link")]
+    [InlineData("ln -s . d/out", "links form a cycle")]
     [InlineData("mkfifo d/out", "neither file nor folder")]
-    [InlineData("mknod d/out c 0 0", "neither file nor folder")] // the one device that anybody may make
+    [InlineData("mknod d/out c 0 0", "neither file nor folder")] // the only device that needs no privilege
     [InlineData("ln -s /dev/null d/out", "leads out")]
     [InlineData("touch \"$(printf 'd/o\\nut')\"", "'view/make/d/o\\x0aut' has a name with control characters")]
-    [InlineData("touch \"$(printf 'd/o\\377ut')\"", "no UTF-8")]
+    [InlineData("touch \"$(printf 'd/o\\377ut')\"", "not UTF-8")]
     [InlineData("rm -r d; ln -s OUTSIDE d", "leads out")]
     public async Task Outputs_that_cannot_be_kept_are_refused(string line, string why)
     {
@@ -249,7 +249,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     [InlineData(5, 1)]
     public async Task An_output_whose_path_nobody_would_take_is_refused(int folders, int lastName)
     {
-        // The first is too long only where it would be published, the second in itself.
+        // The first path is too long only at its destination, the second by itself.
         string path = string.Join('/', Enumerable.Repeat(new string('n', 240), folders));
         ActivityOutcome.Failed failed = await _site.Fail(
             Orders.Single(Orders.Sh("make", $"mkdir -p d/{path}; echo 1 > d/{path}/{new string('x', lastName)}", "d")));
@@ -393,7 +393,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         ActivityOutcome.Failed failed = await _site.Fail(
             Orders.Of(graph, "publish", 1, ("one", _site.Agent, one), ("two", _site.Agent, two)));
 
-        Assert.Equal((ErrorCode.PluginRefused, "two inputs bring 'x'; give one another name with .As(\"name\")"),
+        Assert.Equal((ErrorCode.PluginRefused, "two inputs contain 'x'; give one another name with .As(\"name\")"),
             (failed.Code, failed.Message));
     }
 
@@ -533,7 +533,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         await site.Succeed(Orders.Single(big));
     }
 
-    /// <summary>A plugin that minds no time limit.</summary>
+    /// <summary>A plugin that ignores time limits.</summary>
     private sealed class HangingPlugin : IActivityPlugin
     {
         public string Name => "hanging";

@@ -10,7 +10,9 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Execution;
 
-/// <summary>An agent that was killed finds what it had begun outside of it; here the note it left is written by hand.
+/// <summary>
+/// A restarted agent finds the external jobs of its previous process. These tests write the saved job handle
+/// themselves.
 /// </summary>
 public sealed class EarlierJobsTests : IAsyncLifetime, IDisposable
 {
@@ -99,7 +101,7 @@ public sealed class EarlierJobsTests : IAsyncLifetime, IDisposable
         await site.Succeed(WithOtherInputs(site, attempt: 3));
 
         Assert.Equal(ErrorCode.JobLost, failed.Code);
-        Assert.Contains("what attempt 1 began may still run", failed.Message, StringComparison.Ordinal);
+        Assert.Contains("the job of attempt 1 may still be running", failed.Message, StringComparison.Ordinal);
         Assert.Equal(["abandon J1", "abandon J1", "execute 3"], _plugin.Calls);
     }
 
@@ -267,7 +269,7 @@ public sealed class EarlierJobsTests : IAsyncLifetime, IDisposable
         Inputs = new Dictionary<int, ProducedOutput> { [0] = new(site.Agent, OutputManifest.Empty) },
     };
 
-    // Starts an attempt whose job runs until it is ended.
+    // Starts an attempt whose job runs until it is canceled.
     private async Task<(RunOrder Order, Task<ActivityOutcome> End)> HangAsync(TestSite site)
     {
         _plugin.Hangs = true;
@@ -285,7 +287,7 @@ public sealed class EarlierJobsTests : IAsyncLifetime, IDisposable
         }
     }
 
-    // What the core wants when a view came without its agent, and the log closed the attempt for it.
+    // The core's effects when its agent is removed from the view and the log closes the attempt.
     private static void LeaveOut(TestSite site, RunOrder order)
     {
         site.Runner.Cancel(order.Activity, order.Attempt, "the swarm went on without this agent", leavesJobs: true);
@@ -298,7 +300,7 @@ public sealed class EarlierJobsTests : IAsyncLifetime, IDisposable
         return _net.Add("alpha", fabric: new FabricOptions { Root = _folder.Below("root") });
     }
 
-    // What a process leaves that was killed while its job ran.
+    // Writes the state of a process that was killed while its job ran.
     private string Leave(RunOrder order)
     {
         AgentFolders folders = new(_folder.Below("root"));
@@ -308,7 +310,7 @@ public sealed class EarlierJobsTests : IAsyncLifetime, IDisposable
         return folder;
     }
 
-    /// <summary>A plugin whose work goes on without the agent.</summary>
+    /// <summary>A plugin whose jobs outlive the agent.</summary>
     private sealed class OutsidePlugin : IActivityPlugin
     {
         internal ConcurrentQueue<string> Calls { get; } = new();

@@ -36,7 +36,8 @@ public sealed class EnclosureTests : IAsyncLifetime
         Assert.Contains("Read-only file system", said, StringComparison.Ordinal);
     }
 
-    // By its notes an agent ends jobs and publishes files after a restart: who writes them could have it do anything.
+    // After a restart the agent cancels jobs and publishes files according to these records, so a program that could
+    // write them would control the agent.
     [RequiresTool("bwrap")]
     public async Task A_program_in_a_sandbox_cannot_write_the_agents_notes()
     {
@@ -91,7 +92,7 @@ public sealed class EnclosureTests : IAsyncLifetime
         }
     }
 
-    // The agent's own socket, and those of the user's session, would each be a way out.
+    // The agent's socket and the sockets of the user's session would each allow an escape.
     [RequiresTool("bwrap", "python3")]
     public async Task A_sandbox_leaves_nobody_to_talk_to()
     {
@@ -159,7 +160,7 @@ public sealed class EnclosureTests : IAsyncLifetime
             Orders.Single(Asking(option, "yes", "echo > x") with { Plugin = "elsewhere" }));
 
         Assert.Equal(ErrorCode.PluginRefused, failed.Code);
-        Assert.Contains("has no sandbox and no container", failed.Message, StringComparison.Ordinal);
+        Assert.Contains("supports neither sandboxes nor containers", failed.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -194,7 +195,7 @@ public sealed class EnclosureTests : IAsyncLifetime
         TestSite site = _net.Add("alpha", PrivatePodman.OptionsIn(folder));
         await PrivatePodman.MakeAsync(folder, PrivatePodman.SmallImage, Path.Combine(site.Root, "image.tar"));
 
-        // Half a second of processor, by the shell's own count, then 100 MiB at once.
+        // Half a second of CPU time by the shell's count, then 100 MiB of memory.
         const string Use = """
             t=/dev/shm/t
             until times > $t; read -r user system < $t; case $user$system in *0m0.[5-9]*|*0m[1-9]*) ;; *) false ;; esac
@@ -214,7 +215,7 @@ public sealed class EnclosureTests : IAsyncLifetime
             await Task.Yield();
         }
 
-        // What is inside goes on without it.
+        // The container outlives the podman client.
         Process.GetProcessesByName("podman").Single(one => CommandOf(one).Contains(
             $"swarm-{killed.Activity.Campaign}-", StringComparison.Ordinal)).Kill();
         failed = [.. failed, await last];
@@ -229,7 +230,7 @@ public sealed class EnclosureTests : IAsyncLifetime
         });
     }
 
-    // Whoever could choose the agent's own names would give others an image of theirs.
+    // An image that could claim one of the agent's tags would replace another user's image.
     [RequiresTool("podman", "runc")]
     public async Task An_image_cannot_call_itself_what_only_agents_call_images()
     {
@@ -262,7 +263,7 @@ public sealed class EnclosureTests : IAsyncLifetime
 
         Assert.Equal(2, Directory.GetDirectories(site.Folders.Images).Length);
 
-        // By itself Apptainer would follow it, outside of any container.
+        // Apptainer would execute this definition file outside any container.
         site.Write("recipe", $"Bootstrap: localimage\nFrom: {site.Root}\n%setup\n touch {site.Root}/outside\n");
         ActivityOutcome.Failed refused = await site.Fail(InImage("alpha://recipe", "echo > x"));
         Assert.Equal(ErrorCode.CannotStart, refused.Code);
@@ -310,7 +311,7 @@ public sealed class EnclosureTests : IAsyncLifetime
         return Orders.Single(more?.Invoke(spec) ?? spec);
     }
 
-    // Those of others may end at any time.
+    // Other tests' processes may exit at any time.
     private static string CommandOf(Process process)
     {
         try
@@ -323,7 +324,7 @@ public sealed class EnclosureTests : IAsyncLifetime
         }
     }
 
-    // The image of the test under other names, in an archive at the site; the answer is its reference.
+    // Saves the test image under other names in an archive at the site, and returns its reference.
     private static async Task<string> SaveAsync(
         TestSite site, ExecutionOptions podman, string format, params string[] names)
     {
@@ -350,7 +351,7 @@ public sealed class EnclosureTests : IAsyncLifetime
         Outputs = [DataRef.Parse("x")],
     };
 
-    /// <summary>A site's own way to machines that the agent does not see.</summary>
+    /// <summary>A site plugin that runs work on other machines.</summary>
     private sealed class ElsewherePlugin : IActivityPlugin
     {
         public string Name => "elsewhere";

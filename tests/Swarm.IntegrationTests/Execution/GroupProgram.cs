@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace Swarm.IntegrationTests.Execution;
 
 /// <summary>
-/// The tests of groups as a program, for <c>tests/kernel.sh</c>: an emulated machine is too slow for a whole test host.
-/// Here none of them is skipped.
+/// Runs the cgroup tests as a program for <c>tests/kernel.sh</c>, because an emulated machine is too slow for the test
+/// host. None is skipped here.
 /// </summary>
 internal static class GroupProgram
 {

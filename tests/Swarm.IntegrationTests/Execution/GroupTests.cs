@@ -8,12 +8,11 @@ using Xunit;
 namespace Swarm.IntegrationTests.Execution;
 
 /// <summary>
-/// Groups of the kernel themselves. Where the host lets nobody make them, tests/kernel.sh runs these tests on a kernel
-/// that does.
+/// Kernel cgroups. If the host does not allow creating them, tests/kernel.sh runs these tests on a kernel that does.
 /// </summary>
 public sealed class GroupTests : IDisposable
 {
-    // All that a program can inherit by mistake: signals, descriptors, its session; and what it should have.
+    // Prints what a program could inherit by mistake (signals, descriptors, session) and what it should get.
     private const string Tell =
         "grep -E '^Sig(Blk|Ign|Cgt)' /proc/self/status; ls /proc/self/fd; [ $(ps -o sid= -p $$) = $$ ] && echo leads; "
             + "pwd; env | sort; cat; echo error >&2; echo \"$0 $1\"";
@@ -93,7 +92,7 @@ public sealed class GroupTests : IDisposable
         return said;
     }
 
-    // What a shell said, once it has ended.
+    // Runs a shell to completion and returns its output.
     private string Said(int group, string line, params string[] arguments)
     {
         string file = Path.Combine(_folder, "said");

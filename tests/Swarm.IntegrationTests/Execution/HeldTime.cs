@@ -2,7 +2,9 @@ using System.Collections.Concurrent;
 
 namespace Swarm.IntegrationTests.Execution;
 
-/// <summary>A clock by which waits of a minute and more end when a test says so. Shorter ones are real.</summary>
+/// <summary>
+/// A clock whose timers of a minute or more fire only when the test says so. Shorter timers are real.
+/// </summary>
 internal sealed class HeldTime : TimeProvider
 {
     private readonly ConcurrentQueue<ITimer> _held = [];
@@ -19,6 +21,6 @@ internal sealed class HeldTime : TimeProvider
         return timer;
     }
 
-    /// <summary>Lets the time of one who waits run out; false when nobody does.</summary>
+    /// <summary>Fires one held timer. Returns false if none is pending.</summary>
     internal bool RunOut() => _held.Any(timer => timer.Change(TimeSpan.Zero, Timeout.InfiniteTimeSpan));
 }

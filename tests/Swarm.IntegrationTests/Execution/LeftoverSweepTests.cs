@@ -64,7 +64,7 @@ public sealed class LeftoverSweepTests : IDisposable
     [Fact]
     public async Task Who_left_the_group_is_known_by_the_root_in_its_environment()
     {
-        // A program counts as started a moment before the kernel shows its environment.
+        // A process counts as started slightly before the kernel exposes its environment.
         ProcessStartInfo start =
             new("sh", ["-c", "echo ready; read x"]) { RedirectStandardInput = true, RedirectStandardOutput = true };
         start.Environment["SWARM_WORKINGDIR"] = Path.Combine(_folders.Runs, "campaign", "0.1", "view");
