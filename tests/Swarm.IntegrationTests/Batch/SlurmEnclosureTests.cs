@@ -275,7 +275,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
         }
         catch (IOException)
         {
-            // It is no process, or has just ended.
+            // Not a process, or it has just exited.
             return false;
         }
     }

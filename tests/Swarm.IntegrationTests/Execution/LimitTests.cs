@@ -12,13 +12,13 @@ namespace Swarm.IntegrationTests.Execution;
 
 public sealed class LimitTests : IAsyncLifetime
 {
-    // The limit comes a moment after the start; what began before it is only judged by what it leaves.
+    // The limit is set just after the start; a write that began earlier is only caught by its output size.
     private const string AwaitLimit =
         "i=0; while [ $(ulimit -f) = unlimited ] && [ $i -lt 20000 ]; do i=$((i + 1)); done; ";
 
     private const long MebiByte = 1 << 20;
 
-    // tail holds all of it, for nobody reads on. It says nothing if the kernel has killed it alone.
+    // tail holds everything because its reader stops. The reader exits if the kernel killed only tail.
     private const string Greedy =
         "head -c 400M /dev/zero | tail -c 400M | { test $(head -c 1 | wc -c) = 0 || sleep 300; }";
 
@@ -38,7 +38,7 @@ public sealed class LimitTests : IAsyncLifetime
             Orders.Sh("greedy", Greedy) with { Resources = new Resources(1000, 100 * MebiByte) }));
 
         Assert.Equal(ErrorCode.OutOfMemory, failed.Code);
-        Assert.Contains("ask for more with .Needs(memory:", failed.Message, StringComparison.Ordinal);
+        Assert.Contains("raise it with .Needs(memory:", failed.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class LimitTests : IAsyncLifetime
             $"head -c 300M /dev/zero | tail -c 300M | (head -c 1; : > {held}; while [ -e {held} ]; do sleep 0.1; done; "
                 + "cat) > /dev/null; head -c 10M /dev/zero > x; exit 3")));
 
-        // Memory is known by looking: tail holds all of it until that was done.
+        // Memory is sampled, so tail holds it until a sample has been taken.
         await TempFolder.Appears(held);
         time.Tick();
         File.Delete(held);
@@ -87,7 +87,7 @@ public sealed class LimitTests : IAsyncLifetime
         Assert.InRange(usage.WrittenBytes, 300 * MebiByte, 2000 * MebiByte);
     }
 
-    // Each attempt that ends buries the dead, and this one may die before its own attempt asks.
+    // Every attempt that ends reaps zombies, and conmon may exit before its own attempt waits for it.
     [Fact]
     public async Task What_the_keeper_of_a_container_used_is_known_although_others_bury_the_dead()
     {
@@ -127,13 +127,13 @@ public sealed class LimitTests : IAsyncLifetime
         await site.Succeed(order);
         string text = site.Read($"campaigns/{order.Activity.Campaign}/fork/pid");
 
-        // The dead who wait to be reaped do not count.
+        // Zombies do not count.
         Assert.True(ProcessStat.Read(int.Parse(text, CultureInfo.InvariantCulture)) is null or { IsDead: true });
     }
 
     [Theory]
     [InlineData(AwaitLimit + "head -c 20M /dev/zero > x", ErrorCode.Signal, "SIGXFSZ")]
-    [InlineData("head -c 6M /dev/zero > x; cp x y", ErrorCode.OutputRejected, "it left 12582912 bytes")]
+    [InlineData("head -c 6M /dev/zero > x; cp x y", ErrorCode.OutputRejected, "it produced 12582912 bytes")]
     public async Task Nobody_leaves_more_than_the_agent_keeps(string line, ErrorCode code, string why)
     {
         TestSite site = _net.Add("alpha", new ExecutionOptions { MaxOutputBytes = 10 * MebiByte });
@@ -171,7 +171,7 @@ public sealed class LimitTests : IAsyncLifetime
             new FileInfo(site.Folders.OutputLog(order.Activity, order.Attempt)).Length, MebiByte, MebiByte + 100);
     }
 
-    /// <summary>A clock by which what is done again and again is done when a test says so. Waits are real.</summary>
+    /// <summary>A clock whose periodic timers fire only when the test says so. One-shot timers are real.</summary>
     private sealed class TickedTime : TimeProvider
     {
         private readonly List<Action> _ticks = [];

@@ -4,10 +4,10 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Execution;
 
-/// <summary>A podman with a store of its own, which works on small hosts, and images made of what a host has.</summary>
+/// <summary>A podman with a private store that works on small hosts, and images built from the host's files.</summary>
 internal static class PrivatePodman
 {
-    /// <summary>Makes a root of the few programs that tests use, taken from this machine.</summary>
+    /// <summary>Builds a root file system from the few host programs that the tests use.</summary>
     internal const string SmallImage = """
         set -e; mkdir -p r/bin r/tmp; cp /bin/dash r/bin/sh
         cp /bin/cat /bin/ls /bin/sleep /usr/bin/head /usr/bin/tail r/bin/
@@ -26,7 +26,7 @@ internal static class PrivatePodman
         ContainerRun = ["--ulimit", "nofile=1024:1024", "--ulimit", "nproc=1024:1024"],
     };
 
-    /// <summary>Runs a script that leaves <c>image.tar</c>, and takes that to a path.</summary>
+    /// <summary>Runs a script that creates <c>image.tar</c>, and moves that to a path.</summary>
     internal static async Task MakeAsync(TempFolder folder, string script, string path)
     {
         ProcessStartInfo image = new("sh", ["-c", script]) { WorkingDirectory = folder.Path };

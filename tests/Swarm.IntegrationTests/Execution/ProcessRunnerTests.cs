@@ -198,9 +198,9 @@ public sealed class ProcessRunnerTests : IDisposable
     [InlineData("no-such-program-here", "is not on PATH")]
     [InlineData("./no-such-file", "does not exist")]
     [InlineData("./plain.txt", "is not executable: it lacks the execute bit; chmod +x")]
-    [InlineData("./bad-interpreter", "asks in its first line for '/no/such/interpreter'")]
+    [InlineData("./bad-interpreter", "names in its #! line the interpreter '/no/such/interpreter'")]
     [InlineData("./from-windows", "has Windows line endings (CRLF); convert it")]
-    [InlineData("./no-first-line", "is no program for this machine")]
+    [InlineData("./no-first-line", "is not an executable for this machine")]
     [InlineData("/tmp", "is a folder")]
     [InlineData("", "name is empty")]
     public async Task A_program_that_cannot_start_says_why_in_one_line(string program, string why)
@@ -242,7 +242,7 @@ public sealed class ProcessRunnerTests : IDisposable
         ProcessResult result = await Run("true", many);
 
         Assert.Equal(ProcessEnd.NotStarted, result.End);
-        Assert.Contains("more than this system carries over", result.ErrorTail, StringComparison.Ordinal);
+        Assert.Contains("more than this system allows", result.ErrorTail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -285,11 +285,11 @@ public sealed class ProcessRunnerTests : IDisposable
 
     private static void AssertGone(string pid)
     {
-        // In one look: other tests bury the dead at any time.
+        // A single read, because other tests reap zombies at any time.
         Assert.True(ProcessStat.Read(int.Parse(pid, CultureInfo.InvariantCulture)) is null or { IsDead: true }, pid);
     }
 
-    // Its time is over when it has made the file 'ready'.
+    // The time limit fires once the program has created the file 'ready'.
     private async Task<ProcessResult> RunOutOfTimeAsync(string line, TimeSpan grace)
     {
         HeldTime time = new();

@@ -5,22 +5,22 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Execution;
 
-/// <summary>A test that makes groups of the kernel; skipped where this process may not.</summary>
+/// <summary>A test that creates cgroups. It is skipped if this process may not.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class RequiresGroupsAttribute : FactAttribute
 {
     public RequiresGroupsAttribute() =>
-        Skip = Place is null ? "this process may make no groups of version 2 (tests/kernel.sh)" : null;
+        Skip = Place is null ? "this process cannot create v2 cgroups (tests/kernel.sh)" : null;
 
-    /// <summary>Whether the groups must limit memory too, of whichever version they are.</summary>
+    /// <summary>Whether the test needs memory cgroups, of either version.</summary>
     public bool OfMemory
     {
         get => false;
         set => Skip = value && HostLimits.MemoryGroups is null
-            ? "this process may make no memory groups (tests/kernel.sh)" : null;
+            ? "this process cannot create memory cgroups (tests/kernel.sh)" : null;
     }
 
-    /// <summary>Our own group of version 2, if groups can be made in it.</summary>
+    /// <summary>This process's v2 cgroup, if it is writable.</summary>
     internal static string? Place =>
         CgroupSpawner.IsSupported
         && CgroupMount.Find(CgroupV2Driver.IsTree, line => line[0] == "0") is { } own

@@ -2,7 +2,7 @@ using Swarm.Agent.Platform;
 
 namespace Swarm.IntegrationTests.Execution;
 
-/// <summary>A private folder that is gone after the test.</summary>
+/// <summary>A temporary folder that is deleted after the test.</summary>
 internal sealed class TempFolder : IDisposable
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
@@ -29,7 +29,7 @@ internal sealed class TempFolder : IDisposable
         return path;
     }
 
-    /// <summary>Waits until a file is there under its name.</summary>
+    /// <summary>Waits until a file exists.</summary>
     internal static async Task Appears(string path)
     {
         TaskCompletionSource seen = new();

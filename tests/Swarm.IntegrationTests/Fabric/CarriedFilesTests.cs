@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>Files that campaigns carry, when many activities want them at the same time.</summary>
+/// <summary>Bundled files that many activities read concurrently.</summary>
 public sealed class CarriedFilesTests
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);

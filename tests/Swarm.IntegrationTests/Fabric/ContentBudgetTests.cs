@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>A store with a budget: what was used least recently goes, and what must stay stays.</summary>
+/// <summary>LRU eviction from a store with a budget, and the content that is exempt.</summary>
 public sealed class ContentBudgetTests : IDisposable
 {
     private const int SizeBytes = 1000;
@@ -206,7 +206,7 @@ public sealed class ContentBudgetTests : IDisposable
     [Fact]
     public async Task Many_at_once_stay_within_the_budget()
     {
-        // What is being taken in is in use and stays: four at a time always leave something that can go.
+        // A blob is pinned while it is imported. With four at a time, something can always be evicted.
         Digest[] all = new Digest[200];
         var fourAtATime = new ParallelOptions { MaxDegreeOfParallelism = 4 };
         await Parallel.ForAsync(0, all.Length, fourAtATime, async (i, _) => all[i] = await Import(i));
@@ -238,7 +238,7 @@ public sealed class ContentBudgetTests : IDisposable
 
         Assert.InRange(store.Usage.Files, 8, 15);
 
-        // To remove what has another name brings no room.
+        // Evicting a blob that has another hard link frees no space.
         Assert.NotNull(store.SizeOf(shown));
     }
 
@@ -260,7 +260,7 @@ public sealed class ContentBudgetTests : IDisposable
         return kept;
     }
 
-    // A second apart, so that the order does not hang on how finely a disk keeps times.
+    // One second apart, so that the order does not depend on the file system's timestamp resolution.
     private void Use(Digest digest)
     {
         _time.Advance(TimeSpan.FromSeconds(1));

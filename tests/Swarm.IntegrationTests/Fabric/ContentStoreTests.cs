@@ -82,7 +82,7 @@ public sealed class ContentStoreTests : IDisposable
         Assert.Single(Directory.GetFiles(_folders.Quarantine));
         Assert.Equal(new ContentUsage(0, 0), _store.Usage);
 
-        // It can come back from somebody who has it.
+        // It can be imported again from another source.
         await _store.ImportAsync(_folder.Write("b", "hello"), CancellationToken.None);
         Assert.Equal("hello", Read(digest));
     }
@@ -123,7 +123,7 @@ public sealed class ContentStoreTests : IDisposable
         string input = _folder.Below("input");
         await _store.LinkIntoAsync(digest, input, executable: false, CancellationToken.None);
 
-        // A program of root may write, whatever the mode; any other is refused.
+        // Root can write regardless of the mode; any other user is refused.
         using Process writer = Process.Start("sh", ["-c", $"echo spoiled > {input}"]);
         await writer.WaitForExitAsync();
 
@@ -366,7 +366,7 @@ public sealed class ContentStoreTests : IDisposable
         return bytes;
     }
 
-    // On btrfs and xfs the two are files of their own; elsewhere they are two names of one.
+    // On btrfs and xfs the two are reflinks; elsewhere they are hard links.
     private static bool SharesBlocks(string kept, string other) =>
         FileCalls.Stat(kept, follow: false)!.Value.Inode != FileCalls.Stat(other, follow: false)!.Value.Inode;
 

@@ -205,7 +205,7 @@ public sealed class DataFabricTests : IAsyncLifetime
         await _a.Succeed(Orders.Of(graph, "run"));
         Assert.Equal("carried\n", _a.Read($"campaigns/{graph.Id}/run/out.txt"));
 
-        // A peer that ran something of the campaign has them too, should the pool lose them.
+        // If the broker loses them, a peer that ran part of the campaign still has them.
         _net.Pool.Content.Clear();
         await _b.Succeed(Orders.Of(graph, "run"));
         Assert.Equal("carried\n", _b.Read($"campaigns/{graph.Id}/run/out.txt"));
@@ -315,7 +315,7 @@ public sealed class DataFabricTests : IAsyncLifetime
         _net.Hold = new TaskCompletionSource();
         Task wanted = patient.Fabric.StoreReplicaAsync(waiting, 7, CancellationToken.None).AsTask();
 
-        // When this one is given up the other has waited as long.
+        // When this one times out, the other has waited just as long.
         await Assert.ThrowsAsync<SwarmException>(
             () => patient.Fabric.StoreReplicaAsync(silent, 7, CancellationToken.None).AsTask());
         _net.Hold = null;

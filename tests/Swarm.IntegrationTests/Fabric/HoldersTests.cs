@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>Content that several agents hold, long or in many pieces.</summary>
+/// <summary>Content with several holders: large blobs and many small ones.</summary>
 public sealed class HoldersTests : IAsyncLifetime
 {
     private const int LongBytes = 40 << 20;

@@ -3,13 +3,13 @@ using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>Does harm to what an agent keeps.</summary>
+/// <summary>Corrupts blobs in an agent's store.</summary>
 internal static class KeptFile
 {
-    /// <summary>Flips a bit of kept content.</summary>
-    /// <param name="folders">The agent's.</param>
-    /// <param name="digest">The content.</param>
-    /// <param name="isSilent">Whether the disk did it by itself, so that no time of writing shows it.</param>
+    /// <summary>Flips a bit of a stored blob.</summary>
+    /// <param name="folders">The agent's folders.</param>
+    /// <param name="digest">The blob's digest.</param>
+    /// <param name="isSilent">Whether to keep the modification time, as bit rot would.</param>
     internal static void Flip(AgentFolders folders, Digest digest, bool isSilent = false)
     {
         string path = Path.Combine(folders.Content, digest.ToString()[..2], digest.ToString());

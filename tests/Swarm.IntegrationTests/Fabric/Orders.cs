@@ -3,7 +3,7 @@ using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>Makes activities, graphs and orders in few words.</summary>
+/// <summary>Shorthands for activities, graphs and run orders.</summary>
 internal static class Orders
 {
     internal static ActivitySpec Sh(string name, string line, params string[] outputs) => new()

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>Files of people that peers may fetch: as many as are remembered.</summary>
+/// <summary>The bounded digest cache of user files that peers may fetch.</summary>
 public sealed class OutsideFilesTests : IDisposable
 {
     private const int MaxFiles = 10;

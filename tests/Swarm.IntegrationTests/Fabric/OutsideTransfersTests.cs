@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>A place outside the swarm that takes its time holds up nobody who wants nothing of it.</summary>
+/// <summary>A slow external host does not block unrelated transfers.</summary>
 public sealed class OutsideTransfersTests : IAsyncLifetime
 {
     private readonly TestNet _net = TestNet.Create();
@@ -56,7 +56,7 @@ public sealed class OutsideTransfersTests : IAsyncLifetime
     private static async Task ReadElsewhereAsync(TestSite site) => Assert.IsType<ActivityOutcome.Succeeded>(
         await site.Start(Orders.Single(Orders.Sh("read", "test $(cat x) = 1").Reads("sftp://other/x"))));
 
-    /// <summary>Moves at once, but for one host that waits until it is told to go on.</summary>
+    /// <summary>Transfers at once, except for one host that blocks until it is released.</summary>
     private sealed class SlowMover : IDataMover
     {
         internal TaskCompletionSource Begun { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>What came of transfers that broke off: it waits a day for the next one.</summary>
+/// <summary>The data of an interrupted transfer is kept for a day, for resuming.</summary>
 public sealed class PartialContentTests : IDisposable
 {
     private readonly TempFolder _folder = new();
@@ -78,7 +78,7 @@ public sealed class PartialContentTests : IDisposable
     [Fact]
     public async Task A_folder_that_vanishes_while_it_is_looked_at_holds_nobody_up()
     {
-        // What has no name in UTF-8 is listed, and then not found under the name that it was given.
+        // A name that is not UTF-8 is listed, but cannot be found under its decoded name.
         ToolDaemon.Run("sh", "-c", $"mkdir '{_folders.Partial}'/$(printf 'a\\377')");
         string file = _folder.Write($"root/.swarm/partial/{Digest.Of("a"u8)}", "beginning");
         _time.Advance(TimeSpan.FromHours(25));

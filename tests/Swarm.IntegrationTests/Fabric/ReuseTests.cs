@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>What is not made twice, and what goes when nobody reads it any more.</summary>
+/// <summary>Reuse of repeatable results, and removal of spent intermediate outputs.</summary>
 public sealed class ReuseTests : IAsyncLifetime
 {
     private readonly TestNet _net = TestNet.Create();
@@ -50,7 +50,7 @@ public sealed class ReuseTests : IAsyncLifetime
     {
         string venv = Path.Combine(Path.GetDirectoryName(_site.Root)!, "venv");
         ToolDaemon.Run("/usr/bin/python3", "-m", "venv", "--without-pip", venv);
-        // Debian has no conda: these are the folders and the words that others find.
+        // Debian has no conda, so this mimics its folders and its command line.
         string lab = PrefixOf(_site.WriteOutside(
             "conda/envs/lab/bin/python3", "#!/bin/sh\nexec /usr/bin/python3 \"$@\"\n"));
         string conda = _site.WriteOutside("conda/bin/conda", "#!/bin/sh\nshift 4; exec \"$@\"\n");

@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>Disks that let files share their blocks.</summary>
+/// <summary>File systems with reflinks.</summary>
 public sealed class SharedBlocksTests
 {
     private const int SmallestMiB = 300;

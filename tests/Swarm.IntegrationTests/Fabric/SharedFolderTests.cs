@@ -8,7 +8,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>Folders of an agent that others read while it works in them.</summary>
+/// <summary>Folders of an agent that other agents read while it writes to them.</summary>
 public sealed class SharedFolderTests : IAsyncLifetime
 {
     private readonly TestNet _net = TestNet.Create();

@@ -1,6 +1,6 @@
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>A clock that a test can set forward; between its steps it stands still.</summary>
+/// <summary>A clock that only moves when the test advances it.</summary>
 internal sealed class SteppedTime : TimeProvider
 {
     private long _ticks = System.GetUtcNow().UtcTicks;

@@ -2,13 +2,13 @@ using Swarm.Agent.Storage.Content;
 
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>What the log needs, as a test says it.</summary>
+/// <summary>Content needs that the test sets.</summary>
 internal sealed class TestNeeds : IContentNeeds
 {
-    /// <summary>What is needed; null when nobody knows.</summary>
+    /// <summary>The needed content, or null if it is unknown.</summary>
     internal ContentNeeds? Needed { get; set; } = ContentNeeds.None;
 
-    /// <summary>How often somebody asked.</summary>
+    /// <summary>The number of queries.</summary>
     internal int Asked { get; private set; }
 
     public ValueTask<ContentNeeds?> GetAsync(CancellationToken cancellationToken)

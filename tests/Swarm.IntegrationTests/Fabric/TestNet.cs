@@ -10,7 +10,7 @@ using Swarm.Plugins;
 
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>Sites that reach each other, with the faults a network has.</summary>
+/// <summary>An in-memory network of sites, with fault injection.</summary>
 internal sealed class TestNet : IBlobSource, IAsyncDisposable
 {
     private int _small;
@@ -21,22 +21,22 @@ internal sealed class TestNet : IBlobSource, IAsyncDisposable
 
     internal List<IActivityPlugin> Plugins { get; } = [];
 
-    /// <summary>What no program in a sandbox may see or open, beside the home of the agent's user.</summary>
+    /// <summary>Paths hidden from sandboxes, in addition to the user's home.</summary>
     internal List<string> Private { get; } = [];
 
-    /// <summary>Variables that plugins see beside those of a host.</summary>
+    /// <summary>Environment variables for plugins, in addition to the host's.</summary>
     internal Dictionary<string, string> Variables { get; } = [];
 
-    /// <summary>The clock by which programs have their limits.</summary>
+    /// <summary>The clock for program time limits.</summary>
     internal TimeProvider ProgramTime { get; set; } = TimeProvider.System;
 
     /// <summary>The clock of attempts and their plugins.</summary>
     internal TimeProvider RunTime { get; init; } = TimeProvider.System;
 
-    /// <summary>How sites reach places outside the swarm; null when they reach none.</summary>
+    /// <summary>The options of the built-in movers, or null for no movers.</summary>
     internal MoverOptions? Movers { get; init; }
 
-    /// <summary>Further ways to such places.</summary>
+    /// <summary>Additional movers.</summary>
     internal List<IDataMover> OwnMovers { get; } = [];
 
     /// <summary>The active protocol version.</summary>
@@ -47,21 +47,21 @@ internal sealed class TestNet : IBlobSource, IAsyncDisposable
 
     internal HashSet<AgentId> Dead { get; } = [];
 
-    /// <summary>Whether the core gives no answer at all.</summary>
+    /// <summary>Whether the core never answers lookups.</summary>
     internal bool Silent { get; set; }
 
-    /// <summary>How many of the next streams end after half of what is left.</summary>
+    /// <summary>How many of the next streams end halfway.</summary>
     internal int Breaks { get; set; }
 
-    /// <summary>How many of the next streams bring a wrong byte.</summary>
+    /// <summary>How many of the next streams have a corrupt byte.</summary>
     internal int Flips { get; set; }
 
-    /// <summary>Holders whose every stream begins with a wrong byte.</summary>
+    /// <summary>Holders whose streams always start with a corrupt byte.</summary>
     internal HashSet<AgentId> Liars { get; } = [];
 
     internal ConcurrentQueue<(AgentId Holder, Digest Digest, long Offset)> Opened { get; } = new();
 
-    /// <summary>How often many small contents were asked for at once.</summary>
+    /// <summary>The number of batched requests for small blobs.</summary>
     internal int Small => Volatile.Read(ref _small);
 
     internal TaskCompletionSource? Hold { get; set; }

@@ -5,7 +5,7 @@ using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>The pool's content; its log is not needed here.</summary>
+/// <summary>The broker's blob store, without the log.</summary>
 internal sealed class TestPool : IEventLog
 {
     private readonly Lock _gate = new();
@@ -13,13 +13,13 @@ internal sealed class TestPool : IEventLog
 
     internal ConcurrentDictionary<Digest, byte[]> Content { get; } = new();
 
-    /// <summary>How often content was asked for.</summary>
+    /// <summary>The number of fetches.</summary>
     internal int Opened { get; private set; }
 
-    /// <summary>How many contents were on their way at a time, at most.</summary>
+    /// <summary>The peak number of concurrent fetches.</summary>
     internal int MostAtOnce { get; private set; }
 
-    /// <summary>What all content on its way waits for.</summary>
+    /// <summary>Blocks all fetches until it completes.</summary>
     internal TaskCompletionSource? Hold { get; set; }
 
     public bool IsConnected => true;
@@ -40,7 +40,7 @@ internal sealed class TestPool : IEventLog
         Content[digest] = bytes.ToArray();
     }
 
-    // As the broker's content does, it comes whole before it is handed out.
+    // Like the broker's, a blob is fetched completely before it is returned.
     public async ValueTask<Stream?> OpenAsync(Digest digest, CancellationToken cancellationToken)
     {
         lock (_gate)

@@ -21,8 +21,8 @@ using Swarm.Plugins;
 namespace Swarm.IntegrationTests.Fabric;
 
 /// <summary>
-/// The hands of one agent over a real folder. What goes to the mailbox is answered by the test's own few lines where
-/// an agent has its core: a need is put to every other site, and their offers come back.
+/// One agent's execution and data plane over a real folder. A stub replaces the core: it sends each data request to
+/// every other site and collects their offers.
 /// </summary>
 internal sealed class TestSite : IAsyncDisposable
 {
@@ -96,7 +96,7 @@ internal sealed class TestSite : IAsyncDisposable
 
     internal TestNeeds Needs { get; } = new();
 
-    /// <summary>The clock of its store alone.</summary>
+    /// <summary>The clock of the content store only.</summary>
     internal SteppedTime Time { get; } = new();
 
     internal DataFabric Fabric { get; }
@@ -126,7 +126,7 @@ internal sealed class TestSite : IAsyncDisposable
         return end.Task.WaitAsync(s_patience);
     }
 
-    /// <summary>Runs, and publishes what came of it, as a log that accepts everything would have it.</summary>
+    /// <summary>Runs an attempt and publishes its outputs, as if the log had accepted the result.</summary>
     internal async Task<OutputManifest> Succeed(RunOrder order)
     {
         ActivityOutcome outcome = await Start(order);

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>A disk that is soon full; only root can make one.</summary>
+/// <summary>A small tmpfs. Requires root.</summary>
 internal sealed class TinyDisk : IDisposable
 {
     private TinyDisk(string path) => Path = path;

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Fabric;
 
-/// <summary>A digest behind a reference holds wherever the file lies, also for one that is read in place.</summary>
+/// <summary>The digest in a reference is checked wherever the file is, even if it is read in place.</summary>
 public sealed class ToldDigestTests : IAsyncLifetime
 {
     private readonly TestNet _net = TestNet.Create();

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Grpc;
 
-/// <summary>What our client gets from any gRPC server: run against ours and against stock ones.</summary>
+/// <summary>The behaviour of our client against any gRPC server, run against ours and against stock ones.</summary>
 public abstract class ClientContract : IDisposable
 {
     private static readonly GrpcCallOptions Plain = GrpcCallOptions.Default;

@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Grpc;
 
-/// <summary>What callers are told when there is nobody, the wrong one, or somebody who fell silent.</summary>
+/// <summary>The errors for an absent, untrusted or unresponsive server.</summary>
 public sealed class ConnectionTests(OwnTcpServer tcp, OwnTlsServer tls, OwnUnixServer unix)
     : IClassFixture<OwnTcpServer>, IClassFixture<OwnTlsServer>, IClassFixture<OwnUnixServer>
 {

@@ -8,7 +8,7 @@ namespace Swarm.IntegrationTests.Grpc;
 /// <summary>The methods of echo.proto, bound from its descriptor.</summary>
 internal static class EchoMethods
 {
-    /// <summary>What every echo server sends with "fail": all that is hard to carry in a header.</summary>
+    /// <summary>The status message for "fail", with the characters that are hard to encode in a header.</summary>
     internal const string HardMessage = "100% naïve:\n☃ 𝄞 ~\u007f";
 
     private static readonly ServiceDescriptor Service = EchoReflection.Descriptor.Services[0];

@@ -40,6 +40,6 @@ public sealed class ForeignTcpClientTests(OwnTcpServer server)
 public sealed class ForeignUnixClientTests(OwnUnixServer server)
     : ForeignClientTests(server, "unix"), IClassFixture<OwnUnixServer>;
 
-/// <summary>Stock clients over TLS, showing their certificate.</summary>
+/// <summary>Stock clients over TLS, with a client certificate.</summary>
 public sealed class ForeignTlsClientTests(OwnTlsServer server)
     : ForeignClientTests(server, "tls"), IClassFixture<OwnTlsServer>;

@@ -3,9 +3,7 @@ using System.Net.Sockets;
 
 namespace Swarm.IntegrationTests.Grpc;
 
-/// <summary>
-/// Stands between client and server and can freeze: then bytes go nowhere, as when a host has lost its power.
-/// </summary>
+/// <summary>A TCP proxy that can freeze and then drops all bytes, like a host that lost power.</summary>
 internal sealed class FreezableProxy : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -24,7 +22,7 @@ internal sealed class FreezableProxy : IAsyncDisposable
 
     internal Uri Address => new($"http://{_listener.LocalEndpoint}");
 
-    /// <summary>How many pieces the client's bytes came in.</summary>
+    /// <summary>The number of reads that the client's bytes arrived in.</summary>
     internal int Forwards => _forwards;
 
     internal void Freeze() => _frozen.SetResult();

@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Grpc;
 
-/// <summary>How the two ends of a call learn of each other's beginning and end.</summary>
+/// <summary>How each side of a call observes the other's start and end.</summary>
 public sealed class LifecycleTests : IAsyncLifetime
 {
     private static readonly GrpcCallOptions Plain = GrpcCallOptions.Default;

@@ -1,6 +1,6 @@
 namespace Swarm.IntegrationTests.Grpc;
 
-/// <summary>How long a test waits for what must happen: only a broken one ever waits so long.</summary>
+/// <summary>Timeouts that only a failing test reaches.</summary>
 internal static class Patience
 {
     internal static CancellationToken Seconds => new CancellationTokenSource(TimeSpan.FromSeconds(30)).Token;

@@ -18,9 +18,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Identity;
 
-/// <summary>
-/// What the broker lets an agent do: nobody writes in another's name, not even through what the server says to others.
-/// </summary>
+/// <summary>Broker permissions: no agent can publish under another's name, even through the server's replies.</summary>
 public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
 {
     private const string Log = "SWARM_LOG_s1";
@@ -128,7 +126,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
         Assert.Contains($"Publish to \"{subject}\"", await ErrorAsync(alice), StringComparison.Ordinal);
     }
 
-    // A server answers wherever a question asks it to, and does not ask whether the asker may write there.
+    // The server replies to any reply subject, without checking that the requester may publish there.
     [RequiresTool("nats-server", "setsid")]
     public async Task No_answer_of_the_server_can_be_led_into_the_log()
     {
@@ -155,7 +153,8 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
             Assert.Contains($"Reply of \"{reply}\"", await ErrorAsync(bob), StringComparison.Ordinal);
         }
 
-        // A consumer may be told to deliver into the log: it refuses, or what comes bears the name of where it was.
+        // A consumer may be told to deliver into the log. It either refuses, or the messages keep their original
+        // subject.
         await AskAsync(bob, $"$JS.API.CONSUMER.CREATE.{Log}.c3", Consumer(Log, "c3", victim));
         await AskAsync(bob, $"$JS.API.CONSUMER.CREATE.{Content}.c4", Consumer(Content, "c4", victim));
         await bob.PingAsync(Ct);
@@ -166,7 +165,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
         Assert.All(read, entry => Assert.Equal(Alice, entry.Author));
     }
 
-    // Its answers carry its own rights: led to the subjects by which it is governed, they may read as orders.
+    // Replies carry the server's own permissions, so one directed at an API subject could act as a command.
     [RequiresTool("nats-server", "setsid")]
     public async Task No_acknowledgement_or_header_empties_or_changes_the_log_or_the_content()
     {
@@ -198,7 +197,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
             }
         }
 
-        // Each stream answers in order: what it was led to do is done when these are acknowledged.
+        // Each stream replies in order, so any triggered command has run once these are acknowledged.
         await AskAsync(bob, beside, []);
         await _pool.AppendAsync(PoolEntries.Numbered(2), Ct);
 
@@ -207,7 +206,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
         Assert.Equal(content.Length, kept?.Length);
     }
 
-    // The end of a pull is an empty answer too, and every agent has to pull.
+    // The end of a pull is also an empty reply, and every agent must be allowed to pull.
     [RequiresTool("nats-server", "setsid")]
     public async Task No_end_of_a_pull_deletes_the_log_or_the_content()
     {
@@ -270,15 +269,15 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
         await Until.HoldsAsync(
             () => bob.ConnectionState != NatsConnectionState.Open, s_patience, "the broker lets bob go");
 
-        // It does so in the middle of reading its configuration, and until the end of that it may lose an append.
-        await Until.HoldsAsync(() => _broker.IsConfigCurrent, s_patience, "the broker has taken all the news");
+        // The disconnect happens during the configuration reload, and an append may be lost until that finishes.
+        await Until.HoldsAsync(() => _broker.IsConfigCurrent, s_patience, "the broker has reloaded");
 
         await Assert.ThrowsAnyAsync<NatsException>(
             async () => await OpenAsync(await _state.AccessAsync(_broker, "bob"), "bob"));
         Assert.IsType<AppendOutcome.Stored>(await _pool.AppendAsync(PoolEntries.Numbered(1), Ct));
     }
 
-    // As on a full disk: the configuration that leaves bob out, and lets carol in, cannot be written at first.
+    // As on a full disk, the configuration that removes bob and adds carol cannot be written at first.
     [RequiresTool("nats-server", "setsid")]
     public async Task What_the_broker_could_not_be_told_it_is_told_as_soon_as_that_is_possible()
     {
@@ -291,7 +290,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
         await Assert.ThrowsAsync<SwarmException>(() => _broker.AdmitAsync(carol.Verdict, Ct));
         _state.Swarm.Revoke("bob");
         Assert.True(alice.Trust.TryAdopt(_state.Swarm.Authority.TrustText));
-        await Until.HoldsAsync(() => !_broker.IsConfigCurrent, s_patience, "the broker misses the news");
+        await Until.HoldsAsync(() => !_broker.IsConfigCurrent, s_patience, "the broker is out of date");
         Directory.Delete(draft);
 
         await Until.HoldsAsync(
@@ -348,7 +347,7 @@ public sealed class BrokerGrantsTests : IAsyncLifetime, IDisposable
         return pool;
     }
 
-    // What the server complains of to this connection goes to the test's list of errors.
+    // Server errors on this connection go to the test's error channel.
     private async Task<NatsConnection> ConnectAsync(string agent)
     {
         NatsConnection connection = await OpenAsync(await _state.LetInAsync(_broker, agent), agent);

@@ -20,7 +20,7 @@ using ErrorCode = Swarm.Model.ErrorCode;
 
 namespace Swarm.IntegrationTests.Identity;
 
-/// <summary>Enrolment over the wire: by a token of an operator, and by the secret of a swarm without one.</summary>
+/// <summary>Enrolment over the network, with an operator's token or with the secret of a swarm without a CA.</summary>
 public sealed class EnrolmentWireTests : TestOverTls
 {
     private const int EnrolmentRefused = 1305;
@@ -75,7 +75,7 @@ public sealed class EnrolmentWireTests : TestOverTls
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(
             new EnrolmentOrder(led, "bob", _swarm.NewState()), TimeProvider.System, Ct));
 
-        Assert.Contains("not of the authority that the token names", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("does not belong to the authority that the token names", refused.Message, StringComparison.Ordinal);
         Assert.Empty(_log.Of(EnrolmentRefused));
         await HostEnrolment.JoinAsync(new EnrolmentOrder(good, "bob", _swarm.NewState()), TimeProvider.System, Ct);
     }
@@ -93,7 +93,7 @@ public sealed class EnrolmentWireTests : TestOverTls
             new EnrolmentOrder((token with { Place = liar.Endpoint }).Text, "bob", _swarm.NewState()),
             TimeProvider.System, Ct));
 
-        Assert.Contains("not of this swarm's authority", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("not issued by this swarm's authority", refused.Message, StringComparison.Ordinal);
         Assert.Equal(0, liar.Enrolments);
     }
 
@@ -108,7 +108,7 @@ public sealed class EnrolmentWireTests : TestOverTls
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(
             new EnrolmentOrder(token, "bob", _swarm.NewState()), TimeProvider.System, Ct));
 
-        Assert.Contains("alice enrols nobody", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("alice cannot issue certificates", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -139,7 +139,7 @@ public sealed class EnrolmentWireTests : TestOverTls
             () => caller.EnrolAsync(AgentId.Parse("eve"), wrong, keys.Request("eve"), Ct));
         Assert.Contains("--secret-file", refused.Message, StringComparison.Ordinal);
 
-        // Who ignores that and goes on all the same.
+        // A client that ignores the failed check and continues.
         using AgentChannel channel = Open(alice, out ServerCertificateValidator _);
         HelloReply hello = await channel.Peer().HelloAsync(NewHello("eve"), cancellationToken: Ct);
         EnrolRequest request = EnrolmentWire.Write(keys.Request("eve"));

@@ -12,7 +12,7 @@ using Swarm.Protocol.V1;
 
 namespace Swarm.IntegrationTests.Identity;
 
-/// <summary>A server with a certificate of its own that shows somebody else's list of whom to trust.</summary>
+/// <summary>A server that presents its own certificate with another swarm's trust list.</summary>
 internal sealed class LyingServer : Peer.PeerBase, IAsyncDisposable
 {
     private readonly string _trust;
@@ -23,7 +23,7 @@ internal sealed class LyingServer : Peer.PeerBase, IAsyncDisposable
 
     public string Endpoint => new Uri(_app.Urls.Single()).Authority;
 
-    /// <summary>How often somebody sent it what was meant for another.</summary>
+    /// <summary>The number of enrolment requests that it received.</summary>
     public int Enrolments => Volatile.Read(ref _enrolments);
 
     public static async Task<LyingServer> StartAsync(PeerIdentity identity, string trust)

@@ -21,7 +21,7 @@ using ErrorCode = Swarm.Model.ErrorCode;
 namespace Swarm.IntegrationTests.Identity;
 
 /// <summary>
-/// Who is not of the swarm is turned away in words, on both sides, over the wire as it is: Kestrel, TLS and HTTP/2.
+/// Peers from outside the swarm are rejected with a reason on both sides, over real Kestrel, TLS and HTTP/2.
 /// </summary>
 public sealed class PeerTlsTests : TestOverTls
 {
@@ -65,10 +65,11 @@ public sealed class PeerTlsTests : TestOverTls
         Assert.Equal(3, _log.Of(CallerRefused).Count);
         Assert.All(
             _log.Of(CallerRefused),
-            line => Assert.Contains("shows no certificate", line, StringComparison.Ordinal));
+            line => Assert.Contains("presented no certificate", line, StringComparison.Ordinal));
     }
 
-    // Found by noise on the port: an alert, a scrap of data and a message that is no greeting, as the first record.
+    // Found by fuzzing the port: an alert, application data and a handshake message other than ClientHello, as the
+    // first record.
     [Theory]
     [InlineData("1503010002020a")]
     [InlineData("170303000161")]
@@ -125,7 +126,7 @@ public sealed class PeerTlsTests : TestOverTls
         Said log = new();
         await using PeerNode eve = await PeerNode.StartAsync(await foreign.PeerAsync("eve"), log: log);
 
-        // The stranger does not believe us; one who does all the same is refused by us.
+        // Eve rejects alice's certificate; if she accepts it anyway, alice rejects hers.
         SwarmException unbelieving =
             await Assert.ThrowsAsync<SwarmException>(() => eve.Transport.JoinAsync(alice.Endpoint, Ct));
         RpcException refused = await Assert.ThrowsAsync<RpcException>(
@@ -134,9 +135,9 @@ public sealed class PeerTlsTests : TestOverTls
 
         Assert.Equal(ErrorCode.PeerRefused, unbelieving.Code);
         Assert.Contains(
-            "of agent alice is not of this swarm's authority", unbelieving.Message, StringComparison.Ordinal);
+            "of agent alice was not issued by this swarm's authority", unbelieving.Message, StringComparison.Ordinal);
         Assert.Contains(
-            "of agent eve is not of this swarm's authority", refused.Status.Detail, StringComparison.Ordinal);
+            "of agent eve was not issued by this swarm's authority", refused.Status.Detail, StringComparison.Ordinal);
         Assert.Contains("agent eve", Assert.Single(_log.Of(CallerRefused)), StringComparison.Ordinal);
         Assert.Contains("agent alice", await SaysAsync(log, LinkRefused), StringComparison.Ordinal);
         await SaysAsync(_log, CallerLeft);
@@ -209,7 +210,7 @@ public sealed class PeerTlsTests : TestOverTls
         Assert.Contains("revoked", await SaysAsync(_log, LinkBroken), StringComparison.Ordinal);
         Assert.Contains("revoked", await SaysAsync(_log, LinkRefused), StringComparison.Ordinal);
 
-        // What is enrolled in the very second of the revocation is revoked with it.
+        // A certificate issued in the same second as the revocation is revoked too.
         long now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
         await Until.HoldsAsync(() => TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() > now, s_limit, "a second");
         await _swarm.EnrolAsync("bob", state);

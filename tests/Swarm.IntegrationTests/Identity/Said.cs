@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swarm.IntegrationTests.Identity;
 
-/// <summary>A log that a test reads.</summary>
+/// <summary>A logger that records its lines for assertions.</summary>
 internal sealed class Said : ILoggerFactory, ILogger
 {
     private readonly ConcurrentQueue<(int Id, string Line)> _lines = new();

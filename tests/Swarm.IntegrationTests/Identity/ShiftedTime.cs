@@ -1,6 +1,6 @@
 namespace Swarm.IntegrationTests.Identity;
 
-/// <summary>The system's clock, wrong by as much as a test says; everything else is as it is.</summary>
+/// <summary>The system clock with an offset.</summary>
 internal sealed class ShiftedTime : TimeProvider
 {
     public TimeSpan By { get; set; }

@@ -10,7 +10,7 @@ using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Identity;
 
-/// <summary>A swarm's authority for one test, and agents that it enrols.</summary>
+/// <summary>A CA for one test, and the agents that it enrols.</summary>
 internal sealed class TestAuthority : IDisposable
 {
     private readonly List<IDisposable> _made = [];
@@ -29,10 +29,10 @@ internal sealed class TestAuthority : IDisposable
 
     internal AuthorityFolder Authority { get; private set; }
 
-    /// <summary>The secret by which agents of this swarm enrol others, where a test gives them one.</summary>
+    /// <summary>The swarm's shared secret, for tests that enrol with one.</summary>
     internal SwarmSecret Secret { get; } = new(RandomBytes.New(SwarmSecret.SizeBytes));
 
-    /// <summary>A state folder that nobody has used.</summary>
+    /// <summary>Returns an unused state folder.</summary>
     internal string NewState() => Path.Combine(Folder, $"state-{Interlocked.Increment(ref _states)}");
 
     /// <summary>Enrols an agent, into a folder of its own unless one is named.</summary>
@@ -65,7 +65,7 @@ internal sealed class TestAuthority : IDisposable
         return identity;
     }
 
-    /// <summary>Who an agent is to its peers.</summary>
+    /// <summary>Enrols an agent and returns its peer identity.</summary>
     internal async Task<PeerIdentity> PeerAsync(string name, Enrolling? how = null) =>
         new(AgentId.Parse(name), await EnrolAsync(name, null, how), how?.Secret);
 

@@ -1,6 +1,6 @@
 namespace Swarm.IntegrationTests.Identity;
 
-/// <summary>A test in which agents of one authority meet, within half a minute.</summary>
+/// <summary>Base class for tests of agents of one CA, with a 30 s timeout.</summary>
 public abstract class TestOverTls : IDisposable
 {
     private protected static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);

@@ -12,10 +12,10 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Lab;
 
-/// <summary>Links in the lab are as they are in the world, only longer.</summary>
+/// <summary>Lab links behave like real ones, with added latency.</summary>
 public sealed class LabDoorTests : TestOverTls
 {
-    // A little less than the way is long: clocks that are read and timers that fire differ by a tick.
+    // Slightly less than the latency, because clocks and timers differ by a tick.
     private static readonly TimeSpan s_least = TimeSpan.FromMilliseconds(45);
 
     [Fact]

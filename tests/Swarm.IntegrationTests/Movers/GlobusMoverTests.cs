@@ -77,7 +77,7 @@ public sealed class GlobusMoverTests : IAsyncLifetime
 
     [Theory]
     [InlineData("FAILED", ErrorCode.TransferFailed, "the path is read-only")]
-    [InlineData("INACTIVE", ErrorCode.NotAllowed, "waits for a person")]
+    [InlineData("INACTIVE", ErrorCode.NotAllowed, "needs manual action")]
     public async Task A_task_that_does_not_succeed_says_why(string status, ErrorCode code, string why)
     {
         _globus.Status = status;

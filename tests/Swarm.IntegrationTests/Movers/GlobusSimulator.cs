@@ -7,8 +7,8 @@ using Swarm.Plugins;
 namespace Swarm.IntegrationTests.Movers;
 
 /// <summary>
-/// Stands for Globus in tests: the calls of its documented Auth and Transfer interfaces that agents use, over two
-/// folders as collections, with the faults that are documented. It is not Globus, and no test against Globus itself.
+/// Simulates the documented Globus Auth and Transfer calls that agents use, and their documented faults, with two
+/// folders as collections. Tests that use it prove nothing about the real service.
 /// </summary>
 internal sealed class GlobusSimulator : IAsyncDisposable
 {
@@ -22,30 +22,30 @@ internal sealed class GlobusSimulator : IAsyncDisposable
 
     internal string Data => _folder.Below("remote");
 
-    /// <summary>How many tokens were given out.</summary>
+    /// <summary>The number of tokens issued.</summary>
     internal int Tokens { get; private set; }
 
-    /// <summary>How many transfers were really made.</summary>
+    /// <summary>The number of transfers performed.</summary>
     internal int Transfers { get; private set; }
 
     internal ConcurrentQueue<string> Canceled { get; } = new();
 
-    /// <summary>The next so many calls find the token ended.</summary>
+    /// <summary>How many of the next calls fail with an expired token.</summary>
     internal int ExpiredTokens { get; set; }
 
-    /// <summary>The next so many submissions are taken, but their answer is lost.</summary>
+    /// <summary>How many of the next submissions are accepted but lose their reply.</summary>
     internal int LostAnswers { get; set; }
 
-    /// <summary>A scope without which nothing is given; null for none.</summary>
+    /// <summary>A scope that every call requires, or null.</summary>
     internal string? WantedConsent { get; set; }
 
-    /// <summary>Whether that consent can be had without a person.</summary>
+    /// <summary>Whether that consent is granted without manual action.</summary>
     internal bool GivesConsent { get; set; } = true;
 
-    /// <summary>What tasks say instead of SUCCEEDED.</summary>
+    /// <summary>The status that tasks report.</summary>
     internal string Status { get; set; } = "SUCCEEDED";
 
-    /// <summary>Hears of each call of the Transfer interface before it is answered.</summary>
+    /// <summary>Called before each Transfer API call is answered.</summary>
     internal Action<string> Heard { get; set; } = _ => { };
 
     /// <summary>The status and body that replace the answer to a path and query; null for the usual answer.</summary>

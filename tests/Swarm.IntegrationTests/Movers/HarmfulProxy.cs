@@ -4,9 +4,7 @@ using System.Net.Sockets;
 
 namespace Swarm.IntegrationTests.Movers;
 
-/// <summary>
-/// Stands before a server and does harm to what it sends, once: ends a connection after some bytes, or flips a bit.
-/// </summary>
+/// <summary>A TCP proxy that injects one fault into a server's data: it cuts the connection or flips a bit.</summary>
 internal sealed class HarmfulProxy : IAsyncDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
@@ -29,13 +27,13 @@ internal sealed class HarmfulProxy : IAsyncDisposable
     /// <summary>How many bytes the server sent through it.</summary>
     internal long Passed { get; private set; }
 
-    /// <summary>How many connections it cut or bytes it changed.</summary>
+    /// <summary>The number of faults injected.</summary>
     internal int Harms { get; private set; }
 
-    /// <summary>The next connection over which so much comes ends there.</summary>
+    /// <summary>Cuts the next connection that carries this many bytes.</summary>
     internal void CutAfter(long sizeBytes) => _cutAfter = sizeBytes;
 
-    /// <summary>The byte at this place of the next connection that comes so far is another.</summary>
+    /// <summary>Flips the byte at this offset of the next connection that reaches it.</summary>
     internal void FlipAt(long offset) => _flipAt = offset;
 
     public async ValueTask DisposeAsync()
@@ -104,7 +102,7 @@ internal sealed class HarmfulProxy : IAsyncDisposable
             }
         }
 
-        // What was sent before still arrives; the other side then sees the end, and closes.
+        // Data already sent still arrives; the other side then sees the end of the stream and closes.
         to.Shutdown(SocketShutdown.Send);
     }
 }

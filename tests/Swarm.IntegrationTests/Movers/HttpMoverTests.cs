@@ -12,7 +12,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Movers;
 
-/// <summary>Files behind a web server that keeps to the standards, and behind some that do not.</summary>
+/// <summary>Downloads from compliant and non-compliant web servers.</summary>
 public sealed class HttpMoverTests
 {
     private const int SizeBytes = 4 << 20;
@@ -92,7 +92,7 @@ public sealed class HttpMoverTests
         string left = Assert.Single(
             Directory.EnumerateFiles(site.Folders.Partial, "*", SearchOption.AllDirectories));
 
-        // As the store does with what it takes.
+        // As the store does with a file that it imports.
         string kept = Path.Combine(site.Root, "kept");
         Assert.True(FileCalls.TryLink(left, kept));
         FileCalls.SetMode(kept, FileStat.ReadOnly);

@@ -11,10 +11,10 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Movers;
 
-/// <summary>Data that lies behind real servers, with the faults that those have.</summary>
+/// <summary>Transfers with real rsync and ssh servers, and their faults.</summary>
 public sealed class MoverTests
 {
-    // An ssh that is cut drops up to its window of 2 MiB: that must be well within what may travel twice.
+    // An interrupted ssh loses up to its 2 MiB window, which must be well within the allowed retransmission.
     private const int SizeBytes = 10 << 20;
 
     private static readonly byte[] s_content = Content();
@@ -112,7 +112,7 @@ public sealed class MoverTests
     public async Task A_transfer_by_an_rsync_daemon_that_is_cut_goes_on_and_a_flipped_bit_is_mended()
     {
         await using RsyncHost host = await RsyncHost.StartAsync();
-        // Archives keep their files read-only, and rsync gives what it brings the mode of its source.
+        // Archives keep files read-only, and rsync copies the mode of the source.
         File.SetUnixFileMode(host.Write("big", s_content), UnixFileMode.UserRead);
         await CutAndCheck(NetFor(host), host.Port, port => host.Ref("big", port));
         await FlipAndCheck(NetFor(host), host.Port, port => host.Ref("big", port));
@@ -149,12 +149,12 @@ public sealed class MoverTests
         mute.Start();
 
         host.ForgetUser();
-        await Refused(site, host.Ref("f"), ErrorCode.PeerRefused, "takes none of this agent's keys");
+        await Refused(site, host.Ref("f"), ErrorCode.PeerRefused, "accepts none of this agent's keys");
         host.ChangeKnownKey();
-        await Refused(site, host.Ref("f"), ErrorCode.PeerRefused, "does not show the key that is known");
-        await Refused(site, host.Ref("f", LoopbackPort.Reserve()), ErrorCode.PeerUnreachable, "nobody listens there");
+        await Refused(site, host.Ref("f"), ErrorCode.PeerRefused, "key is unknown or has changed");
+        await Refused(site, host.Ref("f", LoopbackPort.Reserve()), ErrorCode.PeerUnreachable, "connection was refused");
         int mutePort = ((IPEndPoint)mute.LocalEndpoint).Port;
-        await Refused(hastyNet.Add("alpha"), host.Ref("f", mutePort), ErrorCode.PeerUnreachable, "not answer in time");
+        await Refused(hastyNet.Add("alpha"), host.Ref("f", mutePort), ErrorCode.PeerUnreachable, "host timed out");
     }
 
     [RequiresTool("rsync")]
@@ -164,7 +164,7 @@ public sealed class MoverTests
         await using TestNet net = NetFor(host);
         TestSite site = net.Add("alpha");
 
-        await Refused(site, host.Ref("nothing"), ErrorCode.InputMissing, "see that it is there");
+        await Refused(site, host.Ref("nothing"), ErrorCode.InputMissing, "check that the path exists");
         host.SetPassword("wrong");
         await Refused(site, host.Ref("f"), ErrorCode.PeerRefused, "movers.rsyncPasswordFile");
     }
@@ -249,7 +249,7 @@ public sealed class MoverTests
             await site.Succeed(Orders.Single(make));
 
             Assert.Equal(ErrorCode.TransferFailed, full.Code);
-            Assert.StartsWith($"'{output}': the disk that it goes to is full", full.Message, StringComparison.Ordinal);
+            Assert.StartsWith($"'{output}': the destination disk is full", full.Message, StringComparison.Ordinal);
             Assert.Equal([ballast], shown);
             Assert.Equal([Path.Combine(disk.Path, "out/big")], FilesOf(disk));
             Assert.Equal(SizeBytes, new FileInfo(Path.Combine(disk.Path, "out/big")).Length);

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Movers;
 
-/// <summary>Programs that a site brings to move data.</summary>
+/// <summary>Movers implemented as external programs.</summary>
 public sealed class ProgramMoverTests : IDisposable
 {
     private static readonly DataRef.Uri s_place = new("s3", "bucket/run");
@@ -69,13 +69,13 @@ public sealed class ProgramMoverTests : IDisposable
     [Theory]
     [InlineData("echo '{\"failed\":\"no such bucket\",\"code\":\"InputMissing\"}'", ErrorCode.InputMissing, "no such")]
     [InlineData("echo '{\"failed\":\"it broke off\"}'", ErrorCode.TransferFailed, "it broke off")]
-    [InlineData("echo '{\"file\":\"a\"b\"}'; echo '{\"done\":true}'", ErrorCode.TransferFailed, "begin like JSON")]
-    [InlineData("yes beam | head -c 300000", ErrorCode.TransferFailed, "did not say that 'list' is done")]
+    [InlineData("echo '{\"file\":\"a\"b\"}'; echo '{\"done\":true}'", ErrorCode.TransferFailed, "start like JSON")]
+    [InlineData("yes beam | head -c 300000", ErrorCode.TransferFailed, "did not report that 'list' finished")]
     [InlineData("echo '{\"file\":\"a\"}'; kill -9 $$", ErrorCode.TransferFailed, "signal 9")]
-    [InlineData("trap '' TERM; while :; do sleep 1; done", ErrorCode.TransferFailed, "nothing for 1 s")]
+    [InlineData("trap '' TERM; while :; do sleep 1; done", ErrorCode.TransferFailed, "no progress for 1 s")]
     public async Task What_a_program_does_wrong_is_the_failure_of_its_transfer(string line, ErrorCode code, string says)
     {
-        if (says == "nothing for 1 s")
+        if (says == "no progress for 1 s")
         {
             _stallTimeout = TimeSpan.FromSeconds(1);
         }
@@ -92,7 +92,7 @@ public sealed class ProgramMoverTests : IDisposable
     [Fact]
     public async Task A_list_that_could_not_be_kept_whole_is_none()
     {
-        // Half of its lines of 15 bytes are kept, and the last of them is whole.
+        // Half of the 15-byte lines are kept, and the last one kept is complete.
         using ProcessRunner capped = new(new ExecutionOptions { MaxLogBytes = 3000 }, _records, TimeProvider.System);
         IDataMover mover = await LoadAsync(
             """
@@ -117,7 +117,7 @@ public sealed class ProgramMoverTests : IDisposable
 
         Assert.Empty(mover.Schemes);
         Assert.False(report.IsUsable);
-        Assert.Contains("exit code 3; its last words: no bucket", Assert.Single(report.Findings));
+        Assert.Contains("exit code 3; last output: no bucket", Assert.Single(report.Findings));
     }
 
     [Fact]

@@ -2,7 +2,7 @@ using Swarm.IntegrationTests.Execution;
 
 namespace Swarm.IntegrationTests.Movers;
 
-/// <summary>A real rsync daemon for one test, with one module that wants a password.</summary>
+/// <summary>A real rsync daemon with one password-protected module.</summary>
 internal sealed class RsyncHost : IAsyncDisposable
 {
     private readonly TempFolder _folder = new();
