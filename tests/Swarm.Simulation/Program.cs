@@ -7,22 +7,22 @@ using Swarm.Simulation.Rivals;
 using Swarm.Simulation.Runs;
 using Swarm.Simulation.Scenarios;
 
-// Whole swarms in one thread, from a seed. A failure prints one line that replays it.
+// Simulates whole swarms in one thread from a seed. A failure prints the command line that replays it.
 //
-//   [--from N] [--count M] [--minutes T] [--jobs J] [--state FILE] [--first]   many seeds; FILE lets it go on later
-//   --seed N [--keep 0,3] [--trace | --words] [--shrink] [--real]              one seed, with its story
+//   [--from N] [--count M] [--minutes T] [--jobs J] [--state FILE] [--first]   many seeds; FILE allows resuming
+//   --seed N [--keep 0,3] [--trace | --words] [--shrink] [--real]              one seed, with its transcript
 //   --small                                                                    swarms from one agent up
 //   --resume                                                                   resumed campaigns, checkpoints, retries
-//   --policy NAME                                                              another rule than ours gives work away
-//   long --file FILE [--schedules 100000] [--jobs 2] [--minutes T]             until so many were run; it goes on later
-//   disasters [--only NAME] [--seeds N]                                        kills, liars, losses: measured
+//   --policy NAME                                                              use another scheduling policy
+//   long --file FILE [--schedules 100000] [--jobs 2] [--minutes T]             a resumable run of many schedules
+//   disasters [--only NAME] [--seeds N]                                        crashes, Byzantine members, message loss
 //   scheduling [--only NAME] [--seeds N] [--trace]                             idle cores, reservations, fair share
-//   overlay [--agents N] [--seed S]                                            how a swarm comes by its rings
-//   membership [--agents N] [--seed S] [--only HARM] [--trace]                 who joins, and who is left out
-//   rival [--from N] [--schedules M] [--calm]                                  a majority of live views, same networks
-//   --replay FILE [--quiet]                                                    what an agent recorded, once more
+//   overlay [--agents N] [--seed S]                                            ring agreement
+//   membership [--agents N] [--seed S] [--only HARM] [--trace]                 joins and removals
+//   rival [--from N] [--schedules M] [--calm]                                  live-majority baseline, same networks
+//   --replay FILE [--quiet]                                                    replay an agent's recording
 //   explore [--ballots 2] [--after-decision] [--restarts] [--seconds S]        every order of one slot's messages
-//   mutants [--only NAME,NAME] [--seconds S]                                   faults put into the core are found
+//   mutants [--only NAME,NAME] [--seconds S]                                   find bugs injected into the core
 try
 {
     return args switch

@@ -7,11 +7,9 @@ using Swarm.Simulation.Checkers;
 
 namespace Swarm.Simulation;
 
-/// <summary>
-/// Repeats what a process of a real agent decided, from a recording of its inputs, with the checkers looking on.
-/// </summary>
-/// <param name="recording">What <c>swarm agent start --record FILE</c> wrote.</param>
-/// <param name="tell">Hears the story, line by line; null for nobody.</param>
+/// <summary>Replays a real agent's recorded inputs on a fresh core, under the checkers.</summary>
+/// <param name="recording">The file written by <c>swarm agent start --record FILE</c>.</param>
+/// <param name="tell">Receives the transcript; may be null.</param>
 public sealed class Replay(Stream recording, Action<string>? tell = null)
 {
     private readonly SingleRunChecker _singleRun = new();
@@ -19,12 +17,12 @@ public sealed class Replay(Stream recording, Action<string>? tell = null)
     private readonly Outbox _outbox = new();
     private AgreementChecker _agreement = new(SwarmRules.Default.Mode);
 
-    /// <summary>How many steps were repeated.</summary>
+    /// <summary>The number of steps replayed.</summary>
     public long Steps { get; private set; }
 
-    /// <summary>Repeats everything.</summary>
-    /// <returns>What went wrong, and at which step; null when nothing did.</returns>
-    /// <exception cref="FormatException">The file is no recording.</exception>
+    /// <summary>Replays the whole recording.</summary>
+    /// <returns>The first violation with its step, or null.</returns>
+    /// <exception cref="FormatException">The file is not a recording.</exception>
     public string? Run()
     {
         RecordedProcess process = RecordingCodec.ReadProcess(recording);
@@ -39,10 +37,10 @@ public sealed class Replay(Stream recording, Action<string>? tell = null)
                     + $"{_outbox.Effects.Count} now";
                 if (process.Version.Split('+')[0] == PeerVersion.Text)
                 {
-                    return $"{difference}: another build decided, or one that is not repeatable";
+                    return $"{difference}: it was recorded by another build, or the core is not deterministic";
                 }
 
-                tell?.Invoke($"{difference}: another version decided, so only the inputs follow");
+                tell?.Invoke($"{difference}: it was recorded by another version, so only the inputs follow");
                 PrintInputs(step);
                 return null;
             }
@@ -99,7 +97,7 @@ public sealed class Replay(Stream recording, Action<string>? tell = null)
         _ => null,
     };
 
-    // Heartbeats, ticks and pauses are left out unless something follows from them.
+    // Omits heartbeats, ticks and idle steps that have no other effect.
     private void Tell(RecordedStep step)
     {
         List<Effect> worthy =
@@ -117,10 +115,10 @@ public sealed class Replay(Stream recording, Action<string>? tell = null)
             tell($"           -> {Words.Of(effect)}");
         }
 
-        // One message to many is told once.
+        // A broadcast is printed once.
         foreach (IGrouping<PeerMessage, Effect.Send> said in worthy.OfType<Effect.Send>().GroupBy(send => send.Message))
         {
-            tell($"           -> tell {string.Join(' ', said.Select(send => send.To))}: {Words.Of(said.Key)}");
+            tell($"           -> send to {string.Join(' ', said.Select(send => send.To))}: {Words.Of(said.Key)}");
         }
     }
 }

@@ -7,10 +7,10 @@ using Swarm.Simulation.Rooms;
 namespace Swarm.Simulation.Checkers;
 
 /// <summary>
-/// No two batches of one slot gather a quorum of commit votes each, in whatever ballots, as long as no more of the
-/// committee lie than it withstands. It counts the votes that are signed, whether or not anybody hears them. Where one
-/// vote is enough this holds for each ballot alone: of two the log tells which stands. And all honest members that
-/// commit in one ballot commit to one batch, as no two batches are prepared by a quorum each.
+/// Checks consensus safety while at most f committee members are Byzantine: no two batches of a slot each get a quorum
+/// of commit votes, in any ballots. Signed votes count even if they are never delivered. In single-vote mode this holds
+/// per ballot, and the log picks between ballots. Also, all honest members that commit in a ballot commit to the same
+/// batch, since only one can be prepared by a quorum.
 /// </summary>
 internal sealed class AgreementChecker(AgreementMode mode)
 {
@@ -20,7 +20,7 @@ internal sealed class AgreementChecker(AgreementMode mode)
     private readonly Dictionary<Slot, Digest> _logged = [];
     private readonly Dictionary<(long Epoch, int Bucket), Committee> _committees = [];
 
-    /// <summary>Looks at what an agent signs or says.</summary>
+    /// <summary>Checks a message that an agent signs or sends.</summary>
     internal string? OnSaid(SimProcess from, PeerMessage message, SimWorld world)
     {
         SignedVote? vote = VoteIn(message);
@@ -56,7 +56,7 @@ internal sealed class AgreementChecker(AgreementMode mode)
                 ? null : $"slot {vote.Slot} was decided two ways";
     }
 
-    /// <summary>Looks at an entry that stands.</summary>
+    /// <summary>Checks an applied entry.</summary>
     internal string? OnLogged(LogEntry entry)
     {
         if (entry is not LogEntry.Assigned assigned || mode == AgreementMode.SingleVote)
@@ -78,7 +78,7 @@ internal sealed class AgreementChecker(AgreementMode mode)
     };
 
     /// <summary>
-    /// The fewest of which any two sets share more than may lie: counted out, not taken from the core.
+    /// The smallest size at which any two sets share an honest member, computed independently of the core.
     /// </summary>
     internal static int QuorumOf(int members)
     {
@@ -92,7 +92,7 @@ internal sealed class AgreementChecker(AgreementMode mode)
         return size;
     }
 
-    // Whether no more of them lie than they withstand.
+    // Whether at most f members of the committee are Byzantine.
     private static bool IsSafe(Committee committee, SimWorld world) => committee.Members.Count(
         member => world.Agents.Any(agent => agent.Id == member.Agent && agent.IsLiar))
         <= (committee.Members.Count - 1) / 3;

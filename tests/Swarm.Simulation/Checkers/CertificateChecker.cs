@@ -5,15 +5,15 @@ using Swarm.Simulation.Rooms;
 namespace Swarm.Simulation.Checkers;
 
 /// <summary>
-/// What stands rests on votes that were really cast: a quorum of the committee for a decision, of the members before
-/// for a view. And only who lies is barred.
+/// Checks that applied decisions and views rest on votes that were really cast, by the committee or the previous view,
+/// and that only Byzantine members are banned.
 /// </summary>
 internal sealed class CertificateChecker
 {
     private readonly HashSet<(Slot, int Ballot, Digest Batch, MemberKey Voter)> _commits = [];
     private readonly HashSet<(Digest View, MemberKey Voter)> _cuts = [];
 
-    /// <summary>Takes note of what an agent has its key sign.</summary>
+    /// <summary>Records a message that an agent signs.</summary>
     internal void OnSigned(PeerMessage draft)
     {
         if (AgreementChecker.VoteIn(draft) is { Phase: VotePhase.Commit } vote)
@@ -26,7 +26,7 @@ internal sealed class CertificateChecker
         }
     }
 
-    /// <summary>Looks at an entry that stands, as a process took it in.</summary>
+    /// <summary>Checks an applied entry, as a process received it.</summary>
     internal string? Check(AgentInput.LogEntryRead entry, SimWorld world)
     {
         switch (entry.Event)
@@ -35,14 +35,14 @@ internal sealed class CertificateChecker
                 SignedVote? made = assigned.Certificate.Commits.FirstOrDefault(vote =>
                     !_commits.Contains((vote.Slot, vote.Ballot, vote.Batch, vote.Voter))
                     && IsHonest(vote.Voter, world));
-                return made is null ? null : $"{made.Voter} never voted for what stands in slot {assigned.Slot}";
+                return made is null ? null : $"{made.Voter} never voted for the decision applied in slot {assigned.Slot}";
             case LogEntry.ViewInstalled installed:
                 ViewVote? cut = installed.Evidence.FirstOrDefault(vote =>
                     !_cuts.Contains((vote.View, vote.Voter)) && IsHonest(vote.Voter, world));
                 return cut is null ? null : $"{cut.Voter} never voted for the view of epoch {installed.View.Epoch}";
             case LogEntry.MemberBanned barred:
                 MemberKey liar = barred.Proof.First.Voter;
-                return IsHonest(liar, world) ? $"{liar} is barred, who is honest: {barred.Proof}" : null;
+                return IsHonest(liar, world) ? $"{liar} is honest but was banned: {barred.Proof}" : null;
             default:
                 return null;
         }

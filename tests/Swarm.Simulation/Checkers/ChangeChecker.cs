@@ -2,12 +2,14 @@ using Swarm.Core.Messages;
 
 namespace Swarm.Simulation.Checkers;
 
-/// <summary>The changes of a campaign are numbered without gaps, and told alike whenever they are told again.</summary>
+/// <summary>
+/// Checks that a campaign's changes are numbered without gaps and are identical whenever they are reported again.
+/// </summary>
 internal sealed class ChangeChecker
 {
     private readonly Dictionary<CampaignId, List<CampaignChange>> _changes = [];
 
-    /// <summary>Looks at a change that an agent tells.</summary>
+    /// <summary>Checks a change that an agent reports.</summary>
     internal string? Check(CampaignChange change)
     {
         if (!_changes.TryGetValue(change.Campaign, out List<CampaignChange>? known))

@@ -4,9 +4,7 @@ using Swarm.Core.Views;
 
 namespace Swarm.Simulation.Checkers;
 
-/// <summary>
-/// A number that stands for all that a core believes of the log: quick, and the same on every machine.
-/// </summary>
+/// <summary>A fast, machine-independent hash of a core's replicated state.</summary>
 internal static class FoldDigest
 {
     internal static ulong Of(CoreQueries reading)

@@ -4,8 +4,8 @@ using Swarm.Simulation.Rooms;
 namespace Swarm.Simulation.Checkers;
 
 /// <summary>
-/// Equal prefixes of the log give equal states: each entry changes the same at every process that folds it, and now
-/// and then all that a process believes of the log is compared.
+/// Checks that equal log prefixes give equal states: each entry must have the same effects in every process, and state
+/// digests are compared periodically.
 /// </summary>
 internal sealed class LedgerChecker
 {
@@ -16,10 +16,10 @@ internal sealed class LedgerChecker
     private readonly Dictionary<ulong, ulong> _digests = [];
     private readonly Dictionary<CampaignId, long> _told = [];
 
-    /// <summary>Whether nobody has folded this entry before.</summary>
+    /// <summary>Whether no process has applied this entry yet.</summary>
     internal bool IsFirst(ulong sequence) => sequence > (ulong)_news.Count;
 
-    /// <summary>Whether nobody has told this change of a campaign before.</summary>
+    /// <summary>Whether no process has reported this campaign change yet.</summary>
     internal bool IsNews(CampaignChange change)
     {
         bool isNews = change.Number > _told.GetValueOrDefault(change.Campaign);
@@ -27,7 +27,7 @@ internal sealed class LedgerChecker
         return isNews;
     }
 
-    /// <summary>Looks at what an entry changed in a process.</summary>
+    /// <summary>Checks the events that an entry caused in a process.</summary>
     internal string? Check(SimProcess process, ulong sequence, List<AgentEvent> news)
     {
         if (IsFirst(sequence))
@@ -36,10 +36,10 @@ internal sealed class LedgerChecker
         }
         else if (Difference(_news[(int)sequence - 1], news) is { } difference)
         {
-            return $"entry {sequence} is folded otherwise by {process.Agent.Id}: {difference}";
+            return $"entry {sequence} is applied differently by {process.Agent.Id}: {difference}";
         }
 
-        // Of a large swarm some compare often, the others now and then.
+        // In a large swarm only the first agents compare every time; the rest take turns.
         ulong index = (ulong)process.Agent.Index;
         if (sequence % EveryEntries != 0 || (index >= Often && (sequence / EveryEntries + index) % Often != 0))
         {
@@ -48,7 +48,7 @@ internal sealed class LedgerChecker
 
         ulong digest = FoldDigest.Of(process.Core.Queries);
         return _digests.TryAdd(sequence, digest) || _digests[sequence] == digest
-            ? null : $"after entry {sequence} {process.Agent.Id} believes something else than others did";
+            ? null : $"after entry {sequence} the state of {process.Agent.Id} differs from that of others";
     }
 
     private static string? Difference(List<AgentEvent> known, List<AgentEvent> news)

@@ -8,8 +8,8 @@ using Swarm.Simulation.Rooms;
 namespace Swarm.Simulation.Checkers;
 
 /// <summary>
-/// Judges each entry of the log once, by rules of its own: what stands, what it opens, what it closes. The core must
-/// come to the same.
+/// An independent model of the log's rules: which entries apply, and which attempts they open and close. The core must
+/// agree with it.
 /// </summary>
 internal sealed class LogJudge(ISeals seals, SwarmRules rules, LimitChecker limits)
 {
@@ -19,29 +19,29 @@ internal sealed class LogJudge(ISeals seals, SwarmRules rules, LimitChecker limi
     private readonly RingJudge _rings = new(seals);
     private readonly ProtocolJudge _protocol = new();
 
-    /// <summary>How many decisions stand.</summary>
+    /// <summary>The number of applied decisions.</summary>
     internal int Decisions { get; private set; }
 
-    /// <summary>How many results stand.</summary>
+    /// <summary>The number of accepted results.</summary>
     internal int Results => _stories.Results;
 
     /// <summary>How many activities are completed.</summary>
     internal int Completed => _stories.Completed;
 
-    /// <summary>How many members were cut out.</summary>
+    /// <summary>The number of members removed from a view.</summary>
     internal int Cuts => _views.Cuts;
 
     /// <summary>The active protocol version.</summary>
     internal int Protocol => _protocol.Active;
 
-    /// <summary>Whom the last entry cut out, and how many members there were before.</summary>
+    /// <summary>The members that the last entry removed, each with the size of the previous view.</summary>
     internal IReadOnlyList<(MemberKey Member, int Members)> LastCut => _views.LastCut;
 
     /// <summary>The slot that a bucket decides next.</summary>
     internal Slot NextSlot(int bucket) =>
         new(_views.View.Epoch, bucket, _nextSlots.GetValueOrDefault(bucket));
 
-    /// <summary>Judges an entry by what it changed where it was folded first.</summary>
+    /// <summary>Checks an entry against the events of the first process that applied it.</summary>
     internal string? Judge(AgentInput.LogEntryRead entry, List<AgentEvent> news, CoreQueries reading)
     {
         bool stands = !news.Any(seen => seen is AgentEvent.EntryIgnored);
@@ -66,10 +66,10 @@ internal sealed class LogJudge(ISeals seals, SwarmRules rules, LimitChecker limi
         return wrong;
     }
 
-    /// <summary>Judges a run that starts: an assignment that stands must have given it to this process.</summary>
+    /// <summary>Checks that a starting run was assigned to this process by an applied entry.</summary>
     internal string? OnRun(MemberKey self, RunOrder order) =>
         _stories.WinnerOf(order.Activity, order.Attempt) is { } winner && winner == self
-            ? null : $"{self} runs attempt {order.Attempt} of {order.Activity}, which nothing gave to it";
+            ? null : $"{self} runs attempt {order.Attempt} of {order.Activity}, which was not assigned to it";
 
     private string? JudgeDecision(LogEntry.Assigned assigned, bool stands, CoreQueries reading)
     {
@@ -81,8 +81,8 @@ internal sealed class LogJudge(ISeals seals, SwarmRules rules, LimitChecker limi
         }
 
         return should == stands ? null
-            : stands ? $"the decision of slot {assigned.Slot} stands and should not"
-            : $"the decision of slot {assigned.Slot} should stand and does not";
+            : stands ? $"the decision of slot {assigned.Slot} was applied but should be ignored"
+            : $"the decision of slot {assigned.Slot} was ignored but should be applied";
     }
 
     private bool ShouldStand(LogEntry.Assigned assigned, Digest swarm)
@@ -99,7 +99,7 @@ internal sealed class LogJudge(ISeals seals, SwarmRules rules, LimitChecker limi
         Committee committee = Committee.Of(swarm, view, slot.Bucket, rules.Seats);
         int quorum = AgreementChecker.QuorumOf(committee.Members.Count);
 
-        // A quorum is enough, so nobody looks at more votes than that.
+        // Votes beyond a quorum are not examined.
         int votes = assigned.Certificate.Commits.Take(quorum)
             .Where(vote => vote.Phase == VotePhase.Commit && vote.Slot == slot && vote.Batch == batch
                 && vote.Ballot == assigned.Certificate.Ballot)

@@ -4,12 +4,11 @@ using Swarm.Simulation.Rooms;
 namespace Swarm.Simulation.Checkers;
 
 /// <summary>
-/// Nobody claims that a member is lost which is up and whom it can hear: a process that stood still itself blames no
-/// other for that.
+/// Checks that no agent claims the loss of a member that is up and reachable, not even after a pause of its own.
 /// </summary>
 internal static class NoFalseClaim
 {
-    /// <summary>Looks at an entry that stands.</summary>
+    /// <summary>Checks an applied entry.</summary>
     internal static string? Check(AgentInput.LogEntryRead entry, SimWorld world)
     {
         if (entry.Event is not LogEntry.LossClaimed claimed)
@@ -22,12 +21,12 @@ internal static class NoFalseClaim
         {
             SimAgent agent = world.Agents.First(known => known.Id == absent);
 
-            // A process that has not joined yet, because the broker was away, speaks to nobody.
+            // A process that has not joined yet because of a broker outage sends no messages.
             if (agent.IsUp && agent.Process!.Self != default && !author.IsLiar
                 && !NoFalseKill.IsDoubled(author, world) && !NoFalseKill.IsTroubled(agent, world)
                 && !NoFalseKill.IsTroubled(author, agent, world) && !NoFalseKill.IsTroubled(agent, author, world))
             {
-                return $"{author.Id} claims that {absent} is lost, which is up and can be heard";
+                return $"{author.Id} claims that {absent} is lost, but it is up and reachable";
             }
         }
 

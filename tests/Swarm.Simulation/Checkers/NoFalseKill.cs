@@ -3,13 +3,13 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
 
-/// <summary>A member that is up and can be heard by so many that they cannot be outvoted is not cut out.</summary>
+/// <summary>Checks that a live member is not removed unless a quorum cannot reach it.</summary>
 internal static class NoFalseKill
 {
-    // Three seconds of silence, and as long as an append may be on its way.
+    // Three seconds of silence plus the longest delay of an append.
     private const long AftermathMicros = 12_000_000;
 
-    /// <summary>Looks at those whom a view leaves out.</summary>
+    /// <summary>Checks the members that a view removes.</summary>
     internal static string? Check(IReadOnlyList<(MemberKey Member, int Members)> cuts, SimWorld world)
     {
         foreach ((MemberKey member, int members) in cuts)
@@ -20,27 +20,29 @@ internal static class NoFalseKill
             if (isUp && !IsTroubled(agent, world)
                 && unheard < AgreementChecker.QuorumOf(members))
             {
-                return $"{member} was cut out, though it was up and heard";
+                return $"{member} was removed although it was up and reachable";
             }
         }
 
         return null;
     }
 
-    /// <summary>Whether others may rightly take an agent for lost, or might have until lately.</summary>
+    /// <summary>Whether a current or recent fault justifies treating the agent as lost.</summary>
     internal static bool IsTroubled(SimAgent agent, SimWorld world) =>
         agent.Trouble.IsRecent(world.Clock.Now, AftermathMicros) || IsDoubled(agent, world)
         || IsDeafened(agent, world);
 
-    // Whoever hears little of most others says nothing, so that it is missed.
+    // An agent that receives little from most peers stops sending, so that it is removed.
     private static bool IsDeafened(SimAgent agent, SimWorld world) =>
         world.Agents.Count(peer => peer != agent && IsTroubled(peer, agent, world)) * 2 > world.Agents.Count - 1;
 
-    /// <summary>Whether an older process of an agent goes on, or did until lately: it hears nothing.</summary>
+    /// <summary>
+    /// Whether an older process of the agent is running or recently was. Such a process receives nothing.
+    /// </summary>
     internal static bool IsDoubled(SimAgent agent, SimWorld world) =>
         agent.IsDoubled || world.Clock.Now - agent.DoubledAt < AftermathMicros;
 
-    /// <summary>Whether what one agent says may not have reached another until lately.</summary>
+    /// <summary>Whether messages from the agent to the peer may recently have been lost.</summary>
     internal static bool IsTroubled(SimAgent agent, SimAgent peer, SimWorld world) =>
         world.Network.Link(agent.Index, peer.Index).Trouble.IsRecent(world.Clock.Now, AftermathMicros);
 }

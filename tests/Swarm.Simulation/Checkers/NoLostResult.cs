@@ -3,15 +3,13 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
 
-/// <summary>
-/// What has ended is not done again for want of telling: an agent that could write to the log has told it in time.
-/// </summary>
+/// <summary>Checks that a finished attempt is not revoked if its agent could have appended the result.</summary>
 internal static class NoLostResult
 {
-    // An append that nobody answered, and the one after it.
+    // Time for one unacknowledged append and its retry.
     private const long AftermathMicros = 5_000_000;
 
-    /// <summary>Looks at the runs that an entry takes back.</summary>
+    /// <summary>Checks the attempts that an entry revokes.</summary>
     internal static string? Check(IReadOnlyList<AgentEvent> news, SimWorld world)
     {
         foreach (CampaignChange change in news.OfType<AgentEvent.CampaignChanged>().Select(seen => seen.Change))
@@ -22,7 +20,7 @@ internal static class NoLostResult
                     out (SimProcess Process, long At) ended)
                 && world.Clock.Now - ended.At > AftermathMicros && CouldTell(ended.Process, world))
             {
-                return $"attempt {change.Attempt} of {change.Campaign}/{change.Activity} is taken back, which ended at "
+                return $"attempt {change.Attempt} of {change.Campaign}/{change.Activity} is revoked, but it ended at "
                     + $"{ended.Process.Self} {(world.Clock.Now - ended.At) / 1_000_000} s ago";
             }
         }

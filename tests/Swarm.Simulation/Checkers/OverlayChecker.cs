@@ -6,12 +6,12 @@ using Swarm.Simulation.Rooms;
 namespace Swarm.Simulation.Checkers;
 
 /// <summary>
-/// Sees to it that whoever has read as far uses the same rings, and that an honest member is never blamed for its
-/// proposals.
+/// Checks that processes at the same log position use the same rings, and that no honest member is accused.
 /// </summary>
 internal sealed class OverlayChecker
 {
-    // A datagram's number and seal, and the headers of UDP and IP; a TLS record's, and those of TCP and IP.
+    // Per-message overhead: sequence number, tag, UDP and IP headers for a datagram; TLS record, TCP and IP headers
+    // otherwise.
     private const int AroundDatagram = 24 + 28;
     private const int AroundWord = 22 + 40;
 
@@ -20,25 +20,25 @@ internal sealed class OverlayChecker
     /// <summary>How often rings were installed.</summary>
     internal int Installed => _rings.Count;
 
-    /// <summary>Who was not believed, and why.</summary>
+    /// <summary>The accused members, with the reasons.</summary>
     internal List<(string Member, string Why)> Doubts { get; } = [];
 
-    /// <summary>When somebody first looked for rings for an epoch.</summary>
+    /// <summary>When the first ring search of each epoch began.</summary>
     internal Dictionary<long, long> SearchedAt { get; } = [];
 
-    /// <summary>When the last that was to use some rings began to.</summary>
+    /// <summary>When the last process installed each set of rings.</summary>
     internal Dictionary<(long Epoch, long Generation), long> HeldAt { get; } = [];
 
-    /// <summary>Who heard of a need, and when first.</summary>
+    /// <summary>When each agent first received a data query.</summary>
     internal Dictionary<AgentId, long> Heard { get; } = [];
 
-    /// <summary>Whether to count what is said to measure, tell and agree.</summary>
+    /// <summary>Whether to count the bytes of heartbeats, latency reports and ring agreement.</summary>
     internal bool CountsBytes { get; set; }
 
-    /// <summary>How many bytes that was.</summary>
+    /// <summary>The bytes counted.</summary>
     internal long Bytes { get; private set; }
 
-    /// <summary>How many of them were no heartbeats: what it takes to tell latencies and to agree on rings.</summary>
+    /// <summary>The bytes counted without heartbeats: latency reports and ring agreement.</summary>
     internal long ToldBytes { get; private set; }
 
     internal void OnEffect(SimProcess process, Effect effect, long now)
@@ -76,7 +76,7 @@ internal sealed class OverlayChecker
             Doubts.Add((doubted.Member.Agent.Text, doubted.Why));
             if (!world.Agents.Any(agent => agent.Id == doubted.Member.Agent && agent.IsLiar))
             {
-                return $"{process.Agent.Id} accuses {doubted.Member}, who is honest, about the overlay: {doubted.Why}";
+                return $"{process.Agent.Id} accuses honest member {doubted.Member} of false overlay data: {doubted.Why}";
             }
         }
 
@@ -91,6 +91,6 @@ internal sealed class OverlayChecker
         return rings.Generation != installed.Rings.Generation || rings.View.Epoch != installed.Rings.Epoch
             ? $"{process.Agent.Id} does not use the rings {key} that it saw installed"
             : _rings.TryAdd(key, used) || _rings[key] == used ? null
-            : $"{process.Agent.Id} uses other rings {key} than others do";
+            : $"{process.Agent.Id} disagrees with others on the rings {key}";
     }
 }

@@ -5,23 +5,23 @@ using Swarm.Simulation.Rooms;
 namespace Swarm.Simulation.Checkers;
 
 /// <summary>
-/// What an honest proposer opens of itself lies within the swarm's depth, and nothing of it is in an earlier slot that
-/// it opened and that is not in the log yet.
+/// Checks that an honest proposer opens slots only within the pipeline depth, and never proposes an attempt that is in
+/// one of its earlier open slots.
 /// </summary>
 internal sealed class PipelineChecker(int depth)
 {
     private readonly Dictionary<(MemberKey, int Bucket), List<PeerMessage.Proposal>> _opened = [];
 
-    /// <summary>How many slots were opened while an earlier one of their proposer was.</summary>
+    /// <summary>The number of slots opened while an earlier slot of the same proposer was open.</summary>
     internal int Early { get; private set; }
 
     /// <summary>
-    /// Looks at what an agent says, again and again and to everybody. What it signed and never said, because the ballot
-    /// had changed meanwhile, is in no slot.
+    /// Checks a sent message, including repeats. A proposal that was signed but never sent, because the ballot changed,
+    /// does not count.
     /// </summary>
-    /// <param name="from">The agent.</param>
-    /// <param name="message">What it says.</param>
-    /// <param name="next">The slot that a bucket decides next, as far as anybody has read.</param>
+    /// <param name="from">The sender.</param>
+    /// <param name="message">The message.</param>
+    /// <param name="next">Gives a bucket's next slot, as of the furthest reader.</param>
     internal string? OnSaid(SimProcess from, PeerMessage message, Func<int, Slot> next)
     {
         if (message is not PeerMessage.Proposal { Ballot: 0 } proposal)
@@ -53,6 +53,6 @@ internal sealed class PipelineChecker(int depth)
             && earlier.Batch.Items.Any(item => proposal.Batch.Items.Any(
                 other => other.Activity == item.Activity && other.Attempt == item.Attempt)));
         opened.Add(proposal);
-        return twice is null ? null : $"{from.Self} proposes in slot {slot} what is in {twice.Slot}, which is open";
+        return twice is null ? null : $"{from.Self} proposes in slot {slot} an attempt that is in the open slot {twice.Slot}";
     }
 }

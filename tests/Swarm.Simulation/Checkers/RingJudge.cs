@@ -7,7 +7,7 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
 
-/// <summary>Judges, by rules of its own, whether rings that are installed should stand.</summary>
+/// <summary>An independent model of which ring entries apply.</summary>
 internal sealed class RingJudge(ISeals seals)
 {
     private (long Epoch, long Generation) _last;
@@ -21,7 +21,7 @@ internal sealed class RingJudge(ISeals seals)
         }
 
         return should == stands ? null
-            : $"rings {installed.Rings.Epoch}.{installed.Rings.Generation} {(stands ? "stand" : "do not stand")}, "
+            : $"rings {installed.Rings.Epoch}.{installed.Rings.Generation} {(stands ? "were applied" : "were ignored")}, "
                 + "which is wrong";
     }
 

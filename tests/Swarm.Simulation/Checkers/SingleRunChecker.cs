@@ -8,13 +8,13 @@ internal sealed class SingleRunChecker
     private readonly Dictionary<(ActivityId, Attempt), MemberKey> _runs = [];
     private readonly Dictionary<(ActivityId, Attempt), AgentId> _published = [];
 
-    /// <summary>Looks at a run that starts.</summary>
+    /// <summary>Checks a run that starts.</summary>
     internal string? OnRun(ActivityId activity, Attempt attempt, MemberKey self) =>
         _runs.TryAdd((activity, attempt), self)
             ? null
             : $"attempt {attempt} of {activity} ran in {_runs[(activity, attempt)]} and again in {self}";
 
-    /// <summary>Looks at a result that becomes visible.</summary>
+    /// <summary>Checks a result that is published.</summary>
     internal string? OnPublish(ActivityId activity, Attempt attempt, AgentId agent) =>
         _published.TryAdd((activity, attempt), agent) || _published[(activity, attempt)] == agent
             ? null

@@ -6,19 +6,19 @@ using Swarm.Simulation.Rooms;
 namespace Swarm.Simulation.Checkers;
 
 /// <summary>
-/// Follows the story of each activity and asks of each change whether its entry allows it, and of each entry whether
-/// it changed what it must: an attempt is opened once, for one winner, and closed once.
+/// Tracks the lifecycle of each activity. Checks that each change is allowed by its entry and that each entry makes the
+/// changes it must: an attempt is opened once, for one winner, and closed once.
 /// </summary>
 /// <param name="isLimited">Whether a concurrency limit of an activity is full after the entry.</param>
 internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
 {
-    // Who was silent when bids were made is passed over, even if it is not any more when the decision stands.
+    // An agent that was silent during bidding is skipped, even if it has recovered when the decision applies.
     private const long BidTimeMicros = 2_000_000;
 
-    // For so long it is left to those with whom it did not go wrong.
+    // For this long, an activity is reserved for agents where it has not failed.
     private const long OthersFirstMicros = 5_000_000;
 
-    // Given up when a third agent is lost with it; before that not everybody may be given it.
+    // After this many lost agents, placement is restricted; the next loss fails the activity.
     private const int Suspicious = 2;
 
     private readonly Dictionary<ActivityId, Story> _stories = [];
@@ -30,17 +30,17 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
     private long _micros;
     private long _workMicros;
 
-    /// <summary>How many results stand.</summary>
+    /// <summary>The number of accepted results.</summary>
     internal int Results { get; private set; }
 
     /// <summary>How many activities are completed.</summary>
     internal int Completed => _stories.Values.Count(story => story.State == ActivityState.Completed);
 
-    /// <summary>Whom an attempt was given to; null when to nobody.</summary>
+    /// <summary>The winner of an attempt, or null if it is unassigned.</summary>
     internal MemberKey? WinnerOf(ActivityId activity, Attempt attempt) =>
         _winners.TryGetValue((activity, attempt), out MemberKey winner) ? winner : null;
 
-    /// <summary>Judges an entry in the view in force before it.</summary>
+    /// <summary>Checks an entry against the view that was current before it.</summary>
     internal string? Judge(AgentInput.LogEntryRead entry, List<AgentEvent> news, bool stands, MemberView view)
     {
         _view = view;
@@ -84,21 +84,21 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
             : $"entry {entry.Sequence} ({entry.Event.GetType().Name}) should have changed {due.First()}";
     }
 
-    /// <summary>After a new view: nobody holds an attempt who is not in it.</summary>
+    /// <summary>Checks that only members of a new view hold attempts.</summary>
     internal string? JudgeView(ulong sequence, List<AgentEvent> news, MemberView view)
     {
         foreach ((ActivityId activity, Story story) in _stories)
         {
             if (story.State.IsOpen() && !view.Has(story.Holder))
             {
-                return $"entry {sequence}: {activity} stays with {story.Holder}, whom the new view leaves out";
+                return $"entry {sequence}: {activity} stays with {story.Holder}, which the new view removes";
             }
         }
 
-        return news.Count > 0 ? null : $"entry {sequence} installs a view without a word";
+        return news.Count > 0 ? null : $"entry {sequence} installs a view without an event";
     }
 
-    // Whoever holds a run has to be heard of in time.
+    // Extends the deadlines of the attempts that the holder reports.
     private void Hear(AgentInput.LogEntryRead entry)
     {
         if (entry.Event is not LogEntry.Running running)
@@ -153,7 +153,7 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         return accepted.Change;
     }
 
-    // What an entry must change: lines of a decision that are ready at just that attempt, results of who holds them.
+    // The activities that an entry must change: assignments of attempts that are ready, and results from their holders.
     private IEnumerable<ActivityId> Due(AgentInput.LogEntryRead entry, bool stands) => entry.Event switch
     {
         LogEntry.Assigned assigned when stands => assigned.Batch.Items
@@ -228,12 +228,12 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         MemberView view = entry.Event is LogEntry.ViewInstalled installed ? installed.View : _view;
         if (view.Find(change.Agent!.Value) is not { } checker)
         {
-            return "its reuse check is assigned to an agent that is no member";
+            return "its reuse check is assigned to an agent that is not a member";
         }
 
         (story.IsCheck, story.Holder, story.Opened) = (true, checker.Key, change.Attempt);
         story.Due = _workMicros + SimWorld.StartWaitMicros;
-        return _winners.TryAdd((activity, change.Attempt), checker.Key) ? null : "an attempt is given away twice";
+        return _winners.TryAdd((activity, change.Attempt), checker.Key) ? null : "an attempt is assigned twice";
     }
 
     private string? OnCheckClosed(AgentInput.LogEntryRead entry, ActivityId activity, Story story)
@@ -265,20 +265,20 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         if (story.State != ActivityState.Queued || story.Attempt != change.Attempt
             || entry.Event is not LogEntry.Assigned assigned)
         {
-            return "what is not ready is given away";
+            return "it is assigned although it is not ready";
         }
 
         BatchItem item = assigned.Batch.Items.FirstOrDefault(line =>
             line.Activity == activity && line.Attempt == change.Attempt && _view.Has(line.Winner));
         if (item == default || change.Agent != item.Winner.Agent)
         {
-            return "it is given to somebody whom the decision does not name, or who is no member";
+            return "its assignee is not named in the decision, or is not a member";
         }
 
         if (_micros - story.ReadyMicros < OthersFirstMicros
             && story.HandedBackBy.Contains(item.Winner.Agent) && AnotherCouldRun(activity, story))
         {
-            return $"it is given to {item.Winner} again, which handed it back, though others could run it";
+            return $"it is reassigned to {item.Winner}, which released it, although others could run it";
         }
 
         if (story.AgentsLost >= Suspicious && WhyNotSuspect(activity, item.Winner.Agent) is { } why)
@@ -289,29 +289,29 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         story.Holder = item.Winner;
         story.Due = _workMicros + SimWorld.StartWaitMicros;
         story.Opened = change.Attempt;
-        return _winners.TryAdd((activity, change.Attempt), item.Winner) ? null : "an attempt is given away twice";
+        return _winners.TryAdd((activity, change.Attempt), item.Winner) ? null : "an attempt is assigned twice";
     }
 
     private string? WhyNotSuspect(ActivityId activity, AgentId winner)
     {
         bool holdsAnother = _stories.Any(pair => pair.Key != activity && pair.Value.State.IsOpen()
             && pair.Value.Holder.Agent == winner && pair.Value.AgentsLost >= Suspicious);
-        return holdsAnother ? $"it is given to {winner} beside something else with which agents were lost" : null;
+        return holdsAnother ? $"it is assigned to {winner}, which already holds another suspected poison activity" : null;
     }
 
     private string? OnRunning(AgentInput.LogEntryRead entry, ActivityId activity, CampaignChange change) =>
         entry.Event is LogEntry.Running running && running.Author.Agent == entry.Author
             && IsHeld(activity, change.Attempt, running.Author)
-                ? null : "somebody reports it who does not hold it";
+                ? null : "it is reported by an agent that does not hold it";
 
     private string? OnCompleted(AgentInput.LogEntryRead entry, ActivityId activity, CampaignChange change)
     {
         Results++;
         return ResultOf(entry, activity, change.Attempt) is ActivityOutcome.Succeeded
-            ? null : "it is completed without a result of who holds it";
+            ? null : "it is completed without a result from its holder";
     }
 
-    // Handed back, failed, taken back, lost with its holder, or reopened because its output is gone or a user wants it.
+    // Released, failed, revoked, lost with its holder, or reopened because its output is lost or a user retried it.
     private string? OnClosed(AgentInput.LogEntryRead entry, ActivityId activity, Story story, CampaignChange change)
     {
         if (entry.Event is LogEntry.CampaignRetried && story.State.IsFinal() && change.State == ActivityState.Created)
@@ -359,14 +359,14 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
                 && story.AgentsLost > Suspicious == (change.Code == ErrorCode.Quarantined),
             _ => false,
         };
-        return isAllowed ? null : $"it is closed, and {story.Holder}, who holds it, did not say so";
+        return isAllowed ? null : $"it is closed without a result from its holder {story.Holder}";
     }
 
     private bool AnotherCouldRun(ActivityId activity, Story story) => _view.Members.Any(member =>
         !story.HandedBackBy.Contains(member.Agent) && _silentUntil.GetValueOrDefault(member.Agent) < _micros
         && member.Capabilities.CanRun(member.Agent, _graphs[activity.Campaign].Activities[activity.Index]));
 
-    // A run that goes on for much longer than it may is taken back however often it is reported.
+    // A run far beyond its time limit is revoked even if it is still reported.
     private bool IsOverdue(ActivityId activity, Story story)
     {
         TimeSpan limit = _graphs[activity.Campaign].Activities[activity.Index].TimeLimit!.Value;
@@ -380,14 +380,14 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
                 ? finished.Runs.FirstOrDefault(run => run.Activity == activity && run.Attempt == attempt)?.Outcome
                 : null;
 
-    /// <summary>Where an activity stands, as told.</summary>
+    /// <summary>The state of an activity, according to the reported changes.</summary>
     private sealed class Story
     {
         internal ActivityState State { get; set; } = ActivityState.Created;
 
         internal Attempt Attempt { get; set; } = Attempt.First;
 
-        /// <summary>The highest attempt that was given away.</summary>
+        /// <summary>The highest assigned attempt.</summary>
         internal Attempt Opened { get; set; }
 
         internal MemberKey Holder { get; set; }
@@ -395,19 +395,19 @@ internal sealed class StoryJudge(Func<ActivityId, bool> isLimited)
         /// <summary>Whether its last attempt is a reuse check.</summary>
         internal bool IsCheck { get; set; }
 
-        /// <summary>By when its holder has to be heard of, by the log's working time.</summary>
+        /// <summary>The holder's report deadline, in the log's working time.</summary>
         internal long Due { get; set; }
 
-        /// <summary>Since when it is ready, by the broker's clock.</summary>
+        /// <summary>When it became ready, by the broker's clock.</summary>
         internal long ReadyMicros { get; set; }
 
-        /// <summary>Since when it runs, by the log's working time.</summary>
+        /// <summary>When it started, in the log's working time.</summary>
         internal long BeganMicros { get; set; }
 
-        /// <summary>Where it went wrong: others are asked first.</summary>
+        /// <summary>The agents where it failed; others are preferred.</summary>
         internal HashSet<AgentId> HandedBackBy { get; } = [];
 
-        /// <summary>Who was lost while it held it, since it last ended well or a user had it retried.</summary>
+        /// <summary>The members lost while holding it, since its last success or retry.</summary>
         internal HashSet<MemberKey> LostWith { get; } = [];
 
         internal int AgentsLost => LostWith.Select(process => process.Agent).Distinct().Count();

@@ -4,8 +4,7 @@ using Swarm.Core.Primitives;
 namespace Swarm.Simulation.Checkers;
 
 /// <summary>
-/// How long things take, in virtual time: from an activity that is ready in the log to its assignment in the log, and
-/// when members are cut out or barred.
+/// Records in virtual time the latency from ready to assigned, and when members are removed or banned.
 /// </summary>
 internal sealed class Times
 {
@@ -14,13 +13,13 @@ internal sealed class Times
     /// <summary>From ready to assigned, in microseconds, once for each assignment.</summary>
     internal List<long> SelectionMicros { get; } = [];
 
-    /// <summary>Who was cut out, and when.</summary>
+    /// <summary>The removed members, and when.</summary>
     internal List<(AgentId Agent, long AtMicros)> Cuts { get; } = [];
 
-    /// <summary>Who was shown to lie, and when.</summary>
+    /// <summary>The banned members, and when.</summary>
     internal List<(AgentId Agent, long AtMicros)> Barred { get; } = [];
 
-    /// <summary>Takes note of what an entry changed where it was folded first.</summary>
+    /// <summary>Records the events of the first process that applied an entry.</summary>
     internal void OnNews(long storedAt, List<AgentEvent> news, IReadOnlyList<(MemberKey Member, int Members)> cuts)
     {
         Cuts.AddRange(cuts.Select(cut => (cut.Member.Agent, storedAt)));

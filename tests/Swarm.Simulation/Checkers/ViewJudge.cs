@@ -7,7 +7,7 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
 
-/// <summary>Follows who is in the swarm, by rules of its own.</summary>
+/// <summary>An independent model of membership.</summary>
 internal sealed class ViewJudge(ISeals seals)
 {
     private const long LossWaitMicros = 10_000_000;
@@ -18,16 +18,16 @@ internal sealed class ViewJudge(ISeals seals)
     private readonly SortedSet<AgentId> _barred = [];
     private long _brokerMicros;
 
-    /// <summary>The view in force.</summary>
+    /// <summary>The current view.</summary>
     internal MemberView View { get; private set; } = MemberView.None;
 
-    /// <summary>How many members were cut out.</summary>
+    /// <summary>The number of members removed from a view.</summary>
     internal int Cuts { get; private set; }
 
-    /// <summary>Whom the last entry cut out, and how many members there were before.</summary>
+    /// <summary>The members that the last entry removed, each with the size of the previous view.</summary>
     internal IReadOnlyList<(MemberKey Member, int Members)> LastCut { get; private set; } = [];
 
-    /// <summary>Judges an entry, if it is about members.</summary>
+    /// <summary>Checks a membership entry and ignores other kinds.</summary>
     internal string? Judge(AgentInput.LogEntryRead entry, bool stands, CoreQueries reading)
     {
         _brokerMicros = Math.Max(_brokerMicros, entry.BrokerMicros);
@@ -81,7 +81,7 @@ internal sealed class ViewJudge(ISeals seals)
             (long micros, HashSet<AgentId> silent) = _claims[installed.LossClaim];
             if (_brokerMicros - micros < LossWaitMicros)
             {
-                return $"epoch {installed.View.Epoch} is installed before the silent had the time to answer";
+                return $"epoch {installed.View.Epoch} is installed before the loss claim could be refuted";
             }
 
             absent = [.. silent.Where(agent => before.Find(agent) is not null)];
@@ -103,19 +103,19 @@ internal sealed class ViewJudge(ISeals seals)
         int needed = AgreementChecker.QuorumOf(before.Members.Count - absent.Count);
         if (votes < needed)
         {
-            return $"the view of epoch {installed.View.Epoch} stands with {votes} votes of {needed}";
+            return $"the view of epoch {installed.View.Epoch} was applied with {votes} votes of {needed}";
         }
 
         if (installed.View.Members.Any(member =>
             _newest.GetValueOrDefault(member.Agent) != member.Key || _leaving.Contains(member.Key)))
         {
-            return $"epoch {installed.View.Epoch} has a member that is not there";
+            return $"epoch {installed.View.Epoch} has a member that has left or was replaced";
         }
 
         View = reading.View;
         if (!View.Barred.SequenceEqual(_barred.Where(agent => View.Find(agent) is not null)))
         {
-            return $"in epoch {View.Epoch} others are barred than those who were shown to lie";
+            return $"in epoch {View.Epoch} the banned members differ from the proven equivocators";
         }
 
         _claims.Clear();

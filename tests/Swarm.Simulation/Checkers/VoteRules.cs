@@ -6,8 +6,8 @@ using Swarm.Simulation.Rooms;
 namespace Swarm.Simulation.Checkers;
 
 /// <summary>
-/// What an honest member never does: vote for two batches in one ballot, vote below a ballot it has entered, or leave
-/// its highest commit vote out when it changes the ballot, unless one vote is enough and nobody is locked.
+/// Checks that an honest member never votes for two batches in one ballot, never votes in a ballot that it has left,
+/// and, except in single-vote mode, includes its highest commit vote in each ballot change.
 /// </summary>
 internal sealed class VoteRules(AgreementMode mode)
 {
@@ -16,7 +16,7 @@ internal sealed class VoteRules(AgreementMode mode)
     private readonly Dictionary<(MemberKey, Slot), BallotMark> _locks = [];
     private readonly Dictionary<(MemberKey, Slot, int Ballot), BallotMark?> _changes = [];
 
-    /// <summary>Looks at what an honest agent signs or says; what it repeats it says as it said it.</summary>
+    /// <summary>Checks a message that an honest agent signs or sends. Repeats must be identical.</summary>
     internal string? OnSaid(SimProcess from, PeerMessage message) => message switch
     {
         PeerMessage.VoteCast cast => OnVote(from, cast.Vote),
@@ -60,7 +60,7 @@ internal sealed class VoteRules(AgreementMode mode)
         if (!_changes.TryAdd((change.Voter, change.Slot, change.Ballot), change.Lock))
         {
             return _changes[(change.Voter, change.Slot, change.Ballot)] == change.Lock ? null
-                : $"{change.Voter} says two things when it enters ballot {change.Ballot} of slot {change.Slot}";
+                : $"{change.Voter} reports two locks when it enters ballot {change.Ballot} of slot {change.Slot}";
         }
 
         _entered[(change.Voter, change.Slot)] =

@@ -4,9 +4,7 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Checkers;
 
-/// <summary>
-/// Looks after every step: each checker sees what concerns it, and the first that finds fault ends the run.
-/// </summary>
+/// <summary>Passes the events of every step to the checkers. The first violation ends the run.</summary>
 internal sealed class Watch(ulong seed, string words, Transcript? transcript)
 {
     private readonly CertificateChecker _certificates = new();
@@ -20,16 +18,16 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
     private PipelineChecker _pipeline = null!;
     private SimWorld _world = null!;
 
-    /// <summary>How many decisions stand.</summary>
+    /// <summary>The number of applied decisions.</summary>
     internal int Decisions => _judge.Decisions;
 
-    /// <summary>How many results stand.</summary>
+    /// <summary>The number of accepted results.</summary>
     internal int Results => _judge.Results;
 
-    /// <summary>How many slots were opened before the one before was in the log.</summary>
+    /// <summary>The number of slots opened before the previous one was in the log.</summary>
     internal int Early => _pipeline.Early;
 
-    /// <summary>How many members were cut out of a view.</summary>
+    /// <summary>The number of members removed from a view.</summary>
     internal int Cuts => _judge.Cuts;
 
     /// <summary>The active protocol version.</summary>
@@ -38,13 +36,12 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
     /// <summary>How many activities are completed.</summary>
     internal int Completed => _judge.Completed;
 
-    /// <summary>How long things took.</summary>
     internal Times Times { get; } = new();
 
-    /// <summary>How often a run was taken back, as each process tells it.</summary>
+    /// <summary>The number of revocations, summed over all processes.</summary>
     internal int Revocations { get; private set; }
 
-    /// <summary>How many silent proposers were replaced, as each process counts them.</summary>
+    /// <summary>The number of ballot timeouts, summed over all processes.</summary>
     internal int RoundTimeouts { get; private set; }
 
     /// <summary>The attempts that are open under concurrency limits.</summary>
@@ -53,13 +50,13 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
     /// <summary>Checks reuse, checkpoints and raised limits; null if the campaigns have none.</summary>
     internal ResumeChecker? Resume { get; private set; }
 
-    /// <summary>What became of the rings.</summary>
+    /// <summary>Checks and records the overlay.</summary>
     internal OverlayChecker Overlay => _overlay;
 
     /// <summary>The slot that a bucket decides next.</summary>
     internal Slot NextSlot(int bucket) => _judge.NextSlot(bucket);
 
-    /// <summary>Looks at this world from now on.</summary>
+    /// <summary>Attaches the checkers to a world.</summary>
     internal void Use(SimWorld world)
     {
         _world = world;
@@ -70,13 +67,13 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
         _pipeline = new PipelineChecker(world.Rules.Depth);
     }
 
-    /// <summary>Tells whoever reads along.</summary>
+    /// <summary>Writes a line to the transcript, if there is one.</summary>
     internal void Tell(string what) => transcript?.Tell(_world.Clock.Now, what);
 
-    /// <summary>An entry is in the log.</summary>
+    /// <summary>Called when an entry is stored in the log.</summary>
     internal void OnStored(AgentInput.LogEntryRead entry) => transcript?.Stored(_world.Clock.Now, entry);
 
-    /// <summary>A process has folded an entry and says what it changed.</summary>
+    /// <summary>Called with the effects of a process that applied an entry.</summary>
     internal void OnFolded(SimProcess process, AgentInput.LogEntryRead entry, IReadOnlyList<Effect> effects)
     {
         _seen.Clear();
@@ -84,7 +81,7 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
         List<AgentEvent> news = _seen;
         if (_ledger.IsFirst(entry.Sequence))
         {
-            // What the first says is kept, to be compared with what the others say.
+            // The first process's events are kept for comparison with the others.
             news = [.. _seen];
             AgentInput.LogEntryRead stored = _world.Pool.Entries[(int)entry.Sequence - 1];
             Demand(Limits.Check(news, process.Core.Queries));
@@ -110,7 +107,7 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
         Demand(_ledger.Check(process, entry.Sequence, news));
     }
 
-    /// <summary>An agent has its key sign something.</summary>
+    /// <summary>Called when an agent signs a message.</summary>
     internal void OnSigned(SimProcess from, PeerMessage draft)
     {
         _certificates.OnSigned(draft);
@@ -118,12 +115,12 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
         Demand(_votes.OnSaid(from, draft));
     }
 
-    /// <summary>A word whose signatures do not hold was kept out.</summary>
+    /// <summary>Called when a message is dropped for an invalid signature.</summary>
     internal void OnForged(SimProcess to, AgentInput.Peer word) =>
         Demand(_world.Agents.Any(agent => agent.Id == word.From.Agent && agent.IsLiar)
-            ? null : $"{to.Agent.Id} finds that {word.From}, who is honest, forged a {word.Message}");
+            ? null : $"{to.Agent.Id} finds that honest member {word.From} forged a {word.Message}");
 
-    /// <summary>An agent says something to another.</summary>
+    /// <summary>Called when an agent sends a message.</summary>
     internal void OnSaid(SimProcess from, Effect.Send word)
     {
         transcript?.Said(_world.Clock.Now, from, word);
@@ -135,7 +132,7 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
         }
     }
 
-    /// <summary>A run starts.</summary>
+    /// <summary>Called when a run starts.</summary>
     internal void OnRun(SimProcess process, RunOrder order)
     {
         Demand(_judge.OnRun(process.Self, order));
@@ -143,18 +140,18 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
         Demand(_singleRun.OnRun(order.Activity, order.Attempt, process.Self));
     }
 
-    /// <summary>A result becomes visible.</summary>
+    /// <summary>Called when a result is published.</summary>
     internal void OnPublish(SimProcess process, Effect.Publish publish) =>
         Demand(_singleRun.OnPublish(publish.Activity, publish.Attempt, process.Agent.Id));
 
-    /// <summary>An agent has something to tell those who watch.</summary>
+    /// <summary>Called when an agent emits an event.</summary>
     internal void OnObserved(SimProcess process, AgentEvent seen)
     {
         Demand(_overlay.OnObserved(process, seen, _world));
         if (seen is AgentEvent.PeerMisbehaved misbehaved)
         {
             bool isLiar = _world.Agents.Any(agent => agent.Id == misbehaved.Peer.Agent && agent.IsLiar);
-            Demand(isLiar ? null : $"{process.Agent.Id} blames {misbehaved.Peer}, who is honest: {misbehaved.Why}");
+            Demand(isLiar ? null : $"{process.Agent.Id} accuses honest member {misbehaved.Peer}: {misbehaved.Why}");
         }
 
         CampaignChange? change = seen switch
@@ -174,7 +171,8 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
     }
 
     /// <summary>
-    /// Tells what each agent says of what is not final: where their stories differ is where to look.
+    /// Writes each agent's explanation of the unfinished activities to the transcript. Differences point to the cause
+    /// of a stall.
     /// </summary>
     internal void TellWhatWaits()
     {
@@ -198,7 +196,7 @@ internal sealed class Watch(ulong seed, string words, Transcript? transcript)
         }
     }
 
-    /// <summary>Ends the run with what is wrong.</summary>
+    /// <summary>Creates the exception that ends the run with a violation.</summary>
     internal SimulationException Wrong(string what) => new(seed, words, what);
 
     private static bool IsOfTheLog(AgentEvent seen) =>

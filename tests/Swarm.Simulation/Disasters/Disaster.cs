@@ -3,40 +3,40 @@ using Swarm.Simulation.Faults;
 
 namespace Swarm.Simulation.Disasters;
 
-/// <summary>A disaster that many seeds are put through, and how large the swarm is that it befalls.</summary>
-/// <param name="Name">Its name in the figures.</param>
-/// <param name="Agents">How many agents.</param>
-/// <param name="Activities">How many activities, of one campaign.</param>
-/// <param name="Faults">What goes wrong, given the agents' sites and a number of its own.</param>
+/// <summary>A fault scenario that is run with many seeds.</summary>
+/// <param name="Name">Its name in the metrics.</param>
+/// <param name="Agents">The number of agents.</param>
+/// <param name="Activities">The number of activities, in one campaign.</param>
+/// <param name="Faults">Creates the faults from the number of agents and the seed.</param>
 internal sealed record Disaster(
     string Name, int Agents, int Activities, Func<int, ulong, IReadOnlyList<Fault>> Faults)
 {
     /// <summary>How long after the last fault that ends everything must have ended.</summary>
     internal const long SettledMicros = 1_000_000;
 
-    /// <summary>The whole life of a run: faults that last so long never end.</summary>
+    /// <summary>The duration of a fault that never ends.</summary>
     internal const long ForEver = 100_000_000_000;
 
-    // As daemons do.
+    // The tick interval of real agents.
     private const long BusyTickMicros = 5_000;
 
-    /// <summary>What the swarm has to do.</summary>
+    /// <summary>The workload.</summary>
     internal SimBag Bag { get; init; } = new(500, 10_000_000, 2);
 
-    /// <summary>How it agrees.</summary>
+    /// <summary>The consensus rules.</summary>
     internal SwarmRules Rules { get; init; } = SwarmRules.Default;
 
-    /// <summary>How long the run lasts at least.</summary>
+    /// <summary>The minimum duration of the run.</summary>
     internal long LastsMicros { get; init; } = SettledMicros;
 
-    /// <summary>The same with another way to agree.</summary>
+    /// <summary>A copy with another agreement mode and committee size.</summary>
     internal Disaster By(AgreementMode mode, int seats) => this with
     {
         Name = $"{Name}.{mode.ToString().ToLowerInvariant()}",
         Rules = new SwarmRules(mode, seats),
     };
 
-    /// <summary>How a seed of it is run.</summary>
+    /// <summary>The simulation options for a seed.</summary>
     internal SimOptions OptionsFor(ulong seed) => new()
     {
         Scale = new SimScale(Agents, Agents, Activities, Activities, 0),

@@ -3,14 +3,14 @@ using Swarm.Simulation.Runs;
 
 namespace Swarm.Simulation.Disasters;
 
-/// <summary>Puts whole swarms through disasters in virtual time, and measures how they fare.</summary>
+/// <summary>Runs the disaster scenarios in virtual time and reports their metrics.</summary>
 public static class DisasterCommand
 {
     private static readonly string[] s_options = ["--only", "--from", "--seeds"];
 
     /// <summary>Measures all disasters.</summary>
-    /// <param name="write">Takes each figure: its name, its value and its unit.</param>
-    /// <param name="say">Hears of each broken rule.</param>
+    /// <param name="write">Receives each metric's name, value and unit.</param>
+    /// <param name="say">Receives each invariant violation.</param>
     public static void Measure(Action<string, double, string> write, Action<string> say) =>
         Measure("", (1, 0), null, write, say);
 

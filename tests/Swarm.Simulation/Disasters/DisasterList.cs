@@ -3,7 +3,7 @@ using Swarm.Simulation.Faults;
 
 namespace Swarm.Simulation.Disasters;
 
-/// <summary>The disasters that are measured, in the order in which they are.</summary>
+/// <summary>The disaster scenarios, in the order in which they are measured.</summary>
 internal static class DisasterList
 {
     private const long KillMicros = 11_000_000;
@@ -16,7 +16,7 @@ internal static class DisasterList
         .. LyingBids(), .. Silence(),
     ];
 
-    /// <summary>The agents are so much farther from each other, and from the log.</summary>
+    /// <summary>Adds latency between the agents and to the log.</summary>
     internal static IReadOnlyList<Fault> FarApart(int agents, long micros) =>
     [
         new LinkFaults.Delay(0, Disaster.ForEver, micros),
@@ -24,7 +24,8 @@ internal static class DisasterList
         .. Enumerable.Range(0, agents).Select(i => new PoolFaults.ReadLag(0, Disaster.ForEver, i, micros)),
     ];
 
-    // As many liars as a committee of all withstands, each with every lie, for good.
+    // The maximum tolerated number of Byzantine members in a committee of all agents, each with several permanent
+    // misbehaviours.
     private static IEnumerable<(Disaster, int)> Liars()
     {
         foreach (int agents in (int[])[4, 7, 10])
@@ -56,7 +57,7 @@ internal static class DisasterList
         }
     }
 
-    // Part of thirty agents dies in the middle of the work and never comes back; or a whole rack of three.
+    // Some of thirty agents, or one of three racks, fail permanently in the middle of the work.
     private static IEnumerable<(Disaster, int)> Kills()
     {
         foreach (int killed in (int[])[1, 8, 15])
@@ -72,7 +73,7 @@ internal static class DisasterList
             [new AgentFaults.SiteDeath(KillMicros, 0, (int)(seed % 3))]), 100);
     }
 
-    // The first proposer never speaks: each piece of work, coming one by one, waits for the next ballot.
+    // The first proposer is silent, so each activity, submitted one at a time, waits for the next ballot.
     private static IEnumerable<(Disaster, int)> Silence()
     {
         foreach (int millis in (int[])[0, 25])
@@ -85,7 +86,7 @@ internal static class DisasterList
             { Bag = Wide(7) with { EveryMicros = 500_000 } }, 20);
         }
 
-        // Or it has decided, again and again, that what is done is to be done.
+        // The first proposer keeps proposing activities that are already completed.
         yield return (new("stale_proposals", 7, 100, (_, _) =>
             [new LieFaults.StaleFirstProposer(9_000_000, Disaster.ForEver)])
         {
@@ -93,7 +94,8 @@ internal static class DisasterList
             Rules = new SwarmRules(AgreementMode.AllToAll, Seats),
         }, 20);
 
-        // The same with work for one agent alone, which has a seat in the committee or not: nobody else would wait.
+        // A silent proposer with work that only one agent can run, in the committee or not, so that no other agent is
+        // waiting.
         yield return (new("silent_proposer_for_one", 10, 20, (_, _) =>
             [new LieFaults.SilentFirstProposer(9_000_000, Disaster.ForEver)])
         {
@@ -126,7 +128,7 @@ internal static class DisasterList
         yield return (most.By(AgreementMode.Collector, Seats), 1);
         yield return (OneByOne(990, most.Bag), 1);
 
-        // One activity for each agent, up to a thousand agents: every agent reads what all of them write.
+        // One activity per agent, up to a thousand agents: every agent reads the entries of all.
         foreach (int agents in (int[])[30, 110, 250, 990])
         {
             Disaster each = new($"agents_{agents}_one_each", agents, agents, (_, _) => [])
@@ -156,7 +158,7 @@ internal static class DisasterList
     }
 
 
-    // Small batches of one bucket, one after the other, where the ways to the others and to the log are long.
+    // Successive small batches of one bucket, with high latency to the peers and to the log.
     private static IEnumerable<(Disaster, int)> Depths()
     {
         foreach (int depth in (int[])[1, 4, 16])
@@ -169,7 +171,7 @@ internal static class DisasterList
         }
     }
 
-    // An hour of lost messages, and of processes that stand still for 0.7 s, one every five seconds.
+    // An hour of message loss, with one process pausing for 0.7 s every five seconds.
     private static IEnumerable<(Disaster, int)> Stalls()
     {
         yield return (new("stalls_for_an_hour", 10, 200, (n, seed) =>
@@ -194,8 +196,7 @@ internal static class DisasterList
         }
     }
 
-    // Two of eight bid that everything costs nothing there, and have room for all of it or never any: with more work
-    // than all can do at once, and with less.
+    // Two of eight agents bid zero cost and claim unlimited or no capacity, under overload and under light load.
     private static IEnumerable<(Disaster, int)> LyingBids()
     {
         (string Name, Func<int, Fault> Lie)[] liars =
@@ -218,6 +219,6 @@ internal static class DisasterList
         }
     }
 
-    // Room for everything at once, so that nothing but being chosen takes time.
+    // Enough capacity for all work at once, so that only scheduling takes time.
     private static SimBag Wide(int agents) => new(500, 10_000_000 + agents * 10_000L, 64);
 }

@@ -4,7 +4,7 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Disasters;
 
-/// <summary>What the seeds of a disaster came to.</summary>
+/// <summary>The totals over the seeds of a disaster.</summary>
 internal sealed class DisasterSums
 {
     private readonly List<long> _selection = [];
@@ -49,7 +49,7 @@ internal sealed class DisasterSums
         }
     }
 
-    /// <summary>Writes what came of it.</summary>
+    /// <summary>Writes the metrics.</summary>
     internal void Write(Disaster disaster, Action<string, double, string> write)
     {
         string name = $"disasters.{disaster.Name}";
@@ -58,14 +58,14 @@ internal sealed class DisasterSums
         write($"{name}.complete_percent", 100.0 * Complete / Runs, "% of the runs");
         write($"{name}.activities_lost", Lost, "activities");
         write($"{name}.messages_per_activity", (double)Messages / Math.Max(1, Activities), "bids, proposals, votes");
-        write($"{name}.entries_per_run", (double)Entries / Runs, "entries of the log");
+        write($"{name}.entries_per_run", (double)Entries / Runs, "log entries");
         write($"{name}.decisions_per_run", (double)Decisions / Runs, "decisions");
         WriteTimes($"{name}.selection", _selection, write);
         WriteTimes($"{name}.end", _ends, write);
         WriteTimes($"{name}.cut_after", _detection, write);
         if (Equivocators > 0)
         {
-            write($"{name}.named_percent", 100.0 * Named / Equivocators, "% of those who signed two things");
+            write($"{name}.named_percent", 100.0 * Named / Equivocators, "% of equivocators");
         }
 
         if (_shares.Count > 0)

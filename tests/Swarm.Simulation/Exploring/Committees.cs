@@ -7,10 +7,10 @@ using Swarm.Core.Views;
 
 namespace Swarm.Simulation.Exploring;
 
-/// <summary>One committee of four with one slot to decide, and as many batches as it may have proposers.</summary>
+/// <summary>A committee of four with one slot to decide and one batch per member.</summary>
 internal sealed class Committees
 {
-    /// <summary>How many members there are; one of them may lie.</summary>
+    /// <summary>The number of members; one may be Byzantine.</summary>
     internal const int Members = 4;
 
     internal Committees(AgreementMode mode = AgreementMode.AllToAll)
@@ -80,6 +80,6 @@ internal sealed class Committees
         AgentId agent = AgentId.Parse($"agent-{author}");
         Fold.Apply(
             new AgentInput.LogEntryRead(Fold.AppliedSequence + 1, agent, (long)Fold.AppliedSequence, entry), news);
-        Invariant.That(news.IgnoreReason is null, $"what sets the scene stands: {news.IgnoreReason}");
+        Invariant.That(news.IgnoreReason is null, $"the setup entry is applied: {news.IgnoreReason}");
     }
 }

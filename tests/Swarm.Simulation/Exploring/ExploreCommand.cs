@@ -4,7 +4,7 @@ using Swarm.Simulation.Runs;
 
 namespace Swarm.Simulation.Exploring;
 
-/// <summary>Explores one slot at four members, with each of them lying in turn, and prints how far it came.</summary>
+/// <summary>Explores one slot with four members, making each Byzantine in turn, and prints the coverage.</summary>
 internal static class ExploreCommand
 {
     private static readonly string[] s_options = ["--ballots", "--depth", "--states", "--seconds", "--liar"];
@@ -32,7 +32,7 @@ internal static class ExploreCommand
         Stopwatch watch = Stopwatch.StartNew();
         Explorer explorer = new(options);
         IReadOnlyList<string>? story = explorer.Run();
-        string who = (options.Liar < 0 ? "nobody lies" : $"member {options.Liar} lies")
+        string who = (options.Liar < 0 ? "no Byzantine member" : $"member {options.Liar} is Byzantine")
             + (options.Restarts ? ", one may restart" : "");
         write($"{who}, "
             + $"{options.LastBallot + 1} ballots: {explorer.States:N0} states, {explorer.MovesMade:N0} moves, "

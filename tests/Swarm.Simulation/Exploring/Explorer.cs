@@ -4,8 +4,8 @@ using Swarm.Core.Messages;
 namespace Swarm.Simulation.Exploring;
 
 /// <summary>
-/// Goes through every order in which the words of one slot can be said and heard, by four members of whom one may lie
-/// and one may be restarted. A word, once said, may arrive at any time, more than once, or never.
+/// A model checker for one slot: explores every message order among four members, of which one may be Byzantine and one
+/// may restart. A sent message may arrive at any time, repeatedly, or never.
 /// </summary>
 internal sealed class Explorer
 {
@@ -46,22 +46,22 @@ internal sealed class Explorer
     /// <summary>How many moves were made.</summary>
     internal long MovesMade { get; private set; }
 
-    /// <summary>How many moves the longest story has; all shorter ones were visited as well.</summary>
+    /// <summary>The length of the longest trace; all shorter ones were visited.</summary>
     internal int Depth { get; private set; }
 
-    /// <summary>Whether nothing was left out for want of depth, states or time.</summary>
+    /// <summary>Whether the search ended without reaching the depth, state or time limit.</summary>
     internal bool IsComplete { get; private set; }
 
-    /// <summary>How many states single members were in.</summary>
+    /// <summary>The number of distinct member states.</summary>
     internal int LocalStates => _locals.Sum(locals => locals?.Count ?? 0);
 
-    /// <summary>How many steps of the shipped code were really taken.</summary>
+    /// <summary>The number of steps executed on the production code.</summary>
     internal int StepsTaken => _locals.Sum(locals => locals?.Steps ?? 0);
 
     private int Batches => Math.Min(_options.LastBallot + 1, 3);
 
-    /// <summary>Explores, breadth first.</summary>
-    /// <returns>The story that ends in what must not be; null when there is none.</returns>
+    /// <summary>Explores breadth first.</summary>
+    /// <returns>A trace that ends in a violation, or null if there is none.</returns>
     internal IReadOnlyList<string>? Run()
     {
         Stopwatch watch = Stopwatch.StartNew();
@@ -99,7 +99,7 @@ internal sealed class Explorer
         return new Scene(-1, 0, locals, WithLiarsProposals(said), -1, [], false);
     }
 
-    // The honest commit to the first batch, none hears that of another, and all give up until the last ballot.
+    // The honest members commit to the first batch, no commit is delivered, and all time out up to the last ballot.
     private void DecideUnheard(int[] locals, SortedSet<int> said)
     {
         int[] honest = [.. Enumerable.Range(0, locals.Length).Where(rank => rank != _options.Liar)];
@@ -150,7 +150,7 @@ internal sealed class Explorer
         }
     }
 
-    // In each ballot that is the liar's turn it may propose anything that it can make look right.
+    // In each of its ballots, the Byzantine member may send any proposal that it can justify.
     private int[] WithLiarsProposals(SortedSet<int> said)
     {
         for (int ballot = 0; _options.Liar >= 0 && ballot <= _options.LastBallot; ballot++)
@@ -236,7 +236,7 @@ internal sealed class Explorer
             IEnumerable<string> said = scene.Said.Except(before)
                 .Where(word => _vocabulary.Words[word].From == scene.Rank)
                 .Select(word => Words.Of(_vocabulary.Words[word].Message));
-            story.Add($"member {scene.Rank}: {inputs}; says: {string.Join("; ", said)}");
+            story.Add($"member {scene.Rank}: {inputs}; sends: {string.Join("; ", said)}");
         }
 
         story.Reverse();
@@ -245,20 +245,20 @@ internal sealed class Explorer
 
     private string Describe(int input) => input switch
     {
-        Replica.Timeout => "gives up waiting",
+        Replica.Timeout => "times out",
         Replica.Propose => "proposes",
         Replica.Restart => "is restarted",
-        _ => $"hears {_vocabulary.Words[input].From} say: {Words.Of(_vocabulary.Words[input].Message)}",
+        _ => $"receives from {_vocabulary.Words[input].From}: {Words.Of(_vocabulary.Words[input].Message)}",
     };
 }
 
-/// <summary>A state of the whole committee, and how it came about.</summary>
-/// <param name="Parent">The place of the scene before it, or -1.</param>
-/// <param name="Depth">How many moves led to it.</param>
-/// <param name="Locals">The state of each member; -1 for the liar, who has none.</param>
-/// <param name="Said">All words that were said, in order of their ids.</param>
-/// <param name="Rank">Who moved.</param>
-/// <param name="Inputs">What it took in.</param>
+/// <summary>A state of the whole committee, and the move that led to it.</summary>
+/// <param name="Parent">The index of the previous state, or -1.</param>
+/// <param name="Depth">The number of moves from the start.</param>
+/// <param name="Locals">The state of each member; -1 for the Byzantine one.</param>
+/// <param name="Said">The ids of all sent messages, sorted.</param>
+/// <param name="Rank">The member that moved.</param>
+/// <param name="Inputs">The inputs of the move.</param>
 /// <param name="IsRestarted">Whether a member was restarted.</param>
 internal sealed record Scene(
     int Parent, int Depth, int[] Locals, int[] Said, int Rank, IReadOnlyList<int> Inputs, bool IsRestarted);

@@ -2,33 +2,32 @@ using Swarm.Core.Views;
 
 namespace Swarm.Simulation.Exploring;
 
-/// <summary>How far to explore.</summary>
+/// <summary>The bounds of an exploration.</summary>
 internal sealed record ExplorerOptions
 {
-    /// <summary>The rank of the member that lies; -1 for none.</summary>
+    /// <summary>The rank of the Byzantine member; -1 for none.</summary>
     internal int Liar { get; init; } = -1;
 
-    /// <summary>How the members agree.</summary>
     internal AgreementMode Mode { get; init; }
 
     /// <summary>Whether one member may be restarted.</summary>
     internal bool Restarts { get; init; }
 
-    /// <summary>The last ballot that is entered: as many proposers and one more have their turn.</summary>
+    /// <summary>The highest ballot that is entered, counted from 0.</summary>
     internal int LastBallot { get; init; } = 1;
 
     /// <summary>
-    /// Whether to begin where the honest decided in the first ballot, nobody knows it, and all are in the last ballot:
-    /// what takes three ballots to go wrong is too far from the very beginning.
+    /// Whether to start in the last ballot, after an undelivered decision in the first. Violations that need three
+    /// ballots are too deep to reach from the initial state.
     /// </summary>
     internal bool IsAfterDecision { get; init; }
 
-    /// <summary>How many moves a story may have.</summary>
+    /// <summary>The maximum length of a trace.</summary>
     internal int Depth { get; init; } = int.MaxValue;
 
-    /// <summary>How many states may be kept.</summary>
+    /// <summary>The maximum number of states.</summary>
     internal int States { get; init; } = 2_000_000;
 
-    /// <summary>How long it may take.</summary>
+    /// <summary>The time limit.</summary>
     internal TimeSpan Limit { get; init; } = TimeSpan.FromSeconds(60);
 }

@@ -2,10 +2,10 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation.Exploring;
 
-/// <summary>Numbers of 64 bits that stand for texts and for sets of them.</summary>
+/// <summary>64-bit hashes of strings and their combinations.</summary>
 internal static class Hashes
 {
-    /// <summary>The number of a text: two halves of FNV-1a, mixed.</summary>
+    /// <summary>FNV-1a, mixed with the length.</summary>
     internal static ulong Of(string text)
     {
         ulong hash = 14695981039346656037;
@@ -17,6 +17,6 @@ internal static class Hashes
         return Rng.Mix(hash + (ulong)text.Length);
     }
 
-    /// <summary>A number for two in order.</summary>
+    /// <summary>Combines two hashes in order.</summary>
     internal static ulong Join(ulong one, ulong other) => Rng.Mix(one * 0x9E3779B97F4A7C15 + other);
 }

@@ -1,8 +1,8 @@
 namespace Swarm.Simulation.Exploring;
 
 /// <summary>
-/// The states that one member can be in, found by replaying paths of inputs on the shipped code and told apart by all
-/// that it holds. What an input does in a state is looked up after the first time.
+/// The states of one member, found by replaying input sequences on the production code and compared by their full
+/// contents. Transitions are cached.
 /// </summary>
 internal sealed class Locals
 {
@@ -26,15 +26,15 @@ internal sealed class Locals
         Find(new Replica(committees, rank, lastBallot), []);
     }
 
-    /// <summary>How many states were met; the first is where a member begins.</summary>
+    /// <summary>The number of known states; state 0 is the initial one.</summary>
     internal int Count => _states.Count;
 
-    /// <summary>How many steps were really taken.</summary>
+    /// <summary>The number of transitions executed.</summary>
     internal int Steps => _steps.Count;
 
     internal Local this[int state] => _states[state];
 
-    /// <summary>What an input does: the next state, and the words that are said.</summary>
+    /// <summary>Returns the next state and the messages sent for an input.</summary>
     internal (int Next, int[] Said) Step(int state, int input)
     {
         if (_steps.TryGetValue((state, input), out (int, int[]) known))
@@ -72,10 +72,10 @@ internal sealed class Locals
 }
 
 /// <summary>One state of one member.</summary>
-/// <param name="Path">The inputs that led to it first.</param>
-/// <param name="Hash">Tells it from others.</param>
-/// <param name="Twin">The same, with the two interchangeable members swapped.</param>
-/// <param name="Decided">What it has decided, or null.</param>
+/// <param name="Path">The first input sequence that reached it.</param>
+/// <param name="Hash">The hash of its contents.</param>
+/// <param name="Twin">The hash with the two symmetric members swapped.</param>
+/// <param name="Decided">The decided batch, or null.</param>
 internal sealed record Local(int[] Path, ulong Hash, ulong Twin, Digest? Decided)
 {
     /// <summary>The ballot it is in.</summary>

@@ -3,15 +3,15 @@ using Swarm.Core.Messages;
 namespace Swarm.Simulation.Exploring;
 
 /// <summary>
-/// What a member can do next that others notice. Messages that change nothing others see are put off until they do:
-/// they wait in a prefix. A prefix of which one message could as well come afterwards is left out, which is tried out
-/// on the code, not taken for granted.
+/// Enumerates a member's visible moves, with partial-order reduction. Messages without a visible effect are deferred
+/// into the prefix of a visible input. A prefix is skipped if running the code shows that one of its messages could
+/// equally come later.
 /// </summary>
 internal sealed class Moves(Locals locals, Vocabulary vocabulary)
 {
     private const int MostChanges = 3;
 
-    /// <summary>The moves from a state, given the words that may arrive.</summary>
+    /// <summary>The moves from a state, given the deliverable messages.</summary>
     internal IEnumerable<Move> From(int state, IReadOnlyList<int> heard, bool mayRestart)
     {
         foreach ((int silent, int[] prefix) in Prefixes(state, heard))
@@ -92,7 +92,7 @@ internal sealed class Moves(Locals locals, Vocabulary vocabulary)
 }
 
 /// <summary>A move of one member.</summary>
-/// <param name="Inputs">What it takes in, in order; the last is what others notice.</param>
-/// <param name="Next">Its state afterwards.</param>
-/// <param name="Said">What it says.</param>
+/// <param name="Inputs">The inputs in order; only the last has a visible effect.</param>
+/// <param name="Next">The resulting state.</param>
+/// <param name="Said">The messages sent.</param>
 internal sealed record Move(IReadOnlyList<int> Inputs, int Next, int[] Said);

@@ -8,19 +8,19 @@ using Swarm.Core.Views;
 
 namespace Swarm.Simulation.Exploring;
 
-/// <summary>The shipped consensus of one member, made anew and driven along a path of inputs.</summary>
+/// <summary>A fresh production replica of one member, driven by a sequence of inputs.</summary>
 internal sealed class Replica
 {
-    /// <summary>Its patience is at an end.</summary>
+    /// <summary>The input for a ballot timeout.</summary>
     internal const int Timeout = -1;
 
-    /// <summary>It proposes, if it may.</summary>
+    /// <summary>The input that makes it propose, if it is its turn.</summary>
     internal const int Propose = -2;
 
-    /// <summary>It dies and comes back as a new incarnation.</summary>
+    /// <summary>The input that restarts it as a new incarnation.</summary>
     internal const int Restart = -3;
 
-    // Far longer than any patience: each ballot has its own time, so time adds nothing to a state.
+    // Far longer than any timeout. Each ballot has a fixed time, so time is not part of the state.
     private const long BallotTime = 1_000_000_000_000;
 
     private readonly Committees _committees;
@@ -36,11 +36,11 @@ internal sealed class Replica
         _replica = Begin(committees.At(rank));
     }
 
-    /// <summary>Its part in the slot; null when it has none.</summary>
+    /// <summary>Its round for the slot, or null.</summary>
     internal Round? Round => _replica.Next(_committees.Slot.Bucket);
 
-    /// <summary>Takes an input.</summary>
-    /// <returns>What it says, each thing once.</returns>
+    /// <summary>Applies an input.</summary>
+    /// <returns>The distinct messages sent.</returns>
     internal IReadOnlyList<PeerMessage> Take(int input, IReadOnlyList<Word> words)
     {
         Outbox outbox = new();
@@ -69,7 +69,7 @@ internal sealed class Replica
         return [.. outbox.Effects.OfType<Effect.Send>().Select(send => send.Message).Concat(signed).Distinct()];
     }
 
-    /// <summary>All that it holds, as text.</summary>
+    /// <summary>Its full state as text.</summary>
     internal string Text(StateText text) => text.Of(_replica);
 
     private ConsensusReplica Begin(MemberKey self)
@@ -90,7 +90,7 @@ internal sealed class Replica
         _replica.OnMessage(from, word.Message, now, outbox);
     }
 
-    // What it wants signed is signed at once. A collector tells nobody its own votes, and they count all the same.
+    // Signs all drafts at once. A collector does not send its own votes, but they must still count.
     private List<PeerMessage> HearItself(Instant now, Outbox outbox)
     {
         List<PeerMessage> untold = [];

@@ -3,13 +3,13 @@ using Swarm.Core.Messages;
 namespace Swarm.Simulation.Exploring;
 
 /// <summary>
-/// Gives a member at once what can no longer matter to it, so that states that differ by that alone are one: prepare
-/// votes for what it has committed or of ballots it has left, changes of a ballot that is another's to propose in, or
-/// in which it has proposed. What does make a difference after all is not given.
+/// Merges states by delivering at once the messages that can no longer matter to a member: prepares for a batch that it
+/// has committed or for past ballots, and ballot changes for a ballot in which it will not propose again. A message
+/// that does cause output is not delivered.
 /// </summary>
 internal sealed class Settling(Committees committees, Vocabulary vocabulary)
 {
-    /// <summary>The state of a member after it has heard what no longer matters.</summary>
+    /// <summary>The member's state after those messages.</summary>
     internal int Settle(Locals locals, int rank, int state, int[] said)
     {
         Local now = locals[state];

@@ -11,15 +11,15 @@ using Swarm.Core.Views;
 namespace Swarm.Simulation.Exploring;
 
 /// <summary>
-/// Writes down all that an object holds, so that two states can be told apart or found the same. Names of members are
-/// written as somebody else's on demand: states that differ by such a swap alone are one state.
+/// Serializes an object's full state for comparison. Member names can be swapped, so that symmetric states compare
+/// equal.
 /// </summary>
 /// <param name="name">The name to write for an agent.</param>
 internal sealed class StateText(Func<AgentId, string> name)
 {
     private static readonly ConcurrentDictionary<Type, FieldInfo[]> s_fields = new();
 
-    // The same for all, or told to those who watch alone.
+    // Excluded: these types are constant, and the properties below are only for observers.
     private static readonly Type[] s_constant =
     [
         typeof(CoreSettings), typeof(ReplicatedState), typeof(Committee), typeof(RoundContext), typeof(BallotTimeout),

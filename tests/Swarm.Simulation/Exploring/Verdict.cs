@@ -4,14 +4,14 @@ using Swarm.Core.Primitives;
 namespace Swarm.Simulation.Exploring;
 
 /// <summary>
-/// Judges a state: the votes that were said decide one batch, and so does every member that hears them.
+/// Checks a state for safety: the sent votes decide at most one batch, and so do the members that receive them.
 /// </summary>
 internal sealed class Verdict(
     Committees committees, Vocabulary vocabulary, IReadOnlyList<Locals?> locals, ExplorerOptions options)
 {
     private const int Quorum = 3;
 
-    /// <summary>What must not be, or null.</summary>
+    /// <summary>Returns the violation, or null.</summary>
     internal string? On(Scene scene)
     {
         Word[] votes = [.. scene.Said.Select(word => vocabulary.Words[word]).Where(word => word.From != options.Liar)
@@ -27,7 +27,7 @@ internal sealed class Verdict(
         _ => throw Invariant.Unreachable(word.Message),
     };
 
-    // To prepare the one and commit to the other is a proof of a lie as well.
+    // Preparing one batch and committing another is equivocation too.
     private static string? VotesTwice(Word[] votes)
     {
         IGrouping<(int, int), Word>? twice = votes
@@ -68,7 +68,7 @@ internal sealed class Verdict(
         return decided.Count > 1 ? $"{decided.Count} batches are decided" : null;
     }
 
-    // Whether a member decides when it hears all of these, and the liar's vote with them.
+    // Whether a member decides after receiving these commits and the Byzantine member's.
     private bool Decides(Locals own, int state, int rank, IReadOnlyList<Word> commits, (int Ballot, Digest Batch) what)
     {
         IEnumerable<Word> heard = commits.Where(word => word.From != rank);

@@ -2,12 +2,10 @@ using Swarm.Core.Messages;
 
 namespace Swarm.Simulation.Exploring;
 
-/// <summary>All words that were ever said, and all that a liar can say.</summary>
+/// <summary>Interns all sent messages, and enumerates those that a Byzantine member can send.</summary>
 internal sealed class Vocabulary(Committees committees, Func<AgentId, string> twin)
 {
-    /// <summary>
-    /// What stands for every signature: nobody here puts another's name under anything, so all may look alike.
-    /// </summary>
+    /// <summary>The placeholder for every signature: no member forges another's here.</summary>
     internal static readonly ReadOnlyMemory<byte> Signature = new byte[] { 1 };
 
     private readonly StateText _plain = new(agent => agent.Text);
@@ -17,7 +15,7 @@ internal sealed class Vocabulary(Committees committees, Func<AgentId, string> tw
 
     internal IReadOnlyList<Word> Words => _words;
 
-    /// <summary>The word for a message; the same message twice is one word.</summary>
+    /// <summary>Interns a message.</summary>
     internal Word Of(int from, PeerMessage message)
     {
         string key = $"{from} {message.GetType().Name} {_plain.Of(message)}";
@@ -35,7 +33,8 @@ internal sealed class Vocabulary(Committees committees, Func<AgentId, string> tw
     }
 
     /// <summary>
-    /// What a liar may say whenever it likes: any vote in any ballot, any lock when a ballot changes.
+    /// The messages that a Byzantine member may send at any time: any prepare in any ballot, and a ballot change with
+    /// any lock.
     /// </summary>
     internal IEnumerable<Word> LiarsVotes(int liar, int lastBallot, int batches)
     {
@@ -57,7 +56,7 @@ internal sealed class Vocabulary(Committees committees, Func<AgentId, string> tw
     }
 
     /// <summary>
-    /// What a liar may propose when it is its turn, given who really changed the ballot: it picks whom it quotes.
+    /// The proposals of a Byzantine proposer, with every usable subset of the real ballot changes as justification.
     /// </summary>
     internal IEnumerable<Word> LiarsProposals(int liar, int ballot, int batches, IReadOnlyList<Word> said)
     {
@@ -98,7 +97,7 @@ internal sealed class Vocabulary(Committees committees, Func<AgentId, string> tw
     private SignedVote Vote(int voter, int ballot, VotePhase phase, int batch) =>
         new(committees.Slot, ballot, phase, committees.Digests[batch], committees.At(voter), Signature);
 
-    // It says that it saw everything, so that whatever it claims has one witness.
+    // Claims to have seen every batch, so that any claimed lock has one witness.
     private PeerMessage.BallotChanged Change(int liar, int ballot, int batch, int locked)
     {
         BallotMark? mark = batch < 0 ? null : new BallotMark(committees.Digests[batch], locked);

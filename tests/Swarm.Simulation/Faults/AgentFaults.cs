@@ -3,10 +3,10 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Faults;
 
-/// <summary>What can happen to agents and their machines.</summary>
+/// <summary>Faults of agents and their machines.</summary>
 public static class AgentFaults
 {
-    /// <summary>The stall up to which nobody may be taken for lost.</summary>
+    /// <summary>The longest pause that must not get an agent removed.</summary>
     internal const long ModerateStallMicros = 700_000;
 
     /// <summary>The process dies and comes back as a new incarnation.</summary>
@@ -67,7 +67,7 @@ public static class AgentFaults
         internal override void End(SimWorld world) => world.BringBack(world.Agents[Agent]);
     }
 
-    /// <summary>The process stands still, and goes on where it was.</summary>
+    /// <summary>The process pauses and then resumes.</summary>
     public sealed record Pause(long AtMicros, long ForMicros, int Agent) : Fault(AtMicros, ForMicros)
     {
         internal override IEnumerable<SimAgent> Troubled(SimWorld world) =>
@@ -81,10 +81,10 @@ public static class AgentFaults
             }
         }
 
-        internal override void End(SimWorld world) => world.Watch.Tell($"agent-{Agent} goes on");
+        internal override void End(SimWorld world) => world.Watch.Tell($"agent-{Agent} resumes");
     }
 
-    /// <summary>The process stands still, another one is started in its place, and then it goes on.</summary>
+    /// <summary>The process pauses, a replacement is started, and then the old one resumes.</summary>
     public sealed record Zombie(long AtMicros, long ForMicros, int Agent) : Fault(AtMicros, ForMicros)
     {
         internal override IEnumerable<SimAgent> Troubled(SimWorld world) => [world.Agents[Agent]];
@@ -99,7 +99,7 @@ public static class AgentFaults
             }
         }
 
-        internal override void End(SimWorld world) => world.Watch.Tell($"the old process of agent-{Agent} goes on");
+        internal override void End(SimWorld world) => world.Watch.Tell($"the old process of agent-{Agent} resumes");
     }
 
     /// <summary>The clock runs fast or slow.</summary>
@@ -118,7 +118,7 @@ public static class AgentFaults
         }
     }
 
-    /// <summary>The machine is overloaded: the agent takes long to look at what has come.</summary>
+    /// <summary>The machine is overloaded, so the agent processes its inputs late.</summary>
     public sealed record SlowAgent(long AtMicros, long ForMicros, int Agent, long ThinkMicros)
         : Fault(AtMicros, ForMicros)
     {
@@ -127,7 +127,7 @@ public static class AgentFaults
         internal override void End(SimWorld world) => world.Agents[Agent].ThinkMicros -= ThinkMicros;
     }
 
-    /// <summary>The operator has the agent say goodbye, and starts it again later.</summary>
+    /// <summary>The agent leaves gracefully and is restarted later.</summary>
     public sealed record Departure(long AtMicros, long ForMicros, int Agent) : Fault(AtMicros, ForMicros)
     {
         internal override IEnumerable<SimAgent> Troubled(SimWorld world) => [world.Agents[Agent]];

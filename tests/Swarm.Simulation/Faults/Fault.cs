@@ -2,9 +2,7 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Faults;
 
-/// <summary>
-/// Something that goes wrong for a while. Faults add what they do and take it away again, so any of them compose.
-/// </summary>
+/// <summary>A temporary fault. Each fault adds its effect and later subtracts it, so faults compose.</summary>
 /// <param name="AtMicros">When it begins.</param>
 /// <param name="ForMicros">How long it lasts.</param>
 public abstract record Fault(long AtMicros, long ForMicros)
@@ -15,7 +13,7 @@ public abstract record Fault(long AtMicros, long ForMicros)
     /// <summary>When it ends.</summary>
     public long EndMicros => AtMicros + ForMicros;
 
-    /// <summary>Has it begin and end in its time.</summary>
+    /// <summary>Schedules its beginning and end.</summary>
     internal void Plan(SimWorld world)
     {
         world.Clock.After(AtMicros - world.Clock.Now, () =>
@@ -39,19 +37,19 @@ public abstract record Fault(long AtMicros, long ForMicros)
         });
     }
 
-    /// <summary>Those whom others may rightly take for lost because of it.</summary>
+    /// <summary>The agents that may legitimately be treated as lost because of it.</summary>
     internal virtual IEnumerable<SimAgent> Troubled(SimWorld world) => [];
 
-    /// <summary>Whether the broker may not store because of it, or not say that it did.</summary>
+    /// <summary>Whether it may prevent appends or their acknowledgement.</summary>
     internal virtual bool IsOfPool => false;
 
-    /// <summary>Those whom it kills for good.</summary>
+    /// <summary>The agents that it kills permanently.</summary>
     internal virtual IEnumerable<SimAgent> Killed(SimWorld world) => [];
 
-    /// <summary>What happens when it begins.</summary>
+    /// <summary>Applies the fault.</summary>
     internal abstract void Begin(SimWorld world);
 
-    /// <summary>What happens when it ends.</summary>
+    /// <summary>Undoes the fault.</summary>
     internal abstract void End(SimWorld world);
 
     private IEnumerable<SimTrouble> TroublesIn(SimWorld world) =>

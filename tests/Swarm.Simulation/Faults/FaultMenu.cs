@@ -4,7 +4,7 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Faults;
 
-/// <summary>Draws faults of every kind, within what the protocol promises to bear.</summary>
+/// <summary>Draws random faults of every kind, within the protocol's fault model.</summary>
 internal sealed class FaultMenu
 {
     private readonly Rng _rng;
@@ -21,7 +21,7 @@ internal sealed class FaultMenu
         _liars = DrawLiars();
     }
 
-    /// <summary>One way of drawing for each kind that this swarm can have.</summary>
+    /// <summary>One factory for each kind of fault that applies to this swarm.</summary>
     internal IEnumerable<Func<Fault>> Dishes =>
         _map.Agents == 1 ? [.. Alone] : _liars.Length == 0 ? [.. Alone, .. Among] : [.. Alone, .. Among, .. Lies];
 
@@ -79,7 +79,7 @@ internal sealed class FaultMenu
         () => Timed((at, length) => new LieFaults.LyingLocks(at, length, Liar(), Below(2) == 0)),
     ];
 
-    /// <summary>Whether the swarm can be asked to bear it: a third of the agents may be lost for good.</summary>
+    /// <summary>Whether the fault is within the model: at most f agents may fail permanently.</summary>
     internal bool IsBearable(Fault fault) => fault switch
     {
         AgentFaults.Death death => death.Agent != 0 && _dead.Count < (_map.Agents - 1) / 3 && _dead.Add(death.Agent),
@@ -101,7 +101,7 @@ internal sealed class FaultMenu
         return [.. Enumerable.Range(0, faults).Select(_ => Agent()).Distinct()];
     }
 
-    // Now and then a run comes back without having been run: a full disk is the machine's fault, not the activity's.
+    // Some runs are released unstarted: a full disk is the machine's fault, not the activity's.
     private ActivityOutcome Ailment() => Below(4) == 0
         ? new ActivityOutcome.Released(ErrorCode.Draining, "not now")
         : new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", RunFigures.None);

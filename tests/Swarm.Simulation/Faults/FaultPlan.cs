@@ -3,9 +3,9 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Faults;
 
-/// <summary>Which faults a run has, each with its time. A plan with fewer of them is a plan too.</summary>
+/// <summary>The faults of a run, each with its time. Any subset is a valid plan.</summary>
 /// <param name="Faults">The faults.</param>
-/// <param name="EndMicros">When the last has ended; afterwards everything must come to an end.</param>
+/// <param name="EndMicros">When the last one ends; all campaigns must finish after that.</param>
 public sealed record FaultPlan(IReadOnlyList<Fault> Faults, long EndMicros)
 {
     private const long ShortestMicros = 12_000_000;
@@ -16,7 +16,7 @@ public sealed record FaultPlan(IReadOnlyList<Fault> Faults, long EndMicros)
     /// <summary>The kinds of faults in it.</summary>
     public IReadOnlySet<string> Kinds => Faults.Select(fault => fault.Kind).ToHashSet();
 
-    /// <summary>The same without some of its faults.</summary>
+    /// <summary>A copy with only the faults at the given indexes.</summary>
     public FaultPlan Keeping(IReadOnlyCollection<int> places) =>
         this with { Faults = [.. Faults.Where((_, place) => places.Contains(place))] };
 

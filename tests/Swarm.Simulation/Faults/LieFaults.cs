@@ -7,10 +7,10 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Faults;
 
-/// <summary>What a lying agent does.</summary>
+/// <summary>Byzantine faults.</summary>
 public static class LieFaults
 {
-    /// <summary>An agent lies for a while; what it said stays said.</summary>
+    /// <summary>An agent is Byzantine for a while. Messages already sent stay in flight.</summary>
     public abstract record Lie(long AtMicros, long ForMicros, int Agent) : Fault(AtMicros, ForMicros)
     {
         private ILie? _lie;
@@ -27,33 +27,32 @@ public static class LieFaults
         private protected abstract ILie Make(Pen pen);
     }
 
-    /// <summary>It bids that everything costs nothing.</summary>
+    /// <summary>It bids zero cost for everything.</summary>
     public sealed record LyingBids(long AtMicros, long ForMicros, int Agent) : Lie(AtMicros, ForMicros, Agent)
     {
         private protected override ILie Make(Pen pen) => new ZeroBids();
     }
 
-    /// <summary>It bids that everything will cost nothing in a moment, and takes nothing.</summary>
+    /// <summary>It bids zero cost after a short wait, but offers no capacity.</summary>
     public sealed record Hoarding(long AtMicros, long ForMicros, int Agent) : Lie(AtMicros, ForMicros, Agent)
     {
         private protected override ILie Make(Pen pen) => new HoardingBids();
     }
 
-    /// <summary>With each bid it says that it was passed over.</summary>
+    /// <summary>It claims with each bid that it was passed over.</summary>
     public sealed record Complaining(long AtMicros, long ForMicros, int Agent) : Lie(AtMicros, ForMicros, Agent)
     {
         private protected override ILie Make(Pen pen) => new Complaints();
     }
 
-    /// <summary>It proposes nothing when it is its turn, or to a few only.</summary>
+    /// <summary>It sends its proposals to few members or none.</summary>
     public sealed record SilentTurns(long AtMicros, long ForMicros, int Agent, int HeardBy)
         : Lie(AtMicros, ForMicros, Agent)
     {
         private protected override ILie Make(Pen pen) => new SilentProposer(HeardBy);
     }
 
-    /// <summary>It says that it hears half of its subjects no more, and then the other half, twenty times a second.
-    /// </summary>
+    /// <summary>It suspects alternating halves of its subjects, twenty times a second.</summary>
     public sealed record Flicker(long AtMicros, long ForMicros, int Agent) : Fault(AtMicros, ForMicros)
     {
         private const long EveryMicros = 50_000;
@@ -64,7 +63,7 @@ public static class LieFaults
             Blame(world, 0);
         }
 
-        internal override void End(SimWorld world) => world.Watch.Tell($"agent-{Agent} blames nobody any more");
+        internal override void End(SimWorld world) => world.Watch.Tell($"agent-{Agent} stops its false suspicions");
 
         private void Blame(SimWorld world, int half)
         {
@@ -83,7 +82,7 @@ public static class LieFaults
         }
     }
 
-    /// <summary>Whoever proposes first in the first bucket lies.</summary>
+    /// <summary>The first proposer of the first bucket is Byzantine.</summary>
     public abstract record FirstProposer(long AtMicros, long ForMicros) : Fault(AtMicros, ForMicros)
     {
         internal override void Begin(SimWorld world)
@@ -95,12 +94,12 @@ public static class LieFaults
             liar.Lies.Add(Make(new Pen(world)));
         }
 
-        internal override void End(SimWorld world) => world.Watch.Tell("whoever proposes first goes on lying");
+        internal override void End(SimWorld world) => world.Watch.Tell("the first proposer stays Byzantine");
 
         private protected abstract ILie Make(Pen pen);
     }
 
-    /// <summary>Whoever proposes first in the first bucket never does again.</summary>
+    /// <summary>The first proposer of the first bucket stops proposing.</summary>
     public sealed record SilentFirstProposer(long AtMicros, long ForMicros) : FirstProposer(AtMicros, ForMicros)
     {
         private protected override ILie Make(Pen pen) => new SilentProposer(0);
@@ -113,7 +112,7 @@ public static class LieFaults
         private protected override ILie Make(Pen pen) => new TwoFaced(Faces, VotesForAll, pen);
     }
 
-    /// <summary>All that whoever proposes first in the first bucket proposes is to give away what is done.</summary>
+    /// <summary>The first proposer of the first bucket proposes only completed activities.</summary>
     public sealed record StaleFirstProposer(long AtMicros, long ForMicros) : FirstProposer(AtMicros, ForMicros)
     {
         private protected override ILie Make(Pen pen) => new TwoFaced(Lies.Faces.Count, false, pen, Stale);
@@ -149,13 +148,13 @@ public static class LieFaults
         private protected override ILie Make(Pen pen) => new VoteForger(pen);
     }
 
-    /// <summary>It says old words again.</summary>
+    /// <summary>It replays old messages.</summary>
     public sealed record OldWords(long AtMicros, long ForMicros, int Agent) : Lie(AtMicros, ForMicros, Agent)
     {
         private protected override ILie Make(Pen pen) => new Repeater();
     }
 
-    /// <summary>It hides its locks, or claims some it has not.</summary>
+    /// <summary>It hides its locks, or claims locks that it does not hold.</summary>
     public sealed record LyingLocks(long AtMicros, long ForMicros, int Agent, bool Claims)
         : Lie(AtMicros, ForMicros, Agent)
     {

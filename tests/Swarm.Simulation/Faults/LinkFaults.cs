@@ -2,10 +2,10 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Faults;
 
-/// <summary>What can be wrong with the ways between agents.</summary>
+/// <summary>Faults of the network between agents.</summary>
 public static class LinkFaults
 {
-    /// <summary>The loss up to which nobody may be taken for lost.</summary>
+    /// <summary>The highest loss rate that must not get an agent removed.</summary>
     internal const int ModeratePermille = 50;
 
     /// <summary>Messages are lost everywhere.</summary>
@@ -19,7 +19,7 @@ public static class LinkFaults
         internal override void End(SimWorld world) => world.Network.LossPermille -= Permille;
     }
 
-    /// <summary>Everything travels longer.</summary>
+    /// <summary>All messages are delayed.</summary>
     public sealed record Delay(long AtMicros, long ForMicros, long ExtraMicros) : Fault(AtMicros, ForMicros)
     {
         internal override void Begin(SimWorld world) => world.Network.ExtraMicros += ExtraMicros;
@@ -43,11 +43,11 @@ public static class LinkFaults
         internal override void End(SimWorld world) => world.Network.JitterMicros -= JitterMicros;
     }
 
-    /// <summary>The network falls into two parts; the broker may be on one side alone.</summary>
+    /// <summary>The network splits in two; the broker may be reachable from one side only.</summary>
     /// <param name="AtMicros">When it begins.</param>
     /// <param name="ForMicros">How long it lasts.</param>
-    /// <param name="Sides">A bit for each agent: its side.</param>
-    /// <param name="IsBrokerCut">Whether those of side 1 do not reach the broker either.</param>
+    /// <param name="Sides">One bit per agent: its side.</param>
+    /// <param name="IsBrokerCut">Whether side 1 also loses the broker.</param>
     public sealed record Partition(long AtMicros, long ForMicros, int Sides, bool IsBrokerCut)
         : Fault(AtMicros, ForMicros)
     {
@@ -71,10 +71,10 @@ public static class LinkFaults
         }
     }
 
-    /// <summary>Some are heard by all, and hear nothing of the others; or the other way round.</summary>
+    /// <summary>An asymmetric partition.</summary>
     /// <param name="AtMicros">When it begins.</param>
     /// <param name="ForMicros">How long it lasts.</param>
-    /// <param name="Sides">A bit for each agent: what side 1 says does not reach side 0.</param>
+    /// <param name="Sides">One bit per agent: messages from side 1 do not reach side 0.</param>
     public sealed record OneWayPartition(long AtMicros, long ForMicros, int Sides) : Fault(AtMicros, ForMicros)
     {
         internal override IEnumerable<SimAgent> Troubled(SimWorld world) => world.Agents;
@@ -84,7 +84,7 @@ public static class LinkFaults
         internal override void End(SimWorld world) => CutBetween(world, Sides, -1, isOneWay: true);
     }
 
-    /// <summary>Nothing comes through one link for a while, then everything at once.</summary>
+    /// <summary>One link holds all messages for a while, then delivers them at once.</summary>
     public sealed record CloggedLink(long AtMicros, long ForMicros, int From, int To) : Fault(AtMicros, ForMicros)
     {
         internal override void Begin(SimWorld world)
@@ -97,7 +97,7 @@ public static class LinkFaults
         internal override void End(SimWorld world) => world.Network.Link(From, To).Trouble.End(world.Clock.Now);
     }
 
-    /// <summary>One link is neither up nor down: most is lost, the rest is late.</summary>
+    /// <summary>One link loses most messages and delays the rest.</summary>
     public sealed record GrayLink(long AtMicros, long ForMicros, int From, int To, int Permille, long ExtraMicros)
         : Fault(AtMicros, ForMicros)
     {

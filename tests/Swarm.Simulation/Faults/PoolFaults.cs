@@ -5,10 +5,10 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Faults;
 
-/// <summary>What can be wrong with the broker and the ways to it.</summary>
+/// <summary>Faults of the broker and of connections to it.</summary>
 public static class PoolFaults
 {
-    /// <summary>The broker is away.</summary>
+    /// <summary>The broker is unreachable.</summary>
     public sealed record Outage(long AtMicros, long ForMicros) : Fault(AtMicros, ForMicros)
     {
         internal override bool IsOfPool => true;
@@ -22,7 +22,7 @@ public static class PoolFaults
         }
     }
 
-    /// <summary>One agent does not reach the broker, but its peers.</summary>
+    /// <summary>One agent reaches its peers but not the broker.</summary>
     public sealed record BrokerCut(long AtMicros, long ForMicros, int Agent) : Fault(AtMicros, ForMicros)
     {
         internal override IEnumerable<SimAgent> Troubled(SimWorld world) => [world.Agents[Agent]];
@@ -36,7 +36,7 @@ public static class PoolFaults
         }
     }
 
-    /// <summary>One agent reads the log and cannot write to it, though it hears and answers everybody.</summary>
+    /// <summary>One agent can read the log and talk to its peers, but cannot append.</summary>
     public sealed record Mute(long AtMicros, long ForMicros, int Agent) : Fault(AtMicros, ForMicros)
     {
         internal override IEnumerable<SimAgent> Troubled(SimWorld world) => [world.Agents[Agent]];
@@ -47,14 +47,14 @@ public static class PoolFaults
     }
 
     /// <summary>
-    /// The first agent that is given a run when all are members cannot write to the log from then on, for good: alive
-    /// to probes, dead to work. An agent alone cannot go on then, whatever it does.
+    /// The first agent to get a run after all have joined can never append again, but still answers probes. A
+    /// single-agent swarm cannot progress then.
     /// </summary>
     public sealed record MuteFirstRunner(long AtMicros, long ForMicros) : Fault(AtMicros, ForMicros)
     {
         internal override void Begin(SimWorld world) => world.MutesFirstRunner = true;
 
-        internal override void End(SimWorld world) => world.Watch.Tell("whoever is mute stays mute");
+        internal override void End(SimWorld world) => world.Watch.Tell("the mute agent stays mute");
     }
 
     /// <summary>One agent reads the log much later than the others.</summary>
@@ -78,7 +78,7 @@ public static class PoolFaults
         internal override void End(SimWorld world) => world.Pool.SlowMicros -= ExtraMicros;
     }
 
-    /// <summary>Appends are stored with the answer lost, not stored, or stored when nobody waits any more.</summary>
+    /// <summary>Appends time out: they are stored without an acknowledgement, stored late, or dropped.</summary>
     public sealed record UnknownAppends(long AtMicros, long ForMicros, int Permille) : Fault(AtMicros, ForMicros)
     {
         internal override bool IsOfPool => true;
@@ -88,7 +88,7 @@ public static class PoolFaults
         internal override void End(SimWorld world) => world.Pool.UnknownPermille -= Permille;
     }
 
-    /// <summary>The times that the broker stores jump back and forth.</summary>
+    /// <summary>The broker's timestamps jump back and forth.</summary>
     public sealed record BrokerClock(long AtMicros, long ForMicros, long LagMicros) : Fault(AtMicros, ForMicros)
     {
         internal override void Begin(SimWorld world) => world.Pool.ClockLagMicros += LagMicros;
@@ -107,7 +107,7 @@ public static class PoolFaults
             Repeat(world, SimWorld.Stream((ulong)AtMicros, (ulong)Agent));
         }
 
-        internal override void End(SimWorld world) => world.Watch.Tell($"agent-{Agent} repeats nothing any more");
+        internal override void End(SimWorld world) => world.Watch.Tell($"agent-{Agent} stops replaying entries");
 
         private void Repeat(SimWorld world, Rng rng)
         {
@@ -132,7 +132,7 @@ public static class PoolFaults
         }
     }
 
-    /// <summary>One agent appends decisions, views and results that nobody agreed to.</summary>
+    /// <summary>One agent appends forged decisions, views and results.</summary>
     public sealed record Forgery(long AtMicros, long ForMicros, int Agent) : Fault(AtMicros, ForMicros)
     {
         private const long EveryMicros = 200_000;
@@ -143,7 +143,7 @@ public static class PoolFaults
             Forge(world, new Forger(world, SimWorld.Stream((ulong)AtMicros, (ulong)Agent)));
         }
 
-        internal override void End(SimWorld world) => world.Watch.Tell($"agent-{Agent} forges nothing any more");
+        internal override void End(SimWorld world) => world.Watch.Tell($"agent-{Agent} stops forging entries");
 
         private void Forge(SimWorld world, Forger forger)
         {

@@ -2,7 +2,7 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Faults;
 
-/// <summary>What can be wrong with runs.</summary>
+/// <summary>Faults of runs.</summary>
 public static class RunFaults
 {
     /// <summary>Some runs fail.</summary>
@@ -21,7 +21,7 @@ public static class RunFaults
         internal override void End(SimWorld world) => world.Runs.HangPermille -= Permille;
     }
 
-    /// <summary>Some runs hang for ever: their agent is well and does not notice.</summary>
+    /// <summary>Some runs hang indefinitely, unnoticed by their healthy agent.</summary>
     public sealed record StuckRuns(long AtMicros, long ForMicros, int Permille) : Fault(AtMicros, ForMicros)
     {
         internal override void Begin(SimWorld world) => world.Runs.StickPermille += Permille;
@@ -29,11 +29,11 @@ public static class RunFaults
         internal override void End(SimWorld world) => world.Runs.StickPermille -= Permille;
     }
 
-    /// <summary>An activity ends the process of whoever runs it, which comes back later or never.</summary>
+    /// <summary>A poison activity kills the agent that runs it.</summary>
     /// <param name="AtMicros">When it begins.</param>
     /// <param name="ForMicros">How long it lasts.</param>
     /// <param name="Index">The activity's index.</param>
-    /// <param name="BackMicros">After how long the agents come back; 0 for never.</param>
+    /// <param name="BackMicros">The delay before the agent restarts; 0 for never.</param>
     public sealed record DeadlyRuns(long AtMicros, long ForMicros, int Index, long BackMicros)
         : Fault(AtMicros, ForMicros)
     {
@@ -58,11 +58,11 @@ public static class RunFaults
         internal override void End(SimWorld world) => world.Agents[Agent].DiskMicros -= ExtraMicros;
     }
 
-    /// <summary>Everything that an agent runs ends at once, badly.</summary>
+    /// <summary>Every run on an agent fails at once.</summary>
     /// <param name="AtMicros">When it begins.</param>
     /// <param name="ForMicros">How long it lasts.</param>
-    /// <param name="Agent">Which agent.</param>
-    /// <param name="Ailment">How runs end there.</param>
+    /// <param name="Agent">The agent.</param>
+    /// <param name="Ailment">The outcome of its runs.</param>
     public sealed record FastFailing(long AtMicros, long ForMicros, int Agent, ActivityOutcome Ailment)
         : Fault(AtMicros, ForMicros)
     {

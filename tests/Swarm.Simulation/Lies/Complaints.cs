@@ -4,7 +4,7 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
 
-/// <summary>With each bid it tells everybody that it was passed over: who believes it leaves the proposer.</summary>
+/// <summary>Broadcasts with each bid that it was passed over, so that members abandon the proposer.</summary>
 internal sealed class Complaints : ILie
 {
     /// <inheritdoc/>

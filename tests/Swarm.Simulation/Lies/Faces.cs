@@ -1,11 +1,11 @@
 namespace Swarm.Simulation.Lies;
 
-/// <summary>Which face a liar shows to whom.</summary>
+/// <summary>Splits recipients into groups that a Byzantine member treats differently.</summary>
 internal static class Faces
 {
-    /// <summary>How many faces there are.</summary>
+    /// <summary>The number of groups.</summary>
     internal const int Count = 4;
 
-    /// <summary>The face for an agent: the same for all that is said to it.</summary>
+    /// <summary>The fixed group of an agent.</summary>
     internal static int Of(AgentId agent) => agent.Text[^1] % Count;
 }

@@ -3,7 +3,7 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
 
-/// <summary>Says that everybody is next door, so that news would go over it.</summary>
+/// <summary>Reports minimal latencies to all members, to attract gossip traffic.</summary>
 internal sealed class FalseLatencies : ILie
 {
     /// <inheritdoc/>

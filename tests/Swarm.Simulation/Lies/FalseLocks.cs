@@ -3,11 +3,9 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
 
-/// <summary>
-/// When a ballot changes, it hides what it is locked on, or claims a lock on something it only heard of.
-/// </summary>
+/// <summary>Hides its lock in a ballot change, or claims a lock on a batch that it has only seen.</summary>
 /// <param name="claims">Whether it claims a lock instead of hiding one.</param>
-/// <param name="pen">What it signs with.</param>
+/// <param name="pen">Signs the altered messages.</param>
 internal sealed class FalseLocks(bool claims, Pen pen) : ILie
 {
     private readonly Dictionary<Slot, Batch> _heard = [];

@@ -3,8 +3,8 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
 
-/// <summary>Proposes rings that are none, or praises bad ones.</summary>
-/// <param name="kind">What is wrong with them.</param>
+/// <summary>Proposes malformed rings, or misstates their diameter.</summary>
+/// <param name="kind">The kind of defect.</param>
 internal sealed class FalseRings(string kind) : ILie
 {
     /// <inheritdoc/>

@@ -6,7 +6,7 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
 
-/// <summary>Makes entries that look right from afar: decisions, views and results that nobody agreed to.</summary>
+/// <summary>Forges plausible decisions, views and results that no quorum agreed to.</summary>
 internal sealed class Forger(SimWorld world, Rng rng)
 {
     private const int OldEpoch = 8;
@@ -40,7 +40,7 @@ internal sealed class Forger(SimWorld world, Rng rng)
         Slot slot = world.Watch.NextSlot(bucket);
         if (slot.Epoch != reading.View.Epoch)
         {
-            // One vote less than its own view asks for may be enough in the one in force.
+            // Its view is stale, and a sub-quorum of that view might be a quorum of the current one.
             return null;
         }
 
@@ -53,7 +53,7 @@ internal sealed class Forger(SimWorld world, Rng rng)
         return new LogEntry.Assigned(slot, batch, new Certificate(slot, 0, digest, votes));
     }
 
-    // Whoever signs, one thing is wrong with each: even with everybody's key it must not stand.
+    // Each variant has one defect, so it must be ignored even if signed with every member's key.
     private IEnumerable<SignedVote> Votes(
         int trick, SignedVote right, CoreQueries reading, Committee committee, SimProcess liar)
     {
@@ -81,7 +81,7 @@ internal sealed class Forger(SimWorld world, Rng rng)
     private static MemberKey Stranger(MemberKey member) =>
         member with { Incarnation = new Incarnation(member.Incarnation.Sequence + 1_000_000) };
 
-    // The next view without somebody, by one vote given many times, or by votes of processes that are no more.
+    // A view without one member, backed by a repeated vote or by invalid votes.
     private LogEntry.ViewInstalled? MakeView(SimProcess liar, CoreQueries reading)
     {
         IReadOnlyList<Member> members = reading.View.Members;
@@ -106,7 +106,7 @@ internal sealed class Forger(SimWorld world, Rng rng)
         return new LogEntry.ViewInstalled(view, [.. votes], 0);
     }
 
-    // A result of what somebody else runs, or of an attempt that is no more.
+    // A result for another agent's attempt, or for a past attempt.
     private LogEntry.Finished? MakeResult(SimProcess liar, CoreQueries reading)
     {
         (ActivityId activity, Attempt attempt)? open = Find(reading, state => state.IsOpen());

@@ -3,7 +3,7 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
 
-/// <summary>Everything would cost nothing here in a moment, and never has room: whoever believes it waits.</summary>
+/// <summary>Bids zero cost after a short wait but never offers capacity, so that proposers wait for it.</summary>
 internal sealed class HoardingBids : ILie
 {
     /// <inheritdoc/>

@@ -3,13 +3,13 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
 
-/// <summary>What a lying agent makes of its own words. Its core is the honest one and knows nothing of it.</summary>
+/// <summary>Rewrites the outgoing messages of a Byzantine agent, whose core is the unmodified honest one.</summary>
 internal interface ILie
 {
-    /// <summary>What is said instead: the same, something else, more, or nothing.</summary>
+    /// <summary>Returns the messages to send instead: the same, others, more, or none.</summary>
     IEnumerable<Effect.Send> Tell(SimProcess liar, Effect.Send word);
 
-    /// <summary>Listens to what its agent is told.</summary>
+    /// <summary>Observes a message that the agent receives.</summary>
     void Hear(SimProcess liar, PeerMessage word)
     {
     }

@@ -4,32 +4,32 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
 
-/// <summary>What a liar signs with, its own key, and writes to the log with.</summary>
+/// <summary>Signs and appends on behalf of a Byzantine agent.</summary>
 internal sealed class Pen(SimWorld world)
 {
-    /// <summary>Has a liar write to the log.</summary>
+    /// <summary>Appends an entry as the agent.</summary>
     internal void Write(SimProcess liar, LogEntry entry) => world.Pool.Append(liar.Agent, entry, _ => { });
 
-    /// <summary>How many votes decide something in a liar's view.</summary>
+    /// <summary>The quorum size in the agent's view.</summary>
     internal int QuorumSeenBy(SimProcess liar) =>
         new Quorum(Math.Min(world.Rules.Seats, liar.Core.Queries.View.Members.Count)).Size;
 
-    /// <summary>A vote with the liar's signature.</summary>
+    /// <summary>Signs a vote with the agent's key.</summary>
     internal SignedVote Sign(SimProcess liar, SignedVote vote) => SignAs(liar.Agent.Id, liar, vote);
 
-    /// <summary>A change of ballot with the liar's signature.</summary>
+    /// <summary>Signs a ballot change with the agent's key.</summary>
     internal BallotChange Sign(SimProcess liar, BallotChange change) => change with
     {
         Signature = world.Seals.Sign(liar.Agent.Id, Statement.Of(change, SwarmOf(liar))),
     };
 
-    /// <summary>A vote signed by anybody's key: where it is the form that must be found wrong.</summary>
+    /// <summary>Signs a vote with any agent's key, for forgeries that must be rejected by their content.</summary>
     internal SignedVote SignAs(AgentId signer, SimProcess liar, SignedVote vote) => vote with
     {
         Signature = world.Seals.Sign(signer, Statement.Of(vote, SwarmOf(liar))),
     };
 
-    /// <summary>A vote for a view signed by anybody's key.</summary>
+    /// <summary>Signs a view vote with any agent's key.</summary>
     internal ViewVote SignAs(AgentId signer, SimProcess liar, ViewVote vote) => vote with
     {
         Signature = world.Seals.Sign(signer, Statement.Of(vote, SwarmOf(liar))),

@@ -3,7 +3,7 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
 
-/// <summary>With each word it says an old one again, its own or of whatever slot and ballot it was.</summary>
+/// <summary>Sends an old message of its own, from any slot or ballot, with each new one.</summary>
 internal sealed class Repeater : ILie
 {
     private const int Kept = 64;

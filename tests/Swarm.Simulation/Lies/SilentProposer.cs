@@ -3,7 +3,7 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
 
-/// <summary>It votes like the others, and proposes nothing when it is its turn, or to a few only.</summary>
+/// <summary>Votes normally, but sends its proposals to few members or none.</summary>
 internal sealed class SilentProposer(int heardBy) : ILie
 {
     /// <inheritdoc/>

@@ -6,13 +6,13 @@ using Swarm.Simulation.Rooms;
 namespace Swarm.Simulation.Lies;
 
 /// <summary>
-/// An equivocator: in its turn it proposes one batch to some and another to the others, votes for both, and sees to it
-/// that each side hears the votes that fit. Where a quorum falls for the other batch, it writes that to the log.
+/// Proposes different batches to two sides and sends each side matching votes. If a quorum commits to the second batch,
+/// it appends that decision.
 /// </summary>
-/// <param name="faces">To how many of the faces it tells the other story, be it all of them.</param>
-/// <param name="votesForAll">Whether everybody hears both votes, the false one first.</param>
-/// <param name="pen">What it signs with.</param>
-/// <param name="twist">Makes the other batch of its own; null for one that gives work to somebody else.</param>
+/// <param name="faces">How many recipient groups get the second batch; may be all.</param>
+/// <param name="votesForAll">Whether every member gets both votes, the false one first.</param>
+/// <param name="pen">Signs the altered messages.</param>
+/// <param name="twist">Derives the second batch; null for one with a different winner.</param>
 internal sealed class TwoFaced(
     int faces, bool votesForAll, Pen pen, Func<SimProcess, Batch, Batch>? twist = null) : ILie
 {
@@ -85,7 +85,7 @@ internal sealed class TwoFaced(
         }
     }
 
-    // Nobody else's signature is its own to give.
+    // It cannot forge the other members' signatures, so it uses its own.
     private Effect.Send Collect(SimProcess liar, Effect.Send word, PeerMessage.PreparesCollected collected) =>
         _stories.TryGetValue((collected.Slot, collected.Ballot), out Story? story) && collected.Batch == story.True
             ? word with
@@ -101,7 +101,7 @@ internal sealed class TwoFaced(
             }
             : word;
 
-    // Another batch: somebody else wins, one line less is given away, or the winner is a process that is no member.
+    // A different batch: with another winner, one assignment fewer, or a winner that is not a member.
     private static Batch Twist(SimProcess liar, Batch batch)
     {
         if (batch.Items.Count == 0)
@@ -122,16 +122,16 @@ internal sealed class TwoFaced(
             : new Batch([first with { Winner = winner }, .. batch.Items.Skip(1)]);
     }
 
-    /// <summary>What is told to the one side and to the other.</summary>
+    /// <summary>The two batches of one ballot.</summary>
     private sealed record Story(Digest True, Batch Other, Digest OtherDigest)
     {
         private bool _isTrueTold;
         private bool _isOtherTold;
 
-        /// <summary>Who fell for the other, with their votes.</summary>
+        /// <summary>The commit votes for the second batch.</summary>
         internal Dictionary<MemberKey, SignedVote> Commits { get; } = [];
 
-        /// <summary>Counts it as a lie once each was told to somebody.</summary>
+        /// <summary>Counts an equivocation once both batches have been sent.</summary>
         internal Effect.Send Tell(SimProcess liar, Effect.Send word, bool isOther)
         {
             bool wasLie = _isTrueTold && _isOtherTold;

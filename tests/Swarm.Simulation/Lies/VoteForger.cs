@@ -4,7 +4,7 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
 
-/// <summary>With each of its votes it says the like in the name of all others, signed by itself.</summary>
+/// <summary>Sends a vote in the name of every member with each of its own, signed with its own key.</summary>
 internal sealed class VoteForger(Pen pen) : ILie
 {
     /// <inheritdoc/>

@@ -3,7 +3,7 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
 
-/// <summary>It votes for nothing, and tells nobody what others voted for.</summary>
+/// <summary>Sends neither its own votes nor collected ones.</summary>
 internal sealed class Withholder : ILie
 {
     /// <inheritdoc/>

@@ -3,7 +3,7 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Lies;
 
-/// <summary>Everything costs nothing here, and there is room for all of it.</summary>
+/// <summary>Bids zero cost and ample capacity.</summary>
 internal sealed class ZeroBids : ILie
 {
     private const int MuchMilliCores = 64_000;

@@ -3,17 +3,19 @@ using Swarm.Simulation.Runs;
 
 namespace Swarm.Simulation.Memberships;
 
-/// <summary>Measures how swarms come together and leave out whoever cannot take part, in virtual time.</summary>
+/// <summary>Measures in virtual time how swarms form and remove faulty members.</summary>
 public static class MembershipCommand
 {
     private static readonly string[] s_options = ["--agents", "--seed", "--only"];
 
-    /// <summary>Measures one size.</summary>
-    /// <param name="agents">How many agents: a tenth of them dies, or one in a hundred is harmed otherwise.</param>
-    /// <param name="seed">What everything is drawn from.</param>
-    /// <param name="only">The harm to measure; empty for all.</param>
-    /// <param name="write">Takes each figure: its name, its value and its unit.</param>
-    /// <param name="trace">Hears the story, line by line; null for nobody.</param>
+    /// <summary>Measures one swarm size.</summary>
+    /// <param name="agents">
+    /// The number of agents. A tenth is killed or cut off; other faults affect one in a hundred.
+    /// </param>
+    /// <param name="seed">The random seed.</param>
+    /// <param name="only">The fault to measure; empty for all.</param>
+    /// <param name="write">Receives each metric's name, value and unit.</param>
+    /// <param name="trace">Receives the transcript; may be null.</param>
     public static void Measure(
         int agents, ulong seed, string only, Action<string, double, string> write, Action<string>? trace = null)
     {
@@ -29,7 +31,7 @@ public static class MembershipCommand
             write($"{name}.out_s", figures.OutMicros / 1e6, "s until none of them is a member");
             write($"{name}.views", figures.Views, "views until then");
             write($"{name}.later_views", figures.LaterViews, "views in the next two minutes");
-            write($"{name}.healthy_out", figures.Healthy, "others left out");
+            write($"{name}.healthy_out", figures.Healthy, "healthy members removed");
             write($"{name}.wall_seconds", watch.Elapsed.TotalSeconds, "s");
         }
     }

@@ -3,12 +3,11 @@ using Swarm.Simulation.Rooms;
 namespace Swarm.Simulation.Memberships;
 
 /// <summary>
-/// A swarm whose agents all start within two seconds and ask in the log to be let in; then some are harmed, and the
-/// others have to go on without them and without losing anybody else.
+/// Starts all agents within two seconds, then applies a fault to some. The rest must remove those and no others.
 /// </summary>
-/// <param name="seed">What everything is drawn from.</param>
-/// <param name="agents">How many agents.</param>
-/// <param name="trace">Hears the story, line by line; null for nobody.</param>
+/// <param name="seed">The random seed.</param>
+/// <param name="agents">The number of agents.</param>
+/// <param name="trace">Receives the transcript; may be null.</param>
 public sealed class MembershipRun(ulong seed, int agents, Action<string>? trace = null)
 {
     private const long SettledMicros = 15_000_000;
@@ -18,16 +17,18 @@ public sealed class MembershipRun(ulong seed, int agents, Action<string>? trace 
 
     private readonly CalmSwarm _swarm = new(seed, agents, trace);
 
-    /// <summary>What is done.</summary>
+    /// <summary>The fault to apply.</summary>
     public required Harm Harm { get; init; }
 
-    /// <summary>To how many.</summary>
+    /// <summary>The number of faulty agents.</summary>
     public required int Harmed { get; init; }
 
     private SimWorld World => _swarm.World;
 
-    /// <summary>Lets it happen.</summary>
-    /// <exception cref="SimulationException">A rule was broken, or the harmed stayed in.</exception>
+    /// <summary>Runs the simulation.</summary>
+    /// <exception cref="SimulationException">
+    /// An invariant was violated, or the faulty members were not removed.
+    /// </exception>
     public MembershipFigures Run()
     {
         World.Begin();

@@ -5,24 +5,24 @@ using Swarm.Simulation.Rooms;
 namespace Swarm.Simulation.Memberships;
 
 /// <summary>
-/// A swarm whose agents come and go as somebody says. Then all who take part have to name the same members: those who
-/// take part, in their newest processes, and nobody else.
+/// A scripted sequence of joins and failures. After each step, the participating agents must agree on a view of exactly
+/// their newest processes.
 /// </summary>
-/// <param name="seed">What everything is drawn from.</param>
-/// <param name="agents">How many agents there are; they are meant by their places, and the first one founds.</param>
+/// <param name="seed">The random seed.</param>
+/// <param name="agents">The number of agents. They are addressed by index, and the first is the founder.</param>
 public sealed class MembershipStory(ulong seed, int agents)
 {
     private readonly CalmSwarm _swarm = new(seed, agents);
     private readonly SortedDictionary<AgentId, SimAgent> _present = [];
     private int _views;
 
-    /// <summary>How long it took until all named the same members, the last time.</summary>
+    /// <summary>How long the last <see cref="Settle"/> took.</summary>
     public long TookMicros { get; private set; }
 
-    /// <summary>How much of that went by after the newest view was written.</summary>
+    /// <summary>The part of that time after the newest view was appended.</summary>
     public long SpreadMicros { get; private set; }
 
-    /// <summary>How many entries ask for somebody to be let in.</summary>
+    /// <summary>The number of join requests in the log.</summary>
     public int Asked => World.Pool.Entries.Count(entry => entry.Event is LogEntry.Joining);
 
     private SimWorld World => _swarm.World;
@@ -37,8 +37,7 @@ public sealed class MembershipStory(ulong seed, int agents)
         }
     }
 
-    /// <summary>Starts an agent between which and some others nothing passes: it does not count as one that takes part.
-    /// </summary>
+    /// <summary>Starts an agent that is cut off from some members. It does not count as a participant.</summary>
     public void StartHalfHeard(int which, Range deaf)
     {
         SimAgent newcomer = World.Agents[which];
@@ -72,19 +71,19 @@ public sealed class MembershipStory(ulong seed, int agents)
         }
     }
 
-    /// <summary>Has agents say goodbye.</summary>
+    /// <summary>Makes agents leave gracefully.</summary>
     public void Leave(Range which)
     {
         foreach (SimAgent agent in World.Agents.Take(which))
         {
-            // It is not started again when it ends.
+            // Prevents a restart when it exits.
             agent.Downs++;
             agent.Process!.Post(new AgentInput.Operator(OperatorCommand.Leave));
             _present.Remove(agent.Id);
         }
     }
 
-    /// <summary>Ends agents that said goodbye, whether or not the others let them go.</summary>
+    /// <summary>Kills leaving agents, whether or not a view has removed them.</summary>
     public void End(Range which)
     {
         foreach (SimAgent agent in World.Agents.Take(which))
@@ -93,37 +92,35 @@ public sealed class MembershipStory(ulong seed, int agents)
         }
     }
 
-    /// <summary>From now on nothing that these say arrives at any other agent, though they hear all.</summary>
+    /// <summary>Drops all outgoing peer messages of these agents.</summary>
     public void Silence(Range which) => Cut(which, voice: 1, ears: 0);
 
-    /// <summary>Lets what they say arrive again.</summary>
+    /// <summary>Undoes <see cref="Silence"/>.</summary>
     public void Unsilence(Range which) => Cut(which, voice: -1, ears: 0);
 
-    /// <summary>From now on nothing that any other agent says reaches these, though they are heard.</summary>
+    /// <summary>Drops all incoming peer messages of these agents.</summary>
     public void Deafen(Range which) => Cut(which, voice: 0, ears: 1);
 
-    /// <summary>From now on nothing passes between these and any other agent; the broker they reach.</summary>
+    /// <summary>Cuts these agents off from all peers, but not from the broker.</summary>
     public void Isolate(Range which) => Cut(which, voice: 1, ears: 1);
 
-    /// <summary>Lets everything pass again.</summary>
+    /// <summary>Undoes <see cref="Isolate"/>.</summary>
     public void Reconnect(Range which) => Cut(which, voice: -1, ears: -1);
 
-    /// <summary>
-    /// From now on so many of a thousand entries are written, or not, or later, without anybody hearing which.
-    /// </summary>
+    /// <summary>Makes this share of appends, in permille, end with an unknown outcome.</summary>
     public void LoseAnswers(int permille) => World.Pool.UnknownPermille = permille;
 
-    /// <summary>Lets time go by.</summary>
-    /// <exception cref="SimulationException">A rule was broken.</exception>
+    /// <summary>Advances virtual time.</summary>
+    /// <exception cref="SimulationException">An invariant was violated.</exception>
     public void Rest(long micros) => _swarm.Rest(micros);
 
-    /// <summary>Waits until all who take part name the same members.</summary>
-    /// <returns>How many views the founder has used since the last time.</returns>
-    /// <exception cref="SimulationException">A rule was broken, or they do not after five minutes.</exception>
+    /// <summary>Waits until all participants agree on the members.</summary>
+    /// <returns>The number of views that the founder used since the last call.</returns>
+    /// <exception cref="SimulationException">An invariant was violated, or five minutes passed.</exception>
     public int Settle()
     {
         long began = World.Clock.Now;
-        _swarm.Until($"has {_present.Count} members by the word of each", IsAgreed);
+        _swarm.Until($"agrees on {_present.Count} members", IsAgreed);
         TookMicros = World.Clock.Now - began;
         AgentInput.LogEntryRead? installed = World.Pool.Entries.LastOrDefault(
             entry => entry.Event is LogEntry.ViewInstalled);

@@ -1,17 +1,15 @@
 namespace Swarm.Simulation.Mutants;
 
-/// <summary>A fault to put into the core, and how it is looked for.</summary>
+/// <summary>A bug to inject into the core, and the command that must find it.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="What">What is wrong with it.</param>
-/// <param name="Command">How it is looked for.</param>
-/// <param name="Edits">
-/// What is changed: a file of the core, a text that is there once, and what takes its place.
-/// </param>
+/// <param name="What">A description of the bug.</param>
+/// <param name="Command">The simulator command that must find it.</param>
+/// <param name="Edits">Each edit's file in the core, the text that occurs there once, and its replacement.</param>
 public sealed record Mutant(
     string Name, string What, string Command, IReadOnlyList<(string File, string From, string To)> Edits)
 {
-    /// <summary>Reads the list of mutants.</summary>
-    /// <exception cref="FormatException">A line means nothing.</exception>
+    /// <summary>Parses the list of mutants.</summary>
+    /// <exception cref="FormatException">A line is malformed.</exception>
     public static IReadOnlyList<Mutant> Read(string text)
     {
         List<Mutant> mutants = [];
@@ -47,7 +45,7 @@ public sealed record Mutant(
                     edits[^1] = last with { To = Append(last.To, rest) };
                     break;
                 default:
-                    throw new FormatException($"'{line}' means nothing in mutant {lines[0]}");
+                    throw new FormatException($"'{line}' is malformed in mutant {lines[0]}");
             }
         }
 

@@ -2,10 +2,7 @@ using Swarm.Simulation.Runs;
 
 namespace Swarm.Simulation.Mutants;
 
-/// <summary>
-/// Builds each mutant of the core beside the real one, which stays as it is, and has this program look for the fault
-/// with the mutant in the core's place.
-/// </summary>
+/// <summary>Builds each mutant from a copy of the core, and runs the simulator against it to find the bug.</summary>
 internal static class MutantCommand
 {
     private const string All = """
@@ -48,7 +45,7 @@ internal static class MutantCommand
         }
 
         int missed = 0;
-        write("| mutant | looked for by | found by | after | what the checker says |");
+        write("| mutant | command | found by | after | violation |");
         write("| --- | --- | --- | --- | --- |");
         foreach (MutantRun run in runs)
         {
@@ -61,7 +58,7 @@ internal static class MutantCommand
         return missed == 0 ? 0 : 1;
     }
 
-    // All at once: starting the SDK takes longer than compiling.
+    // One build for all, because starting the SDK takes longer than compiling.
     private static async Task BuildAsync(string root, MutantRun[] runs)
     {
         Array.ForEach(runs, run => run.Make());

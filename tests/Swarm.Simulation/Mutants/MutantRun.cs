@@ -3,10 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace Swarm.Simulation.Mutants;
 
-/// <summary>One mutant: copied, changed, built, and looked for.</summary>
-/// <param name="root">The folder of the repository.</param>
+/// <summary>Copies the core, applies one mutant, and searches for its bug.</summary>
+/// <param name="root">The repository root.</param>
 /// <param name="mutant">The mutant.</param>
-/// <param name="limit">How long it is looked for at most.</param>
+/// <param name="limit">The time limit of the search.</param>
 internal sealed class MutantRun(string root, Mutant mutant, TimeSpan limit)
 {
     private const string Project = """
@@ -36,8 +36,8 @@ internal sealed class MutantRun(string root, Mutant mutant, TimeSpan limit)
     /// <summary>Whether a checker found it.</summary>
     internal bool IsFound { get; private set; }
 
-    /// <summary>Looks for it where it was built.</summary>
-    /// <returns>What came of it, as a line of a table.</returns>
+    /// <summary>Runs the simulator against the built mutant.</summary>
+    /// <returns>The result as a table row.</returns>
     internal async Task<string> FindAsync()
     {
         if (!File.Exists(Path.Combine(_folder, "bin", "Swarm.Core.dll")))
@@ -120,7 +120,7 @@ internal sealed class MutantRun(string root, Mutant mutant, TimeSpan limit)
         return line.Length > 160 ? line[..160] : line;
     }
 
-    /// <summary>Runs the SDK's program and hears what it says.</summary>
+    /// <summary>Runs <c>dotnet</c> and captures its output.</summary>
     internal static async Task<(int Code, string Output)> StartAsync(TimeSpan limit, string words, string folder)
     {
         ProcessStartInfo start = new("dotnet", words)
@@ -130,7 +130,7 @@ internal sealed class MutantRun(string root, Mutant mutant, TimeSpan limit)
             RedirectStandardError = true,
         };
 
-        // What a schedule leaves behind dies young: with room for it the collector has next to nothing to do.
+        // A schedule's garbage is short-lived, so a large gen 0 avoids most collections.
         start.Environment["DOTNET_GCgen0size"] = "0x8000000";
         using Process process = Process.Start(start)!;
         using CancellationTokenSource patience = new(limit);

@@ -1,31 +1,31 @@
 namespace Swarm.Simulation.Overlays;
 
-/// <summary>How a swarm came by its rings, and what they do.</summary>
-/// <param name="Agents">How many agents.</param>
-/// <param name="MeasuredMicros">From the view with all of them until enough had told their latencies.</param>
-/// <param name="AgreedMicros">From there until all that live use the same rings.</param>
-/// <param name="DiameterMicros">The diameter that was agreed on.</param>
-/// <param name="BoundMicros">What it cannot be below, by what was measured.</param>
+/// <summary>The metrics of an overlay run.</summary>
+/// <param name="Agents">The number of agents.</param>
+/// <param name="MeasuredMicros">From the complete view until enough members had reported latencies.</param>
+/// <param name="AgreedMicros">From then until all live members use the same rings.</param>
+/// <param name="DiameterMicros">The agreed diameter.</param>
+/// <param name="BoundMicros">The lower bound, from the measured latencies.</param>
 public sealed record OverlayFigures(
     int Agents, long MeasuredMicros, long AgreedMicros, long DiameterMicros, long BoundMicros)
 {
-    /// <summary>The diameter of the rings that the view began with, by the map.</summary>
+    /// <summary>The diameter of the view's initial rings, at true latencies.</summary>
     public long AtOnceMicros { get; init; }
 
-    /// <summary>The diameter of those that were agreed on, by the map.</summary>
+    /// <summary>The diameter of the agreed rings, at true latencies.</summary>
     public long TrueMicros { get; init; }
 
     /// <summary>
-    /// What an agent says on average in the first minute to measure, tell and agree, heartbeats included.
+    /// An agent's mean traffic in the first minute for heartbeats, latency reports and ring agreement.
     /// </summary>
     public long BytesPerSecond { get; init; }
 
-    /// <summary>How much of that was no heartbeats.</summary>
+    /// <summary>The same without heartbeats.</summary>
     public long ToldBytesPerSecond { get; init; }
 
-    /// <summary>Who was not believed, and why, as each member that found it says.</summary>
+    /// <summary>The accused members and the reasons, once per accuser.</summary>
     public IReadOnlyList<(string Member, string Why)> Doubts { get; init; } = [];
 
-    /// <summary>How long news of some members took to reach everybody, and what the rings say it takes.</summary>
+    /// <summary>The measured and predicted time of a broadcast from several members.</summary>
     public IReadOnlyList<(long TookMicros, long FarthestMicros)> News { get; init; } = [];
 }

@@ -9,11 +9,9 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Overlays;
 
-/// <summary>
-/// A swarm at the 17 sites of FABRIC that comes together, agrees on rings, and passes news over them.
-/// </summary>
-/// <param name="seed">What everything is drawn from.</param>
-/// <param name="agents">How many agents.</param>
+/// <summary>Forms a swarm at the 17 FABRIC sites, lets it agree on rings, and gossips over them.</summary>
+/// <param name="seed">The random seed.</param>
+/// <param name="agents">The number of agents.</param>
 public sealed class OverlayRun(ulong seed, int agents)
 {
     private const long MinuteMicros = 60_000_000;
@@ -24,19 +22,19 @@ public sealed class OverlayRun(ulong seed, int agents)
     /// <summary>How many of the three proposers die when the search begins.</summary>
     public int DeadProposers { get; init; }
 
-    /// <summary>Who lies about all its latencies, by its number; below zero for nobody.</summary>
+    /// <summary>The index of the agent that reports false latencies; negative for none.</summary>
     public int Liar { get; init; } = -1;
 
-    /// <summary>What is wrong with the rings that the first proposer proposes; empty for nothing.</summary>
+    /// <summary>The defect in the first proposer's rings; empty for none.</summary>
     public string Spoils { get; init; } = "";
 
-    /// <summary>How many agents die when there are rings, and have to be left out of the next ones.</summary>
+    /// <summary>How many agents die after the first rings are installed.</summary>
     public int Deaths { get; init; }
 
-    /// <summary>How many agents come when there are rings, and have to be put into them.</summary>
+    /// <summary>How many agents join after the first rings are installed.</summary>
     public int Joins { get; init; }
 
-    /// <summary>Whether it ends when there are rings: neither bytes nor news are measured.</summary>
+    /// <summary>Whether to stop once rings are installed, without measuring traffic or gossip.</summary>
     public bool IsBrief { get; init; }
 
     private SimWorld World => _swarm.World;
@@ -45,8 +43,8 @@ public sealed class OverlayRun(ulong seed, int agents)
 
     private IEnumerable<SimProcess> Living => _swarm.Living;
 
-    /// <summary>Lets it happen.</summary>
-    /// <exception cref="SimulationException">A rule was broken, or nothing was agreed on in time.</exception>
+    /// <summary>Runs the simulation.</summary>
+    /// <exception cref="SimulationException">An invariant was violated, or agreement timed out.</exception>
     public OverlayFigures Run()
     {
         Checker.CountsBytes = true;
@@ -135,7 +133,7 @@ public sealed class OverlayRun(ulong seed, int agents)
         };
     }
 
-    // What the rings are worth by the map, whatever anybody measured.
+    // The diameter at true latencies, regardless of measurements.
     private int Measure(RingMap rings)
     {
         int[] sites =
@@ -153,7 +151,7 @@ public sealed class OverlayRun(ulong seed, int agents)
         agent.Lies.Add(lie);
     }
 
-    // Somebody needs what nobody has: the need goes to everybody.
+    // A query for data that no agent has reaches every member.
     private (long TookMicros, long FarthestMicros) Tell(int origin, RingMap rings)
     {
         SimProcess process = World.Agents[origin].Process!;
@@ -163,7 +161,7 @@ public sealed class OverlayRun(ulong seed, int agents)
         _swarm.Rest(NewsMicros);
         if (Checker.Heard.Count != agents - 1)
         {
-            throw World.Watch.Wrong($"{Checker.Heard.Count} of {agents - 1} heard what {process.Agent.Id} needs");
+            throw World.Watch.Wrong($"{Checker.Heard.Count} of {agents - 1} received the query of {process.Agent.Id}");
         }
 
         int[] distances = rings.ToGraph().DistancesFrom(rings.View.IndexOf(process.Agent.Id));

@@ -5,9 +5,8 @@ using Swarm.Simulation.Rooms;
 namespace Swarm.Simulation.Rivals;
 
 /// <summary>
-/// Our agents and those of the published systems under the same harms: the same seeds, ways between agents, losses and
-/// deaths. Work comes one by one while there is room, to see how fast it is given away; and all at once, to see how
-/// long cores have nothing to do.
+/// Compares Swarm with the published systems under the same seeds, networks and faults. Activities arrive one at a time
+/// to measure scheduling latency, and all at once to measure idle time.
 /// </summary>
 public static class Comparison
 {
@@ -20,9 +19,9 @@ public static class Comparison
     private static readonly SimBag s_atOnce = new(500, 11_000_000, 2);
     private static readonly SimBag s_oneByOne = s_atOnce with { EveryMicros = 250_000 };
 
-    /// <summary>Measures each harm that is wanted by its name, for each contender in turn.</summary>
-    /// <param name="isWanted">Whether a harm is.</param>
-    /// <param name="say">Hears of each rule that ours broke.</param>
+    /// <summary>Measures the selected faults for each system.</summary>
+    /// <param name="isWanted">Selects faults by name.</param>
+    /// <param name="say">Receives each invariant violation of Swarm.</param>
     public static IEnumerable<Compared> Measure(Predicate<string> isWanted, Action<string> say) =>
         from harm in Harms()
         where isWanted(harm.Name)
@@ -99,7 +98,7 @@ public static class Comparison
         {
             ours.Run();
 
-            // Whoever runs something that another ran as well is done with it then.
+            // Lets duplicate runs finish, so that they are counted.
             ours.Rest(2 * s_atOnce.Millis * 1000L);
         }
         catch (SimulationException wrong)

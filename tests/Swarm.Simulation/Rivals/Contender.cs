@@ -1,9 +1,9 @@
 namespace Swarm.Simulation.Rivals;
 
-/// <summary>By whose rules a swarm agrees.</summary>
+/// <summary>The systems that are compared.</summary>
 public enum Contender
 {
-    /// <summary>Ours: the shipped core.</summary>
+    /// <summary>This project's production core.</summary>
     Swarm,
 
     /// <summary>SWARM+, all agents in one group.</summary>
@@ -12,6 +12,6 @@ public enum Contender
     /// <summary>SWARM+ in two tiers: coordinators agree on a group, which agrees on an agent.</summary>
     Hierarchy,
 
-    /// <summary>The first generation of SWARM, where all propose themselves.</summary>
+    /// <summary>The first generation of SWARM, in which every agent proposes itself.</summary>
     Pbft,
 }

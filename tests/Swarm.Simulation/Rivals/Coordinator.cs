@@ -1,20 +1,20 @@
 namespace Swarm.Simulation.Rivals;
 
 /// <summary>
-/// An agent of the upper tier of SWARM+. It copies what it wins into the pool of a group that it leads, which agrees
-/// again. A group has two co-parents, its own coordinator and the next; each takes the lowest that it hears for the
-/// leader, and asks nobody.
+/// An upper-tier agent of SWARM+. It copies the jobs that it wins into the pool of a group that it leads, where a
+/// second agreement follows. A group has two co-parents, its own coordinator and the next; each treats the lowest live
+/// one as the leader, without coordination.
 /// </summary>
-/// <param name="machine">Where it lives: beside a worker, so that the hierarchy costs no cores.</param>
+/// <param name="machine">Its machine, shared with a worker so that the hierarchy costs no cores.</param>
 /// <param name="tier">All coordinators.</param>
-/// <param name="children">The groups of workers, in the order of their coordinators.</param>
-/// <param name="world">The ways to the others.</param>
+/// <param name="children">The worker groups, in the order of their coordinators.</param>
+/// <param name="world">The simulated network.</param>
 internal sealed class Coordinator(int machine, LiveGroup tier, LiveGroup[] children, LiveMajorityWorld world)
     : LiveMajorityAgent(machine, tier, world)
 {
     private const int CoParents = 2;
 
-    /// <summary>The mean of the workers that it leads.</summary>
+    /// <summary>The mean load of the workers that it leads.</summary>
     protected override int Load => (int)Math.Round(
         LedBy(this).SelectMany(World.Living).Select(worker => worker.ToldLoad).DefaultIfEmpty().Average());
 
@@ -29,7 +29,7 @@ internal sealed class Coordinator(int machine, LiveGroup tier, LiveGroup[] child
             World.OneOf(led).Pool.Add(job);
         }
 
-        // The delegation monitor: what no worker picked up is withdrawn, unless the monitor died.
+        // The delegation monitor withdraws a job that no worker picked up, unless the monitor has died.
         World.After(2 * LiveMajorityWorld.StuckMicros, () =>
         {
             if (World.IsUp(Machine))

@@ -2,10 +2,10 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation.Rivals;
 
-/// <summary>An activity was run to its end.</summary>
-/// <param name="Activity">Which.</param>
-/// <param name="Agent">Where.</param>
-/// <param name="AtMicros">When.</param>
+/// <summary>A completed run.</summary>
+/// <param name="Activity">The activity.</param>
+/// <param name="Agent">The agent that ran it.</param>
+/// <param name="AtMicros">When it ended.</param>
 internal readonly record struct Ending(ActivityId Activity, SimAgent Agent, long AtMicros)
 {
     /// <summary>How many activities were run to the end, and how many of them more than once.</summary>

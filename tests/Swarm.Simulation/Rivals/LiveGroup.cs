@@ -1,9 +1,9 @@
 namespace Swarm.Simulation.Rivals;
 
-/// <summary>Those who agree with each other, and their pool.</summary>
+/// <summary>A consensus group and its job pool.</summary>
 internal sealed class LiveGroup
 {
-    /// <summary>Who belongs to it, dead or alive, by their machines.</summary>
+    /// <summary>Its members, live or failed, in machine order.</summary>
     internal List<LiveMajorityAgent> Members { get; } = [];
 
     /// <summary>The jobs that it was given.</summary>

@@ -3,13 +3,12 @@ using Swarm.Core.Policies;
 namespace Swarm.Simulation.Rivals;
 
 /// <summary>
-/// One agent that agrees as SWARM and SWARM+ are described to: whoever believes that it is the one to do something
-/// proposes itself, and a majority of those whom each believes to be alive decides. There is no epoch, no signature and
-/// no vote that binds.
+/// An agent that follows the published SWARM and SWARM+ protocol: the agent that considers itself best proposes itself,
+/// and a majority of each agent's own live view decides. There are no epochs, signatures or binding votes.
 /// </summary>
-/// <param name="machine">Where it lives.</param>
-/// <param name="group">With whom it agrees.</param>
-/// <param name="world">The ways to the others.</param>
+/// <param name="machine">Its machine.</param>
+/// <param name="group">Its consensus group.</param>
+/// <param name="world">The simulated network.</param>
 internal abstract class LiveMajorityAgent(int machine, LiveGroup group, LiveMajorityWorld world)
 {
     private readonly Dictionary<int, Proposal> _best = [];
@@ -21,30 +20,27 @@ internal abstract class LiveMajorityAgent(int machine, LiveGroup group, LiveMajo
     private readonly bool[] _alive = [.. Enumerable.Repeat(true, world.Agents)];
     private bool _hesitates;
 
-    /// <summary>Where it lives.</summary>
     internal int Machine => machine;
 
-    /// <summary>The load that it told all when it last looked at the pool.</summary>
+    /// <summary>The load that it announced at its last poll.</summary>
     internal int ToldLoad { get; private set; }
 
-    /// <summary>With whom it agrees.</summary>
     protected LiveGroup Group => group;
 
-    /// <summary>The ways to the others.</summary>
     protected LiveMajorityWorld World => world;
 
     /// <summary>How many jobs run here or wait to.</summary>
     protected abstract int Load { get; }
 
-    // Of those whom it hears, itself among them: its own view, whatever others see.
+    // A majority of its own live view, including itself.
     private int Majority => (group.Members.Count(Hears) / 2) + 1;
 
     private IEnumerable<LiveMajorityAgent> Others => group.Members.Where(member => member != this);
 
-    /// <summary>Whether it knows of a decision who gets a job.</summary>
+    /// <summary>Whether it knows the decision for a job.</summary>
     internal bool HasDecided(int job) => _decided.Contains(job);
 
-    /// <summary>Asks the others whether they are there; who does not answer in time is dead until it does.</summary>
+    /// <summary>Probes the others. One that does not reply in time counts as dead until it does.</summary>
     internal void Probe()
     {
         foreach (int other in Others.Select(member => member.Machine))
@@ -55,7 +51,7 @@ internal abstract class LiveMajorityAgent(int machine, LiveGroup group, LiveMajo
         }
     }
 
-    /// <summary>Looks at the pool: proposes itself for what it would get, for all it knows.</summary>
+    /// <summary>Polls the pool and proposes itself for the jobs that it expects to win.</summary>
     internal virtual void Look()
     {
         ToldLoad = Load;
@@ -77,16 +73,16 @@ internal abstract class LiveMajorityAgent(int machine, LiveGroup group, LiveMajo
         }
     }
 
-    /// <summary>Whether it holds a member for alive.</summary>
+    /// <summary>Whether it considers a member alive.</summary>
     protected bool Hears(LiveMajorityAgent member) => _alive[member.Machine];
 
-    /// <summary>Whether a member can be given a job, for all it knows.</summary>
+    /// <summary>Whether it considers a member able to take a job.</summary>
     protected virtual bool CanTake(LiveMajorityAgent member) => Hears(member);
 
-    /// <summary>It has won a job.</summary>
+    /// <summary>Called when it wins a job.</summary>
     protected abstract void Take(int job);
 
-    // By pbft all propose themselves, for one job after another, and wait before each lest all speak at once.
+    // With pbft, every agent proposes itself for one job at a time, after a random delay that avoids collisions.
     private void ProposeNext()
     {
         if (!_hesitates && group.Pool.Any(IsOpen))
@@ -114,7 +110,7 @@ internal abstract class LiveMajorityAgent(int machine, LiveGroup group, LiveMajo
         OnProposed(proposal);
     }
 
-    // Nobody proposed it, or so long ago that it is stuck.
+    // The job has no proposal, or its proposal has timed out.
     private bool IsOpen(int job) => !_decided.Contains(job)
         && (!_best.ContainsKey(job) || world.Now - _heardAt[job] > LiveMajorityWorld.StuckMicros);
 

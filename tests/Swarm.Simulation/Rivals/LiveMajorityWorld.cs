@@ -7,22 +7,22 @@ using Swarm.Simulation.Rooms;
 namespace Swarm.Simulation.Rivals;
 
 /// <summary>
-/// As many agents, the same ways between them, and the same faults of those ways and deaths as a seed gives our own
-/// swarm; but they agree by a majority of live views. Their pool never fails.
+/// Runs the live-majority baseline with the agents, network, link faults and permanent failures that a seed gives
+/// Swarm. The job pool never fails.
 /// </summary>
 /// <remarks>
-/// The rules are those of the published engines (SWARM+, arXiv 2603.19431 and its sources of 2026; <c>pbft</c> is the
-/// one before it): polling every half second what to propose and what to begin, a probe every two seconds that has to
-/// be answered within 0.7 s, a majority of whoever each agent holds for alive, a better proposal that is voted for
-/// after another was, and what is stuck for a minute is proposed anew. Where the sources changed, it has the better:
-/// what the dead had is given away anew as soon as probes miss them, and a lot tells equal costs apart.
+/// The rules follow the published engines (SWARM+, arXiv 2603.19431, and its sources of 2026; <c>pbft</c> is its
+/// predecessor): agents poll every 0.5 s for jobs to propose and start, probe every 2 s with a 0.7 s timeout, decide by
+/// a majority of their own live view, may vote again for a better proposal, and propose again after a minute without a
+/// decision. Where the sources changed, the better variant is used: the jobs of failed agents are requeued as soon as
+/// probes fail, and ties are broken at random.
 /// </remarks>
 internal sealed class LiveMajorityWorld
 {
-    /// <summary>How long a probe may take.</summary>
+    /// <summary>The probe timeout.</summary>
     internal const long ProbeMicros = 700_000;
 
-    /// <summary>After what time a job that was proposed and not decided is proposed anew.</summary>
+    /// <summary>The time after which an undecided job is proposed again.</summary>
     internal const long StuckMicros = 60_000_000;
 
     private const long PollMicros = 500_000;
@@ -39,15 +39,15 @@ internal sealed class LiveMajorityWorld
     private readonly ISchedulingPolicy _policy;
     private readonly Worker[] _workers;
 
-    // Jobs enter the first.
+    // Jobs are submitted to the first group.
     private readonly LiveGroup[] _groups;
     private readonly long _endMicros;
     private readonly Dictionary<int, long> _readyAt = [];
 
-    /// <summary>Makes it.</summary>
-    /// <param name="seed">Of the run of ours whose networks it has.</param>
-    /// <param name="options">Of that run.</param>
-    /// <param name="rules">Of which of the published systems.</param>
+    /// <summary>Creates the world.</summary>
+    /// <param name="seed">The seed of the Swarm run whose network it copies.</param>
+    /// <param name="options">The options of that run.</param>
+    /// <param name="rules">The published system to simulate.</param>
     internal LiveMajorityWorld(ulong seed, SimOptions options, Contender rules)
     {
         Simulator twin = new(seed, options);
@@ -68,13 +68,13 @@ internal sealed class LiveMajorityWorld
         }
     }
 
-    /// <summary>Whether all propose themselves and a lot decides, whatever each has to do already.</summary>
+    /// <summary>Whether every agent proposes itself and the winner is random, regardless of load.</summary>
     internal bool IsPbft { get; }
 
-    /// <summary>Its agents and the ways between them.</summary>
+    /// <summary>The simulated agents and network.</summary>
     internal SimWorld World => _world;
 
-    /// <summary>The present, in microseconds.</summary>
+    /// <summary>The current time, in microseconds.</summary>
     internal long Now => _world.Clock.Now;
 
     /// <summary>How many agents there are.</summary>
@@ -86,7 +86,7 @@ internal sealed class LiveMajorityWorld
     /// <summary>How long a job runs.</summary>
     internal long JobMicros => (_bag ?? s_drawn).Millis * 1_000L;
 
-    /// <summary>What was run to its end, each time that it was.</summary>
+    /// <summary>Every completed run, including duplicates.</summary>
     internal List<Ending> Endings { get; } = [];
 
     /// <summary>From ready to decided, once for each time that a job became ready.</summary>
@@ -114,7 +114,7 @@ internal sealed class LiveMajorityWorld
         }
     }
 
-    /// <summary>Has something done later.</summary>
+    /// <summary>Schedules an action.</summary>
     internal void After(long micros, Action action) => _world.Clock.After(micros, action);
 
     /// <summary>How many jobs an agent runs at once.</summary>
@@ -131,7 +131,7 @@ internal sealed class LiveMajorityWorld
             new WorkerCapacity(member, offered, 1000, offered.MilliCores - (load * 1000L), lanes), 0, JobMicros);
     }
 
-    /// <summary>How long an agent waits by <c>pbft</c> before it proposes itself: 150 to 300 ms.</summary>
+    /// <summary>The delay before an agent proposes itself with <c>pbft</c>: 150 to 300 ms.</summary>
     internal long HesitationMicros() => 150_000 + _rng.Below(150_000);
 
     /// <summary>Whether the policy chooses an agent for a job.</summary>
@@ -142,7 +142,7 @@ internal sealed class LiveMajorityWorld
     /// <summary>Draws a group.</summary>
     internal LiveGroup OneOf(LiveGroup[] groups) => groups[_rng.Below(groups.Length)];
 
-    /// <summary>An agent knows that it is to run a job.</summary>
+    /// <summary>Called when an agent learns that it won a job.</summary>
     internal void OnTaken(int job)
     {
         if (_readyAt.Remove(job, out long at))
@@ -160,13 +160,13 @@ internal sealed class LiveMajorityWorld
         }
     }
 
-    /// <summary>Whether a machine lives.</summary>
+    /// <summary>Whether a machine is up.</summary>
     internal bool IsUp(int machine) => _world.Agents[machine].Downs == 0;
 
-    /// <summary>Who of a group lives.</summary>
+    /// <summary>The live members of a group.</summary>
     internal IEnumerable<LiveMajorityAgent> Living(LiveGroup group) => group.Members.Where(one => IsUp(one.Machine));
 
-    /// <summary>Sends something from one machine to another. The dead neither speak nor hear.</summary>
+    /// <summary>Sends a message between machines. Failed machines neither send nor receive.</summary>
     internal void Send(int from, int to, Action arrive)
     {
         if (IsUp(from))
@@ -181,7 +181,9 @@ internal sealed class LiveMajorityWorld
         }
     }
 
-    /// <summary>What is not done and nobody alive has gets a new number, so that no old vote counts for it.</summary>
+    /// <summary>
+    /// Requeues an unfinished job that no live worker holds, under a new number so that old votes do not count.
+    /// </summary>
     internal void GiveAnewIfOrphaned(int job)
     {
         if (_groups[0].Pool.Contains(job)
@@ -205,7 +207,7 @@ internal sealed class LiveMajorityWorld
         return groups;
     }
 
-    // As many groups as each has members, which needs the fewest messages.
+    // Using as many groups as each has members minimizes the number of messages.
     private LiveGroup[] InTiers()
     {
         LiveGroup[] children = InGroups((int)Math.Sqrt(Agents));

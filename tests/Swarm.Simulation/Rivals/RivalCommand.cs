@@ -3,7 +3,7 @@ using Swarm.Simulation.Runs;
 
 namespace Swarm.Simulation.Rivals;
 
-/// <summary>Counts what a majority of live views runs twice, on the networks of the seeds of our own runs.</summary>
+/// <summary>Counts the duplicate runs of the live-majority baseline on the networks of Swarm's seeds.</summary>
 internal static class RivalCommand
 {
     private static readonly string[] s_options = ["--from", "--schedules"];
@@ -31,7 +31,7 @@ internal static class RivalCommand
         }
 
         write($"seeds {from} to {from + (ulong)schedules - 1}: {jobs:N0} jobs, {twice:N0} run twice or more, "
-            + $"{never:N0} by nobody; {struck:N0} of {schedules:N0} schedules have one that ran twice");
+            + $"{never:N0} never run; {struck:N0} of {schedules:N0} schedules have one that ran twice");
         return 0;
     }
 }

@@ -1,6 +1,6 @@
 namespace Swarm.Simulation.Rivals;
 
-/// <summary>An agent of the published systems that runs what it wins, in that order.</summary>
+/// <summary>A worker of the published systems, which runs its jobs in the order it won them.</summary>
 internal sealed class Worker(int machine, LiveGroup group, LiveMajorityWorld world)
     : LiveMajorityAgent(machine, group, world)
 {
@@ -13,7 +13,7 @@ internal sealed class Worker(int machine, LiveGroup group, LiveMajorityWorld wor
     /// <summary>Whether a job runs here or waits to.</summary>
     internal bool Has(int job) => _taken.Contains(job);
 
-    /// <summary>Begins what there is room for, and looks at the pool.</summary>
+    /// <summary>Starts the waiting jobs that fit, then polls the pool.</summary>
     internal override void Look()
     {
         while (_taken.Count - _waiting.Count < World.CoresOf(Machine) && _waiting.TryDequeue(out int next))

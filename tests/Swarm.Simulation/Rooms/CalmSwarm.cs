@@ -3,9 +3,7 @@ using Swarm.Simulation.Faults;
 
 namespace Swarm.Simulation.Rooms;
 
-/// <summary>
-/// A swarm at the 17 sites of FABRIC with next to nothing to do: what it does by itself can be watched.
-/// </summary>
+/// <summary>A nearly idle swarm at the 17 FABRIC sites, for observing membership and the overlay.</summary>
 internal sealed class CalmSwarm
 {
     private const long StepMicros = 10_000;
@@ -27,15 +25,15 @@ internal sealed class CalmSwarm
 
     internal SimWorld World => _simulator.World;
 
-    /// <summary>The newest processes of those who are up.</summary>
+    /// <summary>The newest process of each live agent.</summary>
     internal IEnumerable<SimProcess> Living =>
         World.Agents.Where(agent => agent.IsUp).Select(agent => agent.Process!);
 
-    /// <summary>The views that the founder used, and since when; those that lasted 10 ms may be missing.</summary>
+    /// <summary>The founder's views with their start times. Those shorter than 10 ms may be missing.</summary>
     internal List<(long AtMicros, MemberView View)> Views { get; } = [];
 
-    /// <summary>Lets time go by.</summary>
-    /// <exception cref="SimulationException">Something happened that must not.</exception>
+    /// <summary>Advances virtual time.</summary>
+    /// <exception cref="SimulationException">An invariant was violated.</exception>
     internal void Rest(long micros)
     {
         for (long end = World.Clock.Now + micros; World.Clock.Now < end;)
@@ -49,8 +47,8 @@ internal sealed class CalmSwarm
         }
     }
 
-    /// <summary>Lets time go by until something is so.</summary>
-    /// <exception cref="SimulationException">It is not so after five minutes.</exception>
+    /// <summary>Advances virtual time until a condition holds.</summary>
+    /// <exception cref="SimulationException">Five minutes passed.</exception>
     internal void Until(string what, Func<bool> isSo)
     {
         for (long end = World.Clock.Now + LongestMicros; !isSo();)
@@ -58,7 +56,7 @@ internal sealed class CalmSwarm
             Rest(StepMicros);
             if (World.Clock.Now > end)
             {
-                throw World.Watch.Wrong($"after {LongestMicros / 1_000_000} s it does not hold that the swarm {what}");
+                throw World.Watch.Wrong($"timed out after {LongestMicros / 1_000_000} s waiting until the swarm {what}");
             }
         }
     }
@@ -72,7 +70,7 @@ internal sealed class CalmSwarm
         return Living.First().Core.Queries.View.Epoch;
     }
 
-    /// <summary>Takes agents down for good.</summary>
+    /// <summary>Kills agents permanently.</summary>
     internal void TakeDown(IEnumerable<SimAgent> chosen)
     {
         foreach (SimAgent agent in chosen.ToArray())

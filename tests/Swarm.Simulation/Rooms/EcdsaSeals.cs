@@ -8,8 +8,8 @@ using Swarm.Core.Verification;
 namespace Swarm.Simulation.Rooms;
 
 /// <summary>
-/// The signatures of real agents: ECDSA on the curve P-256, checked as agents check them. The keys follow from the
-/// names, so that the same seed gives the same run; the bytes of signatures differ, and nothing depends on them.
+/// Real ECDSA P-256 signatures, verified as agents do. Keys are derived from agent names, so a seed gives the same run;
+/// signature bytes vary, but nothing depends on them.
 /// </summary>
 internal sealed class EcdsaSeals : ISeals
 {

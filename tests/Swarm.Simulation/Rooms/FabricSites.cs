@@ -14,7 +14,7 @@ internal static class FabricSites
         "GATECH", "HAWI", "NCSA",
     ];
 
-    // Row i holds the ways to the sites before it.
+    // Row i holds the latencies to the sites before it.
     private static readonly double[][] s_wayMillis =
     [
         [],
@@ -36,7 +36,7 @@ internal static class FabricSites
         [22.3, 15.1, 23.8, 35.8, 22.46, 83, 67, 12.4, 10.4, 25.77, 12.92, 18.6, 66.45, 20.46, 24.5, 74],
     ];
 
-    /// <summary>The way from one site to another, in microseconds.</summary>
+    /// <summary>The one-way latency between two sites, in microseconds.</summary>
     internal static long WayMicros(int from, int to) =>
         from == to ? 0 : (long)(s_wayMillis[Math.Max(from, to)][Math.Min(from, to)] * 1000);
 }

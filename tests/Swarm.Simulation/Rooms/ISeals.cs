@@ -3,12 +3,12 @@ using Swarm.Core.Verification;
 
 namespace Swarm.Simulation.Rooms;
 
-/// <summary>The keys of all agents, and how what they sign is checked.</summary>
+/// <summary>Signs and verifies for all simulated agents.</summary>
 internal interface ISeals : ISignatureVerifier
 {
-    /// <summary>What an agent's signatures are checked by.</summary>
+    /// <summary>An agent's public key.</summary>
     PublicKey KeyOf(AgentId agent);
 
-    /// <summary>The signature of an agent under a statement.</summary>
+    /// <summary>Signs a statement as an agent.</summary>
     ReadOnlyMemory<byte> Sign(AgentId agent, Digest statement);
 }

@@ -3,7 +3,7 @@ using Swarm.Core.Verification;
 
 namespace Swarm.Simulation.Rooms;
 
-/// <summary>What stands before a process's mailbox, as in a real agent: signatures are checked here.</summary>
+/// <summary>Verifies signatures before inputs reach a process's mailbox, as a real agent does.</summary>
 internal sealed class SimGate(SimGuard guard)
 {
     private const int MaxEarly = 1_024;
@@ -11,10 +11,10 @@ internal sealed class SimGate(SimGuard guard)
     private readonly Queue<AgentInput.Peer> _early = new();
     private PeerMessageVerifier _peers = guard.AtFirst;
 
-    /// <summary>Reads the next entry of the log.</summary>
-    /// <param name="entry">The entry as it was stored.</param>
-    /// <param name="waited">What peers said about a view that is installed now.</param>
-    /// <returns>The entry without the signatures that do not hold.</returns>
+    /// <summary>Verifies the next log entry.</summary>
+    /// <param name="entry">The entry as stored.</param>
+    /// <param name="waited">The buffered messages for a view that is now installed.</param>
+    /// <returns>The entry without its invalid signatures.</returns>
     internal AgentInput.LogEntryRead Read(AgentInput.LogEntryRead entry, out IReadOnlyList<AgentInput.Peer> waited)
     {
         (AgentInput.LogEntryRead good, PeerMessageVerifier peers) = guard.Read(entry);
@@ -29,7 +29,7 @@ internal sealed class SimGate(SimGuard guard)
         return good;
     }
 
-    /// <summary>Judges a word; what is early is kept until its view is read of.</summary>
+    /// <summary>Verifies a message. One for a future view is buffered until that view is read.</summary>
     internal PeerVerdict Judge(AgentInput.Peer word)
     {
         PeerVerdict verdict = guard.Judge(word, _peers);

@@ -6,9 +6,8 @@ using Swarm.Core.Verification;
 namespace Swarm.Simulation.Rooms;
 
 /// <summary>
-/// The shipped checks of signatures, done once for many processes: what an entry or a word is found to be follows from
-/// the log alone, so whoever checks finds the same. The first agent has a guard of its own, and what it comes to
-/// believe is compared with the others like everything else.
+/// Runs the production signature checks once for many processes, since the verdicts depend only on the log. The first
+/// agent has its own instance, and its state is compared with the others as usual.
 /// </summary>
 internal sealed class SimGuard(ISignatureVerifier signatures)
 {
@@ -18,10 +17,12 @@ internal sealed class SimGuard(ISignatureVerifier signatures)
     private readonly List<(AgentInput.LogEntryRead Good, PeerMessageVerifier Peers)> _read = [];
     private readonly Judged[] _judged = new Judged[Remembered];
 
-    /// <summary>How peers are judged before anything was read.</summary>
+    /// <summary>The peer verifier before any entry is read.</summary>
     internal PeerMessageVerifier AtFirst { get; } = new(KeyTable.Empty, signatures);
 
-    /// <summary>The entry without the signatures that do not hold, and how peers are judged from there on.</summary>
+    /// <summary>
+    /// Returns the entry without its invalid signatures, and the peer verifier that applies after it.
+    /// </summary>
     internal (AgentInput.LogEntryRead Good, PeerMessageVerifier Peers) Read(AgentInput.LogEntryRead entry)
     {
         if (entry.Sequence > (ulong)_read.Count)
@@ -35,7 +36,7 @@ internal sealed class SimGuard(ISignatureVerifier signatures)
         return _read[(int)entry.Sequence - 1];
     }
 
-    /// <summary>Judges a word, which many hear, by what was read of the log.</summary>
+    /// <summary>Verifies a message, caching the verdict for its other recipients.</summary>
     internal PeerVerdict Judge(AgentInput.Peer word, PeerMessageVerifier peers)
     {
         ref Judged known = ref _judged[RuntimeHelpers.GetHashCode(word.Message) % Remembered];

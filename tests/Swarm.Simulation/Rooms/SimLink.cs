@@ -1,26 +1,24 @@
 namespace Swarm.Simulation.Rooms;
 
-/// <summary>
-/// One direction between two agents. Faults add to it and take away what they added, so they compose.
-/// </summary>
+/// <summary>One direction between two agents. Faults add and later subtract their effects, so they compose.</summary>
 internal sealed class SimLink
 {
     /// <summary>How many faults cut it.</summary>
     internal int Cuts { get; set; }
 
-    /// <summary>How many of a thousand messages are lost on it, beyond what is lost everywhere.</summary>
+    /// <summary>Its loss rate in permille, on top of the network's.</summary>
     internal int LossPermille { get; set; }
 
-    /// <summary>How much longer its messages travel.</summary>
+    /// <summary>Its extra latency.</summary>
     internal long ExtraMicros { get; set; }
 
-    /// <summary>Until when nothing comes through: it arrives all at once afterwards.</summary>
+    /// <summary>Messages are held until this time, then delivered at once.</summary>
     internal long HeldUntil { get; set; }
 
-    /// <summary>What troubles it alone.</summary>
+    /// <summary>The faults of this link alone.</summary>
     internal SimTrouble Trouble { get; } = new();
 
-    /// <summary>One cut more, one less or none: who hears nothing over it may say so.</summary>
+    /// <summary>Adds or removes a cut, and records it as a fault that justifies suspicion.</summary>
     internal void Cut(int cuts, long now)
     {
         Cuts += cuts;

@@ -2,7 +2,7 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation.Rooms;
 
-/// <summary>Where the agents and the broker stand, and how long the way is between them.</summary>
+/// <summary>The sites of the agents and the broker, and the latencies between them.</summary>
 internal sealed class SimMap
 {
     private const int LocalRacks = 3;
@@ -16,7 +16,7 @@ internal sealed class SimMap
         _sites = sites;
     }
 
-    /// <summary>Whether the agents stand at sites far apart.</summary>
+    /// <summary>Whether the agents are spread over distant sites.</summary>
     internal bool IsWide { get; }
 
     /// <summary>How many agents there are.</summary>

@@ -3,7 +3,7 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation.Rooms;
 
-/// <summary>What lies between the agents: ways of different lengths that lose, delay, double and reorder.</summary>
+/// <summary>The network between agents, with latency, loss, duplication and reordering.</summary>
 internal sealed class SimNetwork
 {
     private const int MostLossPermille = 950;
@@ -31,16 +31,16 @@ internal sealed class SimNetwork
     /// <summary>How many of a thousand messages arrive twice.</summary>
     internal int DuplicatePermille { get; set; }
 
-    /// <summary>How much longer than another a message may travel: they overtake each other.</summary>
+    /// <summary>The maximum random extra delay, which reorders messages.</summary>
     internal long JitterMicros { get; set; }
 
-    /// <summary>How much longer every message travels.</summary>
+    /// <summary>The extra latency of every message.</summary>
     internal long ExtraMicros { get; set; }
 
     /// <summary>How many messages were sent.</summary>
     internal long Messages { get; private set; }
 
-    /// <summary>How many of them were about who runs what: bids, proposals, votes.</summary>
+    /// <summary>The number of scheduling and consensus messages: bids, proposals and votes.</summary>
     internal long AgreementMessages { get; private set; }
 
     /// <summary>One direction between two agents.</summary>
@@ -50,7 +50,7 @@ internal sealed class SimNetwork
     internal bool IsOpen(int one, int other) =>
         one == other || (_links[one, other].Cuts == 0 && _links[other, one].Cuts == 0);
 
-    /// <summary>Carries a message, if nothing happens to it.</summary>
+    /// <summary>Delivers a message, subject to the active faults.</summary>
     internal void Send(int from, int to, PeerMessage message, Action arrive)
     {
         Messages++;

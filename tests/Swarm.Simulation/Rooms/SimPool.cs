@@ -3,9 +3,7 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation.Rooms;
 
-/// <summary>
-/// The log: one order, kept for ever, with a clock of its own; and the ways to it, which are less sure.
-/// </summary>
+/// <summary>The simulated log: totally ordered and durable, with its own clock and unreliable connections.</summary>
 internal sealed class SimPool(SimClock clock, SimMap map, Rng rng)
 {
     private const long Epoch = 1_700_000_000_000_000;
@@ -20,32 +18,32 @@ internal sealed class SimPool(SimClock clock, SimMap map, Rng rng)
     /// <summary>Everything that was appended.</summary>
     internal IReadOnlyList<AgentInput.LogEntryRead> Entries => _entries;
 
-    /// <summary>What keeps the broker from storing, or from saying that it did.</summary>
+    /// <summary>The faults that prevent appends or their acknowledgement.</summary>
     internal SimTrouble Trouble { get; } = new();
 
-    /// <summary>How many faults keep the broker away.</summary>
+    /// <summary>The number of active broker outages.</summary>
     internal int Outages { get; set; }
 
-    /// <summary>How many of a thousand appends are stored, or not, or later, without anybody saying so.</summary>
+    /// <summary>The share of appends, in permille, whose outcome is unknown.</summary>
     internal int UnknownPermille { get; set; }
 
     /// <summary>How much longer the broker takes to store.</summary>
     internal long SlowMicros { get; set; }
 
-    /// <summary>By how much the times it stores may lag behind: a new leader's clock is another one.</summary>
+    /// <summary>The maximum lag of its timestamps, as after a change of leader.</summary>
     internal long ClockLagMicros { get; set; }
 
-    /// <summary>Hears of each entry that is stored.</summary>
+    /// <summary>Called for each stored entry.</summary>
     internal Action<AgentInput.LogEntryRead> OnStored { get; set; } = _ => { };
 
-    /// <summary>Appends for an agent. It may be stored without an answer, or answered without being stored.</summary>
+    /// <summary>Appends for an agent. An append with an unknown outcome may or may not be stored.</summary>
     internal void Append(SimAgent agent, LogEntry entry, Action<AppendOutcome> answer)
     {
         long way = map.BrokerMicros(agent.Index, rng);
         clock.After(way + SlowMicros, () => Arrive(agent, entry, answer));
     }
 
-    /// <summary>Has a process read on, as far as there is something to read.</summary>
+    /// <summary>Delivers the remaining entries to a process.</summary>
     internal void Read(SimProcess process)
     {
         if (!process.IsUp || process.IsReading || !IsReached(process.Agent))
@@ -110,7 +108,7 @@ internal sealed class SimPool(SimClock clock, SimMap map, Rng rng)
         }
     }
 
-    // It waits in a buffer on the way, for longer than anybody waits for the answer.
+    // The append is buffered in the network until after its timeout.
     private void StoreLater(SimAgent agent, LogEntry entry) =>
         clock.After(PatienceMicros + rng.Below(4_000_000), () =>
         {

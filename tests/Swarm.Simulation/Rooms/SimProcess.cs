@@ -47,19 +47,19 @@ internal sealed class SimProcess
     /// <summary>Which member it is; default until it has read its own entry.</summary>
     internal MemberKey Self => Core.Self;
 
-    /// <summary>What its mailbox is guarded by.</summary>
+    /// <summary>Verifies its inputs.</summary>
     internal required SimGate Gate { get; init; }
 
-    /// <summary>Hears of words whose signatures do not hold.</summary>
+    /// <summary>Called for messages with invalid signatures.</summary>
     internal required Action<SimProcess, AgentInput.Peer> OnForged { get; init; }
 
-    /// <summary>Until when it stands still.</summary>
+    /// <summary>When its pause ends.</summary>
     internal long PausedUntil { get; set; }
 
-    /// <summary>Runs that go on in it.</summary>
+    /// <summary>Its active runs.</summary>
     internal HashSet<(ActivityId, Attempt)> Runs { get; } = [];
 
-    /// <summary>What its runs wait for, by the number of the need.</summary>
+    /// <summary>The inputs that its runs wait for, by request number.</summary>
     internal Dictionary<long, (SimStaging Staging, int Producer)> Needs { get; } = [];
 
     /// <summary>The sequence of the next entry it reads.</summary>
@@ -68,10 +68,10 @@ internal sealed class SimProcess
     /// <summary>Whether an entry is on its way to it.</summary>
     internal bool IsReading { get; set; }
 
-    /// <summary>Whether it was told that it has read all there was.</summary>
+    /// <summary>Whether it was told that it has caught up.</summary>
     internal bool SaidCaughtUp { get; set; }
 
-    /// <summary>The moment on its own clock, which may run fast or slow.</summary>
+    /// <summary>The time on its own clock, which may drift.</summary>
     internal Instant LocalNow
     {
         get
@@ -84,7 +84,7 @@ internal sealed class SimProcess
     /// <summary>Begins to tick.</summary>
     internal void Start() => _ticks.Start(this, _clock);
 
-    /// <summary>Ends it, whatever it was doing.</summary>
+    /// <summary>Kills it.</summary>
     internal void Kill()
     {
         IsUp = false;
@@ -93,7 +93,7 @@ internal sealed class SimProcess
         Needs.Clear();
     }
 
-    /// <summary>Its clock runs faster or slower from now on.</summary>
+    /// <summary>Sets the drift of its clock.</summary>
     internal void Drift(int permille)
     {
         Measure();
@@ -110,7 +110,7 @@ internal sealed class SimProcess
         }
     }
 
-    /// <summary>Hears a word, if its gate lets it in.</summary>
+    /// <summary>Receives a peer message, if it passes verification.</summary>
     internal void Hear(AgentInput.Peer word)
     {
         if (!IsUp)
@@ -131,7 +131,7 @@ internal sealed class SimProcess
         }
     }
 
-    /// <summary>Puts something into its mailbox; a dead process gets nothing, and ticks merge.</summary>
+    /// <summary>Queues an input. A dead process gets nothing, and ticks are coalesced.</summary>
     internal void Post(AgentInput input)
     {
         if (!IsUp || (_tickWaits && input is AgentInput.Tick))
@@ -154,7 +154,7 @@ internal sealed class SimProcess
         }
     }
 
-    // As the loop does: what has come, one at a time, then a pause.
+    // Like the agent loop: a burst of inputs, then an idle step.
     private void Drain()
     {
         _isAwake = false;

@@ -4,8 +4,8 @@ using Swarm.Overlay;
 namespace Swarm.Simulation.Rooms;
 
 /// <summary>
-/// Does the agents' work on rings. A whole committee weighs each proposal, mostly by the same latencies: what comes out
-/// follows from what is weighed, so it is worked out once.
+/// Computes ring tasks for the agents. Committee members mostly evaluate a proposal on the same latencies, so results
+/// are cached.
 /// </summary>
 internal sealed class SimRings
 {
@@ -36,7 +36,7 @@ internal sealed class SimRings
         return finding;
     }
 
-    // The rings in use follow from the view and their number.
+    // The current rings are determined by the view and the generation.
     private static bool IsSame(RingTask one, RingTask other) =>
         one with { Rows = other.Rows, Current = other.Current } == other
         && (one.Current is null) == (other.Current is null)

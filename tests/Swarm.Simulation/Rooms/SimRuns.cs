@@ -3,7 +3,9 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation.Rooms;
 
-/// <summary>The hands that run: they fetch inputs from other agents, take their time, and end well or badly.</summary>
+/// <summary>
+/// The simulated executor: fetches inputs from other agents, waits for the run time, and reports an outcome.
+/// </summary>
 internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<SimAgent> agents, Rng rng)
 {
     private const long OutputBytes = 1_000_000;
@@ -25,10 +27,10 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     /// <summary>How many of a thousand runs hang until their limit ends them.</summary>
     internal int HangPermille { get; set; }
 
-    /// <summary>How many of a thousand runs hang for ever, and no limit ends them.</summary>
+    /// <summary>The share of runs, in permille, that hang beyond their time limit.</summary>
     internal int StickPermille { get; set; }
 
-    /// <summary>What the runs of some activities do to their agent as they begin, by the activity's index.</summary>
+    /// <summary>The effect of poison activities on their agent, by activity index.</summary>
     internal Dictionary<int, Action<SimAgent>> Deadly { get; } = [];
 
     /// <summary>Where each attempt ended, and when.</summary>
@@ -37,7 +39,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     /// <summary>How many runs were started.</summary>
     internal int Started { get; private set; }
 
-    /// <summary>Starts a run: what it needs comes first.</summary>
+    /// <summary>Starts a run by staging its inputs.</summary>
     internal void Start(SimProcess process, RunOrder order)
     {
         Started++;
@@ -84,7 +86,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         }
     }
 
-    /// <summary>Looks whether an agent holds what a peer needs.</summary>
+    /// <summary>Answers a peer's data query.</summary>
     internal void Look(SimProcess process, Effect.LookUpData look)
     {
         if (look.Need is { IsSizeOnly: true, At: { } file })
@@ -133,7 +135,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         _checkpointing[(preempt.Activity, preempt.Attempt)],
         new ActivityOutcome.Released(ErrorCode.Draining, "its agent is draining")));
 
-    /// <summary>Ends a run without an answer.</summary>
+    /// <summary>Ends a run without a result.</summary>
     internal static void Cancel(SimProcess process, Effect.Cancel cancel) =>
         process.Runs.Remove((cancel.Activity, cancel.Attempt));
 

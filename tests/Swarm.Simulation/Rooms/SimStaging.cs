@@ -2,9 +2,9 @@ using Swarm.Core.Messages;
 
 namespace Swarm.Simulation.Rooms;
 
-/// <summary>A run that fetches what it needs.</summary>
+/// <summary>A run that is staging its inputs.</summary>
 /// <param name="order">The run.</param>
-/// <param name="missing">The activities whose outputs are not here yet.</param>
+/// <param name="missing">The activities whose outputs have not arrived.</param>
 internal sealed class SimStaging(RunOrder order, IEnumerable<int> missing)
 {
     internal RunOrder Order { get; } = order;

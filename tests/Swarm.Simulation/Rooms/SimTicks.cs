@@ -2,9 +2,7 @@ using Swarm.Core.Messages;
 
 namespace Swarm.Simulation.Rooms;
 
-/// <summary>
-/// Tells a process that time has passed: seldom at rest, more often while something is being decided.
-/// </summary>
+/// <summary>Sends ticks to a process: rarely when it is idle, and more often during consensus.</summary>
 internal sealed class SimTicks(long busyMicros)
 {
     private const long RestMicros = 100_000;
@@ -13,14 +11,14 @@ internal sealed class SimTicks(long busyMicros)
     private bool _isBusy;
     private long _tickedAt;
 
-    /// <summary>Ticks from now on.</summary>
+    /// <summary>Starts ticking.</summary>
     internal void Start(SimProcess process, SimClock clock)
     {
         _tickedAt = clock.Now;
         Later(process, clock, _chain);
     }
 
-    /// <summary>Ticks as often as fits what the core is doing.</summary>
+    /// <summary>Adapts the interval to whether the core is deciding.</summary>
     internal void Pace(SimProcess process, SimClock clock)
     {
         if (process.Core.IsDeciding != _isBusy)
@@ -31,7 +29,7 @@ internal sealed class SimTicks(long busyMicros)
         }
     }
 
-    // As the loop does: never later after the last one than at rest, however often the pace changes.
+    // Like the agent loop: the gap never exceeds the idle interval, however often the pace changes.
     private void Later(SimProcess process, SimClock clock, int chain) =>
         clock.After(Math.Clamp(_tickedAt + RestMicros - clock.Now, 0, _isBusy ? busyMicros : RestMicros), () =>
         {

@@ -1,6 +1,6 @@
 namespace Swarm.Simulation.Rooms;
 
-/// <summary>How many faults trouble something at the moment, and when it was last troubled.</summary>
+/// <summary>Counts the active faults of a component and records when they last changed.</summary>
 internal sealed class SimTrouble
 {
     private int _count;
@@ -20,6 +20,6 @@ internal sealed class SimTrouble
         _lastAt = now;
     }
 
-    /// <summary>Whether something is wrong, or was less than so long ago.</summary>
+    /// <summary>Whether a fault is active or ended within the given time.</summary>
     internal bool IsRecent(long now, long patienceMicros) => _count > 0 || now - _lastAt < patienceMicros;
 }

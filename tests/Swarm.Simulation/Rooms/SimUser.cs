@@ -4,12 +4,12 @@ using Swarm.Core.Primitives;
 namespace Swarm.Simulation.Rooms;
 
 /// <summary>
-/// Whoever wants the work done: submits campaigns until the log has them, sometimes cancels one, and has one that did
-/// not end well tried again.
+/// The simulated user: submits campaigns until they are in the log, and sometimes cancels one or retries one that did
+/// not complete.
 /// </summary>
 /// <param name="world">The swarm.</param>
-/// <param name="rng">Its whims.</param>
-/// <param name="isSteady">Whether it has none.</param>
+/// <param name="rng">Decides on cancellations and retries.</param>
+/// <param name="isSteady">Whether it never cancels or retries.</param>
 internal sealed class SimUser(SimWorld world, Rng rng, bool isSteady)
 {
     private const long PatienceMicros = 500_000;
@@ -29,7 +29,7 @@ internal sealed class SimUser(SimWorld world, Rng rng, bool isSteady)
     /// <summary>How many campaigns ended with everything done.</summary>
     internal int Completed => _states.Values.Count(state => state == ActivityState.Completed);
 
-    /// <summary>Whether it has nothing more to ask for.</summary>
+    /// <summary>Whether it has no pending request.</summary>
     internal bool IsContent => _wishes == 0;
 
     /// <summary>Plans a campaign.</summary>
@@ -46,7 +46,7 @@ internal sealed class SimUser(SimWorld world, Rng rng, bool isSteady)
         }
     }
 
-    /// <summary>Sees how a campaign stands.</summary>
+    /// <summary>Records a campaign's new state.</summary>
     internal void OnChanged(CampaignId campaign, ActivityState state)
     {
         _states[campaign] = state;
@@ -68,7 +68,7 @@ internal sealed class SimUser(SimWorld world, Rng rng, bool isSteady)
         }
     }
 
-    // Asked for again until it is so: an answer may have been lost, and the agent asked may be gone.
+    // Repeats a request until it takes effect: the append may be lost, or the agent may fail.
     private void Wish(long inMicros, LogEntry wish, Func<bool> isMet)
     {
         _wishes++;

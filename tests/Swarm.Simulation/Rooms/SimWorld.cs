@@ -9,7 +9,7 @@ using Swarm.Simulation.Lies;
 
 namespace Swarm.Simulation.Rooms;
 
-/// <summary>A whole swarm: the rooms, and what passes between them. Faults reach in here.</summary>
+/// <summary>A simulated swarm: its agents, network, log and user. Faults act on it.</summary>
 internal sealed class SimWorld
 {
     private const long SupervisorMicros = 2_000_000;
@@ -17,17 +17,18 @@ internal sealed class SimWorld
     private const int FewSeats = 4;
     private static readonly int[] s_depths = [1, 2, 4, 16];
 
-    /// <summary>How long an assigned run may go without its first report; shorter than by default, as all waits.
+    /// <summary>
+    /// The deadline for an assigned run's first report. Like all these limits, it is shorter than the default.
     /// </summary>
     internal const long StartWaitMicros = 8_000_000;
 
-    /// <summary>How long a run that was reported may go unreported.</summary>
+    /// <summary>The maximum time between reports of a run.</summary>
     internal const long ProgressWaitMicros = 10_000_000;
 
-    /// <summary>For how much longer than its own limit a run may be open.</summary>
+    /// <summary>How long a run may exceed its time limit.</summary>
     internal const long LimitGraceMicros = 6_000_000;
 
-    /// <summary>By how much the log's working time goes on between two entries at most.</summary>
+    /// <summary>The most that the log's working time advances between two entries.</summary>
     internal const long MaxSilenceMicros = 3_000_000;
 
     private readonly Rng _rng;
@@ -37,7 +38,7 @@ internal sealed class SimWorld
     private readonly PolicyKind _policy;
     private readonly Dictionary<AgentId, SimAgent> _byName;
 
-    // One for all, who step one after the other: each would keep room for the most that it ever said at once.
+    // Shared, since processes step one at a time and separate outboxes would each keep their peak capacity.
     private readonly Outbox _outbox = new();
     private readonly SimRings _rings = new();
     private SimGuard? _guard;
@@ -111,10 +112,10 @@ internal sealed class SimWorld
 
     internal ISeals Seals { get; }
 
-    /// <summary>How the swarm agrees.</summary>
+    /// <summary>The consensus rules.</summary>
     internal SwarmRules Rules { get; }
 
-    /// <summary>Whether the first that is given a run, when all are members, can write to the log no more.</summary>
+    /// <summary>Whether the first agent to get a run, once all have joined, loses the ability to append.</summary>
     internal bool MutesFirstRunner { get; set; }
 
     /// <summary>How many campaigns there are.</summary>
@@ -123,10 +124,10 @@ internal sealed class SimWorld
     /// <summary>How many activities there are.</summary>
     internal int Activities { get; private set; }
 
-    /// <summary>How many inputs were stepped, pauses not counted.</summary>
+    /// <summary>The number of inputs processed, without idle steps.</summary>
     internal long Steps { get; private set; }
 
-    /// <summary>A stream of chance of its own for each purpose: what one draws changes nothing for another.</summary>
+    /// <summary>An independent random stream for each purpose, so that draws for one do not affect another.</summary>
     internal static Rng Stream(ulong seed, ulong purpose) => new(Rng.Mix(seed * 0x9E3779B97F4A7C15 + purpose));
 
     /// <summary>Starts every agent within the first two seconds.</summary>
@@ -138,7 +139,7 @@ internal sealed class SimWorld
         }
     }
 
-    /// <summary>Starts a process of an agent; one that goes on beside it is the old one.</summary>
+    /// <summary>Starts a new process of an agent. A running one becomes a zombie.</summary>
     internal void Start(SimAgent agent)
     {
         CoreSettings settings = new()
@@ -183,7 +184,7 @@ internal sealed class SimWorld
         StartIfDown(agent);
     }
 
-    /// <summary>Lets everybody read on after something was in the way.</summary>
+    /// <summary>Lets all processes resume reading the log.</summary>
     internal void ReadOn()
     {
         foreach (SimAgent agent in Agents)
@@ -319,9 +320,7 @@ internal sealed class SimWorld
         }
     }
 
-    /// <summary>
-    /// Has a process say something. A liar may say something else, to somebody else, more often, or nothing.
-    /// </summary>
+    /// <summary>Sends a message. A Byzantine agent may alter, redirect, repeat or drop it.</summary>
     internal void Say(SimProcess from, Effect.Send send)
     {
         IEnumerable<Effect.Send> words = [send];
@@ -361,7 +360,7 @@ internal sealed class SimWorld
         Clock.After(20 + _rng.Below(200), () => process.Post(signed));
     }
 
-    // As long as it takes on one core of a small machine.
+    // The delay models one core of a small machine.
     private void Arrange(SimProcess process, RingTask task)
     {
         AgentInput.RingsComputed arranged = new(_rings.Finish(task));
@@ -375,11 +374,11 @@ internal sealed class SimWorld
         {
             MutesFirstRunner = false;
             process.Agent.Mutes++;
-            Watch.Tell($"{process.Agent.Id} can write no more");
+            Watch.Tell($"{process.Agent.Id} can no longer append");
         }
     }
 
-    // No liar brings the proof against itself.
+    // A Byzantine agent does not append the proof against itself.
     private void Append(SimProcess process, Effect.Append append)
     {
         if (append.Event is not LogEntry.MemberBanned barred || barred.Proof.First.Voter.Agent != process.Agent.Id)
@@ -391,7 +390,7 @@ internal sealed class SimWorld
         }
     }
 
-    // Whoever looks after the machine starts it again.
+    // A supervisor restarts the agent.
     private void Stop(SimProcess process, string reason)
     {
         Watch.Tell($"{process.Agent.Id} process {process.Number} ends: {reason}");

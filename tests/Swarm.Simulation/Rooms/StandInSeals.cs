@@ -4,8 +4,8 @@ using Swarm.Core.Verification;
 namespace Swarm.Simulation.Rooms;
 
 /// <summary>
-/// Signatures that cost next to nothing: the statement itself, beside the name of who signs. Anybody could make one;
-/// no simulated liar makes another's.
+/// Cheap fake signatures: the signer's key followed by the statement. They are forgeable, but the simulation does not
+/// exploit that.
 /// </summary>
 internal sealed class StandInSeals : ISeals
 {

@@ -1,6 +1,6 @@
 namespace Swarm.Simulation.Runs;
 
-/// <summary>What was asked for on the command line; a word that means nothing is an error.</summary>
+/// <summary>Parsed command-line options. Unknown ones are an error.</summary>
 internal sealed class Arguments
 {
     private readonly Dictionary<string, string> _values = [];
@@ -9,11 +9,11 @@ internal sealed class Arguments
     {
     }
 
-    /// <summary>Reads the words after the command.</summary>
-    /// <param name="words">The words.</param>
+    /// <summary>Parses the arguments after the command.</summary>
+    /// <param name="words">The arguments.</param>
     /// <param name="flags">Options without a value.</param>
-    /// <param name="options">Options with one.</param>
-    /// <exception cref="ArgumentException">A word is none of these.</exception>
+    /// <param name="options">Options with a value.</param>
+    /// <exception cref="ArgumentException">An argument is unknown or lacks its value.</exception>
     internal static Arguments Parse(IReadOnlyList<string> words, string[] flags, string[] options)
     {
         Arguments arguments = new();
@@ -23,7 +23,7 @@ internal sealed class Arguments
             if (!isOption && !flags.Contains(words[i]))
             {
                 throw new ArgumentException(
-                    $"'{words[i]}' means nothing here; there are {string.Join(' ', [.. options, .. flags])}");
+                    $"'{words[i]}' is not an option; choose from {string.Join(' ', [.. options, .. flags])}");
             }
 
             if (isOption && i + 1 == words.Count)
@@ -46,7 +46,7 @@ internal sealed class Arguments
             : long.TryParse(text, out long number) ? number
             : throw new ArgumentException($"{name} needs a number, not '{text}'");
 
-    /// <summary>Numbers with commas between them; null when they were not given.</summary>
+    /// <summary>A comma-separated list of numbers, or null if the option is absent.</summary>
     internal IReadOnlyList<int>? Numbers(string name) =>
         !_values.TryGetValue(name, out string? text) ? null
             : [.. text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(int.Parse)];

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace Swarm.Simulation.Runs;
 
 /// <summary>
-/// Runs range after range of seeds until as many schedules as asked for were run. Each range that is done is one line
-/// of a file, so the run can be stopped at any time and goes on where it was.
+/// Runs ranges of seeds until the requested number of schedules is reached. Each finished range is appended to a file,
+/// so the run can be stopped and resumed.
 /// </summary>
 internal static class LongCommand
 {

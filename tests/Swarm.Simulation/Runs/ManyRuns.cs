@@ -2,22 +2,22 @@ using System.Diagnostics;
 
 namespace Swarm.Simulation.Runs;
 
-/// <summary>Runs one seed after another, on as many threads as asked, until enough were run or time is up.</summary>
-/// <param name="options">How each run is made.</param>
-/// <param name="sums">What came of them so far.</param>
-/// <param name="write">Hears of each failure at once.</param>
+/// <summary>Runs consecutive seeds on several threads until a count or time limit.</summary>
+/// <param name="options">The options of each run.</param>
+/// <param name="sums">The totals so far.</param>
+/// <param name="write">Receives each failure at once.</param>
 internal sealed class ManyRuns(SimOptions options, RunSums sums, Action<string> write)
 {
-    /// <summary>Every how many seeds agents sign as real ones do; 0 for never.</summary>
+    /// <summary>Every nth seed uses real signatures; 0 for none.</summary>
     internal ulong RealEvery { get; init; }
 
     private readonly Lock _lock = new();
 
-    /// <summary>Runs seeds up to, but not including, the last.</summary>
-    /// <param name="end">Where to stop.</param>
-    /// <param name="limit">When to stop at the latest.</param>
-    /// <param name="jobs">On how many threads.</param>
-    /// <param name="stopsAtFailure">Whether the first failure is enough.</param>
+    /// <summary>Runs seeds until one of the limits.</summary>
+    /// <param name="end">The first seed not to run.</param>
+    /// <param name="limit">The time limit.</param>
+    /// <param name="jobs">The number of threads.</param>
+    /// <param name="stopsAtFailure">Whether to stop at the first failure.</param>
     internal void Run(ulong end, TimeSpan limit, int jobs, bool stopsAtFailure)
     {
         Stopwatch watch = Stopwatch.StartNew();

@@ -1,6 +1,6 @@
 namespace Swarm.Simulation.Runs;
 
-/// <summary>Repeats what an agent recorded, and tells its story.</summary>
+/// <summary>Replays an agent's recording and prints its transcript.</summary>
 internal static class ReplayCommand
 {
     internal static int Run(string file, IReadOnlyList<string> words, Action<string> write)

@@ -2,7 +2,7 @@ using Swarm.Core.Policies;
 
 namespace Swarm.Simulation.Runs;
 
-/// <summary>Runs seeds: one with its story, or many with their sums.</summary>
+/// <summary>Runs one seed with its transcript, or many with their totals.</summary>
 internal static class RunCommand
 {
     private static readonly string[] s_flags =
@@ -33,7 +33,7 @@ internal static class RunCommand
     private static PolicyKind PolicyOf(string name) =>
         Enum.TryParse(name.Replace("-", ""), ignoreCase: true, out PolicyKind kind) ? kind
             : throw new ArgumentException(
-                $"'{name}' is no policy; there are {string.Join(' ', Enum.GetNames<PolicyKind>())}");
+                $"'{name}' is not a policy; choose from {string.Join(' ', Enum.GetNames<PolicyKind>())}");
 
     private static int RunOne(ulong seed, SimOptions options, bool shrinks, Action<string> write)
     {

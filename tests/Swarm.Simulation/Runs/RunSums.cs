@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Swarm.Simulation.Runs;
 
-/// <summary>What many runs came to. It is kept in a file between slices of a long run.</summary>
+/// <summary>The totals of many runs, saved to a file between slices of a long run.</summary>
 internal sealed class RunSums
 {
     private static readonly JsonSerializerOptions s_json = new() { WriteIndented = true };
@@ -15,7 +15,7 @@ internal sealed class RunSums
     /// <summary>Runs that count: see <see cref="SimScale.Schedule"/>, and at least 5,000 steps.</summary>
     public long Schedules { get; set; }
 
-    /// <summary>Runs that ended well and were too small to count.</summary>
+    /// <summary>Runs that passed but were too small to count.</summary>
     public long Short { get; set; }
 
     public long Steps { get; set; }
@@ -38,7 +38,7 @@ internal sealed class RunSums
     /// <summary>Runs with real signatures.</summary>
     public long RealSigned { get; set; }
 
-    /// <summary>How often a run was taken back, as each process tells it.</summary>
+    /// <summary>The number of revocations, summed over all processes.</summary>
     public long Revocations { get; set; }
 
     public long Campaigns { get; set; }
@@ -55,14 +55,14 @@ internal sealed class RunSums
 
     public SortedDictionary<ulong, string> Failures { get; set; } = [];
 
-    /// <summary>Takes up where a file left off; begins anew when there is none.</summary>
+    /// <summary>Loads saved totals, or starts new ones if there is no file.</summary>
     internal static RunSums Load(string? path, ulong from)
     {
         bool isThere = path is not null && File.Exists(path);
         RunSums? sums = isThere ? JsonSerializer.Deserialize<RunSums>(File.ReadAllText(path!)) : null;
         return sums is null ? new RunSums { From = from, Next = from }
             : sums.From == from ? sums
-            : throw new ArgumentException($"{path} is of runs from seed {sums.From}; give --from {sums.From}");
+            : throw new ArgumentException($"{path} holds runs from seed {sums.From}; pass --from {sums.From}");
     }
 
     internal void Save(string? path)
@@ -100,7 +100,7 @@ internal sealed class RunSums
         }
     }
 
-    /// <summary>Adds what came of other seeds.</summary>
+    /// <summary>Adds the totals of other seeds.</summary>
     internal void Add(RunSums other)
     {
         From = Math.Min(From, other.From);
@@ -133,10 +133,10 @@ internal sealed class RunSums
         }
     }
 
-    /// <summary>The whole of it in one line that can be read back.</summary>
+    /// <summary>Serializes the totals as one line of JSON.</summary>
     internal string ToLine() => JsonSerializer.Serialize(this);
 
-    /// <summary>Reads such a line.</summary>
+    /// <summary>Parses the output of <see cref="ToLine"/>.</summary>
     internal static RunSums OfLine(string line) => JsonSerializer.Deserialize<RunSums>(line)!;
 
     /// <inheritdoc/>
@@ -148,7 +148,7 @@ internal sealed class RunSums
             + $"{Failures.Count} failed");
         text.AppendLine($"{Steps:N0} steps, {Messages:N0} messages, {Activities:N0} activities in {Attempts:N0} "
             + $"attempts, {Decisions:N0} decisions, {Early:N0} slots opened early, {Entries:N0} entries, "
-            + $"{Cuts:N0} members cut out");
+            + $"{Cuts:N0} members removed");
         text.AppendLine($"{Completed:N0} of {Campaigns:N0} campaigns completed, the others failed or were canceled");
         text.AppendLine($"{VirtualSeconds:N0} s of virtual time in {Seconds:N0} s: {(Schedules + Short) / Seconds:F1} "
             + $"runs/s, {Steps / Seconds:N0} steps/s; at most {PeakMemoryBytes >> 20} MiB");

@@ -2,10 +2,10 @@ using Swarm.Simulation.Faults;
 
 namespace Swarm.Simulation.Runs;
 
-/// <summary>Leaves out of a failing run every fault that it fails without.</summary>
+/// <summary>Minimizes a failing run by removing every fault that the failure does not need.</summary>
 internal static class Shrinker
 {
-    /// <summary>The places of the faults that are needed, and how the run fails with them alone.</summary>
+    /// <summary>Returns the indexes of the necessary faults, and the failure with only those.</summary>
     internal static (IReadOnlyList<int> Keep, string Wrong)? Shrink(ulong seed, SimOptions options)
     {
         string? wrong = Fails(seed, options);

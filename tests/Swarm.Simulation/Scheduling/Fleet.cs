@@ -2,16 +2,16 @@ using Swarm.Core.Primitives;
 
 namespace Swarm.Simulation.Scheduling;
 
-/// <summary>Agents with their cores, speeds and links.</summary>
-/// <param name="Name">What it is called.</param>
-/// <param name="Agents">The agents, in order of names.</param>
-/// <param name="LatencyMicros">How long a message goes from one to another.</param>
+/// <summary>The agents of a scheduling study.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Agents">The agents, ordered by name.</param>
+/// <param name="LatencyMicros">The one-way latency between agents.</param>
 public sealed record Fleet(string Name, IReadOnlyList<FleetAgent> Agents, long LatencyMicros)
 {
     private const long LanBytesPerSecond = 100_000_000;
     private const long LanLatencyMicros = 250;
 
-    /// <summary>All cores together, weighed by their speed: how many cores of speed 1 that is.</summary>
+    /// <summary>The total capacity in cores of speed 1.</summary>
     public double Capacity => Agents.Sum(agent => agent.Cores * agent.SpeedPermille / 1000.0);
 
     /// <summary>Agents that are all alike.</summary>
@@ -56,13 +56,13 @@ public sealed record Fleet(string Name, IReadOnlyList<FleetAgent> Agents, long L
         };
     }
 
-    /// <summary>The same fleet in which every so many agents let all runs fail at once.</summary>
+    /// <summary>A copy in which every nth agent fails all runs at once.</summary>
     public Fleet WithFailing(int everyNth) => this with
     {
         Agents = [.. Agents.Select((agent, i) => agent with { FailsFast = i % everyNth == everyNth - 1 })],
     };
 
-    /// <summary>The place of an agent.</summary>
+    /// <summary>The index of an agent.</summary>
     public int IndexOf(AgentId agent)
     {
         int at = 0;
@@ -74,7 +74,7 @@ public sealed record Fleet(string Name, IReadOnlyList<FleetAgent> Agents, long L
         return at;
     }
 
-    /// <summary>How fast data goes from one agent to another.</summary>
+    /// <summary>The bandwidth from one agent to another.</summary>
     public long BytesPerSecond(int from, int to) =>
         Math.Min(Agents[from].UpBytesPerSecond, Agents[to].DownBytesPerSecond);
 

@@ -9,7 +9,7 @@ namespace Swarm.UnitTests.Plugins;
 public sealed class FlowCheckTests
 {
     [Theory]
-    [InlineData("map", "a\n1\t2", "x", "element 0 has not one value")]
+    [InlineData("map", "a\n1\t2", "x", "element 0 does not have one value")]
     [InlineData("map", "learning-rate\n1", "{learning-rat}", "its elements have {learning-rate}, {index}")]
     [InlineData("map", "a\n1", "{b} {c}", "asks for {b}, {c}; its elements have {a}, {index}")]
     [InlineData("dask", "a", "x", "it has 0 elements")]

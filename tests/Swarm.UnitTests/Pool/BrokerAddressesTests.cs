@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Pool;
 
-/// <summary>Which address an attempt to connect goes to.</summary>
+/// <summary>Which address each connection attempt uses.</summary>
 public sealed class BrokerAddressesTests
 {
     [Fact]

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Pool;
 
-/// <summary>What newer releases of nats-server do differently.</summary>
+/// <summary>Differences between nats-server releases.</summary>
 public sealed class BrokerVersionTests
 {
     [Theory]

@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Pool;
 
-/// <summary>How the reader interprets what the broker says about a stream and its messages.</summary>
+/// <summary>How the reader interprets stream state and delivery metadata.</summary>
 public sealed class OrderedReaderTests
 {
     [Theory]

@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Pool;
 
-/// <summary>Nothing leaves the host without TLS unless its operator says so.</summary>
+/// <summary>Remote broker addresses need TLS unless the operator allows plaintext.</summary>
 public sealed class PoolOptionsTests
 {
     [Theory]

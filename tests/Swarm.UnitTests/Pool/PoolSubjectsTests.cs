@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Pool;
 
-/// <summary>Subjects name the author and nothing else can pretend to.</summary>
+/// <summary>A log subject identifies its author unambiguously.</summary>
 public sealed class PoolSubjectsTests
 {
     private static readonly LogSubjects Subjects = new("s1");

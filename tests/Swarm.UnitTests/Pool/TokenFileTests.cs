@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Pool;
 
-/// <summary>The token of a given broker is read, or refused in one line.</summary>
+/// <summary>Reading the token file of an external broker.</summary>
 public sealed class TokenFileTests : IDisposable
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;

@@ -24,14 +24,14 @@ public sealed class CampaignProblemTests
         Assert.Collection(
             problems,
             problem => Assert.Contains("'a': '@nowhere/x' names no folder", problem, StringComparison.Ordinal),
-            problem => Assert.Contains("'b': 'two words' is no place", problem, StringComparison.Ordinal),
+            problem => Assert.Contains("'b': 'two words' is not a valid placement", problem, StringComparison.Ordinal),
             problem => Assert.Contains("'c': a time of 9223372036854775807", problem, StringComparison.Ordinal),
             problem => Assert.Contains("'d': '../out' leaves its root", problem, StringComparison.Ordinal),
             problem => Assert.Contains("'d': '/abs' is an absolute path", problem, StringComparison.Ordinal),
             problem => Assert.Contains("'../../secret' leaves its root", problem, StringComparison.Ordinal),
-            problem => Assert.Contains("'Bad Id' is no campaign id", problem, StringComparison.Ordinal),
+            problem => Assert.Contains("'Bad Id' is not a valid campaign id", problem, StringComparison.Ordinal),
             problem => Assert.Contains("'lost', which is not in the campaign", problem, StringComparison.Ordinal),
-            problem => Assert.Contains("in a circle", problem, StringComparison.Ordinal));
+            problem => Assert.Contains("form a cycle", problem, StringComparison.Ordinal));
     }
 
     [Fact]

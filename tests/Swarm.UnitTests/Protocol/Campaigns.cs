@@ -5,7 +5,7 @@ using Swarm.UnitTests.Wire;
 
 namespace Swarm.UnitTests.Protocol;
 
-/// <summary>Generators of campaigns that are right: every kind of reference, order and wish.</summary>
+/// <summary>Generators of valid campaigns with every kind of reference, dependency and resource request.</summary>
 internal static class Campaigns
 {
     private const string CarriedPath = "daten/ä.txt";

@@ -5,7 +5,7 @@ using Swarm.UnitTests.Wire;
 
 namespace Swarm.UnitTests.Protocol;
 
-/// <summary>Generators of how attempts end and what they leave behind.</summary>
+/// <summary>Generators of attempt outcomes and output manifests.</summary>
 internal static class Outcomes
 {
     internal static Gen<OutputManifest> Manifests { get; } = Gen.OneOf(

@@ -5,12 +5,12 @@ using Xunit;
 
 namespace Swarm.UnitTests.Protocol;
 
-/// <summary>In every message of the contract, a length that lies is found before anything is allocated.</summary>
+/// <summary>A false length in any RPC message is detected before memory is allocated.</summary>
 public sealed class WireParserTests
 {
     private const long MaxAllocatedBytes = 1 << 20;
 
-    // A part that claims almost 2 GiB, and in it a field that nobody knows and that claims a little less.
+    // A submessage that claims almost 2 GiB and contains an unknown field that claims slightly less.
     private static readonly byte[] s_lie = Convert.FromHexString("fdffffff077ab0ffffff07");
 
     public static TheoryData<string> Carried =>

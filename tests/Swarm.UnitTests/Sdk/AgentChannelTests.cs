@@ -16,7 +16,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.UnitTests.Sdk;
 
-/// <summary>The channel that the SDK and peers call through, against servers that misbehave.</summary>
+/// <summary>Tests the channel of the SDK and peers against misbehaving servers.</summary>
 public sealed class AgentChannelTests
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
@@ -129,7 +129,7 @@ public sealed class AgentChannelTests
 
         RpcException failure = await FailsAsync(StatusCode.Unavailable, channel);
 
-        Assert.Contains("the time to connect ran out", failure.Status.Detail, StringComparison.Ordinal);
+        Assert.Contains("the connection timed out", failure.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -6,7 +6,7 @@ using Xunit;
 namespace Swarm.UnitTests.Sdk;
 
 /// <summary>
-/// Agents are found by name, by socket and by address; of several local ones the first that lives is taken.
+/// Agents are located by name, socket or address. Of several local agents, the first live one is chosen.
 /// </summary>
 public sealed class AgentLocatorTests : IDisposable
 {

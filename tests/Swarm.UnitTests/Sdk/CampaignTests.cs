@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Sdk;
 
-/// <summary>A campaign reads as its author meant it, and says everything that is wrong with it at once.</summary>
+/// <summary>Building and validating campaigns with the SDK.</summary>
 public sealed class CampaignTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("swarm-ut-");
@@ -141,14 +141,14 @@ public sealed class CampaignTests : IDisposable
         string all = string.Join('\n', wrong.Problems);
         string[] expected =
         [
-            "'No Id' is no campaign id", "activity 'a': '|' is a matter for a shell", "'../up' leaves its root",
+            "'No Id' is not a valid campaign id", "activity 'a': '|' needs a shell", "'../up' leaves its root",
             "'/abs' is an absolute path", "'missing.txt', which is not beside the campaign file",
             "comes after 'stranger', an activity of another campaign", "its name is taken by another activity",
-            "it needs -1 cores", "'2 loaves' is no amount of memory", "'two words' is no place", "names no folder",
-            "stands where it is not replaced by a path", "depend on each other in a circle: ",
+            "it needs -1 cores", "'2 loaves' is not a valid memory size", "'two words' is not a valid placement", "names no folder",
+            "is in a position where it cannot be replaced by a path", "the dependencies form a cycle: ",
         ];
         Assert.All(expected, words => Assert.Contains(words, all));
-        Assert.Equal(1, all.Split('\n').Count(line => line.Contains("circle")));
+        Assert.Equal(1, all.Split('\n').Count(line => line.Contains("cycle")));
     }
 
     [Fact]
@@ -237,7 +237,7 @@ public sealed class CampaignTests : IDisposable
 
         IReadOnlyList<ActivitySpec> specs = (await campaign.FreezeAsync(CancellationToken.None)).Graph.Activities;
 
-        // An agent puts the path in the place of an input's own text.
+        // The agent replaces an input's reference text with its path.
         Assert.Equal(
             ["scripts/s.py", "scripts/s.py", "bin/scores/scores.dll", "scores/scores.dll", "bin/scores/scores.dll"],
             specs.Select(spec => spec.Arguments[0]));

@@ -16,8 +16,7 @@ using ErrorCode = Swarm.Model.ErrorCode;
 namespace Swarm.UnitTests.Sdk;
 
 /// <summary>
-/// An agent's control service over a real socket, with answers that a test writes down: no swarm, no broker, the very
-/// wire.
+/// A scriptable fake of an agent's control service, over a real socket and without a swarm or broker.
 /// </summary>
 public sealed class FakeControl : IAsyncDisposable
 {
@@ -43,34 +42,32 @@ public sealed class FakeControl : IAsyncDisposable
         _app.MapGrpcService<Service>();
     }
 
-    /// <summary>The folder it owns.</summary>
+    /// <summary>Its temporary folder.</summary>
     public DirectoryInfo Folder { get; }
 
-    /// <summary>Its name.</summary>
     public string Name { get; }
 
-    /// <summary>Its socket.</summary>
     public string Socket { get; }
 
     /// <summary>The names of the methods that were called, in order.</summary>
     public ConcurrentQueue<string> Calls { get; } = new();
 
-    /// <summary>What was put, by digest.</summary>
+    /// <summary>The uploaded blobs, by digest.</summary>
     public ConcurrentDictionary<Digest, byte[]> Kept { get; } = new();
 
-    /// <summary>What was submitted.</summary>
+    /// <summary>The submitted campaigns.</summary>
     public ConcurrentQueue<SubmitRequest> Submitted { get; } = new();
 
     /// <summary>Whether the connection breaks before a submission is answered.</summary>
     public bool LosesSubmissions { get; set; }
 
-    /// <summary>Happens when a submission is here, before it is answered.</summary>
+    /// <summary>Runs when a submission arrives, before the reply.</summary>
     public Action? Submitting { get; set; }
 
-    /// <summary>Whether it was told to stop; it then answers no questions about itself.</summary>
+    /// <summary>Whether <c>Stop</c> was called; status requests then fail.</summary>
     public bool IsStopped { get; private set; }
 
-    /// <summary>What a submission is warned of.</summary>
+    /// <summary>The warnings in the reply to a submission.</summary>
     public List<string> Warnings { get; } = [];
 
     /// <summary>After how many bytes an upload is refused, with <see cref="Refusal"/>.</summary>
@@ -80,31 +77,33 @@ public sealed class FakeControl : IAsyncDisposable
     public ShowCampaignReply Campaign { get; set; } =
         new() { Summary = new CampaignSummary { Id = "c1", Name = "mosaic" } };
 
-    /// <summary>What <c>ShowCampaign</c> answers who has been told so many published files.</summary>
+    /// <summary>Further <c>ShowCampaign</c> pages, by the number of published files to skip.</summary>
     public Dictionary<int, ShowCampaignReply> Pages { get; } = [];
 
-    /// <summary>What <c>ShowCampaign</c> answers who asks for nothing that ended well.</summary>
+    /// <summary>The <c>ShowCampaign</c> reply when only unfinished or failed activities are requested.</summary>
     public ShowCampaignReply? Unfinished { get; set; }
 
-    /// <summary>Happens when <c>ShowCampaign</c> has its answer.</summary>
+    /// <summary>Runs after <c>ShowCampaign</c> has chosen its reply.</summary>
     public Action? Shown { get; set; }
 
-    /// <summary>What <c>CancelCampaign</c> answers, by id; true when nothing is said here.</summary>
+    /// <summary>The <c>CancelCampaign</c> result by id; true by default.</summary>
     public Dictionary<string, bool> Cancels { get; } = [];
 
-    /// <summary>What <c>WatchCampaign</c> tells.</summary>
+    /// <summary>The changes that <c>WatchCampaign</c> streams.</summary>
     public List<CampaignChange> Changes { get; } = [];
 
-    /// <summary>How many changes one watch tells before its connection breaks; 0 for no break.</summary>
+    /// <summary>How many messages a stream sends before its connection breaks; 0 for never.</summary>
     public int BreakAfter { get; set; }
 
-    /// <summary>Completes when somebody watches.</summary>
+    /// <summary>Completes when the first watch starts.</summary>
     public TaskCompletionSource Watched { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>From where each watch began.</summary>
+    /// <summary>The starting change number of each watch.</summary>
     public ConcurrentQueue<long> Watches { get; } = new();
 
-    /// <summary>What <c>ShowActivity</c> answers, by name; by <c>name+1000</c> who was told a thousand files.</summary>
+    /// <summary>
+    /// The <c>ShowActivity</c> replies by name; <c>name+1000</c> is the page after a thousand outputs.
+    /// </summary>
     public Dictionary<string, ActivityReply> Activities { get; } = [];
 
     /// <summary>What <c>ActivityLogs</c> answers.</summary>
@@ -119,20 +118,20 @@ public sealed class FakeControl : IAsyncDisposable
     /// <summary>What <c>Locate</c> answers.</summary>
     public LocateReply Located { get; set; } = new();
 
-    /// <summary>Until when the last <c>Locate</c> was to be answered; null for as long as it takes.</summary>
+    /// <summary>The deadline of the last <c>Locate</c> call, or null if it had none.</summary>
     public DateTimeOffset? LocateDeadline { get; private set; }
 
     /// <summary>What <c>AgentStatus</c> answers.</summary>
     public AgentStatusReply Status { get; set; } =
         new() { Agent = "fake", State = "ready", ProcessId = Environment.ProcessId };
 
-    /// <summary>Refuses every question with this code.</summary>
+    /// <summary>If set, calls fail with this code.</summary>
     public ErrorCode Refusal { get; set; }
 
-    /// <summary>The words of the refusal.</summary>
+    /// <summary>The message of the refusal.</summary>
     public string RefusalText { get; set; } = "no";
 
-    /// <summary>A client of it.</summary>
+    /// <summary>Creates a client for it.</summary>
     public SwarmClient Connect() => SwarmClient.Connect([AgentAddress.OfSocket(Name, Socket)]);
 
     /// <summary>Starts one in a folder of its own.</summary>

@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Sdk;
 
-/// <summary>What listens may be anybody: a reply that lies about a length is refused, not parsed.</summary>
+/// <summary>The server may be untrusted: a reply with a false length is refused before it is parsed.</summary>
 public sealed class HostileReplyTests : IAsyncLifetime
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("swarm-ut-");

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Sdk;
 
-/// <summary>An agent that has not read what another one told already does not end a watch.</summary>
+/// <summary>Failing over to a lagging agent does not end a watch early.</summary>
 public sealed class LaggingAgentTests : IAsyncLifetime
 {
     private FakeControl _ahead = null!;

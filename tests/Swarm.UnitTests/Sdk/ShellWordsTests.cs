@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Sdk;
 
-/// <summary>The splitter reads what POSIX quoting says, and nothing that only a shell could do.</summary>
+/// <summary>The splitter follows POSIX quoting and refuses syntax that needs a shell.</summary>
 public sealed class ShellWordsTests
 {
     [Theory]

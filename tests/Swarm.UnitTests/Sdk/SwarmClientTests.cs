@@ -12,7 +12,7 @@ using OutputFile = Swarm.Model.OutputFile;
 
 namespace Swarm.UnitTests.Sdk;
 
-/// <summary>The client over the very wire, against a control service that a test writes down.</summary>
+/// <summary>Tests the client over a real socket against <see cref="FakeControl"/>.</summary>
 public sealed class SwarmClientTests : IAsyncLifetime
 {
     private FakeControl _agent = null!;

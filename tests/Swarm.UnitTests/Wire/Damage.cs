@@ -3,10 +3,10 @@ using FsCheck.Fluent;
 
 namespace Swarm.UnitTests.Wire;
 
-/// <summary>Generators of bytes that were cut, flipped, doubled or never right.</summary>
+/// <summary>Generators of truncated, bit-flipped, spliced and random bytes.</summary>
 internal static class Damage
 {
-    /// <summary>Bytes that are most likely not what they were.</summary>
+    /// <summary>Corrupts valid bytes; the result is very likely different.</summary>
     internal static Gen<byte[]> To(Gen<byte[]> good) => Gen.OneOf(
         from bytes in good
         from at in Gen.Choose(0, int.MaxValue)

@@ -8,7 +8,7 @@ using Swarm.UnitTests.Protocol;
 
 namespace Swarm.UnitTests.Wire;
 
-/// <summary>Generators of every case of an entry of the log, save submissions, which have bytes of their own.</summary>
+/// <summary>Generators of every kind of log entry except submissions, which have their own encoding.</summary>
 internal static class Entries
 {
     internal static Gen<LogEntry> All { get; } =

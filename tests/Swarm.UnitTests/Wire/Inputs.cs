@@ -7,7 +7,7 @@ using Swarm.UnitTests.Protocol;
 
 namespace Swarm.UnitTests.Wire;
 
-/// <summary>Generators of every case of what the deciding loop takes in.</summary>
+/// <summary>Generators of every kind of <see cref="AgentInput"/>.</summary>
 internal static class Inputs
 {
     internal static Gen<AgentInput> All { get; } = Gen.OneOf(

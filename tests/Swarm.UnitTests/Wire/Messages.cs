@@ -5,7 +5,7 @@ using Swarm.Model;
 
 namespace Swarm.UnitTests.Wire;
 
-/// <summary>Generators of every case of what agents say to each other.</summary>
+/// <summary>Generators of every kind of peer message.</summary>
 internal static class Messages
 {
     internal static Gen<PeerMessage> All { get; } =
@@ -13,7 +13,7 @@ internal static class Messages
             Heartbeat, Suspected, BidMade, Proposal, VoteCast, PreparesCollected, BallotChanged, CutProposed, Needed,
             Offered, LatenciesTold, RingsProposed, RingsVoted, Passed);
 
-    /// <summary>Those that carry a signature of who says them.</summary>
+    /// <summary>The messages that carry their sender's signature.</summary>
     internal static Gen<PeerMessage> Signed => Gen.OneOf(Proposal, VoteCast, BallotChanged, CutProposed, RingsVoted);
 
     private static Gen<PeerMessage> Heartbeat =>

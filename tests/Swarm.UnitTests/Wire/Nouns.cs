@@ -9,7 +9,7 @@ using Swarm.Simulation;
 
 namespace Swarm.UnitTests.Wire;
 
-/// <summary>Generators of the nouns that entries and messages are made of, edges of their ranges included.</summary>
+/// <summary>Generators of the values in entries and messages, including boundary values.</summary>
 internal static class Nouns
 {
     internal static Gen<int> Ints { get; } = Gen.OneOf(Gen.Choose(0, 300), Gen.Constant(int.MaxValue));

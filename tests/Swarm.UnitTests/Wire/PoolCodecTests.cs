@@ -142,7 +142,7 @@ public sealed class PoolCodecTests
         SignedVote vote = new(slot, 1, VotePhase.Commit, default, author, Enumerable.Repeat((byte)0xEE, 64).ToArray());
         ActivityOutcome outcome = new ActivityOutcome.Released(ErrorCode.InputMissing, "m", 4);
 
-        // Read by protoc --decode when they were written down; entries outlive the version that wrote them.
+        // Checked with protoc --decode. Stored entries must stay readable by later versions.
         Assert.Equal(
             "529a010a1d0a01630a016412050a016110021a020001220205062a0201023202010012790a060803100118071001"
             + "1a220a20000000000000000000000000000000000000000000000000000000000000000022490a050a016110021240"
@@ -161,7 +161,7 @@ public sealed class PoolCodecTests
         Assert.Throws<FormatException>(() => LogEntryCodec.Decode(
             LogEntryCodec.EncodeInParts(new DecodedEntry.InParts(default, sizeBytes, [1], CampaignOwner.Anonymous))));
 
-    // Thirty bytes like these once cost two gigabytes, or an index beyond the end of an array.
+    // Regression: thirty such bytes caused a 2 GB allocation or an out-of-range index.
     [Theory]
     [InlineData("5afeffffff07130a050a0110f6021201632201052a010132c0ffffff0704")]
     [InlineData("5affffffff07130affffff070a0161100201632201052a0101320104")]

@@ -5,7 +5,7 @@ using Swarm.Model;
 
 namespace Swarm.UnitTests.Wire;
 
-/// <summary>Writes all that a record holds as text, to hold two of them against each other in depth.</summary>
+/// <summary>Renders a record recursively as text, for deep comparison.</summary>
 internal static class Shape
 {
     internal static string Of(object? value) => value switch

@@ -6,8 +6,8 @@ using Swarm.Tests;
 namespace Swarm.UnitTests.Wire;
 
 /// <summary>
-/// Generators of messages that parse but say something impossible: a few fields somewhere in them are taken away or
-/// put to the edges of their range. A sender can do this on purpose; flipped bits rarely do.
+/// Generators of messages that parse but are invalid: a few fields are cleared or set to boundary values. A sender can
+/// do this on purpose, while bit flips rarely do.
 /// </summary>
 internal static class Spoiled
 {

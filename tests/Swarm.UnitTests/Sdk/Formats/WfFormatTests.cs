@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Sdk.Formats;
 
-/// <summary>What is written as a WfFormat instance is read; what is wrong is said at once, with its place.</summary>
+/// <summary>WfFormat instances round-trip, and all problems are reported at once with their location.</summary>
 public sealed class WfFormatTests
 {
     private static readonly string[] s_texts = ["a", "Größe \"漢\" 😀", "x/y z", "\t\\", "-"];
@@ -106,7 +106,7 @@ public sealed class WfFormatTests
         Assert.Equal(Resources.OneCore, graph.Activities[0].Resources);
         Assert.Equal(
             ["names", "names", "outside", "runtime", "longer"],
-            report.Notes.Select(note => new[] { "names", "outside", "no runtime", "longer" }
+            report.Notes.Select(note => new[] { "names", "outside", "no recorded runtime", "longer" }
                 .First(word => note.What.Contains(word, StringComparison.Ordinal)).Split(' ')[^1]));
     }
 
@@ -138,16 +138,16 @@ public sealed class WfFormatTests
             ("$.workflow.specification.tasks[2].id (line 8, column 81)", "twice"),
             ("$ (line 1, column 1)", "'name' is missing"),
             ("$.workflow.specification.tasks[4] (line 10, column 9)", "an object is expected"),
-            ("$.workflow.specification.tasks[1].name (line 7, column 30)", "a text is expected"),
+            ("$.workflow.specification.tasks[1].name (line 7, column 30)", "a string is expected"),
             ("$.workflow.specification.tasks[1] (line 7, column 9)", "taken"),
             ("$.workflow.specification.tasks[1].parents (line 7, column 44)", "a list is expected"),
             ("$.workflow.specification.tasks[2].outputFiles[0] (line 8, column 69)", "written by 'a' too"),
-            ("$.workflow.specification.files[0].sizeInBytes (line 12, column 46)", "a number from 0 on"),
+            ("$.workflow.specification.files[0].sizeInBytes (line 12, column 46)", "a non-negative number"),
             ("$.workflow.specification.files[1] (line 12, column 52)", "listed twice"),
-            ("$.workflow.execution.tasks[0] (line 14, column 31)", "no task of the specification"),
+            ("$.workflow.execution.tasks[0] (line 14, column 31)", "not a task in the specification"),
             ("$.workflow.execution.tasks[0].runtimeInSeconds (line 14, column 64)", "the text '1'"),
             ("$.workflow.specification.tasks[0].parents[0] (line 6, column 47)", "no task 'nobody'"),
-            ("$.workflow (line 3, column 15)", "in a circle: 'b' -> 'c' -> 'b'"),
+            ("$.workflow (line 3, column 15)", "in a cycle: 'b' -> 'c' -> 'b'"),
         ];
         foreach ((string place, string what) in expected)
         {
@@ -231,13 +231,13 @@ public sealed class WfFormatTests
         Assert.Equal([new WfFile("f", 9)], read.Files);
         Assert.Empty(read.Tasks[0].Inputs);
         string said = string.Join('\n', notes);
-        Assert.Contains("$.colour (line 2, column 87): it is not read", said);
-        Assert.Contains("$.workflow.tasks[0].mystery (line 9, column 58), and 1 more: it is not read", said);
+        Assert.Contains("$.colour (line 2, column 87): it is ignored", said);
+        Assert.Contains("$.workflow.tasks[0].mystery (line 9, column 58), and 1 more: it is ignored", said);
         Assert.Contains("auxiliary", said);
-        Assert.Contains("two lengths", said);
+        Assert.Contains("two sizes", said);
         Assert.Contains("write themselves", said);
         Assert.Contains("not named as their parents", said);
-        Assert.Contains("no runtime", said);
+        Assert.Contains("no recorded runtime", said);
     }
 
     [Fact]
@@ -278,7 +278,7 @@ public sealed class WfFormatTests
         Assert.Equal(5, WfFormatImporter.Read(document).Files.Single().SizeBytes);
     }
 
-    /// <summary>Instances with everything in them that the format can say.</summary>
+    /// <summary>Generates instances that use every field of the format.</summary>
     private static Gen<WfInstance> Instances =>
         from count in Gen.Choose(1, 6)
         from tasks in Gen.CollectToArray(Enumerable.Range(0, count).Select(TaskAt))
@@ -343,7 +343,7 @@ public sealed class WfFormatTests
 
     private static string NameOf(int index) => $"task {index} ä";
 
-    // In the old version a task that reads has no list of files of its own order: inputs first, then outputs.
+    // Version 1.4 has no separate file list, so files come in task order: inputs first, then outputs.
     private static WfInstance AsOld(WfInstance instance) => instance with
     {
         Files = [.. instance.Tasks.SelectMany(task => task.Inputs.Concat(task.Outputs)).Distinct().Select(
