@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>Daemons agree in the other modes and choose by the other policies, as the simulator's agents do.</summary>
+/// <summary>Real daemons reach agreement in the non-default modes and with the non-default policies.</summary>
 public sealed class AgreementTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int Activities = 24;

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>A swarm of several users: whose campaigns run where, and who may do what with those of others.</summary>
+/// <summary>A multi-user swarm: whose campaigns run where, and who may access them.</summary>
 public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>, IAsyncLifetime, IAsyncDisposable
 {
@@ -45,20 +45,20 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
         await StartAsync("b", "allow: [{ owners: ['@lab'], executables: [/bin/bash], cores: 1, hours: 1 }]");
         await _swarm.SeesAsync("a", "a", "b");
 
-        // On the agent that does not allow her it is refused, and said what would do.
+        // Placed on an agent that does not allow her, it is refused with each agent's reason.
         CommandResult refused = await DispatchAsync("ann", "one", "--on", "a", "--within", "60");
-        refused.Refused(NotFound, "a: the 'allow' of a names neither user ann", "b: it is to run on 'a'");
+        refused.Refused(NotFound, "a: the 'allow' of a names neither user ann", "b: the activity is placed on 'a'");
         (await DispatchAsync("ann", "one", "--within", "7200")).Refused(NotFound, "at most 1 hours");
         (await DispatchAsync("bob", "one", "--within", "60"))
             .Refused(NotFound, "the 'allow' of a names neither user bob", "the 'allow' of b names neither user bob");
         (await DispatchAsync("nobody", "one", "--within", "60")).Refused(NotAllowed, "swarm ca user");
 
-        // So does a plan, without running anything.
+        // A plan reports the same, without running anything.
         CommandResult plan = await AsAsync("bob", "campaign", "plan", Home.File("one.json", Workflow), "--agent", "b");
         Assert.Equal(NotFound, plan.ExitCode);
         Assert.Contains("the 'allow' of b names neither user bob", plan.Output, StringComparison.Ordinal);
 
-        // On the one that does it runs, and both agents say whose it is.
+        // It runs on the agent that allows her, and both agents show its owner.
         string id = (await DispatchAsync("ann", "one", "--within", "60")).Well().Output.Trim();
         await KnownToAsync(id, "b");
         (await AsAsync("ann", "campaign", "watch", id, "--agent", "b")).Well();
@@ -71,10 +71,10 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
         string why = (await AsAsync("bob", "activity", "explain", id, "one", "--agent", "b")).Well().Output;
         Assert.Contains("names neither user ann", why.Replace("\n", " "), StringComparison.Ordinal);
 
-        // Strangers see that it is there, and no more.
+        // Other users see that it exists, and no more.
         (await AsAsync("bob", "data", "get", $"{id}/one", Home.File("x"), "--agent", "b"))
-            .Refused(NotAllowed, "of user ann", "operator");
-        (await AsAsync("bob", "activity", "logs", id, "one", "--agent", "a")).Refused(NotAllowed, "of user ann");
+            .Refused(NotAllowed, "belongs to user ann", "operator");
+        (await AsAsync("bob", "activity", "logs", id, "one", "--agent", "a")).Refused(NotAllowed, "belongs to user ann");
         (await AsAsync("bob", "campaign", "retry", id, "--agent", "a")).Refused(NotAllowed, "you are user bob");
         (await AsAsync("nobody", "data", "get", $"{id}/one", Home.File("x"), "--agent", "b")).Refused(NotAllowed);
         (await AsAsync("bob", "activity", "show", id, "one", "--agent", "a")).Refused(NotAllowed, "you are user bob");
@@ -99,7 +99,7 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
 
         (await GetAsync("ann", $"a://{path}")).Well();
         Assert.Equal("a", File.ReadAllText(Home.File("ann.txt")).Trim());
-        (await GetAsync("bob", $"a://{path}")).Refused(NotAllowed, "of user ann", "you are user bob");
+        (await GetAsync("bob", $"a://{path}")).Refused(NotAllowed, "belongs to user ann", "you are user bob");
         Assert.Contains("leads to the outputs", (await GetAsync("bob", $"a://{file}")).Error, StringComparison.Ordinal);
         Assert.False(File.Exists(Home.File("bob.txt")));
         (await DispatchAsync("bob", "one", "--reads", $"a://{path}")).Refused(NotFound, "may read its outputs");
@@ -136,7 +136,7 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
             "ann", $"while [ ! -e {gate} ]; do sleep 0.1; done; echo x", "--within", "60")).Well().Output.Trim();
 
         await KnownToAsync(id, "b");
-        (await AsAsync("bob", "campaign", "cancel", id, "--agent", "b")).Refused(NotAllowed, "of user ann");
+        (await AsAsync("bob", "campaign", "cancel", id, "--agent", "b")).Refused(NotAllowed, "belongs to user ann");
         Assert.Equal("ann", (await ShownAsync(id)).GetProperty("owner").GetString());
         (await AsAsync("olga", "campaign", "cancel", id, "--agent", "a")).Well();
         await Until.HoldsAsync(
@@ -151,13 +151,14 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
         (await AsAsync("ann", "campaign", "watch", id, "--agent", "a")).Well();
 
         (await AsAsync("olga", "ca", "revoke", "ann", "--user", "--why", "left the lab")).Well();
-        await a.SaysAsync("list 2 of whom the swarm trusts");
+        await a.SaysAsync("trust list 2 is active");
         (await DispatchAsync("ann", "one")).Refused(NotAllowed, "certificate of user ann was revoked", "left the lab");
         (await AsAsync("ann", "campaign", "retry", id, "--agent", "a")).Refused(NotAllowed, "left the lab");
         (await AsAsync("ann", "agent", "list", "--agent", a.Endpoint)).Refused(HostUnfit, "left the lab");
         await a.SaysAsync("SubmitCampaign", "/Submit: the campaign is not accepted: the certificate of user ann was");
 
-        // Its end is cut to a whole second, and it must still be good when it has been written into the book.
+        // The expiry is truncated to a whole second, and the certificate must still be valid once its issuance is
+        // recorded.
         await UserAsync("carl", "--good-for", "6s");
         await Until.HoldsAsync(
             async () => (await DispatchAsync("carl", "one")).ExitCode == NotAllowed, s_limit, "carl's time is over");
@@ -185,7 +186,7 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
             "'allow.1.data' has '../elsewhere'", "'allow.1.hours'");
     }
 
-    // Olga founds the swarm and operates it; Ann is of the lab, Bob is nobody in particular.
+    // Olga is the founder and operator, Ann is in the group lab, and Bob has no group.
     private async Task<TestAgent> FoundAsync(string allow = "{}")
     {
         (await AsAsync("olga", "ca", "init", "--title", "lab", "--owner", "olga")).Well();
@@ -211,7 +212,7 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
 
     private Task<CommandResult> AsAsync(string user, params string[] words) => Home.RunAsAsync(user, words);
 
-    // One activity that writes who ran it, or what else it is told.
+    // Dispatches one activity that writes its agent's name, or runs the given command.
     private async Task<CommandResult> DispatchAsync(string user, string what, params string[] verbs)
     {
         string command = what == "one" ? "echo \"$SWARM_AGENT\" > one.txt" : $"{what} > one.txt";

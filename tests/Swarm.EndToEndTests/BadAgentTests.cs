@@ -5,7 +5,7 @@ using Xunit;
 namespace Swarm.EndToEndTests;
 
 /// <summary>
-/// Fault 8, first half: an agent that cannot start says why in a line, and leaves nothing half-written.
+/// Fault 8, first half: an agent that cannot start gives the reason in one line and leaves no partial state.
 /// </summary>
 public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
 {
@@ -98,8 +98,8 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
     [RequiresTool("nats-server", "unshare", "mount", AsRoot = true)]
     public async Task A_missing_broker_is_named_with_the_package_to_install_and_then_it_starts()
     {
-        // Debian's lies in /usr/sbin, which is looked into even when the PATH is empty: an empty folder over it is seen
-        // by this process alone.
+        // Debian installs it in /usr/sbin, which is searched even with an empty PATH. Only this process sees the empty
+        // mount over it.
         string hide = "mount -t tmpfs tmpfs /usr/sbin && PATH= exec \"$@\"";
         await using ChildProgram start = ChildProgram.Start(
             ["unshare", "--mount", "sh", "-c", hide, "sh", .. SwarmBinary.Command, "agent", "start", .. s_fine],
@@ -185,7 +185,7 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
 
     private Task<CommandResult> StartAsync(params string[] flags) => _home.RunAsync(["agent", "start", .. flags]);
 
-    // What a refused start left is no hindrance once its reason is gone.
+    // A refused start leaves nothing that blocks a later one.
     private async Task AssertStartsAsync()
     {
         (await StartAsync([.. s_fine, "--detach"])).Well();

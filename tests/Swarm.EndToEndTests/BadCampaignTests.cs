@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>Fault 8, second half: a campaign that cannot be is refused whole, in words that name the remedy.</summary>
+/// <summary>Fault 8, second half: an invalid campaign is refused as a whole, with the remedy.</summary>
 public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int Usage = 2;
@@ -18,13 +18,13 @@ public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper ou
         await RefusedAsync(swarm, Usage, "'two\\x0alines'|short name", "--noop", "two\nlines");
         await RefusedAsync(swarm, Usage, "'nul\\x00l'|short name", "--noop", "nul\\0l");
         await RefusedAsync(
-            swarm, Usage, "'escape'|take the '..' out", "--bash", "escape", "true", "--writes", "../../etc/passwd");
+            swarm, Usage, "'escape'|remove the '..'", "--bash", "escape", "true", "--writes", "../../etc/passwd");
         await RefusedAsync(
             swarm, Usage, "'nul'|'a\\x00b'|correct the reference", "--bash", "nul", "true", "--writes", "a\\0b");
-        await RefusedAsync(swarm, Usage, "'twice'|a name of its own", "--noop", "twice", "--noop", "twice");
-        await RefusedAsync(swarm, Usage, "'negative'|needs are positive", "--noop", "negative", "--cores", "-1");
+        await RefusedAsync(swarm, Usage, "'twice'|a unique name", "--noop", "twice", "--noop", "twice");
+        await RefusedAsync(swarm, Usage, "'negative'|use positive amounts", "--noop", "negative", "--cores", "-1");
         await RefusedAsync(
-            swarm, Usage, "'piped'|a matter for a shell|campaign.Bash(", "--line", "piped", "cat a | sort");
+            swarm, Usage, "'piped'|needs a shell|campaign.Bash(", "--line", "piped", "cat a | sort");
         await RefusedAsync(
             swarm, Usage, "'missing.txt'|put it there", "--bash", "reader", "true", "--reads", "missing.txt");
         await RefusedAsync(swarm, Usage, "10485760 bytes|put it in a file", "--big", "big", "10485760");
@@ -63,9 +63,9 @@ public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper ou
     public async Task A_campaign_that_nobody_can_run_says_who_lacks_what()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
-        await RefusedAsync(swarm, NotFound, "nowhere|start such an agent", "--noop", "lost", "--on", "nowhere");
-        await RefusedAsync(swarm, NotFound, "tag:gpu|start such an agent", "--noop", "lost", "--on", "tag:gpu");
-        await RefusedAsync(swarm, NotFound, "cores|start such an agent", "--noop", "vast", "--cores", "4096");
+        await RefusedAsync(swarm, NotFound, "nowhere|start a suitable agent", "--noop", "lost", "--on", "nowhere");
+        await RefusedAsync(swarm, NotFound, "tag:gpu|start a suitable agent", "--noop", "lost", "--on", "tag:gpu");
+        await RefusedAsync(swarm, NotFound, "cores|start a suitable agent", "--noop", "vast", "--cores", "4096");
         Assert.Empty((await swarm.JsonAsync("campaign", "list")).EnumerateArray());
     }
 
@@ -83,7 +83,7 @@ public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper ou
         Assert.Contains("error CS", broken.Output + broken.Error, StringComparison.Ordinal);
     }
 
-    // The words are what must be said, with a bar between them.
+    // The expected fragments are separated by '|'.
     private async Task RefusedAsync(TestSwarm swarm, int exitCode, string words, params string[] shape)
     {
         CommandResult refused = await swarm.TryDispatchAsync("solo", null, ["wrong", .. shape]);

@@ -9,7 +9,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>A swarm with an operator: who is let in, who is turned away, and what nobody gets to see.</summary>
+/// <summary>A swarm with a CA: enrolment, rejection, revocation and the secrecy of keys.</summary>
 public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>, IAsyncLifetime, IAsyncDisposable
 {
@@ -40,7 +40,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         await _swarm.SeesAsync("a", "a", "b");
         await RunsOnAsync("b");
 
-        // Orders from afar need a user's certificate.
+        // Remote commands need a user certificate.
         string far = a.Endpoint;
         (await Home.RunAsAsync("ann", "agent", "list", "--agent", far)).Refused(HostUnfit, "swarm ca token --user");
         string token = await TokenAsync("--for", "ann", "--user");
@@ -57,7 +57,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         (await Home.RunAsync("agent", "start", "--name", "b", "--port", "0"))
             .Refused(HostUnfit, "certificate of agent b was revoked", "left the lab");
 
-        // What is let in in the very second of the revocation is revoked with it.
+        // A certificate issued in the same second as the revocation is revoked too.
         long second = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
         await Until.HoldsAsync(() => TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() > second, s_limit, "a second");
         (await Home.TellAsync(await TokenAsync("--for", "b"), "ca", "join", "-")).Well();
@@ -77,8 +77,8 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         (await Home.TellAsync(token.Well().Output, "ca", "join", "-")).Well();
 
         (await Home.RunAsync("agent", "start", "--name", "eve", "--port", "0", "--join", a.Endpoint))
-            .Refused(HostUnfit, "certificate of agent a is not of this swarm's authority");
-        await a.SaysAsync("certificate of agent eve is not of this swarm's authority");
+            .Refused(HostUnfit, "certificate of agent a was not issued by this swarm's authority");
+        await a.SaysAsync("certificate of agent eve was not issued by this swarm's authority");
 
         X509Certificate2Collection old = HostileMember.ReadCertificates(Home.StateOf("old"));
         await Until.HoldsAsync(
@@ -86,7 +86,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         (await Home.RunAsync("agent", "start", "--name", "old", "--port", "0", "--join", a.Endpoint))
             .Refused(HostUnfit, "certificate of agent old expired at", "swarm ca join");
 
-        // The agent itself does not even ask; who does, with what it has, is turned away.
+        // The agent refuses to start, and a raw client with its certificate is rejected.
         using HostileClient client = HostileClient.OfPort(a.Endpoint, old, new Random(1));
         await client.LinkAsync([new PeerFrame()], CancellationToken.None);
         await a.SaysAsync("certificate of agent old expired at");
@@ -109,11 +109,11 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
             await StartAsync(pilot);
         }
 
-        (await Home.TellAsync(token, "ca", "join", "-", "--name", "p3")).Refused(HostUnfit, "was used");
+        (await Home.TellAsync(token, "ca", "join", "-", "--name", "p3")).Refused(HostUnfit, "was already used");
         await _swarm.SeesAsync("a", "a", "b", "p1", "p2");
         await RunsOnAsync("p1");
 
-        // Who is put out and let in again is the operator's word, which all others check.
+        // Evictions and pardons are signed by the operator, and every agent verifies them.
         (await Home.RunAsync("agent", "evict", "p2", "--agent", "b")).Well();
         await _swarm.SeesAsync("a", "a", "b", "p1");
         (await Home.RunAsync("agent", "pardon", "p2", "--agent", "a")).Well();
@@ -143,13 +143,13 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         }
 
         (await Home.RunAsync("ca", "user", User, "--group", "founder", "--operator")).Well();
-        await _swarm["a"].SaysAsync("list 2 of whom the swarm trusts");
-        await _swarm["b"].SaysAsync("list 2 of whom the swarm trusts");
+        await _swarm["a"].SaysAsync("trust list 2 is active");
+        await _swarm["b"].SaysAsync("trust list 2 is active");
         await Until.HoldsAsync(
             () => _swarm.Agents.All(agent => agent.Log.Count(line => line.Contains("this is agent")) == 2),
             s_limit, "both show their new certificates");
         (await Home.RunAsync("ca", "rotate", "--finish")).Well();
-        await _swarm["b"].SaysAsync("list 3 of whom the swarm trusts");
+        await _swarm["b"].SaysAsync("trust list 3 is active");
 
         await _swarm.SeesAsync("a", "a", "b");
         await RunsOnAsync("b");
@@ -183,7 +183,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         (await Home.TellAsync(token, "ca", "join", "-", "--name", "b")).Refused(Usage, "for 'a'");
         (await Home.TellAsync(token, "ca", "join", "-")).Well();
         (await Home.TellAsync(token, "ca", "join", "-", "--state", Home.File("elsewhere")))
-            .Refused(HostUnfit, "was used");
+            .Refused(HostUnfit, "was already used");
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite,
             File.GetUnixFileMode(Path.Combine(Ca, "authority.key")));
         JsonElement list = (await Home.RunAsync("ca", "list", "--output", "json")).Well().Json;
@@ -238,10 +238,10 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         Assert.All(secrets, secret =>
             Assert.DoesNotContain(logs, line => line.Contains(secret, StringComparison.Ordinal)));
 
-        // What a living agent holds locked can be read once it is gone; with the brokers gone, no file comes or goes.
+        // Locked files are readable once their agent is gone, and without brokers no file appears or disappears.
         await Processes.EndAsync(Home.Folder);
 
-        // What the broker keeps is what was said; its own log and what it was told lie beside it.
+        // The broker's folder holds every message, and also its log and configuration.
         string[] kept =
         [
             .. _swarm.Agents.SelectMany(agent => (string[])["broker", "data"],
@@ -257,7 +257,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         });
     }
 
-    // Keys by the lines of their files, the token, and what it is made of; raw, in hexadecimal digits and in base64.
+    // A line of each key file, the token, and the secrets as raw bytes, hexadecimal and base64.
     private IEnumerable<string> Secrets(string token, string secretFile)
     {
         foreach (string file in Directory.EnumerateFiles(Home.Folder, "*.key", SearchOption.AllDirectories))
@@ -306,7 +306,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         }
     }
 
-    // The same token, answered elsewhere: its place is its last part.
+    // Returns the token with another issuer address, which is its last field.
     private static string LeadTo(string token, string place)
     {
         byte[] bytes = Decode(token);
@@ -321,8 +321,8 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         return Convert.FromBase64String(text.PadRight((text.Length + 3) / 4 * 4, '='));
     }
 
-    /// <summary>Makes an authority and the first agent, which lets others in and is reached on every address.</summary>
-    // These tests remove one of two members, for which the other waits. FaultTests keep the real timeouts.
+    /// <summary>Creates a CA and the first agent, which is an issuer and listens on all interfaces.</summary>
+    // These tests remove one of two members, which takes lossWait. FaultTests keep the real timeouts.
     private async Task<TestAgent> FoundAsync()
     {
         (await Home.RunAsync("ca", "init", "--title", "lab")).Well();
@@ -334,7 +334,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
             "--set", $"port={port}", "--set", "agreement.lossWait=2s");
     }
 
-    // Whoever came in by a token needs no flags to find the others.
+    // An agent enrolled with a token needs no join flags.
     private Task<TestAgent> StartAsync(string name, params string[] flags) => _swarm.AddAsToldAsync(name, flags);
 
     private async Task<string> TokenAsync(params string[] words) =>
@@ -351,7 +351,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         return id;
     }
 
-    // The first certificate of all is that of the authority's own user.
+    // The first certificate issued is the founding user's.
     private string User => JsonDocument.Parse(File.ReadLines(Path.Combine(Ca, "issued.jsonl")).First())
         .RootElement.GetProperty("name").GetString()!;
 }

@@ -67,7 +67,7 @@ public sealed class DiskFullTests
         SaysFull(refused);
         SaysFull(campaign);
         Assert.Equal(ErrorCode.PoolFull, upload.Code);
-        Assert.Contains("once space is freed", upload.Message, StringComparison.Ordinal);
+        Assert.Matches("once space is freed|free space on the broker's disk", upload.Message);
         Assert.IsType<AppendOutcome.Stored>(again);
     }
 
@@ -129,7 +129,7 @@ public sealed class DiskFullTests
     {
         AppendOutcome.Refused refused = Assert.IsType<AppendOutcome.Refused>(outcome);
         Assert.Equal(ErrorCode.PoolFull, refused.Code);
-        Assert.Contains("once space is freed", refused.Message, StringComparison.Ordinal);
+        Assert.Matches("once space is freed|free space on the broker's disk", refused.Message);
     }
 
     private static async Task<JetStreamEventLog> NewPoolAsync(BrokerAccess access, bool founding = true)

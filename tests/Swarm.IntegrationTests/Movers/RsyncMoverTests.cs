@@ -4,10 +4,10 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Movers;
 
-/// <summary>What the mover asks of the site's rsync, which may be an old one.</summary>
+/// <summary>The rsync mover with an old local rsync.</summary>
 public sealed class RsyncMoverTests : TestWithPrograms
 {
-    // As those that RHEL 8 brings: they know '-s', and neither its later long name nor --mkpath.
+    // Like the rsync of RHEL 8, it knows '-s' but neither its later long name nor --mkpath.
     private const string OldRsync = """
         #!/bin/sh
         for word; do
@@ -59,7 +59,7 @@ public sealed class RsyncMoverTests : TestWithPrograms
         Moved = _ => { },
     };
 
-    /// <summary>Runs programs, and an old rsync instead of this machine's.</summary>
+    /// <summary>Substitutes an old rsync for the host's.</summary>
     private sealed class WithOldRsync(IProcessRunner runner, string rsync) : IProcessRunner
     {
         public ValueTask<ProcessResult> RunAsync(ProcessSpec process, CancellationToken cancellationToken) =>

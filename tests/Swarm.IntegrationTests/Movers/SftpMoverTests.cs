@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Movers;
 
-/// <summary>What only sftp itself, without rsync, has to get right.</summary>
+/// <summary>Cases that only the sftp mover, without rsync, must handle.</summary>
 public sealed class SftpMoverTests : TestWithPrograms
 {
     [RequiresTool("sshd", "ssh")]
@@ -40,7 +40,7 @@ public sealed class SftpMoverTests : TestWithPrograms
         await using SshHost host = await SshHost.StartAsync(hasRsync: false);
         string left = host.Write("out/x.swarm-partial", [.. "half"u8]);
         File.SetUnixFileMode(left, UnixFileMode.UserRead);
-        // Root may write to it all the same: that it is another file then shows by its second name.
+        // Root can write to it regardless, so a second hard link shows whether it was replaced.
         string second = Path.Combine(host.Data, "second");
         Assert.True(FileCalls.TryLink(left, second));
 

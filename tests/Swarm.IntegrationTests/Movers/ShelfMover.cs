@@ -3,8 +3,7 @@ using Swarm.Plugins;
 
 namespace Swarm.IntegrationTests.Movers;
 
-/// <summary>A site's own mover: its places have one file, which says where it was. Loaded from this very assembly.
-/// </summary>
+/// <summary>A site mover, loaded from this assembly. Each location has one file that contains its own path.</summary>
 public sealed class ShelfMover : IDataMover
 {
     public string Name => "shelf";

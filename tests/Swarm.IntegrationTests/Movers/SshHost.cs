@@ -3,7 +3,7 @@ using Swarm.Plugins;
 
 namespace Swarm.IntegrationTests.Movers;
 
-/// <summary>A real sshd for one test, with keys of its own, and a folder that it gives access to.</summary>
+/// <summary>A real sshd with its own keys and data folder.</summary>
 internal sealed class SshHost : IAsyncDisposable
 {
     private readonly TempFolder _folder = new();
@@ -20,8 +20,8 @@ internal sealed class SshHost : IAsyncDisposable
         ConnectTimeout = TimeSpan.FromSeconds(10),
     };
 
-    /// <summary>Starts it.</summary>
-    /// <param name="hasRsync">Whether those who log in find rsync on their PATH.</param>
+    /// <summary>Starts the server.</summary>
+    /// <param name="hasRsync">Whether logins have rsync on their PATH.</param>
     internal static async Task<SshHost> StartAsync(bool hasRsync = true)
     {
         SshHost host = new();
@@ -61,21 +61,21 @@ internal sealed class SshHost : IAsyncDisposable
         return place;
     }
 
-    /// <summary>From now on it takes the user's key no more.</summary>
+    /// <summary>Stops accepting the user's key.</summary>
     internal void ForgetUser() => _folder.Write("authorized_keys", "");
 
     /// <summary>From now on the user's key may only run one command.</summary>
     internal void Restrict(string command) => _folder.Write(
         "authorized_keys", $"restrict,command=\"{command}\" {File.ReadAllText(_folder.Below("user_key.pub"))}");
 
-    /// <summary>From now on another key is known for it than the one it shows.</summary>
+    /// <summary>Puts a wrong host key into known_hosts.</summary>
     internal void ChangeKnownKey()
     {
         MakeKey("other_key");
         Know("other_key");
     }
 
-    /// <summary>Its key is known at another port too: for whoever stands between.</summary>
+    /// <summary>Adds the host key for another port, such as a proxy's.</summary>
     internal void KnowAt(int port) => File.AppendAllText(_folder.Below("known_hosts"), KnownLine("host_key", port));
 
     public async ValueTask DisposeAsync()

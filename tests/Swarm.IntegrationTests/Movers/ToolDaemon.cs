@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace Swarm.IntegrationTests.Movers;
 
-/// <summary>A real server program of this machine, in the foreground on a free port, ended by its id.</summary>
+/// <summary>A real server program, run in the foreground on a free port and killed by PID.</summary>
 internal sealed class ToolDaemon : IAsyncDisposable
 {
     private static readonly TimeSpan s_startLimit = TimeSpan.FromSeconds(30);
@@ -13,7 +13,7 @@ internal sealed class ToolDaemon : IAsyncDisposable
 
     private ToolDaemon(Process process) => _process = process;
 
-    /// <summary>Starts it and waits until it takes connections.</summary>
+    /// <summary>Starts the server and waits until it accepts connections.</summary>
     internal static async Task<ToolDaemon> StartAsync(string program, int port, params string[] arguments)
     {
         Process process = Process.Start(new ProcessStartInfo(RequiresToolAttribute.Find(program)!, arguments))!;
@@ -28,7 +28,7 @@ internal sealed class ToolDaemon : IAsyncDisposable
         return new ToolDaemon(process);
     }
 
-    /// <summary>Runs a program to its end.</summary>
+    /// <summary>Runs a program to completion.</summary>
     internal static void Run(string program, params string[] arguments)
     {
         using Process process = Process.Start(new ProcessStartInfo(program, arguments))!;

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Swarm.IntegrationTests.Movers;
 
-/// <summary>A web server on a free loopback port, answering with what a test gives it.</summary>
+/// <summary>A web server on a free loopback port with a handler from the test.</summary>
 internal sealed class WebHost : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -21,9 +21,9 @@ internal sealed class WebHost : IAsyncDisposable
         new Uri(_app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.Single())
             .Port;
 
-    /// <summary>Starts it.</summary>
-    /// <param name="answer">What it says.</param>
-    /// <param name="certificate">What it shows, if it is to speak https.</param>
+    /// <summary>Starts the server.</summary>
+    /// <param name="answer">The request handler.</param>
+    /// <param name="certificate">The server certificate, for HTTPS.</param>
     internal static async Task<WebHost> StartAsync(RequestDelegate answer, X509Certificate2? certificate = null)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();

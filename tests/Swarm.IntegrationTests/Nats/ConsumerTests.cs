@@ -63,7 +63,7 @@ public sealed class ConsumerTests : NatsServerTest
         NatsJSConsumer consumer = await OneMessageAsync(TimeSpan.FromMilliseconds(100));
         await (await RequireNextAsync(consumer)).AckTerminateAsync(Ct);
 
-        // The server takes acknowledgements and pulls in no order, and the message may be due again by now.
+        // The server does not order acknowledgements and pulls, and redelivery may already be due.
         await Until.HoldsAsync(
             async () =>
             {

@@ -144,7 +144,7 @@ public sealed class JetStreamTests : NatsServerTest
         Assert.Equal("S", stream.Info.Config.Name);
     }
 
-    // So a server loses what it has to pass between accounts while it reads its configuration anew.
+    // A server drops cross-account messages like this while it reloads its configuration.
     [RequiresTool("nats-server")]
     public async Task A_question_that_is_lost_is_asked_again()
     {

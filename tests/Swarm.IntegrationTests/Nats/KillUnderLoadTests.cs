@@ -43,7 +43,7 @@ public sealed class KillUnderLoadTests : NatsServerTest
     }
 
     /// <summary>
-    /// Publishes numbers, kills the server in the middle, and starts it again; answers with the unknown ones.
+    /// Publishes numbers, and kills and restarts the server midway. Returns the number of unknown outcomes.
     /// </summary>
     private async Task<int> PublishAsync(NatsJSContext js, int first, Dictionary<int, ulong> acked, int killAt)
     {

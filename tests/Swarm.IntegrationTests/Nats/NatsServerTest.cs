@@ -5,9 +5,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Nats;
 
-/// <summary>
-/// What every test against a real server has: the server, connections that are closed, and a time limit.
-/// </summary>
+/// <summary>Base class for tests against a real server, with connection cleanup and a timeout.</summary>
 public abstract class NatsServerTest : IAsyncLifetime, IDisposable
 {
     private readonly CancellationTokenSource _limit = new(TimeSpan.FromSeconds(60));

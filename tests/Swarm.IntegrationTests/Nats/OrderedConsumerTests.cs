@@ -75,7 +75,7 @@ public sealed class OrderedConsumerTests : NatsServerTest
     {
         (NatsJSContext js, _) = await StreamAsync("S", "s.>");
 
-        // It asks for half of what it holds at most: here every message is the last of its pull.
+        // It pulls half of its capacity, so here every message is the last of its pull.
         NatsJSOrderedConsumer small = js.CreateOrderedConsumer("S", new NatsJSOrderedConsumerOpts { MaxMsgs = 2 });
         await using IAsyncEnumerator<NatsJSMsg<string>> reader =
             small.ConsumeAsync<string>(Ct).GetAsyncEnumerator(Ct);
@@ -109,7 +109,7 @@ public sealed class OrderedConsumerTests : NatsServerTest
         Assert.Equal(11UL, reader.Current.Metadata.Sequence.Stream);
     }
 
-    // When a server dies, a stream has no leader for some seconds, and whoever asks for it then is never answered.
+    // When a server dies, a stream has no leader for some seconds, and requests sent in that time get no reply.
     [RequiresTool("nats-server")]
     public async Task It_asks_again_soon_when_nobody_answers_after_its_consumer_was_lost()
     {
@@ -136,7 +136,7 @@ public sealed class OrderedConsumerTests : NatsServerTest
         await passing;
         Assert.True(states > 1, "the first question for the stream's state was to be lost");
 
-        // All but the first question for the state of the stream.
+        // Forwards everything except the first stream info request.
         async Task PassOnAsync()
         {
             await foreach (NatsMsg<byte[]> asked in questions.ReadAllAsync(Ct))
@@ -150,7 +150,7 @@ public sealed class OrderedConsumerTests : NatsServerTest
         }
     }
 
-    // The server passes headers on as they came: here one that reads like its heartbeat, and like an end.
+    // The server forwards headers unchanged. These look like its heartbeat and like the end of a pull.
     [RequiresTool("nats-server")]
     public async Task A_publisher_cannot_pass_a_message_off_as_a_word_of_the_server()
     {

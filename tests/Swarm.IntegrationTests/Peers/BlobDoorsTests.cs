@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Peers;
 
-/// <summary>Connections for content: there may be more agents than are kept, and none is closed under a call.</summary>
+/// <summary>The bounded pool of blob connections never closes one during a call.</summary>
 public sealed class BlobDoorsTests : TestOverTls
 {
     [Fact]

@@ -15,8 +15,8 @@ using Xunit;
 namespace Swarm.IntegrationTests.Peers;
 
 /// <summary>
-/// A few bytes that lie about their lengths made the protobuf library take 2 GiB: neither who answers nor who asks
-/// parses them.
+/// A few bytes with false lengths make the protobuf library allocate 2 GiB, so neither server nor client may parse
+/// them.
 /// </summary>
 public sealed class HostileFrameTests : TestOverTls
 {
@@ -30,7 +30,7 @@ public sealed class HostileFrameTests : TestOverTls
 
         using HostileLink eve = new(alice.Endpoint, (await _swarm.PeerAsync("eve")).Credentials.Context);
 
-        // But for its flag, what is in front of a message is the same on a link.
+        // A link frame has the gRPC prefix without its flag byte.
         string answer = await eve.SpoilAsync(s_hostile.AsSpan(1), Ct);
 
         Assert.Contains("a length in them is wrong", answer, StringComparison.Ordinal);
@@ -91,7 +91,7 @@ public sealed class HostileFrameTests : TestOverTls
                 ? words.Single() : "";
     }
 
-    // It has a certificate: a member that was taken over.
+    // A Byzantine member with a valid certificate.
     private async Task<WebApplication> StartEvilAsync()
     {
         PeerIdentity evil = await _swarm.PeerAsync("evil");

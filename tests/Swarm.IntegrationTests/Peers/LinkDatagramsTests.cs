@@ -9,7 +9,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Peers;
 
-/// <summary>Datagrams beside a link: only the peer's own count, and each once.</summary>
+/// <summary>The datagrams of a link: only the peer's are accepted, and each only once.</summary>
 public sealed class LinkDatagramsTests : IDisposable
 {
     private static readonly IPEndPoint s_here = new(IPAddress.Loopback, 0);

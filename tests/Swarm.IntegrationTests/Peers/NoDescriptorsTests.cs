@@ -7,7 +7,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Peers;
 
-/// <summary>A process that may open no more files; it runs alone, for that is so for all of the process.</summary>
+/// <summary>Running out of file descriptors. The limit is process-wide, so this test runs alone.</summary>
 [CollectionDefinition(nameof(NoDescriptorsTests), DisableParallelization = true)]
 [Collection(nameof(NoDescriptorsTests))]
 public sealed class NoDescriptorsTests
@@ -19,7 +19,7 @@ public sealed class NoDescriptorsTests
     {
         byte[] key = RandomNumberGenerator.GetBytes(DatagramCipher.KeyBytes);
 
-        // An address of nobody: what a failure needs is loaded by this one, while files can be opened.
+        // Binding to a non-local address loads the code for the failure path while files can still be opened.
         Assert.Null(LinkDatagrams.TryOpen(new IPEndPoint(IPAddress.Parse("192.0.2.1"), 0), key));
         Assert.Equal(0, GetLimit(OpenFiles, out Limit before));
         LinkDatagrams? opened;

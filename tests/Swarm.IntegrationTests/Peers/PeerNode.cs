@@ -21,7 +21,7 @@ using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Peers;
 
-/// <summary>One agent's side of the wire: its service on loopback, its transport and its mailbox.</summary>
+/// <summary>One agent's networking: its peer service on loopback, its transport and its mailbox.</summary>
 internal sealed class PeerNode : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -118,7 +118,7 @@ internal sealed class PeerNode : IAsyncDisposable
         return node;
     }
 
-    /// <summary>The next message that arrived, with who said it.</summary>
+    /// <summary>Returns the next received message with its sender.</summary>
     public async Task<AgentInput.Peer> NextAsync(CancellationToken cancellationToken) =>
         (AgentInput.Peer)await Mailbox.Reader.ReadAsync(cancellationToken);
 

@@ -25,7 +25,7 @@ using ErrorCode = Swarm.Model.ErrorCode;
 
 namespace Swarm.IntegrationTests.Peers;
 
-/// <summary>Introductions and what agents give each other: nobody uninvited, and nothing from strangers.</summary>
+/// <summary>The peer service: handshakes, blobs, logs and replicas.</summary>
 public sealed class PeerServiceTests : TestOverTls
 {
     [Fact]
@@ -155,7 +155,7 @@ public sealed class PeerServiceTests : TestOverTls
         Assert.Equal("mallory@5", said.From.ToString());
         Assert.Equal(2, alice.Service.Malformed);
         Assert.Equal(new LinkReply(), answer);
-        Assert.Contains("no PeerFrame", ended.Status.Detail, StringComparison.Ordinal);
+        Assert.Contains("not a PeerFrame", ended.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -370,7 +370,7 @@ public sealed class PeerServiceTests : TestOverTls
             Task.FromResult(new EnterReply { Version = "9.9.9", Protocol = ProtocolVersion.Latest + 1 });
     }
 
-    /// <summary>Content that tells when nobody reads it any more.</summary>
+    /// <summary>A stream that signals when it is disposed.</summary>
     private sealed class NotifyingStream(byte[] content, TaskCompletionSource closed)
         : MemoryStream(content, writable: false)
     {

@@ -14,7 +14,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Peers;
 
-/// <summary>Links between agents: what is said arrives, in order, from whom the session says, across breaks.</summary>
+/// <summary>Links between agents deliver messages in order, with the authenticated sender, across reconnects.</summary>
 public sealed class PeerTransportTests : TestOverTls
 {
     [Fact]
@@ -116,7 +116,7 @@ public sealed class PeerTransportTests : TestOverTls
     [RequiresTool("iptables", "ss", AsRoot = true)]
     public async Task Bids_come_once_over_a_good_line_and_beside_the_link_too_over_a_lossy_one()
     {
-        // A link that is opened anew would lose nothing.
+        // A reopened link would be loss-free.
         PeerOptions patient = new() { PingLimit = TimeSpan.FromSeconds(20) };
         await using PeerNode alice = await PeerNode.StartAsync(await _swarm.PeerAsync("alice"), options: patient);
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
@@ -216,7 +216,7 @@ public sealed class PeerTransportTests : TestOverTls
         from.Transport.Link([to.AsMember]);
     }
 
-    // A thousand at a time: what is faster than the link is dropped, by design.
+    // Batches of a thousand, because a link drops what exceeds its queue.
     private async Task SendAllAsync(PeerNode from, PeerNode to, int count)
     {
         for (int sent = 0; sent < count;)

@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Peers;
 
-/// <summary>Agents that can only dial out are reached through another, by those who mean them alone.</summary>
+/// <summary>Agents that can only make outgoing connections are reached through a relay.</summary>
 public sealed class RelayTests : TestOverTls
 {
     private const int NotRelayed = 1311;

@@ -10,7 +10,7 @@ using static Swarm.IntegrationTests.Fabric.Orders;
 
 namespace Swarm.IntegrationTests.Plugins;
 
-/// <summary>However an activity with a Dask cluster ends, nobody of the cluster is left.</summary>
+/// <summary>No process of a Dask cluster outlives its activity, however that ends.</summary>
 public sealed class DaskEndTests : IAsyncLifetime
 {
     private const string Package = "/usr/lib/python3/dist-packages/distributed/__init__.py";
@@ -79,7 +79,7 @@ public sealed class DaskEndTests : IAsyncLifetime
         Assert.Empty(ProgramsOf(order));
     }
 
-    // A script that says who it is, its worker and its scheduler, and then does this.
+    // A script that writes the PIDs of itself, its worker and its scheduler, and then runs the given line.
     private RunOrder Order(string last, TimeSpan? limit = null)
     {
         _site.Write("say.py", $$"""

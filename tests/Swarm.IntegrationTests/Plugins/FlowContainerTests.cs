@@ -9,7 +9,7 @@ using static Swarm.IntegrationTests.Fabric.Orders;
 
 namespace Swarm.IntegrationTests.Plugins;
 
-/// <summary>Flows whose programs are in containers, with what their images have and nothing of the host.</summary>
+/// <summary>Workflow engines in containers, which see only their image.</summary>
 public sealed class FlowContainerTests : IAsyncLifetime, IDisposable
 {
     private const string Image = "alpha://image.tar";
@@ -27,7 +27,7 @@ public sealed class FlowContainerTests : IAsyncLifetime, IDisposable
         tar -C r -cf image.tar .
         """;
 
-    // A place for this machine's programs, which are there read-only, and for nothing else of it.
+    // An empty image with a mount point for the host's programs, which are mounted read-only.
     private const string EngineImage = """
         set -e; mkdir -p r/usr r/tmp; for d in bin lib lib64; do ln -s usr/$d r/$d; done; tar -C r -cf image.tar .
         """;
@@ -81,7 +81,7 @@ public sealed class FlowContainerTests : IAsyncLifetime, IDisposable
         Assert.Equal("1\n1\n", Made(site, order));
     }
 
-    // Most tools name an image of their own, for which there is no docker inside.
+    // Most tools name their own image, but there is no docker inside the container.
     [RequiresTool("podman", "runc", "cwltool")]
     public async Task A_cwl_tool_is_in_a_container_in_the_place_of_its_own()
     {

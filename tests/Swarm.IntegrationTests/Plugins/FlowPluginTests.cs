@@ -14,7 +14,7 @@ namespace Swarm.IntegrationTests.Plugins;
 
 public sealed class FlowPluginTests : IAsyncLifetime
 {
-    // The one that Debian's packages belong to; another may be first on PATH.
+    // The interpreter that has Debian's packages; another may come first on PATH.
     private static readonly (string, string) s_python = ("python", "/usr/bin/python3");
 
     private readonly TestNet _net = TestNet.Create();
@@ -93,7 +93,7 @@ public sealed class FlowPluginTests : IAsyncLifetime
         Assert.Equal("328350", Made(order, "x"));
     }
 
-    // Each of them is in a sandbox of its own, and nobody else is in their network.
+    // Each process has its own sandbox, and they share a private network.
     [RequiresTool("/usr/lib/python3/dist-packages/distributed/__init__.py", "bwrap", "nsenter")]
     public async Task A_dask_cluster_in_a_sandbox_reaches_itself_and_nobody_else()
     {
@@ -130,7 +130,7 @@ public sealed class FlowPluginTests : IAsyncLifetime
             "dask", ["sh"], null, ("count", "1"), ("scheduler", "tcp://127.0.0.1:1"), (CommonOptions.Sandbox, "yes"))));
 
         Assert.Equal(ErrorCode.CannotStart, failed.Code);
-        Assert.Contains("leave the option scheduler out", failed.Message, StringComparison.Ordinal);
+        Assert.Contains("remove the option scheduler", failed.Message, StringComparison.Ordinal);
     }
 
     [RequiresTool("/usr/lib/python3/dist-packages/distributed/__init__.py")]
@@ -160,7 +160,7 @@ public sealed class FlowPluginTests : IAsyncLifetime
                 open(os.environ["SEEN"]).readline()
             """);
 
-        // The second finds it as the first did.
+        // The second run finds the cluster unchanged.
         foreach (int tasks in (int[])[5, 3])
         {
             RunOrder order = await RunUntilToldAsync(

@@ -97,7 +97,7 @@ public sealed class FunctionPluginTests : IAsyncLifetime
         return site.Read($"campaigns/{order.Activity.Campaign}/call/result.json");
     }
 
-    // The program is the assembly of these tests, published as somebody else's would be.
+    // The program is this test assembly, published like a user's.
     private static ActivitySpec Call(TestSite site, params (string Key, string Value)[] options)
     {
         string tests = typeof(FunctionTarget).Assembly.Location;

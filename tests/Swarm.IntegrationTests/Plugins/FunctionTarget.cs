@@ -1,6 +1,6 @@
 namespace Swarm.IntegrationTests.Plugins;
 
-/// <summary>What tests call by its name in another process, where nothing but .NET itself is.</summary>
+/// <summary>Functions that tests call by name in another process, which has only the .NET runtime.</summary>
 internal static class FunctionTarget
 {
     private static readonly TimeSpan s_later = TimeSpan.FromMilliseconds(300);

@@ -3,7 +3,7 @@ using Swarm.Plugins;
 
 namespace Swarm.IntegrationTests.Plugins;
 
-/// <summary>A site's own plugin, as the README of Swarm.Plugins has it: loaded from this very assembly.</summary>
+/// <summary>The site plugin from the README of Swarm.Plugins, loaded from this assembly.</summary>
 public sealed class GreetPlugin : IActivityPlugin
 {
     public string Name => "greet";

@@ -9,8 +9,7 @@ using static Swarm.IntegrationTests.Fabric.Orders;
 
 namespace Swarm.IntegrationTests.Plugins;
 
-/// <summary>One activity, one command, many elements: what is done is not done again, and nothing old is believed.
-/// </summary>
+/// <summary>The map plugin: completed elements are not rerun, and stale results are not reused.</summary>
 public sealed class MapPluginTests : IAsyncLifetime
 {
     private readonly TestNet _net = TestNet.Create();

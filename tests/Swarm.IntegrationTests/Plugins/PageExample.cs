@@ -2,13 +2,13 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Plugins;
 
-/// <summary>The programs that docs/plugins.md shows: what is written there is what is tried.</summary>
+/// <summary>Extracts examples from the documentation, so that they are tested as written.</summary>
 internal static class PageExample
 {
     /// <summary>The program whose first comment begins with a name.</summary>
     internal static string Of(string name) => Of("docs/plugins.md", "bash", $"#!/bin/bash\n# {name}");
 
-    /// <summary>What a page shows of a language, and how it begins.</summary>
+    /// <summary>Returns the code block of a page that has this language and starts with this text.</summary>
     internal static string Of(string path, string language, string words)
     {
         string folder = AppContext.BaseDirectory;

@@ -11,7 +11,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Plugins;
 
-/// <summary>Plugins that a site brings as files, run by an agent's runner.</summary>
+/// <summary>Plugins loaded from files and run by an agent's runner.</summary>
 public sealed class PluginFileTests : IAsyncLifetime, IDisposable
 {
     private readonly TempFolder _files = new();
@@ -40,9 +40,9 @@ public sealed class PluginFileTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [InlineData("kill -9 $$", ErrorCode.PluginFailed, "signal 9")]
-    [InlineData("head -c 300000 /dev/urandom", ErrorCode.PluginFailed, "did not say how it ended")]
-    [InlineData("yes '{\"done\":' | head -c 3000000", ErrorCode.PluginFailed, "did not say how it ended")]
-    [InlineData("echo '{\"done\":true}'; echo oh >&2; exit 3", ErrorCode.PluginFailed, "code 3; its last words: oh")]
+    [InlineData("head -c 300000 /dev/urandom", ErrorCode.PluginFailed, "did not report a result")]
+    [InlineData("yes '{\"done\":' | head -c 3000000", ErrorCode.PluginFailed, "did not report a result")]
+    [InlineData("echo '{\"done\":true}'; echo oh >&2; exit 3", ErrorCode.PluginFailed, "code 3; last output: oh")]
     [InlineData("echo '{\"failed\":\"no beam\",\"code\":\"TransferFailed\"}'", ErrorCode.TransferFailed, "no beam")]
     [InlineData("echo '[1]'; echo '{\"failed\":\"no beam\",\"code\":\"None\"}'", ErrorCode.PluginFailed, "no beam")]
     [InlineData("trap '' TERM; while :; do sleep 1; done", ErrorCode.TimedOut, "limit of 1 s")]
@@ -143,7 +143,7 @@ public sealed class PluginFileTests : IAsyncLifetime, IDisposable
             Assert.Throws<SwarmException>(() => PluginFile.Load(path)).Message;
     }
 
-    // This assembly with another number where it names the contract: a reference begins with its major version.
+    // Patches the contract version in a copy of this assembly. An assembly reference starts with its major version.
     private string BuiltFor(byte contract)
     {
         byte[] image = File.ReadAllBytes(typeof(GreetPlugin).Assembly.Location);

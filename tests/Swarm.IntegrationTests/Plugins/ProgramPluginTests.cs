@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Plugins;
 
-/// <summary>What programs as plugins are asked beside their runs, and what their answers do.</summary>
+/// <summary>The check, attach and cancel requests of program plugins.</summary>
 public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
 {
     private const string Describes = """echo '{"description":"d","answers":["check","attach"]}'""";
@@ -54,10 +54,10 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData("trap '' TERM; while :; do sleep 1; done", "no answer in time")]
+    [InlineData("trap '' TERM; while :; do sleep 1; done", "timed out")]
     [InlineData("head -c 300000 /dev/urandom", "exit code 0")]
     [InlineData("kill -9 $$", "signal 9")]
-    [InlineData("echo '{\"refused\":[]}'; echo no beam >&2; exit 3", "exit code 3; its last words: no beam")]
+    [InlineData("echo '{\"refused\":[]}'; echo no beam >&2; exit 3", "exit code 3; last output: no beam")]
     public async Task A_program_that_does_not_say_whether_it_accepts_fails_its_attempt_alone(string line, string says)
     {
         TestSite site = await AddAsync(("check", line), ("run", Makes));
@@ -66,7 +66,7 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
         ActivityOutcome.Failed failed = await bad;
 
         Assert.Equal(ErrorCode.PluginFailed, failed.Code);
-        Assert.Contains($"did not say whether it accepts this: {says}", failed.Message, StringComparison.Ordinal);
+        Assert.Contains($"did not report whether it accepts the activity: {says}", failed.Message, StringComparison.Ordinal);
         Assert.Equal(["describe", "check"], Calls());
     }
 
@@ -152,7 +152,7 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
 
     private RunOrder Second => Orders.Of(_graph, "job", attempt: 2);
 
-    // What each question is answered with is a line of shell; each call leaves a line with the handle it got.
+    // Each request is handled by a line of shell. Each call is recorded with the handle that it received.
     private async Task<TestSite> AddAsync(params (string Question, string Line)[] answers)
     {
         string cases = string.Join('\n', answers.Select(answer => $"{answer.Question}) {answer.Line} ;;"));
@@ -176,7 +176,7 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
 
     private string[] Calls() => File.ReadAllLines(_files.Below("calls"));
 
-    // What a process leaves that was killed while the program ran.
+    // Writes the state of a process that was killed while the program ran.
     private string Leave()
     {
         AgentFolders folders = new(_files.Below("root"));

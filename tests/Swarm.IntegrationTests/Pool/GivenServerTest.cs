@@ -10,7 +10,9 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Pool;
 
-/// <summary>The base of tests of a pool at a plain nats-server, which the test may also change directly.</summary>
+/// <summary>
+/// Base class for tests of the log at an external nats-server, which the test may also change directly.
+/// </summary>
 public abstract class GivenServerTest : IAsyncLifetime, IDisposable
 {
     protected const string LogStream = "SWARM_LOG_main";

@@ -5,7 +5,7 @@ using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Pool;
 
-/// <summary>The log of a swarm that lives in one process; each agent sees it through a pool of its own.</summary>
+/// <summary>An in-process log that several agents share.</summary>
 public sealed class InMemoryLog
 {
     private readonly Lock _gate = new();
@@ -75,7 +75,7 @@ public sealed class InMemoryLog
     private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }
 
-/// <summary>One agent's view of a log in memory.</summary>
+/// <summary>One agent's access to an in-memory log.</summary>
 internal sealed class InMemoryJobPool(InMemoryLog log, AgentId self) : IEventLog
 {
     public bool IsConnected => true;

@@ -3,7 +3,7 @@ using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Pool;
 
-/// <summary>The contract, kept by the log in memory.</summary>
+/// <summary>The event log contract, for the in-memory log.</summary>
 public sealed class InMemoryJobPoolTests : JobPoolContract
 {
     private readonly InMemoryLog _log = new();

@@ -5,7 +5,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Pool;
 
-/// <summary>What every job pool promises, whatever it is made of.</summary>
+/// <summary>The contract of every event log implementation.</summary>
 public abstract class JobPoolContract : IAsyncLifetime, IDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
@@ -17,7 +17,7 @@ public abstract class JobPoolContract : IAsyncLifetime, IDisposable
 
     protected CancellationToken Ct => _limit.Token;
 
-    /// <summary>The pool as one agent sees it; all agents of a test see one log.</summary>
+    /// <summary>Opens the log as an agent. All agents of a test share one log.</summary>
     internal abstract Task<IEventLog> PoolOfAsync(AgentId agent);
 
     public abstract Task InitializeAsync();

@@ -21,7 +21,7 @@ using Xunit;
 
 namespace Swarm.IntegrationTests.Pool;
 
-/// <summary>The contract, kept by NATS, and what only a broker in another process can do to a pool.</summary>
+/// <summary>The event log contract for JetStream, and the faults of an external broker process.</summary>
 public sealed class NatsJobPoolTests : JobPoolContract
 {
     private const string LogStream = "SWARM_LOG_s1";
@@ -57,7 +57,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
         await base.DisposeAsync();
     }
 
-    // The last of many appends that overlap waits until the disk has taken each of the others.
+    // The last of many concurrent appends waits until all the others are on disk.
     internal override async Task<IEventLog> PoolOfAsync(AgentId agent) =>
         await OpenAsync(agent, new PoolOptions { AppendLimit = TimeSpan.FromSeconds(30) });
 
@@ -393,7 +393,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
         StreamUndo undo = new(_broker!.Access!.StoreFolder!);
         undo.Save(LogStream);
 
-        // As nats-server leaves it when it dies after it has emptied the file that it is about to write.
+        // The state that nats-server leaves if it dies after truncating the file that it is about to write.
         string definition = Definitions().Single(path => path.Contains($"/{LogStream}/", StringComparison.Ordinal));
         await File.WriteAllTextAsync(definition, "", Ct);
         Assert.Equal(0, Libc.Kill(_broker.Pid!.Value, Libc.SignalKill));
@@ -534,7 +534,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
         return pool;
     }
 
-    // At a broker that others run, and that gives no permissions.
+    // Opens a log at an external broker without permissions.
     private JetStreamEventLog At(NatsServer server, string swarm, AgentId agent, string? mark, string? token = null)
     {
         BrokerDurability durability = BrokerDurability.OfExternal(server.Url, asserted: true, acceptDataLoss: false);
@@ -542,7 +542,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
             new LogLocation(new BrokerAccess(server.Url, token, durability), swarm, agent) { SwarmMarker = mark });
     }
 
-    // At the broker that alice runs. Nobody looks after its disk where it counts as another's.
+    // Opens a log at alice's broker. Its disk is not monitored if it counts as external.
     private async Task<JetStreamEventLog> AtOwnAsync(string? mark, bool isOwn = true)
     {
         BrokerAccess access = await _state!.AccessAsync(_broker!, Alice.Text);
@@ -563,7 +563,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
     private DateTime[] DefinitionTimes() =>
         [.. Definitions().Order(StringComparer.Ordinal).Select(File.GetLastWriteTimeUtc)];
 
-    // Who runs the broker founds: the others may not make the log.
+    // The broker's owner founds the log; the others may not create it.
     private async Task<JetStreamEventLog> OpenAsync(AgentId agent, PoolOptions options)
     {
         if (agent != Alice && _pools.Count == 0)
@@ -586,7 +586,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
         return pool;
     }
 
-    // As any agent may: the broker lets all write to the object store.
+    // Any agent can do this, because all may write to the object store.
     private async Task OverwriteAsync(NatsConnection connection, Digest name, Digest? said = null)
     {
         const string Store = "$O.SWARM_BLOBS_s1";
@@ -656,7 +656,7 @@ public sealed class NatsJobPoolTests : JobPoolContract
         return read;
     }
 
-    /// <summary>A clock that is set wrong and runs right.</summary>
+    /// <summary>The system clock with an offset.</summary>
     private sealed class ShiftedTime(TimeSpan ahead) : TimeProvider
     {
         public override DateTimeOffset GetUtcNow() => System.GetUtcNow() + ahead;

@@ -7,10 +7,10 @@ using Swarm.Protocol;
 
 namespace Swarm.IntegrationTests.Pool;
 
-/// <summary>Entries and campaigns to put into a pool.</summary>
+/// <summary>Log entries and campaigns for tests.</summary>
 internal static class PoolEntries
 {
-    /// <summary>A well-formed key that nobody signs with.</summary>
+    /// <summary>A well-formed key that is never used for signing.</summary>
     public static PublicKey Key { get; } = new([4, .. new byte[64]]);
 
     /// <summary>An entry that carries a number.</summary>

@@ -16,7 +16,7 @@ public sealed class PoolStreamsTests : GivenServerTest
 {
     private const string NoJetStream = "jetstream: disabled";
 
-    /// <summary>A server that reads its users anew has no streams for a moment, whoever asks.</summary>
+    /// <summary>A server that reloads its users briefly has no streams for any client.</summary>
     [RequiresTool("nats-server")]
     public async Task A_broker_that_says_for_a_moment_that_it_keeps_no_streams_is_asked_again()
     {

@@ -8,7 +8,7 @@ namespace Swarm.IntegrationTests.Support;
 /// <summary>Connects tests to a broker.</summary>
 internal static class BrokerClients
 {
-    /// <summary>How an agent reaches a server that others run.</summary>
+    /// <summary>The settings for an external server.</summary>
     public static BrokerAccess AccessTo(string url) => new(url, Token: null, BrokerDurability.LossAccepted("a test"));
 
     /// <summary>A plain client with an agent's certificate and inbox, not yet connected.</summary>

@@ -79,7 +79,7 @@ public sealed class NatsServer : IAsyncDisposable
     /// <summary>Starts it again: same ports, same store.</summary>
     public Task RestartAsync() => LaunchAsync();
 
-    /// <summary>Freezes the process: its connections stay open and silent. It stands still when this returns.</summary>
+    /// <summary>Freezes the process; its connections stay open. It has stopped when this returns.</summary>
     public void Pause()
     {
         const int byProcessId = 1;
@@ -93,7 +93,6 @@ public sealed class NatsServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Lets a frozen process go on.</summary>
     public void Resume()
     {
         Signal(Sigcont);
