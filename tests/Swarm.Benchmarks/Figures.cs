@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace Swarm.Benchmarks;
 
-/// <summary>Every figure of a run by its name: printed as it comes, written as flat JSON at the end.</summary>
+/// <summary>Collects a run's metrics by name: printed as they arrive, and written as flat JSON at the end.</summary>
 internal sealed class Figures(TextWriter output)
 {
     private static readonly JsonSerializerOptions s_indented = new() { WriteIndented = true };
@@ -15,10 +15,10 @@ internal sealed class Figures(TextWriter output)
     /// <summary>How many parts could not be measured.</summary>
     internal int Missed { get; private set; }
 
-    /// <summary>Keeps a figure that was printed already.</summary>
+    /// <summary>Records a metric without printing it.</summary>
     internal void Keep(string name, double value) => _values[name] = value;
 
-    /// <summary>Keeps and prints a figure.</summary>
+    /// <summary>Records and prints a metric.</summary>
     internal void Add(string name, double value, string unit)
     {
         Keep(name, value);
@@ -26,14 +26,14 @@ internal sealed class Figures(TextWriter output)
         output.WriteLine($"  {name,-48} {text,14} {unit}");
     }
 
-    /// <summary>Says that a part could not be measured: its figures are absent, and the run has failed.</summary>
+    /// <summary>Reports a part that could not be measured. Its metrics are omitted, and the run fails.</summary>
     internal void Miss(string part, string why)
     {
         Missed++;
         output.WriteLine($"  not measured ({part}): {why}");
     }
 
-    /// <summary>Prints a line between figures.</summary>
+    /// <summary>Prints a line of text.</summary>
     internal void Say(string text) => output.WriteLine(text);
 
     internal string ToJson() => JsonSerializer.Serialize(_values, s_indented) + "\n";

@@ -10,9 +10,10 @@ using Swarm.Benchmarks.Selection;
 using Swarm.Benchmarks.Sites;
 using Swarm.Simulation.Disasters;
 
-// NAME [--json FILE]: runs a group of measurements, prints its table and writes every figure as flat JSON.
-// lab, selection and sites --only PART,...: only the parts whose names contain one of these. lab --agents N: with
-// others than 30. overlay --data FOLDER: also on the measured latencies of a folder.
+// NAME [--json FILE]: runs a group of benchmarks, prints its table and writes every metric as flat JSON.
+// lab, selection and sites --only PART,...: only the parts whose names contain one of these.
+// lab --agents N: the number of agents (default 30).
+// overlay --data FOLDER: also use the measured latencies in a folder.
 // learn UPDATES: trains the overlay builder dgro-dqn (docs/overlay.md).
 if (args is ["learn", string said] && long.TryParse(said, CultureInfo.InvariantCulture, out long updates))
 {
@@ -28,13 +29,13 @@ SortedDictionary<string, (string Says, Func<Figures, CancellationToken, Task> Ru
 {
     ["activities"] = ("real daemons: activities/s, overhead, latency, memory, against Dask, GNU parallel, snakemake",
         ActivitiesBenchmark.RunAsync),
-    ["core"] = ("the deciding core alone: steps/s, bytes a step, votes and rounds/s, codecs", (figures, _) =>
+    ["core"] = ("the core alone: steps/s, bytes per step, votes and rounds/s, codecs", (figures, _) =>
     {
         CoreBenchmark.Run(figures);
         return Task.CompletedTask;
     }
     ),
-    ["lab"] = ("30 real daemons at 17 sites on three continents: rings, news, crashes, traffic",
+    ["lab"] = ("30 real daemons at 17 sites on three continents: rings, gossip, crashes, traffic",
         (figures, ct) => LabBenchmark.RunAsync(
             part => only.Any(part.Contains), int.Parse(OptionOf("--agents") ?? "30"), figures, ct)),
     ["overlay"] = ("how near the rings come to the lower bound, against published ones; --data FOLDER for measured",
@@ -46,9 +47,9 @@ SortedDictionary<string, (string Says, Func<Figures, CancellationToken, Task> Ru
     ),
     ["policies"] = ("makespans in virtual time: our agents against every other policy on the same workflows",
         PoliciesBenchmark.RunAsync),
-    ["selection"] = ("agreement alone: decisions/s against cryptography alone; ours and SWARM+ under the same harms",
+    ["selection"] = ("agreement alone: decisions/s against cryptography alone; ours and SWARM+ under the same faults",
         (figures, ct) => SelectionBenchmark.RunAsync(part => only.Any(part.Contains), figures, ct)),
-    ["disasters"] = ("virtual time: kills, liars, losses, distances, stalls, with every rule checked", (figures, _) =>
+    ["disasters"] = ("virtual time: crashes, Byzantine members, loss, latency and pauses, fully checked", (figures, _) =>
     {
         DisasterCommand.Measure(figures.Add, figures.Say);
         return Task.CompletedTask;
@@ -108,7 +109,7 @@ finally
 
 if (all.Count + all.Missed == 0)
 {
-    Console.Error.WriteLine($"no part has a name with {string.Join(" or ", only)} in it");
+    Console.Error.WriteLine($"no part name contains {string.Join(" or ", only)}");
     return 2;
 }
 

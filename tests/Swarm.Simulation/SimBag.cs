@@ -2,16 +2,16 @@ using Swarm.Core.Messages;
 
 namespace Swarm.Simulation;
 
-/// <summary>Activities that need nothing of each other, given to a swarm that is complete.</summary>
-/// <param name="Millis">How long each runs.</param>
-/// <param name="AtMicros">When it is submitted.</param>
-/// <param name="Cores">How many cores each agent has.</param>
+/// <summary>A bag of independent activities, submitted after the swarm has formed.</summary>
+/// <param name="Millis">The run time of each.</param>
+/// <param name="AtMicros">The submission time.</param>
+/// <param name="Cores">The cores per agent.</param>
 /// <param name="EveryMicros">
-/// After what time the next campaign of one activity comes; 0 when all activities come at once, in one campaign.
+/// The interval between single-activity campaigns; 0 to submit all activities in one campaign.
 /// </param>
 public sealed record SimBag(int Millis, long AtMicros, int Cores, long EveryMicros = 0)
 {
-    /// <summary>Where alone the activities may run.</summary>
+    /// <summary>The placement of the activities.</summary>
     public Placement Placement { get; init; } = Placement.Anywhere;
 
     /// <summary>The most activities in a batch.</summary>

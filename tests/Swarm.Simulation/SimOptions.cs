@@ -4,51 +4,49 @@ using Swarm.Simulation.Faults;
 
 namespace Swarm.Simulation;
 
-/// <summary>How a run is made from its seed.</summary>
+/// <summary>The options of a simulation run. Anything unspecified is drawn from the seed.</summary>
 public sealed record SimOptions
 {
-    /// <summary>How large it is.</summary>
+    /// <summary>The size ranges.</summary>
     public SimScale Scale { get; init; } = SimScale.Small;
 
     /// <summary>Its faults; null to draw them.</summary>
     public FaultPlan? Plan { get; init; }
 
-    /// <summary>The places, in the drawn plan, of the faults that are kept; null for all.</summary>
+    /// <summary>The indexes of the faults to keep from the plan; null for all.</summary>
     public IReadOnlyCollection<int>? Keep { get; init; }
 
-    /// <summary>Whether nobody cancels a campaign, or has one tried again.</summary>
+    /// <summary>Whether the user never cancels or retries a campaign.</summary>
     public bool IsUserSteady { get; init; }
 
-    /// <summary>How committees agree; null to draw it.</summary>
+    /// <summary>The agreement mode; null to draw it.</summary>
     public AgreementMode? Mode { get; init; }
 
-    /// <summary>What committees do alike; null to draw it, with <see cref="Mode"/>.</summary>
+    /// <summary>The swarm's rules; null to draw them, using <see cref="Mode"/>.</summary>
     public SwarmRules? Rules { get; init; }
 
-    /// <summary>By which rule all agents give work away.</summary>
+    /// <summary>The scheduling policy of all agents.</summary>
     public PolicyKind Policy { get; init; } = PolicyKind.Swarm;
 
-    /// <summary>Whether the agents stand at all sites of FABRIC alike, instead of where it is drawn.</summary>
+    /// <summary>Whether the agents are spread evenly over all FABRIC sites instead of at random.</summary>
     public bool IsAtAllSites { get; init; }
 
-    /// <summary>How hard the agents look for good rings; real ones try ten times as many moves.</summary>
+    /// <summary>The number of moves in a ring search; real agents use ten times as many.</summary>
     public int RingSteps { get; init; } = 1_000;
 
-    /// <summary>One campaign of activities that need nothing, instead of drawn ones; null to draw them.</summary>
+    /// <summary>A bag of independent activities instead of random campaigns; may be null.</summary>
     public SimBag? Bag { get; init; }
 
-    /// <summary>How often agents look at the time while something is decided, in microseconds; null to draw it.
-    /// </summary>
+    /// <summary>The tick interval during consensus, in microseconds; null to draw it.</summary>
     public long? BusyTickMicros { get; init; }
 
-    /// <summary>Whether agents sign as real ones do, which costs most of the time; else signatures cost nothing.
-    /// </summary>
+    /// <summary>Whether to use real signatures, which dominate the run time.</summary>
     public bool HasRealSignatures { get; init; }
 
-    /// <summary>Takes the transcript, line by line; null for nobody.</summary>
+    /// <summary>Receives the transcript; may be null.</summary>
     public Action<string>? Trace { get; init; }
 
-    /// <summary>Whether the transcript has what agents say to each other.</summary>
+    /// <summary>Whether the transcript includes peer messages.</summary>
     public bool WithWords { get; init; }
 
     /// <summary>Fixed agents and campaigns instead of drawn ones; null to draw them.</summary>

@@ -1,9 +1,9 @@
 namespace Swarm.Simulation;
 
-/// <summary>A run went wrong. Its message replays it.</summary>
+/// <summary>A run violated an invariant. The message includes the command that replays it.</summary>
 /// <param name="seed">The seed of the run.</param>
-/// <param name="words">What else it takes to make the same run again.</param>
-/// <param name="what">What must not be.</param>
+/// <param name="words">The other flags that reproduce the run.</param>
+/// <param name="what">The violation.</param>
 public sealed class SimulationException(ulong seed, string words, string what) : Exception(
     $"seed {seed}: {what} "
     + $"(replay: dotnet run -c Release --project tests/Swarm.Simulation -- --seed {seed}{words} --trace)");

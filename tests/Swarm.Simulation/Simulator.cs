@@ -7,8 +7,8 @@ using Swarm.Simulation.Rooms;
 namespace Swarm.Simulation;
 
 /// <summary>
-/// A whole swarm in one thread: the shipped core, one queue ordered by time, one seed. The same seed gives the same
-/// run, to the last message.
+/// A deterministic simulation of a swarm of production cores in one thread. The same seed gives the same run, message
+/// for message.
 /// </summary>
 public sealed class Simulator
 {
@@ -18,8 +18,8 @@ public sealed class Simulator
     private readonly SimWorld _world;
 
     /// <summary>Draws a swarm, its work and its faults.</summary>
-    /// <param name="seed">Where all its randomness comes from.</param>
-    /// <param name="options">How large it is, and what is known of its faults.</param>
+    /// <param name="seed">The random seed.</param>
+    /// <param name="options">The size and any fixed settings.</param>
     public Simulator(ulong seed, SimOptions? options = null)
     {
         options ??= new SimOptions();
@@ -39,7 +39,7 @@ public sealed class Simulator
     /// <summary>Its faults.</summary>
     public FaultPlan Plan { get; }
 
-    /// <summary>How many inputs were stepped; the pauses between them are not counted.</summary>
+    /// <summary>The number of inputs processed, without idle steps.</summary>
     public long Steps => _world.Steps;
 
     /// <summary>How many messages were sent between agents.</summary>
@@ -54,7 +54,7 @@ public sealed class Simulator
     /// <summary>How many activities there are.</summary>
     public int Activities => _world.Activities;
 
-    /// <summary>How many decisions stand in the log.</summary>
+    /// <summary>The number of applied decisions.</summary>
     public int Decisions => _watch.Decisions;
 
     /// <summary>How many slots were opened while an earlier one of the bucket was.</summary>
@@ -72,16 +72,16 @@ public sealed class Simulator
     /// <summary>How many activities were completed with an earlier result.</summary>
     public int Reused => _watch.Resume?.Reused ?? 0;
 
-    /// <summary>How many members were cut out of the swarm, rightly.</summary>
+    /// <summary>The number of members removed from a view.</summary>
     public int Cuts => _watch.Cuts;
 
     /// <summary>The active protocol version.</summary>
     public int Protocol => _watch.Protocol;
 
-    /// <summary>How often a run was taken back, as each process tells it.</summary>
+    /// <summary>The number of revocations, summed over all processes.</summary>
     public int Revocations => _watch.Revocations;
 
-    /// <summary>How many silent proposers were replaced, as each process counts them.</summary>
+    /// <summary>The number of ballot timeouts, summed over all processes.</summary>
     public int RoundTimeouts => _watch.RoundTimeouts;
 
     /// <summary>The virtual time that went by, in microseconds.</summary>
@@ -92,9 +92,7 @@ public sealed class Simulator
         entry => $"{entry.Sequence} {entry.Author} {entry.BrokerMicros} {entry.Event.GetType().Name}"))));
 
     /// <summary>Runs until all faults are over and all campaigns have ended.</summary>
-    /// <exception cref="SimulationException">
-    /// Something happened that must not, or nothing happened that must.
-    /// </exception>
+    /// <exception cref="SimulationException">A safety or liveness check failed.</exception>
     public void Run()
     {
         _world.Begin();
@@ -118,8 +116,8 @@ public sealed class Simulator
         }
     }
 
-    /// <summary>Lets time go by after the end.</summary>
-    /// <exception cref="SimulationException">Something happened that must not.</exception>
+    /// <summary>Advances virtual time.</summary>
+    /// <exception cref="SimulationException">An invariant was violated.</exception>
     public void Rest(long micros)
     {
         for (long end = _world.Clock.Now + micros; _world.Clock.Now < end;)
@@ -132,19 +130,19 @@ public sealed class Simulator
     {
         try
         {
-            Invariant.That(_world.Clock.Step(), "something is always left to happen");
+            Invariant.That(_world.Clock.Step(), "the event queue is never empty");
         }
         catch (InvariantViolationException bug)
         {
-            throw _watch.Wrong($"the core stops itself: {bug.Message} {FirstFrame(bug)}");
+            throw _watch.Wrong($"the core violated an invariant: {bug.Message} {FirstFrame(bug)}");
         }
         catch (Exception bug) when (bug is not SimulationException)
         {
-            throw _watch.Wrong($"the core breaks: {bug.GetType().Name}: {bug.Message} {FirstFrame(bug)}");
+            throw _watch.Wrong($"the core threw: {bug.GetType().Name}: {bug.Message} {FirstFrame(bug)}");
         }
     }
 
-    /// <summary>The swarm, to be measured.</summary>
+    /// <summary>The simulated swarm, for measurements.</summary>
     internal SimWorld World => _world;
 
     private bool IsOver =>

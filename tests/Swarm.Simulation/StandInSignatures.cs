@@ -4,8 +4,8 @@ using Swarm.Core.Verification;
 namespace Swarm.Simulation;
 
 /// <summary>
-/// Keys and signatures that cost next to nothing, for where only the deciding is looked at: a signature is a digest
-/// over the public key and the statement. Anybody could make one; no simulated liar does.
+/// Cheap fake keys and signatures for tests of the core: a signature is a digest of the public key and the statement.
+/// They are forgeable, but the simulation does not exploit that.
 /// </summary>
 public sealed class StandInSignatures : ISignatureVerifier
 {
@@ -16,7 +16,7 @@ public sealed class StandInSignatures : ISignatureVerifier
         return new PublicKey([4, .. half, .. half]);
     }
 
-    /// <summary>The signature of an agent under a statement: as long as a real one.</summary>
+    /// <summary>Signs a statement. The signature has the length of a real one.</summary>
     public static ReadOnlyMemory<byte> Sign(AgentId agent, Digest statement) => Sign(KeyOf(agent), statement);
 
     /// <inheritdoc/>

@@ -3,9 +3,9 @@ using Swarm.Simulation.Rooms;
 
 namespace Swarm.Simulation;
 
-/// <summary>Writes down a run so that a person can read it: who says what to whom, and what the log holds.</summary>
-/// <param name="write">Takes one line.</param>
-/// <param name="withWords">Whether what agents say to each other is written too, not only the log.</param>
+/// <summary>Writes a readable trace of a run: log entries, events and, optionally, peer messages.</summary>
+/// <param name="write">Receives each line.</param>
+/// <param name="withWords">Whether to include peer messages.</param>
 internal sealed class Transcript(Action<string> write, bool withWords)
 {
     private string _lastWord = "";
@@ -22,7 +22,7 @@ internal sealed class Transcript(Action<string> write, bool withWords)
             return;
         }
 
-        string said = $"{from.Self} says: {Words.Of(word.Message)}";
+        string said = $"{from.Self} sends: {Words.Of(word.Message)}";
         if (said != _lastWord)
         {
             Line(now, $"   {said}");
@@ -35,12 +35,12 @@ internal sealed class Transcript(Action<string> write, bool withWords)
     {
         string? what = seen switch
         {
-            AgentEvent.RoundTimedOut late => $"gives up on ballot {late.Ballot} of slot {late.Slot}",
+            AgentEvent.RoundTimedOut late => $"times out in ballot {late.Ballot} of slot {late.Slot}",
             AgentEvent.RoundDecided decided =>
                 $"sees slot {decided.Slot} decided in ballot {decided.Ballot} after {decided.Micros} us",
             AgentEvent.EntryIgnored ignored => $"ignores entry {ignored.Sequence}: {ignored.Why}",
-            AgentEvent.MemberBanned barred => $"sees {barred.Proof.First.Voter} barred",
-            AgentEvent.PeerMisbehaved misbehaved => $"blames {misbehaved.Peer}: {misbehaved.Why}",
+            AgentEvent.MemberBanned barred => $"sees {barred.Proof.First.Voter} banned",
+            AgentEvent.PeerMisbehaved misbehaved => $"accuses {misbehaved.Peer}: {misbehaved.Why}",
             AgentEvent.ResultRefused refused => $"sees attempt {refused.Attempt} of {refused.Activity} refused",
             AgentEvent.ViewChanged changed =>
                 $"is in epoch {changed.View.Epoch}: {Join(changed.View.Members.Select(member => member.Key))}",

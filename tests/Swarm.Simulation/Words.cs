@@ -3,24 +3,24 @@ using Swarm.Core.Views;
 
 namespace Swarm.Simulation;
 
-/// <summary>Says in a line what goes into a core and what comes out of it.</summary>
+/// <summary>Formats the inputs and effects of a core as single lines.</summary>
 internal static class Words
 {
     private const int MaxItems = 8;
 
     internal static string Of(AgentInput input) => input switch
     {
-        AgentInput.Tick => "time passes",
-        AgentInput.Idle => "nothing else waits",
-        AgentInput.CaughtUp => "the log was read to its end",
-        AgentInput.Peer peer => $"{peer.From} says: {Of(peer.Message)}",
+        AgentInput.Tick => "tick",
+        AgentInput.Idle => "idle",
+        AgentInput.CaughtUp => "caught up with the log",
+        AgentInput.Peer peer => $"{peer.From} sends: {Of(peer.Message)}",
         AgentInput.LogEntryRead entry => $"entry {entry.Sequence} of {entry.Author}: {Of(entry.Event)}",
         AgentInput.AppendCompleted answered => $"append {answered.Number}: {answered.Outcome}",
         AgentInput.RingsComputed { Finding: var finding } =>
             $"{Of(finding.Proposal)} of {finding.By}: {finding.Diameter} us measured {finding.Problem}",
         AgentInput.RunAdvanced run => $"{Of(run.Report)}",
         AgentInput.RunEnded run => $"{Of(run.Result)}",
-        AgentInput.Operator command => $"the operator wants: {command.Command}",
+        AgentInput.Operator command => $"operator command: {command.Command}",
         _ => input.ToString(),
     };
 
@@ -36,20 +36,20 @@ internal static class Words
         Effect.Observe { Event: AgentEvent.CampaignAccepted accepted } => $"see campaign {accepted.Graph.Id} accepted",
         Effect.Observe { Event: AgentEvent.CampaignChanged changed } => $"see {Of(changed.Change)}",
         Effect.ComputeRings arrange =>
-            arrange.Task.Proposal is { } proposal ? $"weigh {Of(proposal)}" : "look for better rings",
+            arrange.Task.Proposal is { } proposal ? $"evaluate {Of(proposal)}" : "search for better rings",
         Effect.Observe { Event: AgentEvent.RingsInstalled installed } => $"see {Of(installed.Rings)} installed",
         Effect.Observe observe => $"see {observe.Event}",
-        Effect.Send send => $"tell {send.To}: {Of(send.Message)}",
+        Effect.Send send => $"send to {send.To}: {Of(send.Message)}",
         _ => effect.ToString(),
     };
 
     internal static string Of(PeerMessage message) => message switch
     {
-        PeerMessage.Heartbeat { Echo: 0 } beat => $"beat {beat.Number}, read to {beat.AppliedSequence}",
-        PeerMessage.Heartbeat beat => $"heard beat {beat.Echo}, read to {beat.AppliedSequence}",
-        PeerMessage.Suspected { Silent: var silent } => $"hear no more of {string.Join(", ", silent)}",
+        PeerMessage.Heartbeat { Echo: 0 } beat => $"heartbeat {beat.Number}, applied up to {beat.AppliedSequence}",
+        PeerMessage.Heartbeat beat => $"reply to heartbeat {beat.Echo}, applied up to {beat.AppliedSequence}",
+        PeerMessage.Suspected { Silent: var silent } => $"suspect {string.Join(", ", silent)}",
         PeerMessage.BidSubmitted { Bid: var bid, IsPassedOver: var isPassedOver } =>
-            $"{(isPassedOver ? "wait in vain with " : "")}bid {bid.Number} for {bid.Items.Count} in bucket "
+            $"{(isPassedOver ? "passed over: " : "")}bid {bid.Number} for {bid.Items.Count} in bucket "
             + $"{bid.Epoch}.{bid.Bucket}, room for {bid.BudgetMilliCores} millicores, basis {bid.Basis}",
         PeerMessage.Proposal proposal =>
             $"propose {proposal.Slot} in ballot {proposal.Ballot}, basis {proposal.Basis}: {Of(proposal.Batch)}",
@@ -60,10 +60,10 @@ internal static class Words
             $"vote {vote.Phase} {vote.Batch.Short} for {vote.Slot} in ballot {vote.Ballot}",
         PeerMessage.BallotChanged { Change: var change } =>
             $"enter ballot {change.Ballot} of {change.Slot}, locked on {change.Lock?.Batch.Short ?? "nothing"}",
-        PeerMessage.LatencyReport told => $"tell {told.Indexes.Count} latencies",
+        PeerMessage.LatencyReport told => $"report {told.Indexes.Count} latencies",
         PeerMessage.RingsProposed { Rings: var rings } => $"propose {Of(rings)}",
         PeerMessage.RingsVoted { Vote: var vote } => $"vote for rings {vote.Rings.Short}",
-        PeerMessage.Gossiped passed => $"pass on word {passed.Number} of {passed.Origin}: {Of(passed.Payload)}",
+        PeerMessage.Gossiped passed => $"gossip {passed.Number} of {passed.Origin}: {Of(passed.Payload)}",
         PeerMessage.ViewProposed cut => $"vote for view {cut.Vote.Epoch}, {cut.Vote.View.Short}",
         _ => message.ToString(),
     };
@@ -75,14 +75,14 @@ internal static class Words
         LogEntry.ViewInstalled installed =>
             $"view {Of(installed.View)} by {installed.Evidence.Count} votes, claim {installed.LossClaim}",
         LogEntry.RingsInstalled installed => $"{Of(installed.Rings)} by {installed.Evidence.Count} votes",
-        LogEntry.MemberBanned barred => $"{barred.Proof.First.Voter} is shown to lie in {barred.Proof.First.Slot}",
-        LogEntry.LossClaimed claimed => $"in view {claimed.Epoch} are lost: {string.Join(' ', claimed.Absent)}",
+        LogEntry.MemberBanned barred => $"{barred.Proof.First.Voter} equivocated in {barred.Proof.First.Slot}",
+        LogEntry.LossClaimed claimed => $"loss claim in view {claimed.Epoch}: {string.Join(' ', claimed.Absent)}",
         LogEntry.CampaignSubmitted submitted =>
             $"campaign {submitted.Graph.Id} of {submitted.Graph.Activities.Count} activities",
         LogEntry.Assigned assigned =>
             $"{assigned.Slot} decided in ballot {assigned.Certificate.Ballot} by "
             + $"{assigned.Certificate.Commits.Count} votes: {Of(assigned.Batch)}",
-        LogEntry.Running { Runs.Count: 0 } => "a sign of life",
+        LogEntry.Running { Runs.Count: 0 } => "no-op",
         LogEntry.Running running => Some(running.Runs, Of),
         LogEntry.Finished finished => Some(finished.Runs, Of),
         _ => entry.ToString(),
@@ -90,7 +90,7 @@ internal static class Words
 
     private static string Of(Batch batch) => batch.Items.Count == 0 ? "nothing" : Some(
         batch.Items,
-        item => $"{item.Activity}#{item.Attempt} {(item.IsRevocation ? "taken back" : $"to {item.Winner}")}");
+        item => $"{item.Activity}#{item.Attempt} {(item.IsRevocation ? "revoked" : $"to {item.Winner}")}");
 
     private static string Of(RingProposal rings) =>
         $"rings {rings.Epoch}.{rings.Generation} of diameter {rings.Diameter} us, bound {rings.Bound} us";
@@ -108,7 +108,7 @@ internal static class Words
     {
         ActivityOutcome.Succeeded => "succeeded",
         ActivityOutcome.Failed failed => $"failed: {failed.Code} {failed.Message}",
-        ActivityOutcome.Released released => $"handed back: {released.Code} {released.Message}",
+        ActivityOutcome.Released released => $"released: {released.Code} {released.Message}",
         _ => throw Invariant.Unreachable(result.Outcome),
     };
 

@@ -9,7 +9,7 @@ internal static class Workload
     private const int LongestMillis = 1_200;
     private const int LimitMillis = 5_000;
 
-    /// <summary>A random graph of activities, some of which read what others leave.</summary>
+    /// <summary>A random DAG in which some activities read the outputs of others.</summary>
     internal static LogEntry.CampaignSubmitted Draw(Rng rng, int number, int activities)
     {
         int mostParents = 1 + (int)rng.Below(3);
@@ -23,7 +23,7 @@ internal static class Workload
         return new LogEntry.CampaignSubmitted(graph, Digest.Of([(byte)number]));
     }
 
-    /// <summary>Activities that need nothing of each other and run equally long.</summary>
+    /// <summary>Independent activities of equal length.</summary>
     internal static LogEntry.CampaignSubmitted Bag(int number, int activities, SimBag bag)
     {
         ActivitySpec[] specs =

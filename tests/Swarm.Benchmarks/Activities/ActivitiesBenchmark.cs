@@ -6,7 +6,7 @@ using Activity = Swarm.Sdk.Activity;
 
 namespace Swarm.Benchmarks.Activities;
 
-/// <summary>What users wait for, on real daemons with a durable broker.</summary>
+/// <summary>Throughput, latency and memory of real agents with a durable broker.</summary>
 internal static class ActivitiesBenchmark
 {
     private const int Warm = 1_000;
@@ -18,7 +18,7 @@ internal static class ActivitiesBenchmark
     private const int Large = 100_000;
     private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(30);
 
-    // Until then the runtime compiles what the start made hot once more, which is no rest.
+    // Until then the JIT still recompiles hot startup code, so the agent is not idle.
     private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(30);
 
     internal static async Task RunAsync(Figures figures, CancellationToken ct)
@@ -30,7 +30,7 @@ internal static class ActivitiesBenchmark
         await TryAsync("ten", figures, () => TenAgentsAsync(figures, ct));
     }
 
-    // A part that cannot be measured is said, and the others go on: its figures are absent, not invented.
+    // A part that cannot be measured is reported and omitted, and the others continue.
     private static async Task TryAsync(string part, Figures figures, Func<Task> run)
     {
         try
@@ -139,10 +139,10 @@ internal static class ActivitiesBenchmark
 
         figures.Add($"{name}.rate", Figures.Median([.. legs.Select(leg => leg.Rate)]), "activities/s");
         figures.Add($"{name}.cpu_us", Figures.Median([.. legs.Select(leg => leg.CpuMicros)]),
-            "us CPU an activity, daemons and broker");
+            "us CPU per activity, daemons and broker");
     }
 
-    // One /bin/true on an idle swarm, again and again; then a chain, in which only the swarm's own part takes time.
+    // Repeats one /bin/true on an idle swarm, then runs a chain of no-ops, which measures only the swarm's overhead.
     private static async Task LatencyAsync(string name, BenchSwarm swarm, Figures figures, CancellationToken ct)
     {
         List<double> results = [];

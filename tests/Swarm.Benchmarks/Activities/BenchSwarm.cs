@@ -6,7 +6,7 @@ using Swarm.Tests;
 
 namespace Swarm.Benchmarks.Activities;
 
-/// <summary>Real daemons in folders of their own: the built <c>swarm</c> command, a durable broker, loopback.</summary>
+/// <summary>A swarm of real agents on loopback, from the built <c>swarm</c> command, with a durable broker.</summary>
 internal sealed class BenchSwarm : IAsyncDisposable
 {
     private static readonly TimeSpan s_formLimit = TimeSpan.FromMinutes(4);
@@ -25,7 +25,7 @@ internal sealed class BenchSwarm : IAsyncDisposable
     /// <summary>The first agent, which also runs the broker.</summary>
     internal int FirstPid => _daemons[0].Id;
 
-    /// <summary>Starts so many daemons, with more variables if need be, and waits until all are members.</summary>
+    /// <summary>Starts agents with the given environment variables and waits until all are members.</summary>
     internal static async Task<BenchSwarm> StartAsync(
         int agents, CancellationToken ct, params (string Name, string Value)[] variables)
     {
@@ -42,7 +42,7 @@ internal sealed class BenchSwarm : IAsyncDisposable
         }
     }
 
-    /// <summary>Talks to the agent that was started as this one, from 0.</summary>
+    /// <summary>Connects to an agent by its index.</summary>
     internal SwarmClient ConnectTo(int agent) =>
         SwarmClient.Connect([AgentAddress.OfSocket($"a{agent}", SocketOf($"a{agent}"))]);
 
@@ -52,8 +52,8 @@ internal sealed class BenchSwarm : IAsyncDisposable
     /// <summary>Processor seconds of all daemons, their broker, and the programs they ran.</summary>
     internal double CpuSeconds() => ProcessTimes.CpuSeconds(_pids);
 
-    /// <summary>Runs a campaign to its end.</summary>
-    /// <returns>Seconds from sending it to knowing that it ended well.</returns>
+    /// <summary>Runs a campaign.</summary>
+    /// <returns>The seconds from dispatch until its completion was observed.</returns>
     internal async Task<double> RunAsync(Campaign campaign, CancellationToken ct)
     {
         long start = Stopwatch.GetTimestamp();
@@ -90,13 +90,13 @@ internal sealed class BenchSwarm : IAsyncDisposable
         }
         catch (ArgumentException)
         {
-            // It ended by itself.
+            // It has already exited.
         }
     }
 
     private async Task WhenEndedAsync(string campaign, CancellationToken ct)
     {
-        // Looking now and then costs the agent less than being told of every change.
+        // Polling costs the agent less than streaming every change.
         while (true)
         {
             IReadOnlyList<CampaignSummary> all = await Client.ListCampaignsAsync(1, ct);
@@ -127,7 +127,7 @@ internal sealed class BenchSwarm : IAsyncDisposable
         await MembersAsync(1, ct);
         for (int i = 1; i < agents; i++)
         {
-            // One after another: for each newcomer the broker reads anew whom it lets in, and is deaf meanwhile.
+            // One at a time: the broker reloads its user list for each joiner, and does not respond meanwhile.
             _daemons.Add(Start($"a{i}", LoopbackPort.Reserve(), secret, $"127.0.0.1:{first}"));
             await MembersAsync(i + 1, ct);
         }
@@ -137,10 +137,9 @@ internal sealed class BenchSwarm : IAsyncDisposable
     }
 
     /// <summary>
-    /// Starts so many more daemons while the first is stopped, and lets it go on when all wait for it: they join in one
-    /// moment.
+    /// Starts more agents while the first is suspended, and resumes it when all are waiting, so that they join at once.
     /// </summary>
-    /// <returns>How long it took from there until all were members.</returns>
+    /// <returns>The time from the resumption until all were members.</returns>
     internal async Task<TimeSpan> JoinAtOnceAsync(int agents, CancellationToken ct)
     {
         const int Stop = 19;
@@ -153,7 +152,7 @@ internal sealed class BenchSwarm : IAsyncDisposable
                 $"127.0.0.1:{_port} --set peers.introductionLimit=00:05:00"));
         }
 
-        // Whoever waits does nothing.
+        // Waiting agents use no CPU.
         int[] pids = [.. _daemons.Select(daemon => daemon.Id)];
         for (double before = -1; ProcessTimes.CpuSeconds(pids) - before > 0.1 * agents / 10;)
         {
@@ -176,7 +175,7 @@ internal sealed class BenchSwarm : IAsyncDisposable
         kill.WaitForExit();
     }
 
-    /// <summary>Waits until there are so many agents.</summary>
+    /// <summary>Waits until the swarm has the given number of members.</summary>
     internal async Task MembersAsync(int wanted, CancellationToken ct)
     {
         long start = Stopwatch.GetTimestamp();
@@ -193,7 +192,7 @@ internal sealed class BenchSwarm : IAsyncDisposable
             }
             catch (SwarmException)
             {
-                // It is not there yet.
+                // It is not listening yet.
             }
 
             if (_daemons.Find(daemon => daemon.HasExited) is { } ended)

@@ -4,13 +4,12 @@ using Swarm.Tests;
 
 namespace Swarm.Benchmarks.Activities;
 
-/// <summary>Dask distributed: a scheduler, two workers of one thread each, and a client that does what it is
-/// told.</summary>
+/// <summary>Dask distributed: a scheduler, two single-threaded workers, and a client driven through stdin.</summary>
 internal sealed class DaskRival : IAsyncDisposable
 {
     private const string Python = "/usr/bin/python3";
 
-    // Each line on its input is a word and a count; each answer is seconds and processor seconds, or times in ms.
+    // Each input line is a command and a count. Each reply is wall and CPU seconds, or latencies in ms.
     private const string Client =
         """
         import sys, time, resource
@@ -82,7 +81,7 @@ internal sealed class DaskRival : IAsyncDisposable
             server.Id)) - servers);
     }
 
-    /// <summary>Milliseconds from submitting one no-op to having its result, so many times.</summary>
+    /// <summary>The latencies of single no-ops from submission to result, in milliseconds.</summary>
     internal Task<double[]> SubmitAsync(int count, CancellationToken ct) => AskAsync($"submit {count}", ct);
 
     public async ValueTask DisposeAsync()

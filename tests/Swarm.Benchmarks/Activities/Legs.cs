@@ -1,6 +1,6 @@
 namespace Swarm.Benchmarks.Activities;
 
-/// <summary>One leg: how much was done, in what time, for how much of the processors.</summary>
+/// <summary>One timed trial: the number of activities, wall time and CPU time.</summary>
 internal readonly record struct Leg(int Count, double Seconds, double CpuSeconds)
 {
     internal double Rate => Count / Seconds;
@@ -9,14 +9,14 @@ internal readonly record struct Leg(int Count, double Seconds, double CpuSeconds
 }
 
 /// <summary>
-/// Two ways of doing the same work, leg after leg in turn, A B A B A: on a shared machine only their ratio means
-/// something, and nothing at all when A itself was not steady.
+/// Compares two systems in interleaved trials (A B A B A). On a shared machine only the ratio is meaningful, and only
+/// if A was steady.
 /// </summary>
 internal static class Legs
 {
     private const double MaxSpread = 1.5;
 
-    /// <summary>Runs the legs and adds the figures of both and their ratio.</summary>
+    /// <summary>Runs the trials and records both rates and their ratio.</summary>
     internal static async Task CompareAsync(
         (string Name, Func<Task<Leg>> Run) reference, (string Name, Func<Task<Leg>> Run) ours, Figures figures)
     {
@@ -33,10 +33,10 @@ internal static class Legs
         double own = Figures.Median([.. b.Select(leg => leg.Rate)]);
         figures.Add($"{reference.Name}.rate", rate, "activities/s");
         figures.Add($"{reference.Name}.cpu_us", Figures.Median([.. a.Select(leg => leg.CpuMicros)]),
-            "us CPU an activity");
-        figures.Add($"{reference.Name}.spread", spread, "fastest to slowest leg");
+            "us CPU per activity");
+        figures.Add($"{reference.Name}.spread", spread, "fastest to slowest trial");
         figures.Add($"{ours.Name}.rate", own, "activities/s");
-        figures.Add($"{ours.Name}.cpu_us", Figures.Median([.. b.Select(leg => leg.CpuMicros)]), "us CPU an activity");
+        figures.Add($"{ours.Name}.cpu_us", Figures.Median([.. b.Select(leg => leg.CpuMicros)]), "us CPU per activity");
         if (spread > MaxSpread)
         {
             figures.Say($"  {ours.Name}: no ratio, {reference.Name} was not steady");

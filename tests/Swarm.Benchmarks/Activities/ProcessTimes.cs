@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Swarm.Benchmarks.Activities;
 
-/// <summary>What the kernel says of processes: processor time and memory.</summary>
+/// <summary>Reads the CPU time and memory of processes from /proc.</summary>
 internal static class ProcessTimes
 {
     private const double TicksPerSecond = 100;
@@ -24,7 +24,9 @@ internal static class ProcessTimes
         return ticks / TicksPerSecond;
     }
 
-    /// <summary>A line of a process's status, in bytes: <c>VmRSS</c> now, <c>VmHWM</c> the most there was.</summary>
+    /// <summary>
+    /// A field of a process's status, in bytes: <c>VmRSS</c> is the current size and <c>VmHWM</c> the peak.
+    /// </summary>
     internal static double MemoryBytes(int pid, string line) => File.ReadLines($"/proc/{pid}/status")
         .Where(text => text.StartsWith(line + ":", StringComparison.Ordinal))
         .Select(text => double.Parse(text.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1],

@@ -3,14 +3,14 @@ using System.Globalization;
 
 namespace Swarm.Benchmarks.Activities;
 
-/// <summary>The same work done by others, as Debian ships them.</summary>
+/// <summary>The same workloads under other tools, as packaged by Debian.</summary>
 internal static class Rivals
 {
     /// <summary>GNU parallel, two at a time.</summary>
     internal static Task<Leg> ParallelAsync(int count, CancellationToken ct) =>
         ScriptAsync(count, $"seq {count} | parallel -j2 /bin/true {{}}", ct);
 
-    /// <summary>Snakemake with two cores: one rule, so many jobs, each touches its output.</summary>
+    /// <summary>Snakemake with two cores: one rule with the given number of jobs, each touching its output.</summary>
     internal static async Task<Leg> SnakemakeAsync(int count, CancellationToken ct)
     {
         string folder = Directory.CreateTempSubdirectory("swb-snake-").FullName;

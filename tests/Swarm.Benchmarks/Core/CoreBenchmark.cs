@@ -12,8 +12,9 @@ using Swarm.Simulation;
 
 namespace Swarm.Benchmarks.Core;
 
-/// <summary>The deciding core and the codecs alone, in one thread: medians of several runs after one to warm
-/// up.</summary>
+/// <summary>
+/// Microbenchmarks of the core and the codecs in one thread: medians of several runs after a warm-up.
+/// </summary>
 internal static class CoreBenchmark
 {
     private const int Runs = 5;
@@ -66,7 +67,7 @@ internal static class CoreBenchmark
         figures.Add($"{name}.messages_per_activity", Of(runs, run => (double)run.Messages / SmallCampaign), "messages");
     }
 
-    // An agent that was not there reads the whole story.
+    // A new agent replays the whole log.
     private static void FoldLog(Figures figures)
     {
         CoreSwarm swarm = new(3);
@@ -87,7 +88,7 @@ internal static class CoreBenchmark
                 }
             });
         });
-        figures.Say($"the fold of a log of {swarm.Log.Count:N0} entries, {SmallCampaign:N0} activities");
+        figures.Say($"applying a log of {swarm.Log.Count:N0} entries, {SmallCampaign:N0} activities");
         figures.Add("core.fold.entries_per_second", Of(runs, run => swarm.Log.Count / run.Seconds), "entries/s");
         figures.Add("core.fold.activities_per_second", Of(runs, run => SmallCampaign / run.Seconds), "activities/s");
         figures.Add("core.fold.bytes_per_activity", Of(runs, run => run.Bytes / SmallCampaign), "bytes");

@@ -10,8 +10,7 @@ using Swarm.Simulation;
 namespace Swarm.Benchmarks.Core;
 
 /// <summary>
-/// Shipped cores in one thread, joined by queues that lose nothing and take no time, with a log that is a list. Only
-/// stepping is timed: what a real agent needs besides is the matter of the other measurements.
+/// Production cores in one thread, with lossless instant queues and an in-memory log. Only the core's steps are timed.
 /// </summary>
 internal sealed class CoreSwarm
 {
@@ -59,11 +58,11 @@ internal sealed class CoreSwarm
 
     private long _ticks;
 
-    /// <summary>Runs until everybody is a member of one view.</summary>
+    /// <summary>Runs until all agents are in one view.</summary>
     internal void Form() => Until(() => _places.TrueForAll(place =>
         place.Core.Queries.View.Members.Count == _places.Count));
 
-    /// <summary>Runs a campaign of no-ops to its end; counts from here.</summary>
+    /// <summary>Resets the counters and runs a campaign to its end.</summary>
     internal void RunCampaign(CampaignGraph graph)
     {
         Steps = Votes = Messages = Bytes = _ticks = 0;
@@ -77,7 +76,7 @@ internal sealed class CoreSwarm
         {
             if (_now > limit)
             {
-                throw new InvalidOperationException("an hour of virtual time went by without an end");
+                throw new InvalidOperationException("timed out after an hour of virtual time");
             }
 
             bool idle = true;
@@ -95,7 +94,7 @@ internal sealed class CoreSwarm
         }
     }
 
-    // As the agent's own loop does it: a burst of inputs, then one pause in which it decides.
+    // Like the agent loop: a burst of inputs, then one idle step in which the core decides.
     private void Turn(Place place)
     {
         for (int i = 0; i < Burst && place.Inputs.TryDequeue(out AgentInput? input); i++)
@@ -159,7 +158,7 @@ internal sealed class CoreSwarm
         return stored.Sequence;
     }
 
-    /// <summary>One agent and what waits for it.</summary>
+    /// <summary>An agent and its pending inputs.</summary>
     private sealed record Place(AgentId Id, AgentCore Core)
     {
         internal Queue<AgentInput> Inputs { get; } = new();

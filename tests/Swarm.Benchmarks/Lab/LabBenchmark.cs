@@ -8,12 +8,12 @@ using Swarm.Sdk.Views;
 namespace Swarm.Benchmarks.Lab;
 
 /// <summary>
-/// Real daemons that play to be at 17 sites on three continents: whether they use the same rings, how long news takes
-/// over them against what the latencies allow, and what becomes of those that crash.
+/// Measures real agents at 17 emulated sites on three continents: ring agreement, gossip time against the latency
+/// bound, and the removal of crashed agents.
 /// </summary>
 internal static class LabBenchmark
 {
-    // As the agents log them.
+    // The log event ids of a sent and a received data query.
     private const int Asking = 1608;
     private const int Asked = 1609;
 
@@ -21,7 +21,7 @@ internal static class LabBenchmark
     private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(20);
 
-    // For so long the runtime of a fresh process still compiles: thirty that do want all cores.
+    // A new process spends this long in the JIT, and thirty of them saturate all cores.
     private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(30);
 
     internal static async Task RunAsync(
@@ -80,12 +80,12 @@ internal static class LabBenchmark
         figures.Add("lab.rest.bytes_per_second", Figures.Median(rates), "bytes/s that an agent sends over TCP");
         figures.Add("lab.rest.bytes_per_second_most", rates.Max(), "bytes/s, the agent with the broker perhaps");
         figures.Add("lab.rest.cpu_percent", 100 * (ProcessTimes.CpuSeconds(pids) - cpu) / seconds / pids.Length,
-            "% of a core an agent");
+            "% of a core per agent");
         figures.Add("lab.rest.memory_mb", pids.Average(pid => ProcessTimes.MemoryBytes(pid, "VmRSS")) / 1e6,
-            "MB an agent");
+            "MB per agent");
     }
 
-    // A question for what nobody has is news to everybody. Of each agent counts when it heard first.
+    // A query for data that no agent has is gossiped to all. Each agent's first receipt counts.
     private static async Task TellNewsAsync(
         LabSwarm lab, OverlayGraph graph, OverlayReport rings, Figures figures, CancellationToken ct)
     {
@@ -102,7 +102,7 @@ internal static class LabBenchmark
             }
             catch (SwarmException)
             {
-                // Nobody has it.
+                // Expected: no agent has it.
             }
 
             DateTime said = First(lab, origin, Asking, nothing)!.Value;
@@ -121,9 +121,9 @@ internal static class LabBenchmark
         }
 
         figures.Add("lab.news.diameter_ms", diameter / 1000.0, "ms, the rings' diameter as computed");
-        figures.Add("lab.news.to_diameter", Figures.Median(toDiameter), "of the diameter until all heard, the median");
+        figures.Add("lab.news.to_diameter", Figures.Median(toDiameter), "of the diameter until all received it, the median");
         figures.Add("lab.news.to_diameter_most", toDiameter.Max(), "of it at most");
-        figures.Add("lab.news.ratio", Figures.Median(ratios), "of the computed way to the farthest, the median");
+        figures.Add("lab.news.ratio", Figures.Median(ratios), "of the longest computed path, the median");
         figures.Add("lab.news.ratio_most", ratios.Max(), "of it at most");
         figures.Add("lab.news.late_ms", Figures.Median(late), "ms later than computed, the median");
     }
@@ -140,7 +140,7 @@ internal static class LabBenchmark
     private static DateTime? First(LabSwarm lab, string agent, int kind, Digest what) =>
         lab.LogOf(agent, kind).Where(line => line.Text.Contains($"{what}")).Select(line => (DateTime?)line.At).Min();
 
-    // The rings with the latencies that the lab plays, not those that were measured in it.
+    // The rings with the emulated latencies, not the measured ones.
     private static OverlayGraph TrueGraph(LabSites sites, OverlayReport rings)
     {
         List<string> members = [.. rings.Members];

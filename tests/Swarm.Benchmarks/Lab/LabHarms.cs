@@ -3,25 +3,25 @@ using System.Diagnostics;
 namespace Swarm.Benchmarks.Lab;
 
 /// <summary>
-/// What becomes of agents whose links go bad: each harm is done until they are out, then mended until they are back. Of
-/// the others nobody may be left out meanwhile.
+/// Applies each link fault until the affected agents are removed, then clears it until they rejoin. No healthy agent
+/// may be removed meanwhile.
 /// </summary>
 internal sealed class LabHarms(LabSwarm lab, Figures figures)
 {
-    // As the agents log it.
+    // The log event id of a view change.
     private const int View = 1023;
 
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_flip = TimeSpan.FromSeconds(20);
 
-    // It is never harmed, and tells who is in the swarm.
+    // This agent is never faulted; its log provides the views.
     private readonly string _witness = lab.Agents[1];
 
-    /// <summary>Every tenth, and neither the one with the broker nor the witness.</summary>
+    /// <summary>Every tenth agent, excluding the broker's and the witness.</summary>
     internal IReadOnlyList<string> Chosen { get; } = [.. lab.Agents.Where((_, i) => i % 10 == 2)];
 
-    /// <summary>Does one after the other.</summary>
+    /// <summary>Runs the faults in sequence.</summary>
     internal async Task RunAsync(CancellationToken ct)
     {
         string one = Chosen[0];
@@ -32,7 +32,7 @@ internal sealed class LabHarms(LabSwarm lab, Figures figures)
         await FlipAsync(one, ct);
     }
 
-    /// <summary>Measures until agents that something was done to are out.</summary>
+    /// <summary>Applies a fault and measures the time until the affected agents are removed.</summary>
     internal async Task WhenOutAsync(string name, IReadOnlyList<string> harmed, Action harm, CancellationToken ct)
     {
         int before = Views().Length;
@@ -55,7 +55,7 @@ internal sealed class LabHarms(LabSwarm lab, Figures figures)
         await HealAsync(harmed, ct);
     }
 
-    // Twice nothing that it says arrives for a while, and then all does for as long.
+    // Twice blocks the agent's outgoing messages for a while, with an equal pause between.
     private async Task FlipAsync(string one, CancellationToken ct)
     {
         int before = Views().Length;

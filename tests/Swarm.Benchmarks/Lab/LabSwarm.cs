@@ -6,7 +6,7 @@ using Swarm.Sdk;
 
 namespace Swarm.Benchmarks.Lab;
 
-/// <summary>The built command's own lab in a folder that is removed with it.</summary>
+/// <summary>A <c>swarm lab</c> of the built command, in a temporary folder.</summary>
 internal sealed partial class LabSwarm : IAsyncDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("swl-").FullName;
@@ -33,7 +33,7 @@ internal sealed partial class LabSwarm : IAsyncDisposable
         }
     }
 
-    /// <summary>Talks to an agent.</summary>
+    /// <summary>Returns a client of an agent.</summary>
     internal SwarmClient ClientOf(string agent)
     {
         if (!_clients.TryGetValue(agent, out SwarmClient? client))
@@ -49,7 +49,7 @@ internal sealed partial class LabSwarm : IAsyncDisposable
     internal int PidOf(string agent) => int.Parse(
         File.ReadAllText(Path.Combine(StateOf(agent), "agent.pid")).Split(' ')[0], CultureInfo.InvariantCulture);
 
-    /// <summary>What an agent has logged of one kind, with the moment, in milliseconds.</summary>
+    /// <summary>An agent's log messages with one event id, with millisecond timestamps.</summary>
     internal IEnumerable<(DateTime At, string Text)> LogOf(string agent, int kind)
     {
         string mark = $"[{kind}] ";
@@ -65,7 +65,7 @@ internal sealed partial class LabSwarm : IAsyncDisposable
         }
     }
 
-    /// <summary>Loses from now on what these rules say (docs/lab.md), and nothing else.</summary>
+    /// <summary>Replaces the loss rules (docs/lab.md).</summary>
     internal void Lose(params IReadOnlyList<string> rules) =>
         File.WriteAllLines(Path.Combine(_folder, "state", "swarm", ".lab", "losses"), rules);
 
@@ -73,7 +73,7 @@ internal sealed partial class LabSwarm : IAsyncDisposable
     internal static async Task<IReadOnlyDictionary<int, long>> SentAsync(CancellationToken ct)
     {
         string sockets = await OutputOfAsync(new ProcessStartInfo("ss", ["-tinpHO", "state", "established"]), ct);
-        // Sockets for both versions of the protocol write the same address in two ways.
+        // IPv4 and IPv6 sockets print the same address differently.
         sockets = sockets.Replace("[::ffff:", "").Replace("]:", ":");
         var all = Socket().Matches(sockets).Select(one => (
             Here: one.Groups["here"].Value,

@@ -3,7 +3,7 @@ using System.Runtime.Intrinsics;
 
 namespace Swarm.Benchmarks.Learning;
 
-/// <summary>Changes weights by their gradients, each at a pace of its own (Kingma and Ba, ICLR 2015).</summary>
+/// <summary>The Adam optimizer (Kingma and Ba, ICLR 2015).</summary>
 internal sealed class Adam(int count)
 {
     private const float MeanDecay = 0.9f;
@@ -18,8 +18,8 @@ internal sealed class Adam(int count)
     /// <summary>Takes a step.</summary>
     /// <param name="weights">The weights.</param>
     /// <param name="gradients">Their gradients.</param>
-    /// <param name="pace">How far it goes.</param>
-    /// <param name="steps">How many steps were taken, this one included.</param>
+    /// <param name="pace">The learning rate.</param>
+    /// <param name="steps">The number of steps so far, including this one.</param>
     internal void Step(Span<float> weights, Span<float> gradients, double pace, long steps)
     {
         double rate = pace * Math.Sqrt(1 - Math.Pow(SquareDecay, steps)) / (1 - Math.Pow(MeanDecay, steps));

@@ -1,6 +1,6 @@
 namespace Swarm.Benchmarks.Learning;
 
-/// <summary>Some states of constructions side by side, and in each some choices.</summary>
+/// <summary>A minibatch of ring construction states, each with some actions.</summary>
 internal sealed class Batch
 {
     private readonly List<int> _linked = [];
@@ -8,14 +8,15 @@ internal sealed class Batch
     /// <summary>The nodes of all states: their mean latency, and one if they have been visited.</summary>
     internal List<(float Mean, float Visited)> Nodes { get; } = [];
 
-    /// <summary>The links: their ends, their latency, and the share a link has in what a node learns.</summary>
+    /// <summary>The links: their ends, their latency, and their weight in a node's aggregation.</summary>
     internal List<(int A, int B, float Latency, float Share)> Links { get; } = [];
 
-    /// <summary>The states: their nodes, where the walk is, and which shares of the rings and of this one are done.
+    /// <summary>
+    /// The states: their nodes, the current node, and the completed fractions of all rings and of this one.
     /// </summary>
     internal List<(int First, int Count, int Current, float Rings, float Ring)> States { get; } = [];
 
-    /// <summary>Where the walk may go: how far that is directly, and over the links so far.</summary>
+    /// <summary>The actions: the next node, with its direct latency and its distance over the existing links.</summary>
     internal List<(int State, int Node, float Latency, float Distance)> Choices { get; } = [];
 
     internal void Clear()
@@ -26,14 +27,14 @@ internal sealed class Batch
         Choices.Clear();
     }
 
-    /// <summary>Adds the state before a step, with the choice that was taken.</summary>
+    /// <summary>Adds the state before a step, with the action taken.</summary>
     internal void AddTaken(Episode episode, int step)
     {
         int link = AddState(episode, step);
         Choose(episode, step, episode.Link(link).From, episode.Link(link).To);
     }
 
-    /// <summary>Adds the state before a step, with all choices that there were.</summary>
+    /// <summary>Adds the state before a step, with all available actions.</summary>
     internal void AddAll(Episode episode, int step)
     {
         int link = AddState(episode, step);
@@ -61,7 +62,7 @@ internal sealed class Batch
         }
     }
 
-    // Returns the link that the step made. One link of each ring was no decision: the one home.
+    // Returns the link that the step added. The closing link of each ring is not a step.
     private int AddState(Episode episode, int step)
     {
         int first = Nodes.Count;

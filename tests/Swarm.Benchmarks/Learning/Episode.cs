@@ -3,7 +3,9 @@ using Swarm.Overlay.Learned;
 
 namespace Swarm.Benchmarks.Learning;
 
-/// <summary>One construction: where it went, and what each step earned. Every state of it can be made again.</summary>
+/// <summary>
+/// One ring construction, with the action and reward of each step. Any of its states can be reconstructed.
+/// </summary>
 internal sealed class Episode
 {
     private readonly LatencyMatrix _latencies;
@@ -11,11 +13,11 @@ internal sealed class Episode
     private readonly RingWalk _walk;
     private readonly ushort[] _distances;
 
-    /// <summary>Makes rings.</summary>
+    /// <summary>Builds the rings.</summary>
     /// <param name="latencies">The latencies.</param>
     /// <param name="scale">Their scale.</param>
-    /// <param name="walk">A walk that has not begun yet.</param>
-    /// <param name="choose">Says where it goes.</param>
+    /// <param name="walk">A walk that has not started.</param>
+    /// <param name="choose">Chooses the next node.</param>
     internal Episode(LatencyMatrix latencies, LatencyScale scale, RingWalk walk, Func<int> choose)
     {
         (_latencies, _scale, _walk) = (latencies, scale, walk);
@@ -56,16 +58,16 @@ internal sealed class Episode
     internal int Rings => _walk.Rings;
 
     /// <summary>
-    /// What each decision earned: by how much it shortened, on average, the way from a node to the farthest it reaches.
+    /// The reward of each step: the decrease in the mean distance from a node to the farthest one it reaches.
     /// </summary>
     internal float[] Rewards { get; }
 
-    /// <summary>Which links were not there already.</summary>
+    /// <summary>Whether each link was new to the graph.</summary>
     internal bool[] IsNew { get; }
 
     internal (int From, int To) Link(int link) => _walk.Link(link);
 
-    /// <summary>Where each decision led.</summary>
+    /// <summary>The node chosen at each step.</summary>
     internal IEnumerable<int> Taken() => Enumerable.Range(0, Nodes * Rings).Where(link => (link + 1) % Nodes != 0)
         .Select(link => _walk.Link(link).To);
 
@@ -73,6 +75,6 @@ internal sealed class Episode
 
     internal float Latency(int a, int b) => (float)_scale.Of(_latencies[a, b]) / LatencyScale.One;
 
-    /// <summary>How far a node was, before a step, from where the walk was.</summary>
+    /// <summary>The distance from the current node to another before a step.</summary>
     internal float Distance(int step, int node) => (float)_distances[(step * Nodes) + node] / LatencyScale.One;
 }

@@ -2,10 +2,10 @@ using Swarm.Overlay.Search;
 
 namespace Swarm.Benchmarks.Learning;
 
-/// <summary>The distance of every pair over links that are added one after another.</summary>
+/// <summary>All-pairs shortest distances, updated as links are added.</summary>
 internal sealed class GrowingDistances
 {
-    // Above all others, and twice it can still be counted.
+    // Larger than any distance, and twice this does not overflow.
     private const int Unreached = int.MaxValue / 2;
 
     private readonly int[] _cells;
@@ -24,7 +24,7 @@ internal sealed class GrowingDistances
 
     internal Span<int> Row(int node) => _cells.AsSpan(node * _count, _count);
 
-    /// <summary>Adds a link and shortens every way that it shortens.</summary>
+    /// <summary>Adds a link and updates the distances that it shortens.</summary>
     internal void Link(int a, int b, int latency)
     {
         if (latency >= Row(a)[b])
@@ -47,7 +47,7 @@ internal sealed class GrowingDistances
         }
     }
 
-    /// <summary>How far the farthest node is that a node reaches, for each node.</summary>
+    /// <summary>For each node, the distance to the farthest reachable node.</summary>
     internal IEnumerable<int> Farthest()
     {
         for (int node = 0; node < _count; node++)

@@ -5,25 +5,23 @@ using Swarm.Overlay.Learned;
 
 namespace Swarm.Benchmarks.Learning;
 
-/// <summary>Trains what the builder <c>dgro-dqn</c> decides by, and writes it into the core's source.</summary>
+/// <summary>Trains the weights of the <c>dgro-dqn</c> builder and writes them into Swarm.Overlay's source.</summary>
 internal static class LearnCommand
 {
-    private const string Source = "src/Swarm.Core/Overlay/Learned/LearnedWeights.cs";
+    private const string Source = "src/Swarm.Overlay/Learned/LearnedWeights.cs";
     private const string State = "artifacts/learning.bin";
     private const int LineLength = 118;
     private const int Judged = 5_000;
     private const ulong Seed = 1;
 
-    // The table of docs/benchmarks.md is of the matrices from 1 on: what is chosen by others says nothing of them.
+    // Validation seeds start here, apart from the matrices from seed 1 that docs/benchmarks.md reports on.
     private const int HeldOut = 1001;
 
-    // Kept is what has the least sum of diameters, each in parts of the published one.
+    // Keeps the checkpoint with the lowest sum of diameters, each relative to the published one.
     private static readonly (string Name, int Draws, double Published)[] s_kinds =
         [("uniform20", 100, 6.6), ("uniform456", 3, 20.4)];
 
-    /// <summary>
-    /// Learns, or goes on with it, until the weights have been changed so many times, and keeps the best on the way.
-    /// </summary>
+    /// <summary>Trains or resumes training up to the given number of updates, keeping the best weights.</summary>
     internal static void Run(long updates)
     {
         Training training = new(Seed);
@@ -90,7 +88,7 @@ internal static class LearnCommand
         PolicyWeights learned = training.Learned;
         string lines = string.Join('\n', learned.ToString().Chunk(LineLength).Select(line => new string(line)));
         File.WriteAllText(Source, $$""""
-            namespace Swarm.Core.Overlay.Learned;
+            namespace Swarm.Overlay.Learned;
 
             /// <summary>Learned in {{training.Updates}} updates; docs/overlay.md says how to make it again.</summary>
             internal static class LearnedWeights

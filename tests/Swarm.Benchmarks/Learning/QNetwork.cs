@@ -5,8 +5,7 @@ using Swarm.Overlay.Learned;
 namespace Swarm.Benchmarks.Learning;
 
 /// <summary>
-/// The function that <see cref="WalkPolicy"/> computes in whole numbers, in floating-point ones, for many states at
-/// once, and with its gradients.
+/// The floating-point, batched version of the integer function in <see cref="WalkPolicy"/>, with gradients.
 /// </summary>
 internal sealed class QNetwork
 {
@@ -28,10 +27,10 @@ internal sealed class QNetwork
     /// <summary>The weights of all layers.</summary>
     internal float[] Weights { get; } = new float[PolicyLayer.AllRows * Table.Width];
 
-    /// <summary>How the loss changes with each weight.</summary>
+    /// <summary>The gradient of the loss for each weight.</summary>
     internal float[] Gradients { get; } = new float[PolicyLayer.AllRows * Table.Width];
 
-    /// <summary>Draws weights to begin with (Glorot and Bengio).</summary>
+    /// <summary>Initializes the weights (Glorot and Bengio).</summary>
     internal void Draw(Rng rng)
     {
         foreach (PolicyLayer layer in PolicyLayer.All)
@@ -44,7 +43,7 @@ internal sealed class QNetwork
         }
     }
 
-    /// <summary>Comes a little nearer to another.</summary>
+    /// <summary>Moves the weights towards those of another network: a soft target update.</summary>
     internal void Follow(QNetwork other, float share)
     {
         for (int row = 0; row < Weights.Length; row += Table.Width)
@@ -55,7 +54,7 @@ internal sealed class QNetwork
         }
     }
 
-    /// <summary>What the choices of a batch are worth.</summary>
+    /// <summary>Computes the Q-values of a batch's actions.</summary>
     internal void Evaluate(Batch batch, Span<float> worths)
     {
         Embed(batch);
@@ -67,9 +66,9 @@ internal sealed class QNetwork
         }
     }
 
-    /// <summary>Works out the gradients, after <see cref="Evaluate"/> of one choice for each state.</summary>
+    /// <summary>Backpropagates after <see cref="Evaluate"/> with one action per state.</summary>
     /// <param name="batch">The same batch.</param>
-    /// <param name="slopes">How the loss changes with what each choice is worth.</param>
+    /// <param name="slopes">The gradient of the loss for each Q-value.</param>
     internal void Learn(Batch batch, ReadOnlySpan<float> slopes)
     {
         Array.Clear(Gradients);
@@ -180,7 +179,7 @@ internal sealed class QNetwork
         _hidden.AddProduct(_chosen, Of(Weights, PolicyLayer.Choice)).Rectify();
     }
 
-    // From the choices back to what the second round said.
+    // Backpropagates from the actions to the second message-passing round.
     private void LearnSecond(Batch batch)
     {
         _gradientOfInputs.Clear(batch.Nodes.Count);
@@ -203,7 +202,7 @@ internal sealed class QNetwork
         Table.AddGradients(_near, _gradient, Of(Gradients, PolicyLayer.Neighbours));
     }
 
-    // From there to the first round, and to the links.
+    // Backpropagates on to the first round and the links.
     private void LearnFirst(Batch batch)
     {
         _near.Clear(batch.Nodes.Count).AddProduct(_gradient, Transposed(PolicyLayer.Neighbours));

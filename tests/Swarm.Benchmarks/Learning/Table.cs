@@ -4,7 +4,7 @@ using System.Runtime.Intrinsics;
 
 namespace Swarm.Benchmarks.Learning;
 
-/// <summary>Rows of 64 floating-point numbers, and the few operations on them that learning consists of.</summary>
+/// <summary>A matrix with 64 columns, and the operations that training needs.</summary>
 internal sealed class Table
 {
     internal const int Width = 64;
@@ -19,10 +19,10 @@ internal sealed class Table
 
     internal Span<float> Row(int row) => _cells.AsSpan(row * Width, Width);
 
-    /// <summary>Takes so many rows, all zero.</summary>
+    /// <summary>Resizes to the given number of rows, all zero.</summary>
     internal Table Clear(int rows)
     {
-        // The rows behind the last are multiplied too, eight at a time.
+        // Rows are multiplied eight at a time, so the padding must be zero too.
         int whole = (rows + Together - 1) / Together * Together * Width;
         if (_cells.Length < whole)
         {
@@ -34,7 +34,7 @@ internal sealed class Table
         return this;
     }
 
-    /// <summary>Takes the rows of another.</summary>
+    /// <summary>Copies another matrix.</summary>
     internal Table CopyFrom(Table other)
     {
         Clear(other.Rows);
@@ -53,7 +53,7 @@ internal sealed class Table
         return this;
     }
 
-    /// <summary>Adds to weights' gradients what some inputs and the gradients of their outputs say.</summary>
+    /// <summary>Accumulates weight gradients from inputs and output gradients.</summary>
     internal static void AddGradients(Table inputs, Table outputs, Span<float> gradients)
     {
         for (int row = 0; row < Width; row += Together)
@@ -73,7 +73,7 @@ internal sealed class Table
         }
     }
 
-    /// <summary>The product of two rows.</summary>
+    /// <summary>The dot product of two rows.</summary>
     internal static float Dot(ReadOnlySpan<float> a, ReadOnlySpan<float> b)
     {
         Vector512<float> sum = Vector512<float>.Zero;
@@ -85,7 +85,7 @@ internal sealed class Table
         return Vector512.Sum(sum);
     }
 
-    /// <summary>Sets all that is below zero to zero.</summary>
+    /// <summary>Applies ReLU.</summary>
     internal void Rectify() => Rectify(Cells);
 
     /// <summary>The same for one row.</summary>
@@ -97,7 +97,7 @@ internal sealed class Table
         }
     }
 
-    /// <summary>Sets to zero what is not above zero in the outputs: where nothing passed, no gradient does.</summary>
+    /// <summary>Applies the ReLU gradient: zeroes the cells whose output was not positive.</summary>
     internal void RectifyLike(Table outputs) => RectifyLike(Cells, outputs.Cells);
 
     /// <summary>The same for one row.</summary>
@@ -111,7 +111,7 @@ internal sealed class Table
         }
     }
 
-    // Eight rows of results at once, sixteen columns at a time: what fits into the processor's registers.
+    // Computes tiles of 8 rows by 16 columns, which fit in the registers.
     private static void Multiply(
         ReadOnlySpan<float> inputs, (nuint Row, nuint Column) step, ReadOnlySpan<float> weights, Span<float> results)
     {

@@ -6,9 +6,8 @@ using Swarm.Overlay.Learned;
 namespace Swarm.Benchmarks.Learning;
 
 /// <summary>
-/// Deep Q-learning by one-step temporal differences with replay (Mnih and others, Nature 2015). All that is drawn for
-/// an episode follows from the seed and its number, so that a training that was interrupted goes on as if it had not
-/// been.
+/// Deep Q-learning with one-step temporal differences and replay (Mnih et al., Nature 2015). An episode's randomness
+/// depends only on the seed and its number, so interrupted training resumes identically.
 /// </summary>
 internal sealed class Training
 {
@@ -42,13 +41,13 @@ internal sealed class Training
         _network.Weights.CopyTo(_slow.Weights, 0);
     }
 
-    /// <summary>How often the weights have been changed.</summary>
+    /// <summary>The number of weight updates.</summary>
     internal long Updates { get; private set; }
 
-    /// <summary>What was learned so far: the weights that follow slowly, which are steadier.</summary>
+    /// <summary>The weights of the target network, which are steadier.</summary>
     internal PolicyWeights Learned => PolicyWeights.Of(_slow.Weights);
 
-    /// <summary>Makes the rings of one matrix, and learns from these and earlier ones.</summary>
+    /// <summary>Plays one episode and trains on the replay buffer.</summary>
     internal void Play()
     {
         (LatencyMatrix latencies, RingWalk walk, Rng rng) = Draw(_episodes);
@@ -68,7 +67,7 @@ internal sealed class Training
         }
     }
 
-    /// <summary>Writes all that is needed to go on.</summary>
+    /// <summary>Saves the state needed to resume.</summary>
     internal void Save(BinaryWriter file)
     {
         file.Write(Updates);
@@ -140,7 +139,7 @@ internal sealed class Training
         _network.Evaluate(_taken, _worths);
         for (int at = 0; at < BatchSize; at++)
         {
-            // The slope of Huber's loss.
+            // The gradient of the Huber loss.
             _worths[at] = Math.Clamp(_worths[at] - _goals[at], -1, 1) / BatchSize;
         }
 
@@ -149,7 +148,7 @@ internal sealed class Training
         _slow.Follow(_network, Following);
     }
 
-    // To what a step earned comes what the best choice after it is worth.
+    // Adds the discounted value of the best next action to each reward.
     private void AddWhatFollows(ReadOnlySpan<bool> isLast)
     {
         if (_worthsAfter.Length < _after.Choices.Count)

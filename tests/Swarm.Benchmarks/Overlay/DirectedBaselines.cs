@@ -6,8 +6,8 @@ using Swarm.Overlay.Matrices;
 namespace Swarm.Benchmarks.Overlay;
 
 /// <summary>
-/// The published figures of the overlays that DGRO compares itself with (links used one way, normal latencies, 500
-/// nodes, 8 links out of each), made again: only who reproduces them may say that he beats them.
+/// Reproduces the published diameters of DGRO's baselines (directed links, normal latencies, 500 nodes, out-degree 8),
+/// so that comparisons with them are valid.
 /// </summary>
 internal static class DirectedBaselines
 {
@@ -32,7 +32,7 @@ internal static class DirectedBaselines
     internal static void Run(Figures figures)
     {
         figures.Say(
-            $"published figures made again: normal latencies, N={Nodes}, {Links} links one way, mean of {Draws}");
+            $"published figures reproduced: normal latencies, N={Nodes}, {Links} links one way, mean of {Draws}");
         foreach ((string name, double published, Action<LatencyMatrix, OverlayGraph, Rng> build) in s_all)
         {
             double mean = Enumerable.Range(1, Draws).Average(seed => Diameter(build, (ulong)seed));

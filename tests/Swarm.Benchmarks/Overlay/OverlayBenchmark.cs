@@ -11,8 +11,8 @@ using Swarm.Simulation.Overlays;
 namespace Swarm.Benchmarks.Overlay;
 
 /// <summary>
-/// How near the diameters of overlays come to what is possible, in one thread: the published builders, and ours after
-/// fixed numbers of moves, with the time those took.
+/// Compares overlay diameters with the lower bound, in one thread: the published builders, and Swarm's search after
+/// fixed numbers of moves, with its run time.
 /// </summary>
 internal static class OverlayBenchmark
 {
@@ -52,7 +52,7 @@ internal static class OverlayBenchmark
         }
     }
 
-    // By how much ours is shorter than each of the published, in parts of that.
+    // Returns how much shorter Swarm's diameter is than each published builder's, as a fraction of the latter.
     private static double[] Measure(OverlayInstance instance, Figures figures)
     {
         List<double[]> published = [];
@@ -103,7 +103,7 @@ internal static class OverlayBenchmark
         return FormattableString.Invariant($"| {found}, {steps:N0} moves{hoped}");
     }
 
-    // The time is all that ours takes: the bound, the start and the search.
+    // The time includes the bound, the initial rings and the search.
     private static IEnumerable<(double Value, double Seconds)> Search(
         OverlayInstance instance, LatencyMatrix latencies, double bound, ulong seed)
     {
@@ -143,7 +143,7 @@ internal static class OverlayBenchmark
         }
 
         figures.Keep("overlay.churn.connected_trials", survived);
-        figures.Say($"  20 % fail    all who are left connected in {survived} of 100 trials");
+        figures.Say($"  20 % fail    all survivors connected in {survived} of 100 trials");
     }
 
     private static string Spread(IEnumerable<double> ratios) =>

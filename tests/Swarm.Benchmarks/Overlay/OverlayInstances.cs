@@ -4,7 +4,7 @@ using Swarm.Overlay.Matrices;
 
 namespace Swarm.Benchmarks.Overlay;
 
-/// <summary>The instances of the table: those of the DGRO paper, and what measured matrices are at hand.</summary>
+/// <summary>The instances of the table: those of the DGRO paper, and any available measured matrices.</summary>
 internal static class OverlayInstances
 {
     private static readonly LatencyFileFormat s_oneWay = new(IsRoundTrip: false, AllowsRepair: true);
@@ -45,12 +45,14 @@ internal static class OverlayInstances
             };
     }
 
-    /// <summary>The seventeen sites: FABRIC's if they are at hand, else worked out from where they lie.</summary>
+    /// <summary>
+    /// The seventeen sites: FABRIC's measurements if available, otherwise latencies derived from geography.
+    /// </summary>
     internal static (string Name, LatencyTable Table) Sites(string? folder) =>
         Read(folder, "fabric17_oneway_ms.csv", s_oneWay) is { } measured
             ? ("FABRIC", measured)
             : ("sites", Read("docs", "seventeen-sites.csv", s_oneWay)
-                ?? throw new FileNotFoundException("docs/seventeen-sites.csv is not there: run it by ./bench.sh"));
+                ?? throw new FileNotFoundException("docs/seventeen-sites.csv is missing: run this through ./bench.sh"));
 
     private static OverlayInstance OfUniform(
         string name, string title, int nodes, int rings, (int Least, int Most) weights, int draws,

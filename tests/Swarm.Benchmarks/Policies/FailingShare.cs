@@ -2,7 +2,7 @@ using Swarm.Simulation.Scheduling;
 
 namespace Swarm.Benchmarks.Policies;
 
-/// <summary>How much work a quarter of the agents draws to itself by failing at once.</summary>
+/// <summary>Measures the share of work attracted by a quarter of the agents that fail every run at once.</summary>
 internal static class FailingShare
 {
     private const int Seeds = 5;

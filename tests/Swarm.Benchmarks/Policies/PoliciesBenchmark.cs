@@ -4,13 +4,13 @@ using Swarm.Simulation.Scheduling;
 namespace Swarm.Benchmarks.Policies;
 
 /// <summary>
-/// Makespans in virtual time: the shipped cores against every other policy, on the same workflows, in turn.
+/// Compares the makespans of production cores and every other policy on the same workflows, in virtual time.
 /// </summary>
 internal static class PoliciesBenchmark
 {
     private const int Seeds = 5;
 
-    /// <summary>Of a file only the agents' chances differ.</summary>
+    /// <summary>Fewer seeds for recorded workflows, where only the agents' randomness varies.</summary>
     private const int FileSeeds = 3;
 
     private const int Tasks = 200;
@@ -18,10 +18,10 @@ internal static class PoliciesBenchmark
     private const ulong FleetSeed = 5;
     private const double TaskSeconds = 10;
 
-    /// <summary>If given, only the sets are run whose names begin so.</summary>
+    /// <summary>If set, only the sets with this name prefix run.</summary>
     private const string PartVariable = "SWARM_BENCH_SETS";
 
-    /// <summary>A folder whose WfFormat files are run besides what is drawn.</summary>
+    /// <summary>A folder of WfFormat files to run in addition to the generated workflows.</summary>
     private const string FolderVariable = "SWARM_BENCH_WORKFLOWS";
 
     internal static async Task RunAsync(Figures figures, CancellationToken cancellationToken)

@@ -3,7 +3,7 @@ using Swarm.Simulation.Scheduling;
 
 namespace Swarm.Benchmarks.Policies;
 
-/// <summary>What all policies made of one kind of workflow on one fleet.</summary>
+/// <summary>The results of all policies for one kind of workflow on one fleet.</summary>
 internal sealed class PolicyRow(string name)
 {
     private readonly List<FleetResult> _ours = [];
@@ -12,26 +12,26 @@ internal sealed class PolicyRow(string name)
 
     internal string Name => name;
 
-    /// <summary>Ours when the agents meet for the first time, in seconds.</summary>
+    /// <summary>Swarm's makespan with unmeasured links, in seconds.</summary>
     internal double OursSeconds => Makespan(_ours);
 
-    /// <summary>Ours when the agents have measured their links before, in seconds.</summary>
+    /// <summary>Swarm's makespan with measured links, in seconds.</summary>
     internal double KnownSeconds => Makespan(_known);
 
-    /// <summary>The policies compared with.</summary>
+    /// <summary>The baseline policies.</summary>
     internal IEnumerable<PolicyKind> Rivals => _rivals.Keys;
 
-    /// <summary>The best of those that see everything.</summary>
+    /// <summary>The best central policy.</summary>
     internal PolicyKind BestCentral => StudyCase.Central.MinBy(SecondsOf);
 
-    /// <summary>How much shorter work waits than under a rival, as a share.</summary>
+    /// <summary>The fractional reduction in waiting time against a baseline.</summary>
     internal double LatencyGain(PolicyKind rival) =>
         1 - _ours.Sum(one => one.MeanLatencySeconds) / _rivals[rival].Sum(one => one.MeanLatencySeconds);
 
-    /// <summary>The median makespan of a rival, in seconds.</summary>
+    /// <summary>The median makespan of a baseline, in seconds.</summary>
     internal double SecondsOf(PolicyKind rival) => Makespan(_rivals[rival]);
 
-    /// <summary>How much less cores are idle than under a rival, as a share.</summary>
+    /// <summary>The fractional reduction in idle core time against a baseline.</summary>
     internal double IdleGain(PolicyKind rival, Fleet fleet) =>
         1 - _ours.Sum(one => one.IdleSeconds(fleet)) / _rivals[rival].Sum(one => one.IdleSeconds(fleet));
 

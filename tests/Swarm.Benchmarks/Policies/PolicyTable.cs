@@ -3,7 +3,7 @@ using Swarm.Core.Policies;
 
 namespace Swarm.Benchmarks.Policies;
 
-/// <summary>Prints the rows as they come, and at the end how often each aim was met.</summary>
+/// <summary>Prints each row, and finally how often each target was met.</summary>
 internal sealed class PolicyTable(Figures figures)
 {
     private const double Aim = 1.10;
@@ -15,7 +15,7 @@ internal sealed class PolicyTable(Figures figures)
         PolicyKind.Snow,
     ];
 
-    // They do not look at where data is.
+    // The policies that ignore data location.
     private static readonly PolicyKind[] s_blind =
         [PolicyKind.Fcfs, PolicyKind.Sjf, PolicyKind.Sparrow, PolicyKind.RoundRobin, PolicyKind.Random];
 

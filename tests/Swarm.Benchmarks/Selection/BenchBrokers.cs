@@ -2,7 +2,7 @@ using Swarm.Tests;
 
 namespace Swarm.Benchmarks.Selection;
 
-/// <summary>Three nats-servers on loopback that are one broker, in a folder that goes with them.</summary>
+/// <summary>A three-node nats-server cluster on loopback, in a temporary folder.</summary>
 internal sealed class BenchBrokers : IAsyncDisposable
 {
     private readonly string _folder;
@@ -15,7 +15,7 @@ internal sealed class BenchBrokers : IAsyncDisposable
 
     internal BrokerCluster Servers { get; }
 
-    /// <summary>What makes daemons keep their log there, three times.</summary>
+    /// <summary>The variables that make agents keep their log there, with three replicas.</summary>
     internal (string Name, string Value)[] Settings =>
     [
         ("SWARM_POOL__URL", Servers.Url), ("SWARM_POOL__REPLICAS", $"{BrokerCluster.Count}"),
@@ -23,8 +23,8 @@ internal sealed class BenchBrokers : IAsyncDisposable
     ];
 
     /// <summary>
-    /// Starts them. As they come, servers of this version write without waiting for the disk; durable ones wait because
-    /// of the same attribute that our broker's store has.
+    /// Starts the cluster. This server version does not sync writes by default; a durable cluster sets the same file
+    /// attribute as the managed broker's store.
     /// </summary>
     internal static async Task<BenchBrokers> StartAsync(bool isDurable)
     {

@@ -25,7 +25,7 @@ internal sealed class StateText(Func<AgentId, string> name)
         typeof(CoreSettings), typeof(ReplicatedState), typeof(Committee), typeof(RoundContext), typeof(BallotTimeout),
         typeof(EvidencePool),
     ];
-    private static readonly string[] s_watched = ["TimedOut", "DecidedCount", "Began", "DecidedAt", "IsNoted"];
+    private static readonly string[] s_watched = ["TimedOut", "DecidedCount", "Began", "DecidedAt", "IsReported"];
 
     /// <summary>The text of an object.</summary>
     internal string Of(object value)

@@ -1,8 +1,8 @@
 namespace Swarm.Simulation.Scheduling;
 
 /// <summary>
-/// Where runs happen, whoever decided them: inputs that are not there are moved one after the other, then the run takes
-/// its time, and a core is taken for all of it. What was moved stays.
+/// The execution model shared by all schedulers: missing inputs are transferred in sequence, then the activity runs,
+/// holding one core throughout. Transferred data stays cached.
 /// </summary>
 internal sealed class FleetFloor(Fleet fleet, FleetWork work)
 {
@@ -15,7 +15,7 @@ internal sealed class FleetFloor(Fleet fleet, FleetWork work)
     private readonly List<double> _latencies = [];
     private double _movedBytes;
 
-    /// <summary>What is to be moved to run an activity: who has it, how much, and how long that takes.</summary>
+    /// <summary>The transfers needed to run an activity on an agent: source, size and duration.</summary>
     internal IEnumerable<(int Activity, int From, long Bytes, long Micros)> Moves(int index, int agent)
     {
         foreach (int parent in work.Graph.Parents(index).ToArray())
@@ -29,7 +29,7 @@ internal sealed class FleetFloor(Fleet fleet, FleetWork work)
         }
     }
 
-    /// <summary>How long what an activity leaves at an agent holds up its readers.</summary>
+    /// <summary>How long shipping an activity's outputs from an agent delays its consumers.</summary>
     internal long ShipMicros(int index, int agent)
     {
         double most = 0;
@@ -50,11 +50,11 @@ internal sealed class FleetFloor(Fleet fleet, FleetWork work)
         (long)work.Graph.Activities[index].ExpectedTime!.Value.TotalMicroseconds * 1000
         / fleet.Agents[agent].SpeedPermille;
 
-    /// <summary>Who holds what each parent left, as far as something was left.</summary>
+    /// <summary>The agents that hold an activity's non-empty inputs.</summary>
     internal List<AgentId> Holders(int index) => [.. work.Graph.Parents(index).ToArray()
         .Where(parent => work.DataBytes(parent, index) > 0).Select(parent => fleet.Agents[_makers[parent]].Id)];
 
-    /// <summary>Begins a run; the answer is how long it moves data, and how long it runs then.</summary>
+    /// <summary>Starts a run and returns its transfer and run times.</summary>
     internal (long MoveMicros, long RunMicros) Begin(int index, int agent, double waitedSeconds)
     {
         long move = 0;
@@ -74,7 +74,7 @@ internal sealed class FleetFloor(Fleet fleet, FleetWork work)
     }
 
     /// <summary>Ends a run.</summary>
-    /// <returns>Whether it ended well.</returns>
+    /// <returns>Whether it succeeded.</returns>
     internal bool End(int index, int agent)
     {
         if (fleet.Agents[agent].FailsFast)
@@ -87,7 +87,6 @@ internal sealed class FleetFloor(Fleet fleet, FleetWork work)
         return true;
     }
 
-    /// <summary>What became of it all.</summary>
     internal FleetResult Result(double makespanSeconds) =>
         new(makespanSeconds, _begins, _busySeconds, _latencies, _movedBytes);
 }

@@ -1,11 +1,11 @@
 namespace Swarm.Simulation.Scheduling;
 
-/// <summary>What became of a workflow on a fleet.</summary>
-/// <param name="MakespanSeconds">From its submission to its end.</param>
-/// <param name="Begins">How many attempts each agent began.</param>
-/// <param name="BusySeconds">How long each agent's cores were busy, moving and running, all together.</param>
-/// <param name="LatencySeconds">For each attempt, from ready to begun.</param>
-/// <param name="MovedBytes">How much was moved.</param>
+/// <summary>The result of a workflow on a fleet.</summary>
+/// <param name="MakespanSeconds">From submission to completion.</param>
+/// <param name="Begins">The number of attempts that each agent started.</param>
+/// <param name="BusySeconds">Each agent's core time for transfers and runs.</param>
+/// <param name="LatencySeconds">For each attempt, from ready to started.</param>
+/// <param name="MovedBytes">The bytes transferred.</param>
 public sealed record FleetResult(
     double MakespanSeconds,
     IReadOnlyList<int> Begins,
@@ -13,7 +13,7 @@ public sealed record FleetResult(
     IReadOnlyList<double> LatencySeconds,
     double MovedBytes)
 {
-    /// <summary>The mean time from ready to begun, in seconds.</summary>
+    /// <summary>The mean time from ready to started, in seconds.</summary>
     public double MeanLatencySeconds => LatencySeconds.DefaultIfEmpty(0).Average();
 
     /// <summary>Jain's index of some shares: 1 when all are equal, 1/n when one has all.</summary>
@@ -24,11 +24,11 @@ public sealed record FleetResult(
         return sum == 0 ? 1 : sum * sum / (all.Length * all.Sum(share => share * share));
     }
 
-    /// <summary>How long cores were idle while the workflow ran, all together.</summary>
+    /// <summary>The total idle core time during the workflow.</summary>
     public double IdleSeconds(Fleet fleet) =>
         fleet.Agents.Sum(agent => agent.Cores) * MakespanSeconds - BusySeconds.Sum();
 
-    /// <summary>Jain's index of how busy each agent was, of what it has.</summary>
+    /// <summary>Jain's index of the agents' utilization.</summary>
     public double JainOfUse(Fleet fleet) =>
         Jain(BusySeconds.Select((busy, i) => busy / fleet.Agents[i].Cores));
 }

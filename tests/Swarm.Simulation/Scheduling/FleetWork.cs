@@ -3,7 +3,7 @@ using Swarm.Sdk.Formats;
 
 namespace Swarm.Simulation.Scheduling;
 
-/// <summary>A workflow that a fleet is given: its graph, and what is true of it although nobody can know.</summary>
+/// <summary>A workflow for a fleet: its graph, and the true run times and sizes, which agents do not know.</summary>
 public sealed class FleetWork
 {
     private const int MaxRetries = 1_000;
@@ -21,25 +21,23 @@ public sealed class FleetWork
         Graph = graph;
     }
 
-    /// <summary>The graph.</summary>
     public CampaignGraph Graph { get; }
 
     /// <summary>The time all tasks take together on one core of speed 1, in seconds.</summary>
     public double TotalSeconds =>
         Enumerable.Range(0, Graph.Activities.Count).Sum(index => RunMicros(index, 1000) / 1e6);
 
-    /// <summary>Takes a workflow as it would be taken from its file.</summary>
+    /// <summary>Imports a workflow as if from a file.</summary>
     /// <param name="instance">The workflow.</param>
     /// <param name="errorPermille">
-    /// How far what is said of the tasks' times is from the truth: 0 for not at all, 1000 for a factor e at one
-    /// standard deviation.
+    /// The error of the declared run times: 0 for none, 1000 for a factor of e at one standard deviation.
     /// </param>
-    /// <param name="seed">Where the errors come from.</param>
+    /// <param name="seed">The random seed of the errors.</param>
     public static async Task<FleetWork> OfAsync(WfInstance instance, int errorPermille, ulong seed)
     {
         using MemoryStream document = new();
         WfFormatWriter.Write(instance, WfVersion.V15, document);
-        // The rivals give each task one core.
+        // The baselines give each task one core.
         ImportReport report = new WfFormatImporter(new WfFormatOptions { Id = "work", KeepNeeds = false })
             .Import(document.ToArray(), "work.json");
         Rng rng = new(seed);
@@ -55,7 +53,7 @@ public sealed class FleetWork
     public long RunMicros(int index, int speedPermille) => (long)(
         Graph.Activities[index].ExpectedTime!.Value.TotalMicroseconds * _errors[index] * 1000 / speedPermille);
 
-    /// <summary>How much a task reads of what another leaves, in bytes.</summary>
+    /// <summary>The bytes that one task reads from another.</summary>
     public long DataBytes(int maker, int reader)
     {
         if (!_dataBytes.TryGetValue((maker, reader), out long bytes))
@@ -67,11 +65,13 @@ public sealed class FleetWork
         return bytes;
     }
 
-    /// <summary>What a task leaves, as its agent tells it.</summary>
+    /// <summary>The output manifest of a task.</summary>
     public OutputManifest OutputsOf(int index) => OutputManifest.Of(_instance.Tasks[index].Outputs.Select(
         file => new OutputFile(file, _sizes[file], Digest.Of(System.Text.Encoding.UTF8.GetBytes(file)), false)));
 
-    /// <summary>No fleet can be faster, in seconds: its capacity, or the longest way at the highest speed.</summary>
+    /// <summary>
+    /// A lower bound on the makespan, in seconds: from the total capacity, or the critical path at the highest speed.
+    /// </summary>
     public double LeastSeconds(Fleet fleet)
     {
         double[] ends = new double[Graph.Activities.Count];

@@ -5,8 +5,8 @@ using Swarm.Core.Views;
 namespace Swarm.Simulation.Scheduling;
 
 /// <summary>
-/// A fleet that is told what to run by one who sees everything, by any policy: the measure for a swarm. It uses the
-/// same executor and the same policies as agents do, but no agreement, no log and no messages.
+/// The baseline: a fleet under a central scheduler with full knowledge and any policy. It uses the agents' assigner and
+/// policies, but no consensus, log or messages.
 /// </summary>
 public sealed class RivalFleet
 {
@@ -28,12 +28,12 @@ public sealed class RivalFleet
     private int _ended;
     private bool _isLooking;
 
-    /// <summary>Makes it.</summary>
+    /// <summary>Creates the fleet.</summary>
     /// <param name="fleet">The agents.</param>
-    /// <param name="work">What they are given.</param>
-    /// <param name="policy">By which rule.</param>
-    /// <param name="timing">How fast it decides.</param>
-    /// <param name="seed">Where the policy's chances come from.</param>
+    /// <param name="work">The workflow.</param>
+    /// <param name="policy">The scheduling policy.</param>
+    /// <param name="timing">The scheduling delays.</param>
+    /// <param name="seed">The policy's random seed.</param>
     public RivalFleet(Fleet fleet, FleetWork work, PolicyKind policy, FleetTiming timing, ulong seed)
     {
         _fleet = fleet;
@@ -70,7 +70,7 @@ public sealed class RivalFleet
         {
             _queue.TryDequeue(out Action? action, out (long Micros, long Number) at);
             _now = at.Micros;
-            (action ?? throw new InvalidOperationException("nothing is left to happen"))();
+            (action ?? throw new InvalidOperationException("the event queue is empty"))();
         }
 
         return _floor.Result(_now / 1e6);
@@ -90,7 +90,7 @@ public sealed class RivalFleet
 
     private ReadyWork WorkOf(int index) => new(_work.Graph, index, 0) { Holders = () => _floor.Holders(index) };
 
-    // At once, or at the next turn of the loop.
+    // Schedules a pass now or at the next poll.
     private void Look()
     {
         if (_isLooking)
@@ -207,7 +207,7 @@ public sealed class RivalFleet
 
     private void At(long micros, Action action) => _queue.Enqueue(action, (micros, _number++));
 
-    /// <summary>A run that waits at its agent, or goes on there.</summary>
+    /// <summary>A queued or running attempt.</summary>
     private sealed class Attempt(int index)
     {
         internal int Index { get; } = index;

@@ -3,22 +3,22 @@ using Swarm.Sdk.Formats;
 
 namespace Swarm.Simulation.Scheduling;
 
-/// <summary>One workflow load on one fleet.</summary>
+/// <summary>One workload on one fleet.</summary>
 /// <param name="Shape">The shape of the workflow.</param>
-/// <param name="Tasks">About how many tasks it has.</param>
-/// <param name="Load">Their times and files.</param>
-/// <param name="Fleet">Who runs it.</param>
-/// <param name="ErrorPermille">How far what is said of the times is from the truth.</param>
+/// <param name="Tasks">The approximate number of tasks.</param>
+/// <param name="Load">Their run times and file sizes.</param>
+/// <param name="Fleet">The fleet.</param>
+/// <param name="ErrorPermille">The error of the declared run times.</param>
 public sealed record StudyCase(string Shape, int Tasks, WorkflowLoad Load, Fleet Fleet, int ErrorPermille = 0)
 {
-    /// <summary>The policies of those who would decide alone and at once, and see everything.</summary>
+    /// <summary>The central policies, which run with full knowledge and no delay.</summary>
     public static IReadOnlyList<PolicyKind> Central { get; } =
     [
         PolicyKind.Heft, PolicyKind.GreedyCentral, PolicyKind.Sjf, PolicyKind.Fcfs, PolicyKind.Sparrow,
         PolicyKind.RoundRobin, PolicyKind.Random,
     ];
 
-    /// <summary>A recorded workflow instead of a drawn one; every seed has the same then.</summary>
+    /// <summary>A recorded workflow to use for every seed instead of a generated one.</summary>
     public WfInstance? Recorded { get; init; }
 
     /// <summary>The workflow of a seed.</summary>
@@ -28,14 +28,16 @@ public sealed record StudyCase(string Shape, int Tasks, WorkflowLoad Load, Fleet
         return FleetWork.OfAsync(instance, ErrorPermille, seed + 1_000_000);
     }
 
-    /// <summary>Runs it by the shipped agents.</summary>
-    /// <param name="work">The work.</param>
-    /// <param name="knowsLinks">Whether they have measured their links before.</param>
-    /// <param name="seed">Where the agents' chances come from.</param>
+    /// <summary>Runs it on production cores.</summary>
+    /// <param name="work">The workflow.</param>
+    /// <param name="knowsLinks">Whether the agents have already measured their links.</param>
+    /// <param name="seed">The agents' random seed.</param>
     public FleetResult BySwarm(FleetWork work, bool knowsLinks, ulong seed) =>
         new SwarmFleet(Fleet, work, PolicyKind.Swarm, seed) { KnowsLinks = knowsLinks }.Run();
 
-    /// <summary>Runs it by one who sees everything, or by the loops of the policy's own system.</summary>
+    /// <summary>
+    /// Runs it under a central scheduler, with the delays of the policy's original system if it has one.
+    /// </summary>
     public FleetResult ByRival(FleetWork work, PolicyKind policy, ulong seed) =>
         new RivalFleet(Fleet, work, policy, TimingOf(policy), seed).Run();
 

@@ -7,8 +7,7 @@ using Swarm.Core.Settings;
 namespace Swarm.Simulation.Scheduling;
 
 /// <summary>
-/// A fleet of shipped cores that agree on everything they run: messages take their time, so does the log, and nobody
-/// knows more than a daemon would.
+/// A fleet of production cores that run consensus, with message and log latency and only the knowledge of real agents.
 /// </summary>
 public sealed class SwarmFleet
 {
@@ -29,11 +28,11 @@ public sealed class SwarmFleet
     private long _now;
     private long _number;
 
-    /// <summary>Makes it.</summary>
+    /// <summary>Creates the fleet.</summary>
     /// <param name="fleet">The agents.</param>
-    /// <param name="work">What they are given.</param>
-    /// <param name="policy">By which rule they give it away.</param>
-    /// <param name="seed">Where the agents' chances come from.</param>
+    /// <param name="work">The workflow.</param>
+    /// <param name="policy">The scheduling policy.</param>
+    /// <param name="seed">The agents' random seed.</param>
     public SwarmFleet(Fleet fleet, FleetWork work, PolicyKind policy, ulong seed)
     {
         _fleet = fleet;
@@ -59,12 +58,10 @@ public sealed class SwarmFleet
     /// <summary>How many entries the log got while the work was done.</summary>
     public int Entries { get; private set; }
 
-    /// <summary>How often a proposer was taken for silent.</summary>
+    /// <summary>The number of ballot timeouts.</summary>
     public int RoundTimeouts { get; private set; }
 
-    /// <summary>
-    /// Whether the agents have measured their links before, as they have when they do not meet for the first time.
-    /// </summary>
+    /// <summary>Whether the agents start with measured links, as after earlier campaigns.</summary>
     public bool KnowsLinks { get; init; }
 
     /// <summary>Runs the work to its end.</summary>
@@ -116,7 +113,7 @@ public sealed class SwarmFleet
             _now = at.Micros;
             if (_now > LimitMicros)
             {
-                throw new InvalidOperationException($"{LimitMicros / 1_000_000} s went by without an end");
+                throw new InvalidOperationException($"timed out after {LimitMicros / 1_000_000} s of virtual time");
             }
 
             action!();

@@ -3,7 +3,7 @@ using Swarm.Sdk.Formats;
 
 namespace Swarm.Simulation.Scheduling;
 
-/// <summary>A workflow while it is drawn: each task writes one file, which those that wait for it read.</summary>
+/// <summary>Builds a random workflow. Each task writes one file, which its children read.</summary>
 internal sealed class WorkflowDraft(WorkflowLoad load, Rng rng)
 {
     private readonly List<WfTask> _tasks = [];
@@ -12,7 +12,7 @@ internal sealed class WorkflowDraft(WorkflowLoad load, Rng rng)
 
     internal Rng Rng => rng;
 
-    /// <summary>Adds a task; the answer is its id.</summary>
+    /// <summary>Adds a task and returns its id.</summary>
     internal string Add(string name, string[] parents)
     {
         string id = $"{name}_{_tasks.Count:D5}";
@@ -50,7 +50,7 @@ internal sealed class WorkflowDraft(WorkflowLoad load, Rng rng)
         ExecutedAt = DateTimeOffset.UnixEpoch,
     };
 
-    // Log-normal with mean 1: twelve even numbers less six are normal enough.
+    // Log-normal with mean 1. The sum of twelve uniform numbers minus six approximates a normal.
     private double Skewed(double share)
     {
         double sigma = load.SpreadPermille / 1000.0 * share;

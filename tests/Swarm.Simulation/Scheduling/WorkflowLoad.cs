@@ -1,10 +1,10 @@
 namespace Swarm.Simulation.Scheduling;
 
-/// <summary>How long tasks run and how large their files are, as means of skewed distributions.</summary>
-/// <param name="MeanSeconds">The mean runtime of a task at speed 1.</param>
-/// <param name="MeanBytes">The mean length of the file a task writes.</param>
+/// <summary>The means of the log-normal run times and file sizes of tasks.</summary>
+/// <param name="MeanSeconds">The mean run time of a task at speed 1.</param>
+/// <param name="MeanBytes">The mean size of a task's output file.</param>
 /// <param name="SpreadPermille">
-/// How far tasks differ: 0 for not at all, 1000 for a factor e up and down at one standard deviation. A third of it
-/// lies between kinds of tasks, the rest between tasks of one kind.
+/// The spread: 0 for none, 1000 for a factor of e at one standard deviation. A third is between kinds of tasks, the
+/// rest within a kind.
 /// </param>
 public sealed record WorkflowLoad(double MeanSeconds, double MeanBytes, int SpreadPermille = 700);

@@ -4,20 +4,20 @@ using Swarm.Sdk.Formats;
 namespace Swarm.Simulation.Scheduling;
 
 /// <summary>
-/// Workflows of several shapes, drawn from a seed, as WfFormat instances. The shapes are those of well-known
-/// applications; their figures are drawn, none is a recording.
+/// Generates WfFormat instances from a seed. The shapes follow well-known applications, but run times and sizes are
+/// synthetic.
 /// </summary>
 public static class Workflows
 {
-    /// <summary>The shapes there are.</summary>
+    /// <summary>The available shapes.</summary>
     public static IReadOnlyList<string> Shapes { get; } =
         ["chain", "bag", "fork-join", "montage", "pipelines", "layered", "broadcast"];
 
-    /// <summary>Draws a workflow.</summary>
+    /// <summary>Generates a workflow.</summary>
     /// <param name="shape">One of <see cref="Shapes"/>.</param>
-    /// <param name="tasks">About how many tasks it has.</param>
-    /// <param name="load">How long its tasks run and how large their files are.</param>
-    /// <param name="seed">Where its figures come from.</param>
+    /// <param name="tasks">The approximate number of tasks.</param>
+    /// <param name="load">The run times and file sizes.</param>
+    /// <param name="seed">The random seed.</param>
     public static WfInstance Draw(string shape, int tasks, WorkflowLoad load, ulong seed)
     {
         WorkflowDraft draft = new(load, new Rng(seed));

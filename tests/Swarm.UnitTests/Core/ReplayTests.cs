@@ -28,7 +28,7 @@ public sealed class ReplayTests : IDisposable
         Assert.True(steps > 1_000, $"{steps} steps");
         Assert.Contains(story, line => line.Contains("campaign c of 1 activities", StringComparison.Ordinal));
         Assert.Contains(story, line => line.EndsWith("-> run c/0#1", StringComparison.Ordinal));
-        Assert.Contains(story, line => line.Contains("c/0#1 taken back", StringComparison.Ordinal));
+        Assert.Contains(story, line => line.Contains("c/0#1 revoked", StringComparison.Ordinal));
         Assert.InRange(story.Count, 10, (int)steps / 10);
     }
 
