@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>What becomes of an agent, its broker and its log when the one at the other end is gone.</summary>
+/// <summary>How an agent, its broker and its log follower behave when the other side is gone.</summary>
 public sealed class DaemonTests : IAsyncLifetime, IAsyncDisposable
 {
     private const UnixFileMode Program = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
@@ -74,7 +74,7 @@ public sealed class DaemonTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("agent", "ends too")]
+    [InlineData("agent", "is being stopped")]
     [InlineData("lab", "'swarm lab stop'")]
     public async Task Who_does_not_wait_until_an_agent_is_ready_leaves_none_behind(string what, string hint)
     {
@@ -82,7 +82,7 @@ public sealed class DaemonTests : IAsyncLifetime, IAsyncDisposable
         string[] words = what == "lab" ? ["lab", "start", sites, "--agents", "1"]
             : ["agent", "start", "--name", "oslo-1", "--port", "0", "--detach"];
 
-        // It says its version and is never ready.
+        // A broker that prints its version but never becomes ready.
         string broker = Broker("[ \"$1\" = --version ] && echo 'nats-server: v2.10.27' && exit\nexec sleep 600");
         await using ChildProgram start = _home.Start([.. words, "--set", $"broker.executable={broker}"]);
         string log = Path.Combine(_home.StateOf("oslo-1"), "broker", "broker.log");

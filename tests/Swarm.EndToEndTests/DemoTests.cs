@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>The demonstration itself, with a folder of its own and the programs that these tests test.</summary>
+/// <summary>Runs demo.sh in a temporary folder with the binaries under test.</summary>
 [Collection(CheckoutBuildCollection.Name)]
 public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime, IAsyncDisposable
 {
@@ -66,7 +66,7 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
         AssertNothingLeft();
     }
 
-    // A test run that was itself started in the background would pass on that it ignores interrupts.
+    // A test run started in the background ignores SIGINT, and the demo would inherit that.
     private ChildProgram Start() => ChildProgram.Start(
         ["setsid", "env", "--default-signal=INT", "./demo.sh"],
         [

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>An agent on a host of its own, whose gateway lets nobody in: it works through another agent.</summary>
+/// <summary>An agent behind a firewall that blocks incoming connections works through a relay.</summary>
 public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>, IAsyncLifetime, IAsyncDisposable
 {

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>Fault 7, without the power cut: disks fill up, and agents outlive it.</summary>
+/// <summary>Fault 7, without the power cut: agents survive full disks.</summary>
 public sealed class DiskFullTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int DataAtRisk = 74;
@@ -41,7 +41,7 @@ public sealed class DiskFullTests(TestPrograms programs, ITestOutputHelper outpu
         await swarm.AddAsync("c", "--set", "tags.0=maker");
         await swarm.AgreesOnAsync("a", "b", "c");
 
-        // Until the small disk is full, the other one takes nothing.
+        // The other agent is drained until the small disk is full.
         (await swarm.RunAsync("agent", "drain", "c")).Well();
 
         string id = await swarm.DispatchAsync(
@@ -79,13 +79,13 @@ public sealed class DiskFullTests(TestPrograms programs, ITestOutputHelper outpu
         await swarm.RunsOfAsync("work", 1);
 
         string filler = Fill(disk.Path, leaveMiB: 4);
-        await swarm.Founder.SaysAsync("the pool takes no entries");
+        await swarm.Founder.SaysAsync("the log is rejecting new entries");
         swarm.Open("go");
         await swarm.RunsOfAsync("work", 2);
         foreach (string agent in new[] { "a", "b" })
         {
             (await swarm.TryDispatchAsync(agent, "late", "late", "--bash", "one", swarm.Testify))
-                .Refused(DataAtRisk, "the pool is full", "free space");
+                .Refused(DataAtRisk, "the pool is full", "once space is freed");
             (await swarm.Home.RunAsync("agent", "status", agent)).Well();
         }
 

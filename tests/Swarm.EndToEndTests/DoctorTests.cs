@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>What the doctor says at a site that has next to nothing.</summary>
+/// <summary><c>swarm agent doctor</c> on a host with almost no tools.</summary>
 public sealed class DoctorTests
 {
     [Fact]
@@ -22,10 +22,10 @@ public sealed class DoctorTests
             ("nats-server", "bad", "apt-get install nats-server"),
             ("bwrap", "note", "apt-get install bubblewrap"),
             ("podman", "note", "apt-get install podman"),
-            ("activities by python", "note", "apt-get install python3"),
+            ("plugin python", "note", "apt-get install python3"),
             ("batch system", "note", "sbatch is not on PATH; install Slurm's commands"),
-            ("pilots", "bad", "'pilots.by' names a batch system that answers"),
-            ("data by rsync-ssh", "note", "apt-get install openssh-client"),
+            ("pilots", "bad", "set 'pilots.by' to a working batch system"),
+            ("rsync-ssh transfers", "note", "apt-get install openssh-client"),
         ];
         Assert.All(expected, one =>
         {
@@ -84,19 +84,19 @@ public sealed class DoctorTests
         [
             .. said.Json.GetProperty("checks").EnumerateArray()
                 .Select(check => (Text(check, "check"), Text(check, "verdict"), Text(check, "finding")))
-                .Where(check => check.Item1.StartsWith("activities by ", StringComparison.Ordinal)),
+                .Where(check => check.Item1.StartsWith("plugin ", StringComparison.Ordinal)),
         ];
 
         (string Name, string Verdict, string Says)[] expected =
         [
             (home.File("missing"), "bad", "there is no such file"),
-            ("shel", "bad", "there is none called 'shel'"),
+            ("shel", "bad", "there is no plugin 'shel'"),
             ("shell", "ok", "/bin/sh"),
             ("greet", "ok", "1.0; who=NAME"),
-            ("silent", "note", "exit code 3; its last words: no beam"),
+            ("silent", "note", "exit code 3; last output: no beam"),
         ];
         Assert.Equal(
-            expected.Select(one => ($"activities by {one.Name}", one.Verdict)),
+            expected.Select(one => ($"plugin {one.Name}", one.Verdict)),
             checks.Select(check => (check.Item1, check.Item2)));
         Assert.All(expected.Zip(checks), pair =>
             Assert.Contains(pair.First.Says, pair.Second.Item3, StringComparison.Ordinal));

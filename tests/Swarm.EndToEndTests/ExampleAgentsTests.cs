@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>The example files of agents, used as the README and the demonstration use them.</summary>
+/// <summary>The example agent configurations, used as in the README and the demo.</summary>
 public sealed partial class ExampleAgentsTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>
 {
@@ -62,7 +62,7 @@ public sealed partial class ExampleAgentsTests(TestPrograms programs, ITestOutpu
     private Task<TestSwarm> StartAsync(params string[] names) => TestSwarm.StartFromFilesAsync(
         programs, output, [.. names.Select(name => Path.Combine(Folder, $"{name}.yaml"))]);
 
-    // A comment that is a setting reads "key: value" or "key:", perhaps as an item of a list, and its key is one word.
+    // A commented-out setting is "key: value" or "key:", possibly as a list item, with a one-word key.
     [GeneratedRegex(@"^( *)# ( *(?:- )?\w+:(?: .*)?)$", RegexOptions.Multiline)]
     private static partial Regex CommentedSetting();
 }

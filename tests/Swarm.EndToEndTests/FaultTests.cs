@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>What goes wrong in life, done to real daemons: whatever happens, each activity is committed once.</summary>
+/// <summary>Faults injected into real daemons. Each activity must be committed exactly once.</summary>
 public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
@@ -43,11 +43,11 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
 
         await AssertZombieLeftNothingAsync(swarm, id, watcher, zombie, heir);
 
-        // Whichever it learns first: that its program ended, or that the swarm went on without it.
+        // It either learns first that its program exited, or that it was removed from the view.
         Assert.Contains(
             zombie.Log,
             line => line.Contains($"the result of {id}/0, attempt 1, came too late and was refused (StaleFence)")
-                || line.Contains($"Run {id}/0.1 is ended: the swarm went on without this agent"));
+                || line.Contains($"Run {id}/0.1 is canceled: this agent was removed from the view"));
     }
 
     [RequiresTool("nats-server", "iptables", "ss", AsRoot = true)]
@@ -62,7 +62,7 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
         string heir;
         await using (await Deafness.OfAsync(zombie.ProcessId, swarm.Founder.BrokerPort))
         {
-            // It does not hear that it is out, and so tells the log what its program made.
+            // It does not learn that it was removed, so it appends its result.
             Signals.Stop(zombie.ProcessId);
             heir = await swarm.RunsOfAsync("work", 2);
             swarm.Open("go");

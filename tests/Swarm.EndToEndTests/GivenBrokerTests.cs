@@ -5,8 +5,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>A broker that others run, set up as docs/operations.md says, with the permissions that stand there.
-/// </summary>
+/// <summary>An external broker, configured with the permissions that the operations guide lists.</summary>
 public sealed partial class GivenBrokerTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>
 {

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>A member that was taken over says everything but the truth; the others drop it, say so and go on.</summary>
+/// <summary>A Byzantine member sends invalid messages. The others drop and log them and keep working.</summary>
 public sealed class HostileTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int Seed = 20;
@@ -41,7 +41,7 @@ public sealed class HostileTests(TestPrograms programs, ITestOutputHelper output
             long dropped = reasons["forged"] + reasons["malformed"];
             Assert.True(dropped > Messages / 20, $"{name} counted {dropped} dropped messages");
             Assert.Contains(swarm[name].Log, line => line.Contains("evil", StringComparison.Ordinal)
-                && line.Contains("signature does not hold", StringComparison.Ordinal));
+                && line.Contains("with an invalid signature", StringComparison.Ordinal));
             string[] faults =
             [
                 .. swarm[name].Log.SkipWhile(line => !line.Contains("Unhandled", StringComparison.Ordinal)
@@ -63,7 +63,7 @@ public sealed class HostileTests(TestPrograms programs, ITestOutputHelper output
         using HostileMember evil = await HostileMember.TakeOverAsync(swarm, swarm["evil"], new Random(Seed));
         using CancellationTokenSource limit = new(s_limit);
 
-        // All in one frame: a silence would put it out, and votes of a past epoch bar nobody.
+        // One frame, because a pause would remove it from the view, and votes of a past epoch cause no ban.
         await evil.SayAsync(
             Enumerable.Range(0, Misplaced).Select(number =>
                 number % 2 == 0 ? evil.Words.VoteOfAnotherSwarm() : evil.Words.VoteOfAnotherEpoch())
@@ -71,24 +71,24 @@ public sealed class HostileTests(TestPrograms programs, ITestOutputHelper output
             limit.Token);
         foreach (string name in new[] { "a", "b", "c" })
         {
-            // It counts them, and says so at each power of two: not one of them has passed.
-            await swarm[name].SaysAsync($"a VoteCast whose signature does not hold ({Misplaced} so far)");
+            // The count is logged at each power of two, so this line shows that all were dropped.
+            await swarm[name].SaysAsync($"a VoteCast with an invalid signature ({Misplaced} so far)");
         }
 
-        // The same hand signs for this swarm and epoch, and is believed: that is what gives it away.
+        // The votes signed for this swarm and epoch are valid, and they prove the equivocation.
         foreach (string name in new[] { "a", "b", "c" })
         {
             await swarm[name].SaysAsync("signed two different votes");
         }
 
-        // It says no more and is left out; what it did stays on the list.
+        // It stops sending and is removed from the view. The ban stays listed.
         await Until.HoldsAsync(
             async () => (await EntryAsync()).GetProperty("observers").GetArrayLength() == 0, s_limit, "evil is out");
         JsonElement gone = await EntryAsync();
         Assert.Equal("barred", gone.GetProperty("state").GetString());
         Assert.Matches(@"^signed both \w+ and \w+ for slot [\d.]+, ballot \d", gone.GetProperty("why").GetString());
 
-        // Nor does a new process of that name get a seat before an operator says so.
+        // A new process of that name stays banned until an operator pardons it.
         await swarm["evil"].StartAsync(swarm.JoinFlags);
         await Until.HoldsAsync(
             async () => (await EntryAsync()).GetProperty("observers").GetArrayLength() > 0, s_limit, "evil is in");

@@ -9,7 +9,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>A web server of a site that has an authority of its own, which an agent is told by a variable.</summary>
+/// <summary>A web server with a private CA, which the agent trusts through <c>SSL_CERT_FILE</c>.</summary>
 public sealed class HttpsTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>, IDisposable
 {
@@ -63,7 +63,7 @@ public sealed class HttpsTests(TestPrograms programs, ITestOutputHelper output)
             string[] request = (await reader.ReadLineAsync())!.Split(' ');
             while (await reader.ReadLineAsync() is { Length: > 0 })
             {
-                // What else it says is nothing to us.
+                // Skip the headers.
             }
 
             string answer = request[1] == "/away" ? "302 Found\r\nLocation: http://127.0.0.1/x\r\nContent-Length: 0"

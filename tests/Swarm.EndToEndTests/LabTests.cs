@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>Agents of one machine that play to be far apart are so in all that they measure.</summary>
+/// <summary>The agents of a lab measure the emulated latencies.</summary>
 public sealed class LabTests : IAsyncLifetime, IAsyncDisposable
 {
     private static readonly string[] s_agents = ["oslo-1", "lima-1", "perth-1", "rome-1"];
@@ -51,7 +51,7 @@ public sealed class LabTests : IAsyncLifetime, IAsyncDisposable
             async () => (await JsonAsync("agent", "list", "--agent", "oslo-1")).EnumerateArray().Any(agent =>
                 agent.GetProperty("agent").GetString() == "lima-1" && agent.GetProperty("state").GetString() == "lost"),
             s_limit,
-            "whom nobody hears is out");
+            "the silenced agent is removed from the view");
 
         await using ChildProgram stop = _home.Start(["lab", "stop", "--output", "quiet"]);
         Assert.Equal(s_agents, (await stop.WaitAsync(s_limit)).Well().Output.Trim().Split('\n'));

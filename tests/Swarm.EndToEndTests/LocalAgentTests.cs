@@ -128,7 +128,7 @@ public sealed class LocalAgentTests : IAsyncLifetime
             CommandResult run = (await RunAsync("campaign", "run", Campaign("volatile", 0), "--local")).Well();
 
             Assert.Contains(
-                "Warning: the local agent's state is not proved durable", run.Error, StringComparison.Ordinal);
+                "Warning: the local agent's state may not be durable", run.Error, StringComparison.Ordinal);
             Assert.Contains("Completed", run.Output, StringComparison.Ordinal);
             Assert.Empty(Directory.GetDirectories(temporary));
         }

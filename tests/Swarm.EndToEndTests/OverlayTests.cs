@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>Real agents measure how far they are from each other and agree on rings.</summary>
+/// <summary>Real agents measure their latencies and agree on rings.</summary>
 public sealed class OverlayTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>An agent that grows by jobs of a real cluster.</summary>
+/// <summary>An agent that launches pilots on a real cluster.</summary>
 public sealed class PilotTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
@@ -68,7 +68,7 @@ public sealed class PilotTests(TestPrograms programs, ITestOutputHelper output) 
             "login", "lost", "--bash", "a", line, "--writes", "out", "--bash", "b", line, "--writes", "out");
         await Until.HoldsAsync(() => swarm.Testimonies().Count == 2, s_limit, "both run");
 
-        // Slurm takes no time that is past, and looks twice a minute whose time is over.
+        // Slurm accepts no end time in the past, and checks for expired jobs twice a minute.
         string[] jobs = await cluster.JobsAsync();
         await cluster.AskAsync("scontrol", "update", $"jobid={jobs[0]}", "endtime=now+10");
         await cluster.AskAsync("scancel", jobs[1]);
@@ -84,7 +84,7 @@ public sealed class PilotTests(TestPrograms programs, ITestOutputHelper output) 
 
     private static string Text(JsonElement pilot, string key) => pilot.GetProperty(key).GetString()!;
 
-    // It runs nothing itself: what runs, runs on pilots.
+    // The login agent runs nothing itself, so all work runs on pilots.
     private static AgentPlace Login(SlurmCluster cluster, params string[] settings) => new(
         [],
         [new("SLURM_CONF", cluster.Configuration)],

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>Fault 7: the host of the founder and its broker loses power in the middle of the work.</summary>
+/// <summary>Fault 7: the host of the founder and its broker loses power during a campaign.</summary>
 public sealed class PowerCutTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const int Tasks = 60;
@@ -29,7 +29,7 @@ public sealed class PowerCutTests(TestPrograms programs, ITestOutputHelper outpu
         CampaignWatcher watcher = swarm.Watch(tasks, "b");
         await Until.HoldsAsync(() => Ends(watcher).Count >= Tasks / 6, s_limit, "some of the tasks have ended");
 
-        // One is acknowledged; the others are on their way when the power goes.
+        // One is acknowledged, and the others are in flight during the power cut.
         Task<string>[] submissions = [.. Enumerable.Range(0, 4).Select(number => swarm.DispatchAsync(
             number % 2 == 0 ? "b" : "c", $"late{number}", "--bash", "one", swarm.Testify))];
         await Task.WhenAny(submissions);
@@ -54,7 +54,7 @@ public sealed class PowerCutTests(TestPrograms programs, ITestOutputHelper outpu
     private static IReadOnlyList<ChangeFacts> Ends(CampaignWatcher watcher) =>
         [.. watcher.Changes.Where(change => change.Activity is not null && change.State == "Completed")];
 
-    // What a made is needed by b only after the cut.
+    // Agent b needs a's output only after the cut.
     private static Task<string> DispatchRelayAsync(TestSwarm swarm) => swarm.DispatchAsync(
         "a", "relay",
         "--bash", "make", "seq 100000 > made.txt", "--writes", "made.txt", "--on", "a",
@@ -71,7 +71,7 @@ public sealed class PowerCutTests(TestPrograms programs, ITestOutputHelper outpu
             "--bash", "held", $"{swarm.Testify}; {swarm.WaitFor("go")}", "--on", "b",
         ]);
 
-    // Whoever writes is stopped first: a computer without power does not see its disk go.
+    // The writers are stopped first, because a host without power sees no disk errors.
     private static async Task CutAsync(TestAgent victim, LoopDisk disk)
     {
         Signals.Stop(victim.BrokerProcessId);

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>A site's program as a plugin, in front of work that outlives the agent.</summary>
+/// <summary>A site's program plugin whose jobs outlive the agent.</summary>
 public sealed class SitePluginTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     [RequiresTool("nats-server", "setsid")]

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>An agent in front of a real cluster: it hands activities to Slurm, and a job outlives it.</summary>
+/// <summary>An agent that submits activities to a real Slurm cluster, where a job outlives it.</summary>
 public sealed class SlurmCampaignTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
@@ -25,12 +25,12 @@ public sealed class SlurmCampaignTests(TestPrograms programs, ITestOutputHelper 
             "--writes", "made.txt", "--by", "slurm", "--with", "nodes=1",
             "--bash", "use", "cat made.txt; echo $SLURM_JOB_NAME", "--reads", "make", "--by", "slurm");
         await swarm.RunsOfAsync("make", 1);
-        await Until.HoldsAsync(async () => await ProgressAsync() is "is job 1 of Slurm on v1", s_limit, "it is told");
+        await Until.HoldsAsync(async () => await ProgressAsync() is "running as job 1 of Slurm on v1", s_limit, "it is told");
 
         await agent.KillAsync();
         await agent.StartAsync();
         await Until.HoldsAsync(
-            async () => await ProgressAsync() is "is job 1 of Slurm on v1", s_limit, "the agent found its job");
+            async () => await ProgressAsync() is "running as job 1 of Slurm on v1", s_limit, "the agent found its job");
         swarm.Open("gate");
         CampaignFacts facts = await swarm.EndOfAsync(id, "login");
 

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>What one agent alone does for its user, from the first command to the last.</summary>
+/// <summary>The user's commands against a single agent.</summary>
 public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
@@ -62,7 +62,7 @@ public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) :
             "solo", (await swarm.RunAsync("data", "locate", $"{id}/make")).Well().Output, StringComparison.Ordinal);
     }
 
-    // Some daemons do not want to hear how their children end, and whom they start inherits that.
+    // Some daemons ignore SIGCHLD, and their children inherit that.
     [RequiresTool("nats-server", "env")]
     public async Task A_program_that_failed_has_failed_whoever_started_the_agent()
     {
@@ -113,7 +113,7 @@ public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) :
             "--", "again", "--bash", "one", $"{swarm.Testify}; echo 1 > x", "--writes", "x", "--repeatable", "true",
         ];
 
-        // The program is built already: what stands before its own words is for 'dotnet run'.
+        // The program is already built, so this drops the arguments for 'dotnet run'.
         string dotnet = swarm.Home.File("dotnet", $"""
             #!/bin/sh
             while [ "$1" != -- ]; do shift; done; shift
@@ -188,9 +188,9 @@ public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) :
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
         (await swarm.Home.RunAsync("agent", "start", "--name", "solo", "--port", "0"))
-            .Refused(78, "runs already", "--name");
+            .Refused(78, "is already running", "--name");
         (await swarm.Home.RunAsync("agent", "start", "--name", "solo", "--port", "0", "--detach"))
-            .Refused(78, "runs already");
+            .Refused(78, "is already running");
         UnixFileMode mode = File.GetUnixFileMode(Path.Combine(swarm.Home.Folder, "run", "swarm", "solo.sock"));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, mode);
 

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>What three agents do together when nothing goes wrong.</summary>
+/// <summary>Three agents without faults.</summary>
 public sealed class TrioTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
@@ -59,7 +59,7 @@ public sealed class TrioTests(TestPrograms programs, ITestOutputHelper output) :
         Assert.Equal("evicted", await swarm.StateOfAsync("c"));
         (await swarm.RunAsync("agent", "pardon", "c", "--agent", "b")).Well();
 
-        // Any member lets it in, not the founder alone.
+        // Any member can admit it, not only the founder.
         await swarm["c"].StartAsync(["--join", swarm["b"].Endpoint, .. swarm.JoinFlags[2..]]);
         await swarm.AgreesOnAsync("a", "b", "c");
 
@@ -85,7 +85,7 @@ public sealed class TrioTests(TestPrograms programs, ITestOutputHelper output) :
             ChildProgram.Start([.. SwarmBinary.Simulator, "--replay", recording], Ambient.Variables);
         string[] story = (await replay.WaitAsync(s_limit)).Well().Output.Split('\n');
 
-        // It was told both decisions, and ran what was given to it and nothing else.
+        // It received both decisions and ran only its own assignment.
         Assert.EndsWith("steps repeated: nothing wrong", story[^1], StringComparison.Ordinal);
         Assert.Contains(story, line => line.Contains($"{id}/0#1 to c@", StringComparison.Ordinal));
         Assert.Contains(story, line => line.Contains($"{id}/1#1 to b@", StringComparison.Ordinal));

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>A recorded workflow is played by real agents, written down again, and played once more.</summary>
+/// <summary>Real agents run a WfFormat instance, export it and run the export.</summary>
 public sealed class WorkflowFileTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private const string Diamond =

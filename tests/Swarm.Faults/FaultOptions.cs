@@ -1,6 +1,6 @@
 namespace Swarm.Faults;
 
-/// <summary>What was asked for on the command line.</summary>
+/// <summary>The command-line options.</summary>
 internal sealed record FaultOptions
 {
     internal const string Usage = """
@@ -8,7 +8,7 @@ internal sealed record FaultOptions
                                [--sites FILE] [--agents 4..200] [--json FILE]
         """;
 
-    /// <summary>How many seeds each test is run with, counted from <see cref="From"/>.</summary>
+    /// <summary>The number of seeds for each test, starting at <see cref="From"/>.</summary>
     internal int Seeds { get; init; } = 1;
 
     /// <summary>The first seed.</summary>
@@ -17,29 +17,29 @@ internal sealed record FaultOptions
     /// <summary>The names or numbers of the tests to run; empty for all.</summary>
     internal IReadOnlyList<string> Only { get; init; } = [];
 
-    /// <summary>How many runs are under way at once. They mostly wait, but slow each other down.</summary>
+    /// <summary>The number of concurrent runs. They mostly wait, but still slow each other down.</summary>
     internal int Jobs { get; init; } = 1;
 
-    /// <summary>After how long no further run is begun; the rest is for another time.</summary>
+    /// <summary>No new run starts after this time; a later invocation does the rest.</summary>
     internal TimeSpan Within { get; init; } = TimeSpan.MaxValue;
 
-    /// <summary>Whether what is recorded as done is done again.</summary>
+    /// <summary>Whether to repeat runs that the journal records as passed.</summary>
     internal bool Again { get; init; }
 
     /// <summary>The matrix of the test <c>wide-area</c>.</summary>
     internal string Sites { get; init; } = Path.Combine(SwarmBinary.Repository, "docs", "seventeen-sites.csv");
 
-    /// <summary>At how many of its sites there is an agent.</summary>
+    /// <summary>The number of its sites that have an agent.</summary>
     internal int Agents { get; init; } = 6;
 
-    /// <summary>Where the table goes as JSON; null for nowhere.</summary>
+    /// <summary>The file for the results as JSON, or null.</summary>
     internal string? Json { get; init; }
 
-    /// <summary>Whether a test was asked for.</summary>
+    /// <summary>Whether a test is selected.</summary>
     internal bool Wants(IFaultTest test) =>
         Only.Count == 0 || Only.Contains(test.Name) || Only.Contains($"{test.Number}");
 
-    /// <summary>Reads the command line; null when it says something else.</summary>
+    /// <summary>Parses the command line. Returns null if it is invalid.</summary>
     internal static FaultOptions? Read(IReadOnlyList<string> words)
     {
         FaultOptions? options = new();
@@ -57,7 +57,7 @@ internal sealed record FaultOptions
                 "--only" when text is not null => options with { Only = text.Split(',') },
                 "--json" when text is not null => options with { Json = text },
 
-                // What is recorded was done in another world.
+                // The journal's results are for other settings.
                 "--sites" when File.Exists(text) => options with { Sites = text, Again = true },
                 "--agents" when number is >= 4 and <= 200 => options with { Agents = number, Again = true },
                 _ => null,

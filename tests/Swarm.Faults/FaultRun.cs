@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Swarm.Faults;
 
-/// <summary>One test with one seed: a swarm of its own, what it was given to do, and what was measured.</summary>
+/// <summary>One run of a test with one seed: its swarm, its workload and its measurements.</summary>
 internal sealed class FaultRun : IAsyncDisposable
 {
     private const int MoreActivities = 30;
@@ -27,7 +27,7 @@ internal sealed class FaultRun : IAsyncDisposable
 
     internal int Seed { get; }
 
-    /// <summary>Draws when and whom a fault hits.</summary>
+    /// <summary>Chooses the time and the target of each fault.</summary>
     internal Random Draw { get; }
 
     internal TestSwarm Swarm { get; }
@@ -36,30 +36,30 @@ internal sealed class FaultRun : IAsyncDisposable
 
     internal Talk Talk { get; } = new(TimeProvider.System);
 
-    /// <summary>The campaigns whose submission was answered with their id.</summary>
+    /// <summary>The campaigns whose submission was acknowledged.</summary>
     internal IReadOnlyList<string> Accepted => _accepted;
 
     internal IReadOnlyDictionary<string, double> Figures => _figures;
 
-    /// <summary>The store of the broker, where it is not the founder's own.</summary>
+    /// <summary>The broker's store, if it is not the founder's.</summary>
     internal string? Store { get; set; }
 
-    /// <summary>Texts to keep with the logs if it fails, by the name of their file.</summary>
+    /// <summary>Texts to save with the logs on failure, by file name.</summary>
     internal ConcurrentDictionary<string, IReadOnlyList<string>> Exhibits { get; } = [];
 
-    /// <summary>Agents that are not asked at the end, because the test left them dead.</summary>
+    /// <summary>Agents that the test left dead, which the final checks skip.</summary>
     internal HashSet<string> Gone { get; } = [];
 
     private bool IsJudged { get; set; }
 
-    /// <summary>Keeps a figure; of several of one name the largest.</summary>
+    /// <summary>Records a measurement, keeping the maximum for each name.</summary>
     internal void Note(string figure, double value)
     {
         _figures[figure] = Math.Max(value, _figures.GetValueOrDefault(figure, double.MinValue));
         Talk.Say($"{figure} = {value:0.###}");
     }
 
-    /// <summary>Starts agents on this host and waits until all see each other.</summary>
+    /// <summary>Starts agents on this host and waits until they share a view.</summary>
     internal async Task StartAsync(params string[] names)
     {
         foreach (string name in names)
@@ -68,14 +68,14 @@ internal sealed class FaultRun : IAsyncDisposable
         }
 
         await Swarm.AgreesOnAsync(names);
-        Talk.Say($"{names.Length} agents are one swarm");
+        Talk.Say($"{names.Length} agents share a view");
     }
 
-    /// <summary>A body that testifies before and after what it does.</summary>
+    /// <summary>Wraps a command so that it records its start and end.</summary>
     internal string Body(string does) =>
         $"{Testimony.Shell(Swarm.Witness, "begin")}; {does} && {Testimony.Shell(Swarm.Witness, "end")}";
 
-    /// <summary>Submits a campaign; whatever the test does next, it must not be lost.</summary>
+    /// <summary>Submits a campaign, which must not be lost from then on.</summary>
     internal async Task<string> SubmitAsync(string agent, string name, params string[] shape)
     {
         string id = await Swarm.DispatchAsync(agent, [name, .. shape]);
@@ -83,18 +83,18 @@ internal sealed class FaultRun : IAsyncDisposable
         return id;
     }
 
-    /// <summary>Submits the fifty.</summary>
+    /// <summary>Submits the standard load of fifty activities.</summary>
     internal Task<string> SubmitLoadAsync(string agent, string name = "load") =>
         SubmitAsync(agent, name, Load.Shape(this));
 
-    /// <summary>Submits some more, so that there is work to hit, and waits until a few more bodies are done.</summary>
+    /// <summary>Submits more work for a fault to hit, and waits until this many more activities finish.</summary>
     internal async Task AddLoadAsync(string agent, int more)
     {
         await SubmitAsync(agent, "more", Load.Shape(this, MoreActivities));
         await DoneAsync(Testimonies.Count(line => line.IsEnd) + more, s_limit);
     }
 
-    /// <summary>Remembers a campaign that was accepted.</summary>
+    /// <summary>Records an acknowledged campaign.</summary>
     internal void Accept(string id)
     {
         if (!_accepted.Contains(id))
@@ -104,35 +104,37 @@ internal sealed class FaultRun : IAsyncDisposable
         }
     }
 
-    /// <summary>What was truly executed, and how far.</summary>
+    /// <summary>The starts and ends that the activities recorded.</summary>
     internal IReadOnlyList<Testimony> Testimonies => [.. Swarm.Testimonies().Select(Testimony.Read)];
 
-    /// <summary>The runs that have begun and not ended, as far as their bodies say; the dead do not.</summary>
+    /// <summary>The runs that recorded a start but no end, including killed ones.</summary>
     internal IReadOnlyList<Testimony> Open()
     {
         IReadOnlyList<Testimony> all = Testimonies;
         return [.. all.Where(begin => !begin.IsEnd && !all.Any(end => end.IsEnd && end.IsOf(begin)))];
     }
 
-    /// <summary>Draws one of the runs that are under way, and waits for one if there is none.</summary>
+    /// <summary>Picks a random running attempt, waiting for one if necessary.</summary>
     internal async Task<Testimony> SomeRunAsync()
     {
         IReadOnlyList<Testimony> open = [];
-        await Until.HoldsAsync(() => (open = Open()).Count > 0, s_limit, "somebody runs something");
+        await Until.HoldsAsync(() => (open = Open()).Count > 0, s_limit, "an activity is running");
         return OneOf(open);
     }
 
-    /// <summary>The agents that live, but not this one.</summary>
+    /// <summary>The live agents other than this one.</summary>
     internal IReadOnlyList<TestAgent> Others(string name) =>
         [.. Swarm.Agents.Where(agent => agent.Name != name && !agent.HasExited && !Gone.Contains(agent.Name))];
 
-    /// <summary>Waits until so many bodies have done their work.</summary>
+    /// <summary>Waits until this many runs have finished.</summary>
     internal Task DoneAsync(int count, TimeSpan limit) => Until.HoldsAsync(
         () => Swarm.Testimonies().Count(line => line.EndsWith(" end", StringComparison.Ordinal)) >= count,
         limit,
         $"{count} runs are done");
 
-    /// <summary>Waits until all that was accepted has ended in the eyes of an agent, which must be well.</summary>
+    /// <summary>
+    /// Waits until an agent reports that all accepted campaigns have ended, and asserts that they completed.
+    /// </summary>
     internal async Task CompletesAsync(string agent, TimeSpan limit)
     {
         long begun = TimeProvider.System.GetTimestamp();
@@ -145,12 +147,12 @@ internal sealed class FaultRun : IAsyncDisposable
         Note("completed_after_s", TimeProvider.System.GetElapsedTime(begun).TotalSeconds);
     }
 
-    /// <summary>Waits until a campaign has ended in the eyes of an agent, well or not.</summary>
+    /// <summary>Waits until an agent reports that a campaign has ended, in any state.</summary>
     internal Task EndsAsync(string id, string agent, TimeSpan limit) => Observer.StoryAsync(id, agent, limit);
 
     /// <summary>
-    /// How long the swarm takes from one no-op of a chain to the next, in milliseconds by the broker's clock and from
-    /// the shortest up: a decision and two entries of the log each.
+    /// Measures the step latencies of a chain of no-ops, in milliseconds by the broker's clock, sorted ascending. Each
+    /// step is one decision and two log entries.
     /// </summary>
     internal async Task<double[]> StepsAsync(string agent, int steps, TimeSpan limit)
     {
@@ -166,7 +168,7 @@ internal sealed class FaultRun : IAsyncDisposable
         return [.. ends.Zip(ends.Skip(1), (before, after) => (after - before).TotalMilliseconds).Order()];
     }
 
-    /// <summary>Waits until an activity has begun; the answer is its run.</summary>
+    /// <summary>Waits until an activity has started and returns its record.</summary>
     internal async Task<Testimony> RunningAsync(string id, string activity)
     {
         Testimony? begun = null;
@@ -178,7 +180,7 @@ internal sealed class FaultRun : IAsyncDisposable
         return begun!;
     }
 
-    /// <summary>An agent as it sees itself.</summary>
+    /// <summary>Returns an agent's status.</summary>
     internal async Task<JsonElement> StatusAsync(string agent) =>
         (await Swarm.Home.RunAsync("agent", "status", agent, "--output", "json")).Well().Json;
 
@@ -190,7 +192,7 @@ internal sealed class FaultRun : IAsyncDisposable
         s_limit,
         $"I6: {agent} lists {missed} as missed");
 
-    /// <summary>I6: waits until agents say that they have no broker.</summary>
+    /// <summary>I6: waits until agents report that the broker is unreachable.</summary>
     internal async Task HaveNoBrokerAsync(IEnumerable<string> agents)
     {
         foreach (string agent in agents)
@@ -202,22 +204,22 @@ internal sealed class FaultRun : IAsyncDisposable
         }
     }
 
-    /// <summary>How many entries of the log an agent has read.</summary>
+    /// <summary>The number of log entries that an agent has applied.</summary>
     internal async Task<long> FoldedAsync(string agent) => (await StatusAsync(agent)).GetProperty("folded").GetInt64();
 
-    /// <summary>The number of the view in which an agent is.</summary>
+    /// <summary>The epoch of an agent's view.</summary>
     internal async Task<long> EpochAsync(string agent) => (await Observer.StatusAsync(agent)).Epoch;
 
-    /// <summary>How a campaign stands in the eyes of an agent.</summary>
+    /// <summary>A campaign's state as an agent reports it.</summary>
     internal async Task<CampaignFacts> ShowAsync(string id, string agent) => new(
         (await Swarm.Home.RunAsync("campaign", "show", id, "--limit", "0", "--agent", agent, "--output", "json"))
         .Well().Json);
 
     /// <summary>
-    /// Checks what holds for every test and ends all processes. A test calls it itself if what the agents need, such as
-    /// a disk, goes away with it.
+    /// Checks the common invariants and kills all processes. A test calls this itself if it owns something that the
+    /// agents need, such as a disk.
     /// </summary>
-    /// <param name="readLog">Reads the log of a broker that no agent runs; without it the founder's is read.</param>
+    /// <param name="readLog">Reads the log of an external broker; by default the founder's is read.</param>
     internal async Task JudgeAsync(Func<Task<PoolLog>>? readLog = null)
     {
         if (IsJudged)
@@ -234,7 +236,7 @@ internal sealed class FaultRun : IAsyncDisposable
         IsJudged = true;
     }
 
-    /// <summary>Draws one of several.</summary>
+    /// <summary>Picks a random element.</summary>
     internal T OneOf<T>(IReadOnlyList<T> choices) => choices[Draw.Next(choices.Count)];
 
     public ValueTask DisposeAsync() => Swarm.DisposeAsync();

@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace Swarm.Faults;
 
-/// <summary>Runs tests with seeds, and keeps what they showed.</summary>
+/// <summary>Runs the tests with their seeds and records the results.</summary>
 internal sealed class FaultSuite(TestPrograms programs, Journal journal, string logs, TextWriter output)
 {
     private static readonly JsonSerializerOptions s_indented = new() { WriteIndented = true };
@@ -19,8 +19,7 @@ internal sealed class FaultSuite(TestPrograms programs, Journal journal, string 
     private bool _isBroken;
 
     /// <summary>
-    /// Ends early: the processes of the runs under way are ended, so that they fail, tidy up after themselves and are
-    /// not recorded.
+    /// Stops early. Kills the processes of the current runs, which then fail, clean up and are not recorded.
     /// </summary>
     internal void Stop(PosixSignalContext signal)
     {
@@ -32,7 +31,7 @@ internal sealed class FaultSuite(TestPrograms programs, Journal journal, string 
         }
     }
 
-    /// <summary>Runs what is not done yet; the answer is whether everything that ran held.</summary>
+    /// <summary>Runs what has not passed yet. Returns whether all runs passed.</summary>
     internal async Task<bool> RunAsync(IReadOnlyList<IFaultTest> tests, FaultOptions options)
     {
         long begun = Stopwatch.GetTimestamp();
@@ -43,7 +42,7 @@ internal sealed class FaultSuite(TestPrograms programs, Journal journal, string 
                where test.WhyNot() is null && (options.Again || !journal.HasHeld(test.Name, seed))
                select (test, seed),
         ];
-        output.WriteLine($"{open.Length} runs are to be done, {options.Jobs} at a time");
+        output.WriteLine($"{open.Length} runs to do, {options.Jobs} at a time");
         await Parallel.ForEachAsync(
             open.TakeWhile(_ => !_isStopped && Stopwatch.GetElapsedTime(begun) < options.Within),
             new ParallelOptions { MaxDegreeOfParallelism = options.Jobs },
@@ -109,7 +108,7 @@ internal sealed class FaultSuite(TestPrograms programs, Journal journal, string 
         return new Verdict(test.Name, seed, build, why.Length == 0, seconds, Shorten(why), run.Figures);
     }
 
-    // What the first agent that answers says of every campaign, for the record.
+    // Saves the history of each campaign from the first agent that responds.
     private static async Task TellStoriesAsync(FaultRun run)
     {
         foreach (string id in run.Accepted)
@@ -122,14 +121,14 @@ internal sealed class FaultSuite(TestPrograms programs, Journal journal, string 
             }
             catch (TimeoutException)
             {
-                // It has not ended: what it told so far is what there is.
+                // The campaign has not ended; keep its history so far.
             }
 
             run.Exhibits[$"{id}.story"] = watcher.Lines;
         }
     }
 
-    // All that was said, and the folder as it stood: what a person needs to find out why.
+    // Saves the logs and artifacts needed to diagnose a failure.
     private static void Keep(FaultRun run, string folder, string why)
     {
         if (Directory.Exists(folder))

@@ -1,6 +1,6 @@
 namespace Swarm.Faults;
 
-/// <summary>One black-box test: it does harm to real daemons and says what must be true after it.</summary>
+/// <summary>A black-box test that injects a fault into real daemons and asserts on the outcome.</summary>
 internal interface IFaultTest
 {
     /// <summary>Its number in docs/faults.md.</summary>
@@ -9,14 +9,14 @@ internal interface IFaultTest
     /// <summary>Its name, as <c>--only</c> takes it.</summary>
     string Name { get; }
 
-    /// <summary>What it does, in a line.</summary>
+    /// <summary>A one-line description.</summary>
     string Says { get; }
 
-    /// <summary>Why this machine, or this build, cannot run it; null when it can.</summary>
+    /// <summary>Why this machine or build cannot run the test, or null if it can.</summary>
     string? WhyNot();
 
     /// <summary>
-    /// Runs it with one seed, up to the moment when all is well again. What holds for every test is checked after it.
+    /// Runs the test with one seed until the swarm has recovered. The common invariants are checked afterwards.
     /// </summary>
     Task RunAsync(FaultRun run);
 }

@@ -4,11 +4,10 @@ using Xunit;
 namespace Swarm.Faults;
 
 /// <summary>
-/// What holds for every test, whatever was done: each activity has exactly one committed result (I1), nothing that was
-/// acknowledged is missing (I2), no two agents own one attempt and attempts only grow (I3), all ended in time (I4; the
-/// test itself waits for it), nothing lies where it should not (I5), and the history says of each run that came to
-/// nothing why (I6). Judged from what the bodies testified, from the history that every agent tells, and from the log
-/// on the broker's disk.
+/// The invariants of every test: each activity has exactly one committed result (I1), nothing acknowledged is lost
+/// (I2), each attempt has one owner and attempt numbers only grow (I3), everything ends in time (I4, which the test
+/// itself waits for), no stray files or processes remain (I5), and the history explains every unsuccessful run (I6).
+/// They are checked against the activities' execution records, each agent's history and the log on the broker's disk.
 /// </summary>
 internal sealed class Invariants(FaultRun run)
 {
@@ -21,7 +20,7 @@ internal sealed class Invariants(FaultRun run)
     private readonly Dictionary<string, IReadOnlyList<ChangeFacts>> _stories = [];
     private readonly Dictionary<string, CampaignFacts> _facts = [];
 
-    /// <summary>Checks what the agents can be asked for.</summary>
+    /// <summary>Checks the invariants that need running agents.</summary>
     internal async Task CheckLiveAsync()
     {
         string[] names = [.. run.Swarm.Agents.Select(agent => agent.Name).Where(name => !run.Gone.Contains(name))];
@@ -33,20 +32,20 @@ internal sealed class Invariants(FaultRun run)
                 _stories.TryAdd(id, story);
                 Assert.True(
                     _stories[id].SequenceEqual(story),
-                    $"I1: {names[0]} and {name} tell different stories of {id}:\n{Differences(_stories[id], story)}");
+                    $"I1: {names[0]} and {name} report different histories of {id}:\n{Differences(_stories[id], story)}");
             }
 
             _facts[id] = await run.ShowAsync(id, names[0]);
             CheckCommits(id);
         }
 
-        // Bodies that were given away are ended: none of them lives on without an agent.
-        await Until.HoldsAsync(() => Bodies().Count == 0, s_limit, "I5: no body of an activity outlives it");
+        // Reassigned attempts must be killed; no process may outlive its activity.
+        await Until.HoldsAsync(() => Bodies().Count == 0, s_limit, "I5: no process outlives its activity");
         CheckPlaces();
         run.Note("witness_minus_commits", Surplus());
     }
 
-    /// <summary>Checks the history against the log that the broker left, when no process runs any more.</summary>
+    /// <summary>Checks the history against the broker's log, after all processes have exited.</summary>
     internal void CheckLog(PoolLog log)
     {
         string[] submitted =
@@ -65,7 +64,7 @@ internal sealed class Invariants(FaultRun run)
                 Assert.True(
                     finishers.Distinct().SequenceEqual([commit.Agent]),
                     $"I1: {id}/{commit.Activity}.{commit.Attempt} is committed for {commit.Agent}, and in {OnDisk} "
-                    + $"those who ended it are: {string.Join(", ", finishers)}");
+                    + $"it was finished by: {string.Join(", ", finishers)}");
             }
         }
 
@@ -102,16 +101,16 @@ internal sealed class Invariants(FaultRun run)
         {
             Assert.True(
                 changes.Any(change => change.Attempt == begun.Attempt && IsClear(change, begun.Agent)),
-                $"I6: nothing says what became of {id}/{begun.Activity}.{begun.Attempt} at {begun.Agent}");
+                $"I6: the history has no outcome for {id}/{begun.Activity}.{begun.Attempt} at {begun.Agent}");
         }
     }
 
-    // It ended well, or somebody wanted its end, or there is a reason, which names the agent if that was lost.
+    // The attempt completed, was canceled, or has a reason, which must name the agent if that was lost.
     private static bool IsClear(ChangeFacts change, string agent) => change.State is "Completed" or "Canceled"
         || (change.Message.Length > 0
             && (change.Code != AgentLost || change.Message.Contains(agent, StringComparison.Ordinal)));
 
-    // A result stands alone: the next one only comes after the log said that nobody holds what this one made.
+    // A second result is allowed only after the log records that the first one's outputs are lost.
     private void CheckStanding(string id, string activity, IReadOnlyList<ChangeFacts> changes)
     {
         bool stands = false;
@@ -119,7 +118,7 @@ internal sealed class Invariants(FaultRun run)
         {
             Assert.False(
                 stands && change.State == "Completed",
-                $"I1: {id}/{activity} is committed again in attempt {change.Attempt} although a result stands");
+                $"I1: {id}/{activity} is committed again in attempt {change.Attempt} although an earlier result is valid");
             stands = change.State == "Completed" || (stands && change.Code != InputMissing);
         }
 
@@ -128,7 +127,7 @@ internal sealed class Invariants(FaultRun run)
             $"I1: {id}/{activity} is shown as {_facts[id].StateOf(activity)}, and its history says otherwise");
     }
 
-    // A committed result was truly made, by that agent, in that attempt; and made once by one attempt.
+    // Each committed result was produced exactly once, by that agent and in that attempt.
     private void CheckWitness(string id, ChangeFacts[] committed)
     {
         foreach (ChangeFacts commit in committed)
@@ -142,7 +141,7 @@ internal sealed class Invariants(FaultRun run)
             Assert.True(
                 !testifies || (ends.Length == 1 && ends[0].Agent == commit.Agent),
                 $"I1: {id}/{commit.Activity}.{commit.Attempt} is committed for {commit.Agent}, and its end was "
-                + $"witnessed by: {string.Join(", ", ends.Select(end => end.Agent))}");
+                + $"recorded by: {string.Join(", ", ends.Select(end => end.Agent))}");
         }
     }
 
@@ -178,7 +177,7 @@ internal sealed class Invariants(FaultRun run)
                 .. Entries(Path.Combine(root, "campaigns"))
                     .Where(name => !run.Accepted.Contains(name) && Regex.IsMatch(name, "^[0-9a-z-]+$")),
             ];
-            Assert.True(strange.Length == 0, $"I5: below {agent.Name}'s root lies {string.Join(", ", strange)}");
+            Assert.True(strange.Length == 0, $"I5: {agent.Name}'s root has stray entries: {string.Join(", ", strange)}");
         }
     }
 

@@ -4,8 +4,7 @@ using System.Text.Json;
 namespace Swarm.Faults;
 
 /// <summary>
-/// What is done already, one line of JSON a run, in a file that only grows. Lines of another build are kept and do not
-/// count: the daemons they speak of are gone.
+/// An append-only file of results, one line of JSON for each run. Lines of other builds are kept but ignored.
 /// </summary>
 internal sealed class Journal
 {
@@ -23,10 +22,10 @@ internal sealed class Journal
         }
     }
 
-    /// <summary>A mark of the daemons that are tried: a digest over what they are built from.</summary>
+    /// <summary>The build under test: a digest of its sources.</summary>
     internal string Build { get; }
 
-    /// <summary>What was found about this build; of each test and seed the latest.</summary>
+    /// <summary>This build's latest result for each test and seed.</summary>
     internal IReadOnlyList<Verdict> Verdicts =>
     [
         .. _verdicts.Where(verdict => verdict.Build == Build)
@@ -34,11 +33,11 @@ internal sealed class Journal
             .Select(same => same.Last()),
     ];
 
-    /// <summary>Whether a test has held with a seed; what did not hold is tried again.</summary>
+    /// <summary>Whether a test has passed with a seed. Failed runs are repeated.</summary>
     internal bool HasHeld(string test, int seed) =>
         Verdicts.Any(verdict => verdict.Held && verdict.Test == test && verdict.Seed == seed);
 
-    /// <summary>Keeps a verdict, on the disk before this returns.</summary>
+    /// <summary>Appends a result and syncs it to disk.</summary>
     internal void Keep(Verdict verdict)
     {
         _verdicts.Add(verdict);

@@ -1,8 +1,8 @@
 namespace Swarm.Faults;
 
 /// <summary>
-/// Fifty activities of 0 to 2 s, drawn by the seed: thirty stand alone, ten write a file that says who made it, and ten
-/// more read one each and demand that it is whole. Every body testifies when it begins and when it ends.
+/// The standard load: fifty activities of 0 to 2 s, drawn from the seed. Thirty are independent, ten write a file that
+/// names its producer, and ten each read and verify one of those. Each records its start and end.
 /// </summary>
 internal static class Load
 {
@@ -10,7 +10,7 @@ internal static class Load
 
     private const int Pairs = 10;
 
-    /// <summary>The words that give a campaign this shape.</summary>
+    /// <summary>The arguments of the test campaign program for this load.</summary>
     internal static string[] Shape(FaultRun run, int activities = Activities)
     {
         List<string> words = [];
@@ -35,6 +35,6 @@ internal static class Load
         return [.. words];
     }
 
-    /// <summary>A pause of 0 to 2 s, as shell.</summary>
+    /// <summary>A shell command that sleeps for 0 to 2 s.</summary>
     private static string Pause(Random draw) => $"sleep {draw.Next(2000) / 1000.0:0.000}";
 }

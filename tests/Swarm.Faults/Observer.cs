@@ -5,25 +5,27 @@ using Swarm.Sdk.Views;
 namespace Swarm.Faults;
 
 /// <summary>
-/// Asks agents by the SDK, over their sockets, what is asked again and again: to start the command line each time takes
-/// more of the processor than the swarm does, and blurs the times. What a person must find (I6) is asked as they would.
+/// Polls agents through the SDK, because starting the command line each time would use more CPU than the swarm and
+/// distort the timings. Checks of what a user can see (I6) use the command line.
 /// </summary>
-/// <param name="home">Where the agents are.</param>
-/// <param name="exhibits">Gets every story as far as it was told: who told it may be gone when the test fails.</param>
+/// <param name="home">The agents' home.</param>
+/// <param name="exhibits">
+/// Receives each history as it is read, because the agent may be gone when the test fails.
+/// </param>
 internal sealed class Observer(TestHome home, IDictionary<string, IReadOnlyList<string>> exhibits)
 {
-    /// <summary>An agent as it sees itself.</summary>
+    /// <summary>Returns an agent's status.</summary>
     internal Task<AgentStatus> StatusAsync(string agent) => AskAsync(agent, (client, ct) => client.StatusAsync(ct));
 
     /// <summary>The rings that an agent uses.</summary>
     internal Task<OverlayReport> RingsAsync(string agent) =>
         AskAsync(agent, (client, ct) => client.OverlayAsync(false, ct));
 
-    /// <summary>Whom an agent lists.</summary>
+    /// <summary>The agents that an agent lists.</summary>
     internal async Task<IReadOnlyList<AgentEntry>> AgentsAsync(string agent) =>
         (await AskAsync(agent, (client, ct) => client.AgentsAsync(false, ct))).Agents;
 
-    /// <summary>Who is a member in the eyes of an agent; nobody while it does not answer.</summary>
+    /// <summary>The members of an agent's view; empty if it does not respond.</summary>
     internal async Task<HashSet<string>> SeenByAsync(string agent)
     {
         try
@@ -36,13 +38,12 @@ internal sealed class Observer(TestHome home, IDictionary<string, IReadOnlyList<
         }
     }
 
-    /// <summary>All changes of a campaign as an agent tells them, up to its end or to the one that is waited for.
-    /// </summary>
-    /// <exception cref="TimeoutException">That did not come in time.</exception>
+    /// <summary>Returns a campaign's changes from an agent, until its end or the awaited change.</summary>
+    /// <exception cref="TimeoutException">The timeout expired.</exception>
     internal async Task<IReadOnlyList<CampaignEvent>> StoryAsync(
         string id, string agent, TimeSpan limit, Func<CampaignEvent, bool>? isLast = null)
     {
-        // Over a bad link an agent may not have read of it yet.
+        // Over a bad link, an agent may not have applied the submission yet.
         await Until.HoldsAsync(() => KnowsAsync(id, agent), limit, $"{agent} knows {id}");
         using SwarmClient client = ClientOf(agent);
         using CancellationTokenSource late = new(limit);
@@ -84,7 +85,7 @@ internal sealed class Observer(TestHome home, IDictionary<string, IReadOnlyList<
         }
     }
 
-    // A connection for each question: agents die and come back.
+    // One connection for each request, because agents are killed and restarted.
     private async Task<T> AskAsync<T>(string agent, Func<SwarmClient, CancellationToken, Task<T>> question)
     {
         using SwarmClient client = ClientOf(agent);

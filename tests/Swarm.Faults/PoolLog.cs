@@ -7,8 +7,8 @@ using Swarm.Protocol.V1;
 namespace Swarm.Faults;
 
 /// <summary>
-/// The log as the broker's disk holds it after all is over, read by a server of our own from a copy: no agent has a say
-/// in what it shows, and no key is needed.
+/// The log as stored on the broker's disk after a run. A private server reads a copy, so no agent is involved and no
+/// key is needed.
 /// </summary>
 internal sealed class PoolLog
 {
@@ -19,7 +19,7 @@ internal sealed class PoolLog
     /// <summary>Every entry with its author, in the order of the log.</summary>
     internal IReadOnlyList<(string Author, PoolEntry Entry)> Entries => _entries;
 
-    /// <summary>Reads the log from a store that nobody uses any more.</summary>
+    /// <summary>Reads the log from a store that is no longer in use.</summary>
     internal static async Task<PoolLog> ReadAsync(string store, string folder)
     {
         string copy = Path.Combine(folder, $"log-of-{Path.GetFileName(store)}");
@@ -40,7 +40,7 @@ internal sealed class PoolLog
         return await ReadAsync($"nats://127.0.0.1:{port}");
     }
 
-    /// <summary>Reads the log of a broker that runs.</summary>
+    /// <summary>Reads the log of a running broker.</summary>
     internal static async Task<PoolLog> ReadAsync(string url)
     {
         PoolLog log = new();
@@ -48,7 +48,9 @@ internal sealed class PoolLog
         return log;
     }
 
-    /// <summary>Who ended an attempt well according to the log; the fold may have refused some of them.</summary>
+    /// <summary>
+    /// The agents that reported success for an attempt. The replicated state may have rejected some of them.
+    /// </summary>
     internal IReadOnlyList<string> FinishersOf(string campaign, int index, long attempt) =>
     [
         .. from said in _entries
@@ -82,7 +84,7 @@ internal sealed class PoolLog
         throw new TimeoutException($"only {_entries.Count} of {last} entries of {name} were read in time");
     }
 
-    // A store below another account than the default one needs that account, or the server passes it by.
+    // The server ignores the store of a non-default account unless that account is configured.
     private static string Accounts(string store)
     {
         string[] names =

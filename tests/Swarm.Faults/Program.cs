@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Swarm.Faults;
 using Swarm.Faults.Tests;
 
-// --seeds N [--only NAME] ...: harms real daemons and says whether what must hold held. docs/faults.md
+// --seeds N [--only NAME] ...: injects faults into real daemons and checks the invariants. See docs/faults.md.
 if (FaultOptions.Read(args) is not { } options)
 {
     Console.Error.WriteLine(FaultOptions.Usage);

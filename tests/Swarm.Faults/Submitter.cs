@@ -4,8 +4,8 @@ using Xunit;
 namespace Swarm.Faults;
 
 /// <summary>
-/// Somebody who submits a small campaign and does not give up: the same id again and again until it is accepted. Each
-/// answer must come in time, and be either the id or a refusal that says so in a few lines.
+/// A client that resubmits a small campaign with the same id until it is accepted. Each response must arrive in time
+/// and be either the id or a short refusal.
 /// </summary>
 internal sealed class Submitter(FaultRun run)
 {
@@ -14,10 +14,10 @@ internal sealed class Submitter(FaultRun run)
 
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(180);
 
-    // An agent without a broker goes on trying for a minute before it says so.
+    // An agent without a broker retries for a minute before it reports that.
     private static readonly TimeSpan s_answerLimit = TimeSpan.FromSeconds(75);
 
-    /// <summary>Submits by one agent or, when that one is gone, by the next.</summary>
+    /// <summary>Submits through the agents in turn.</summary>
     internal async Task<string> SubmitAsync(string id, params string[] agents)
     {
         long begun = Stopwatch.GetTimestamp();

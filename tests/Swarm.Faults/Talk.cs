@@ -2,7 +2,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.Faults;
 
-/// <summary>What a run says of itself; it is kept with the logs of a run that failed.</summary>
+/// <summary>The log of a run, saved if the run fails.</summary>
 internal sealed class Talk(TimeProvider time) : ITestOutputHelper
 {
     private readonly List<string> _lines = [];
@@ -13,6 +13,6 @@ internal sealed class Talk(TimeProvider time) : ITestOutputHelper
 
     public void WriteLine(string format, params object[] args) => WriteLine(string.Format(format, args));
 
-    /// <summary>Says something with the time, so that it can be laid beside the daemons' logs.</summary>
+    /// <summary>Writes a line with a timestamp, for comparison with the daemons' logs.</summary>
     internal void Say(string text) => WriteLine($"{time.GetUtcNow():HH:mm:ss.fff} {text}");
 }

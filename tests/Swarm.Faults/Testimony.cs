@@ -1,16 +1,16 @@
 namespace Swarm.Faults;
 
-/// <summary>A line of the witness file, written by the body of an activity itself.</summary>
-/// <param name="Campaign">Its campaign.</param>
-/// <param name="Activity">Its name.</param>
-/// <param name="Attempt">Which attempt it is.</param>
-/// <param name="Agent">Who runs it.</param>
-/// <param name="ProcessId">The process.</param>
-/// <param name="IsEnd">Whether it has done its work; it has just begun otherwise.</param>
+/// <summary>A line of the execution log, written by an activity itself.</summary>
+/// <param name="Campaign">The campaign id.</param>
+/// <param name="Activity">The activity name.</param>
+/// <param name="Attempt">The attempt number.</param>
+/// <param name="Agent">The agent that runs it.</param>
+/// <param name="ProcessId">The PID of its shell.</param>
+/// <param name="IsEnd">Whether the line marks the end or the start.</param>
 internal sealed record Testimony(
     string Campaign, string Activity, long Attempt, string Agent, int ProcessId, bool IsEnd)
 {
-    /// <summary>A line of shell that says in a file who runs it.</summary>
+    /// <summary>A shell command that appends such a line to a file.</summary>
     internal static string Shell(string file, string what) =>
         $"echo \"$SWARM_CAMPAIGN $SWARM_ACTIVITY $SWARM_ATTEMPT $SWARM_AGENT $$ {what}\" >> {file}";
 
@@ -20,6 +20,6 @@ internal sealed record Testimony(
         return new(words[0], words[1], long.Parse(words[2]), words[3], int.Parse(words[4]), words[5] == "end");
     }
 
-    /// <summary>Whether two lines speak of one run.</summary>
+    /// <summary>Whether two lines belong to the same run.</summary>
     internal bool IsOf(Testimony other) => this with { IsEnd = false } == other with { IsEnd = false };
 }

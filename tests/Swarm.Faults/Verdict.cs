@@ -1,13 +1,13 @@
 namespace Swarm.Faults;
 
-/// <summary>How one test ended with one seed.</summary>
-/// <param name="Test">Its name.</param>
+/// <summary>The result of one test with one seed.</summary>
+/// <param name="Test">The test name.</param>
 /// <param name="Seed">The seed.</param>
-/// <param name="Build">Which build of the daemons it was done to.</param>
-/// <param name="Held">Whether everything that must be true was.</param>
-/// <param name="Seconds">How long it took.</param>
-/// <param name="Why">What was not true; empty when it held.</param>
-/// <param name="Figures">What was measured on the way.</param>
+/// <param name="Build">The build under test.</param>
+/// <param name="Held">Whether all assertions held.</param>
+/// <param name="Seconds">The duration.</param>
+/// <param name="Why">The failure; empty if it passed.</param>
+/// <param name="Figures">The measurements.</param>
 internal sealed record Verdict(
     string Test,
     int Seed,

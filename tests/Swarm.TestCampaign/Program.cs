@@ -1,7 +1,7 @@
 using Swarm.Sdk;
 
-// A campaign in the shape its arguments give it: first its name, then activities, each with the verbs that follow it.
-// It prints its id once it is dispatched, and leaves the watching to others.
+// Builds a campaign from its arguments: the name, then activities, each followed by its options. Prints the id after
+// dispatching, and exits.
 Queue<string> words = new(args);
 Campaign campaign = new(Unescape(words.Dequeue()));
 Dictionary<string, Activity> activities = [];
@@ -49,7 +49,7 @@ void Many(int count)
     }
 }
 
-// Each is just below what one activity may say.
+// Each is just below the size limit of one activity.
 void Heavy(int count)
 {
     for (int i = 0; i < count; i++)

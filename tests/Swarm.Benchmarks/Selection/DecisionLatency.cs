@@ -6,20 +6,20 @@ using Swarm.Sdk;
 namespace Swarm.Benchmarks.Selection;
 
 /// <summary>
-/// How long one decision takes where nothing else goes on: four real daemons and their durable log, in turn with a
-/// key that is created in etcd (three nodes) and in a replicated key-value store of JetStream; the same with the log on
-/// the servers of that store, three times as well; then ten daemons.
+/// The latency of one decision on an idle swarm. Four real daemons with a durable log are interleaved with key creation
+/// in three-node etcd and in a replicated JetStream key-value store. The same is repeated with the log replicated on
+/// that store's servers, and then ten daemons are measured.
 /// </summary>
 internal static class DecisionLatency
 {
     private const int Legs = 3;
 
-    // The runtime compiles what is run often once more, and daemons run for days: only then does it count.
+    // The runtime recompiles hot code, and daemons run for days, so only warm measurements count.
     private const int WarmRival = 100;
     private const int Warm = 1_000;
     private const int Each = 100;
 
-    /// <summary>Measures the parts that are wanted by their names.</summary>
+    /// <summary>Measures the parts selected by name.</summary>
     internal static async Task RunAsync(
         Predicate<string> isWanted, Figures figures, CancellationToken cancellationToken)
     {
@@ -128,8 +128,8 @@ internal static class DecisionLatency
         figures.Add($"{name}_p95_ms", Figures.Quantile(all, 0.95), "ms");
     }
 
-    // By the times of the log's entries: from a campaign's own to the one that assigns its only activity. That holds
-    // one durable write of the two, the first.
+    // Uses log timestamps, from the submission to the assignment of the only activity. This includes the first of the
+    // two durable writes.
     private static async Task<List<(double Selected, double Told)>> SelectAsync(
         BenchSwarm swarm, int count, CancellationToken cancellationToken)
     {

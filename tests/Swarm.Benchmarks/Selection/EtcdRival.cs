@@ -5,7 +5,7 @@ using System.Text.Json;
 
 namespace Swarm.Benchmarks.Selection;
 
-/// <summary>Three nodes of etcd; keys are created at the leader, over its own HTTP gateway.</summary>
+/// <summary>A three-node etcd cluster. Keys are created at the leader through its HTTP gateway.</summary>
 internal sealed class EtcdRival : Rival
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);

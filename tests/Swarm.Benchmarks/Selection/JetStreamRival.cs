@@ -5,7 +5,7 @@ using Swarm.Tests;
 
 namespace Swarm.Benchmarks.Selection;
 
-/// <summary>A key-value store with three replicas on three nats-servers, which outlive it.</summary>
+/// <summary>A JetStream key-value store with three replicas, on servers that outlive it.</summary>
 internal sealed class JetStreamRival(BrokerCluster servers) : Rival
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
@@ -27,7 +27,7 @@ internal sealed class JetStreamRival(BrokerCluster servers) : Rival
     protected override async Task CreateAsync(string key, CancellationToken cancellationToken) =>
         await _store!.CreateAsync(key, "taken", cancellationToken: cancellationToken);
 
-    // Servers that have just met refuse three replicas until they know that they are three.
+    // A new cluster refuses three replicas until all its servers have joined.
     private async Task<INatsKVStore?> TryOpenAsync(CancellationToken cancellationToken)
     {
         try

@@ -7,8 +7,8 @@ using Swarm.Tests;
 namespace Swarm.Benchmarks.Selection;
 
 /// <summary>
-/// What four real daemons with work for some seconds make of the death of the server that leads their log: how long
-/// nothing is given away, next to how long nobody leads the log, and whether anything is lost or run twice.
+/// Kills the stream leader under four busy daemons. Measures the gap in assignments against the time without a leader,
+/// and counts lost and duplicated runs.
 /// </summary>
 internal static class LeaderKilled
 {
@@ -20,7 +20,7 @@ internal static class LeaderKilled
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(20);
 
-    // Short: nobody answers who was asked before somebody led.
+    // Short, because a request sent before the election gets no reply.
     private static readonly TimeSpan s_answerLimit = TimeSpan.FromMilliseconds(200);
 
     internal static async Task RunAsync(Figures figures, CancellationToken cancellationToken)
@@ -32,7 +32,7 @@ internal static class LeaderKilled
             List<Death> deaths = [];
             for (int kill = 0; kill < Kills; kill++)
             {
-                // New servers each time: one that was killed may come back and not take part in the log any more.
+                // New servers each time, because a killed server may restart without rejoining the stream.
                 await using BenchBrokers brokers = await BenchBrokers.StartAsync(isDurable: true);
                 await using BenchSwarm swarm = await BenchSwarm.StartAsync(4, cancellationToken, brokers.Settings);
                 Death death = await KillAsync(brokers.Servers, swarm, witness, cancellationToken).WaitAsync(
@@ -64,13 +64,13 @@ internal static class LeaderKilled
         Add("assignment_gap_s", death => death.Idle.TotalSeconds, "s from one assignment to the next");
         Add("added_s", death => (death.Idle - death.Leaderless).TotalSeconds, "s of it are ours");
         Add("pause_after_s", death => death.Pause.TotalSeconds, "s, the longest pause after that");
-        Add("decisions_in_gap", death => death.Decisions, "decisions agreed on while nobody led");
+        Add("decisions_in_gap", death => death.Decisions, "decisions made without a stream leader");
         int ended = deaths.Sum(death => death.Completed);
         figures.Add("selection.leader_killed.activities", Kills * Campaigns, "activities");
         figures.Add(
             "selection.leader_killed.lost",
             (Kills * Campaigns) - Math.Min(ended, runs.Distinct().Count()),
-            "that did not end well, or left no trace");
+            "that did not succeed or were not recorded");
         figures.Add("selection.leader_killed.twice", runs.Length - runs.Distinct().Count(), "runs too many");
     }
 
@@ -80,7 +80,7 @@ internal static class LeaderKilled
         CampaignRun[] runs = await SubmitAsync(swarm, witness, cancellationToken);
         await runs[Campaigns / 4].Completion;
         int leader = await servers.LeaderOfAsync(Log)
-            ?? throw new InvalidOperationException("nobody leads the log, though nobody was killed");
+            ?? throw new InvalidOperationException("the log has no leader before the kill");
         long before = await DecisionsAsync(swarm, cancellationToken);
         DateTimeOffset killed = DateTimeOffset.UtcNow;
         await servers.KillAsync(leader);
@@ -133,11 +133,11 @@ internal static class LeaderKilled
         return Stopwatch.GetElapsedTime(began);
     }
 
-    // By the first agent, which sees them all: it is on every committee of four.
+    // Reads the first agent, which is on every committee of four.
     private static async Task<long> DecisionsAsync(BenchSwarm swarm, CancellationToken cancellationToken) =>
         (await swarm.Client.StatusAsync(cancellationToken)).Counters.Decisions;
 
-    // Long enough that most wait when the leader dies, and that each says that it was run.
+    // The activities are long enough that most are still queued when the leader dies, and each records its run.
     private static async Task<CampaignRun[]> SubmitAsync(
         BenchSwarm swarm, string witness, CancellationToken cancellationToken)
     {
@@ -152,12 +152,12 @@ internal static class LeaderKilled
         return runs;
     }
 
-    /// <summary>What one death did.</summary>
-    /// <param name="Leaderless">How long nobody led the log.</param>
-    /// <param name="Idle">From the last assignment before it to the first after it.</param>
-    /// <param name="Pause">The longest time from one assignment to the next after that.</param>
-    /// <param name="Decisions">How many decisions were agreed on while nobody led.</param>
-    /// <param name="Completed">How many campaigns ended well in the end.</param>
+    /// <summary>The effect of one kill.</summary>
+    /// <param name="Leaderless">The time without a stream leader.</param>
+    /// <param name="Idle">The time from the last assignment before the kill to the first after it.</param>
+    /// <param name="Pause">The longest later gap between assignments.</param>
+    /// <param name="Decisions">The decisions made without a stream leader.</param>
+    /// <param name="Completed">The number of campaigns that succeeded.</param>
     private readonly record struct Death(
         TimeSpan Leaderless, TimeSpan Idle, TimeSpan Pause, long Decisions, int Completed);
 }

@@ -2,7 +2,7 @@ using Swarm.Core.Verification;
 
 namespace Swarm.Benchmarks.Selection;
 
-/// <summary>Signatures that are as long as real ones, cost nothing and mean nothing, for comparison.</summary>
+/// <summary>Free dummy signatures of the real length, for comparison.</summary>
 internal sealed class NoSignatures : ISignatureVerifier
 {
     internal static ReadOnlyMemory<byte> Stamp { get; } = new byte[64];

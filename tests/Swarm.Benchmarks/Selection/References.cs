@@ -4,7 +4,7 @@ using Swarm.Simulation.Rivals;
 namespace Swarm.Benchmarks.Selection;
 
 /// <summary>
-/// Ours beside the published systems in virtual time, under the same seeds, delays and faults: one line for each.
+/// Compares Swarm with the published systems in virtual time, under the same seeds, delays and faults.
 /// </summary>
 internal static class References
 {

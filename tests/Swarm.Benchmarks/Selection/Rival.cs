@@ -2,12 +2,12 @@ using System.Diagnostics;
 
 namespace Swarm.Benchmarks.Selection;
 
-/// <summary>Three nodes on loopback of a store that answers the maker of a key when most of them have it.</summary>
+/// <summary>A baseline: a three-node store on loopback that acknowledges a new key once a majority has it.</summary>
 internal abstract class Rival : IAsyncDisposable
 {
     private int _created;
 
-    /// <summary>Starts a rival and waits until it takes keys.</summary>
+    /// <summary>Starts the store and waits until it accepts writes.</summary>
     internal static async Task<Rival> StartAsync(Rival rival, CancellationToken cancellationToken)
     {
         try
@@ -22,8 +22,8 @@ internal abstract class Rival : IAsyncDisposable
         }
     }
 
-    /// <summary>Creates so many keys one after another.</summary>
-    /// <returns>How long each took, in milliseconds.</returns>
+    /// <summary>Creates keys sequentially.</summary>
+    /// <returns>The latency of each, in milliseconds.</returns>
     internal async Task<List<double>> CreateAsync(int count, CancellationToken cancellationToken)
     {
         List<double> all = [];
@@ -40,9 +40,9 @@ internal abstract class Rival : IAsyncDisposable
 
     public abstract ValueTask DisposeAsync();
 
-    /// <summary>Starts the nodes and waits until they take keys.</summary>
+    /// <summary>Starts the nodes and waits until they accept writes.</summary>
     protected abstract Task FormAsync(CancellationToken cancellationToken);
 
-    /// <summary>Creates a key that must not be there yet.</summary>
+    /// <summary>Creates a key that must not exist yet.</summary>
     protected abstract Task CreateAsync(string key, CancellationToken cancellationToken);
 }

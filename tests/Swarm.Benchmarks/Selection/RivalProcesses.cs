@@ -3,10 +3,12 @@ using Swarm.Tests;
 
 namespace Swarm.Benchmarks.Selection;
 
-/// <summary>Processes of one program on loopback, each with a folder; they end and the folders go with this.</summary>
+/// <summary>
+/// The processes of a baseline cluster, each with its own folder. Disposal kills them and deletes the folders.
+/// </summary>
 internal sealed class RivalProcesses(string program) : IAsyncDisposable
 {
-    /// <summary>How many there are of each.</summary>
+    /// <summary>The number of nodes.</summary>
     internal const int Count = 3;
 
     private readonly string _folder = Directory.CreateTempSubdirectory("swr-").FullName;
@@ -19,7 +21,7 @@ internal sealed class RivalProcesses(string program) : IAsyncDisposable
 
     internal void Start(params string[] arguments)
     {
-        // Not everybody's path leads to what Debian takes for a server's.
+        // Debian installs servers in folders that are not on every user's PATH.
         string[] script =
         [
             "-c", $"PATH=\"$PATH:/usr/local/sbin:/usr/sbin:/sbin\"; exec \"$0\" \"$@\" >'{LogOf(_all.Count)}' 2>&1",
@@ -28,9 +30,9 @@ internal sealed class RivalProcesses(string program) : IAsyncDisposable
         _all.Add(Process.Start(new ProcessStartInfo("/bin/sh", script))!);
     }
 
-    /// <summary>The last line of each, for an error.</summary>
+    /// <summary>The last log line of each node, for error messages.</summary>
     internal string LastWords() => string.Join(
-        "; ", _all.Select((_, node) => $"n{node}: {File.ReadLines(LogOf(node)).LastOrDefault("no word")}"));
+        "; ", _all.Select((_, node) => $"n{node}: {File.ReadLines(LogOf(node)).LastOrDefault("no output")}"));
 
     public async ValueTask DisposeAsync()
     {

@@ -17,8 +17,8 @@ using PeerEnvelope = Swarm.Protocol.V1.PeerEnvelope;
 namespace Swarm.Benchmarks.Selection;
 
 /// <summary>
-/// One agent as it is shipped, from the bytes that arrive to the bytes that leave: gates, codecs, signatures and core.
-/// Only sockets, broker and programs are missing; a program ends as soon as it is to begin.
+/// The production agent from received bytes to sent bytes: filters, codecs, signatures and core. It has no sockets,
+/// broker or programs; each run succeeds at once.
 /// </summary>
 internal sealed class SelectionAgent : IDisposable
 {
@@ -68,13 +68,13 @@ internal sealed class SelectionAgent : IDisposable
     /// <summary>How many messages it sent.</summary>
     internal long Messages { get; private set; }
 
-    /// <summary>How many signatures it computed to check them.</summary>
+    /// <summary>The number of signature verifications performed.</summary>
     internal long Checks => _book.Checks;
 
-    /// <summary>How many votes passed its gate.</summary>
+    /// <summary>The number of votes that passed the message filter.</summary>
     internal long Votes { get; private set; }
 
-    /// <summary>How long its rounds took, from where it first expected them to the decision, in microseconds.</summary>
+    /// <summary>The duration of each round, from when it was first expected to its decision, in microseconds.</summary>
     internal List<double> RoundMicros { get; } = [];
 
     internal void Arrive(MemberKey from, byte[] bytes) => _letters.Writer.TryWrite((from, bytes));
@@ -131,7 +131,7 @@ internal sealed class SelectionAgent : IDisposable
         }
     }
 
-    // As the agent's own loop does it: a burst of inputs, then one pause in which it decides.
+    // Like the agent loop: a burst of inputs, then one idle input on which it decides.
     private async Task DecideAsync(CancellationToken cancellationToken)
     {
         while (await _inputs.Reader.WaitToReadAsync(cancellationToken))

@@ -7,9 +7,9 @@ using Swarm.Model;
 namespace Swarm.Benchmarks.Selection;
 
 /// <summary>
-/// Decisions a second of one committee with real codecs and signatures, against a loop that does nothing but the
-/// cryptography of as many decisions, on the same cores and in turn with it; ours beside the published systems in
-/// virtual time; and how long real daemons take.
+/// The decision rate of one committee with real codecs and signatures, interleaved on the same cores with a loop that
+/// does only the cryptography. Also runs the virtual-time comparison with published systems and the latency benchmark
+/// of real daemons.
 /// </summary>
 internal static class SelectionBenchmark
 {
@@ -17,7 +17,7 @@ internal static class SelectionBenchmark
 
     private static readonly TimeSpan s_crypto = TimeSpan.FromSeconds(1);
 
-    /// <summary>Measures the parts that are wanted by their names: <c>all4.batch1</c>, <c>references</c>.</summary>
+    /// <summary>Measures the parts selected by name, such as <c>all4.batch1</c> or <c>references</c>.</summary>
     internal static async Task RunAsync(
         Predicate<string> isWanted, Figures figures, CancellationToken cancellationToken)
     {
@@ -39,7 +39,7 @@ internal static class SelectionBenchmark
         await DecisionLatency.RunAsync(isWanted, figures, cancellationToken);
     }
 
-    // Fewer where each costs more: a leg takes a few seconds.
+    // Larger committees get fewer activities, so that a leg takes a few seconds.
     private static IEnumerable<SelectionCase> Cases(int members)
     {
         int alone = 48_000 / (members * members);
@@ -103,7 +103,7 @@ internal static class SelectionBenchmark
         }
     }
 
-    // What a decision cannot do without, on as many threads as there are cores.
+    // Runs the minimum cryptography of a decision on one thread for each core.
     private static async Task<(double Rate, double CpuMicros)> CryptoAsync(
         SelectionCase one, CancellationToken cancellationToken)
     {
@@ -123,11 +123,11 @@ internal static class SelectionBenchmark
         int q = new Quorum(n).Size;
         return one.Mode switch
         {
-            // A proposal and n commits; everybody else checks the proposal, and all check a quorum but their own.
+            // A proposal and n commits. The others verify the proposal, and each verifies a quorum except its own vote.
             AgreementMode.AllToAll => (n + 1, n - 1 + (n * (q - 1))),
 
-            // Everybody signs twice; the collector checks two quorums, the others the proposal, the prepares that are
-            // forwarded but their own and the proposer's, and the commits in the log.
+            // Each member signs twice. The collector verifies two quorums. The others verify the proposal, the
+            // forwarded prepares except their own and the proposer's, and the commits in the log.
             AgreementMode.Collector => (2 * n, (2 * (q - 1)) + ((n - 1) * (1 + (q - 2) + (q - 1)))),
 
             // A proposal that is the proposer's vote, and the votes of the others.
@@ -154,7 +154,7 @@ internal static class SelectionBenchmark
             {
                 if (!verifying.Verify(statement, signature))
                 {
-                    throw new InvalidOperationException("a signature does not hold");
+                    throw new InvalidOperationException("a signature is invalid");
                 }
             }
 

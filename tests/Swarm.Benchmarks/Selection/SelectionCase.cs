@@ -2,12 +2,12 @@ using Swarm.Core.Views;
 
 namespace Swarm.Benchmarks.Selection;
 
-/// <summary>What is measured.</summary>
-/// <param name="Mode">How the committee agrees.</param>
-/// <param name="Members">How many agents, all of them in the committee.</param>
-/// <param name="Batch">The most activities a decision is about.</param>
+/// <summary>One benchmark configuration.</summary>
+/// <param name="Mode">The agreement mode.</param>
+/// <param name="Members">The number of agents, all on the committee.</param>
+/// <param name="Batch">The maximum number of activities in a decision.</param>
 /// <param name="IsSigned">Whether signatures are real.</param>
-/// <param name="Activities">How many activities there are to give away.</param>
+/// <param name="Activities">The number of activities to assign.</param>
 internal sealed record SelectionCase(AgreementMode Mode, int Members, int Batch, bool IsSigned, int Activities)
 {
     internal string Name => $"{Mode switch

@@ -1,13 +1,13 @@
 namespace Swarm.Benchmarks.Selection;
 
-/// <summary>What one run of a campaign showed, and the loop of nothing but cryptography before it.</summary>
-/// <param name="Rate">Decisions a second.</param>
-/// <param name="CpuMicros">Processor time of the whole process for a decision.</param>
-/// <param name="MessagesPerActivity">Messages sent for an activity.</param>
-/// <param name="ActivitiesPerDecision">Activities a decision was about, on average.</param>
-/// <param name="ChecksPerDecision">Signatures that all agents together checked by computing, for a decision.</param>
-/// <param name="CryptoRate">Decisions a second of the cryptography alone.</param>
-/// <param name="CryptoCpuMicros">Processor time of the cryptography alone for a decision.</param>
+/// <summary>The results of one campaign and of the crypto-only loop before it.</summary>
+/// <param name="Rate">Decisions per second.</param>
+/// <param name="CpuMicros">CPU time of the whole process per decision.</param>
+/// <param name="MessagesPerActivity">Messages sent per activity.</param>
+/// <param name="ActivitiesPerDecision">The mean batch size.</param>
+/// <param name="ChecksPerDecision">Signature verifications of all agents per decision.</param>
+/// <param name="CryptoRate">Decisions per second of the crypto-only loop.</param>
+/// <param name="CryptoCpuMicros">CPU time per decision of the crypto-only loop.</param>
 internal sealed record SelectionLeg(
     double Rate,
     double CpuMicros,

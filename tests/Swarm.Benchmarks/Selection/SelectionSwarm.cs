@@ -7,7 +7,7 @@ using Swarm.Model;
 namespace Swarm.Benchmarks.Selection;
 
 /// <summary>
-/// Whole agents in one process on all its cores, joined by queues, with a list for a log: what agreement itself costs.
+/// Agents in one process, connected by queues and an in-memory log, to measure the cost of agreement alone.
 /// </summary>
 internal sealed class SelectionSwarm : IDisposable
 {
@@ -37,7 +37,7 @@ internal sealed class SelectionSwarm : IDisposable
 
     internal SelectionAgent Of(AgentId id) => _agents[id];
 
-    /// <summary>Forms the swarm, runs a campaign, and tells how long the campaign took.</summary>
+    /// <summary>Forms the swarm, runs a campaign and returns the campaign's duration.</summary>
     internal async Task<TimeSpan> RunAsync(CampaignGraph graph, CancellationToken cancellationToken)
     {
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -72,7 +72,7 @@ internal sealed class SelectionSwarm : IDisposable
         }
     }
 
-    /// <summary>Looks whether what is waited for has come; called by the first agent's own loop.</summary>
+    /// <summary>Checks the awaited condition on the first agent's loop.</summary>
     internal void Look(SelectionAgent agent)
     {
         if (agent == _agents.Values.First() && _goal(agent.Core))
@@ -81,7 +81,7 @@ internal sealed class SelectionSwarm : IDisposable
         }
     }
 
-    /// <summary>Has something done on another thread.</summary>
+    /// <summary>Runs work on the thread pool.</summary>
     internal void Start(Action work) => ThreadPool.UnsafeQueueUserWorkItem(
         _ =>
         {

@@ -7,22 +7,22 @@ using Activity = Swarm.Sdk.Activity;
 namespace Swarm.Benchmarks.Sites;
 
 /// <summary>
-/// A thousand programs on a private Slurm cluster of four virtual nodes: by Slurm's own commands, as an activity of a
-/// thousand elements, and as a thousand activities on pilots.
+/// A thousand programs on a private Slurm cluster of four virtual nodes: with Slurm's own commands, as one array
+/// activity, and as separate activities on pilots.
 /// </summary>
 internal static class BatchBenchmark
 {
     private const int Nodes = 4;
     private const int Cores = Nodes * SlurmCluster.CoresOfNode;
 
-    // Fewer for a quick look; the aims are about a thousand.
+    // Set fewer for a quick run; the targets assume a thousand.
     private static readonly int s_programs =
         int.TryParse(Environment.GetEnvironmentVariable("SWARM_BENCH_PROGRAMS"), out int programs) ? programs : 1000;
 
-    // Asking costs Slurm and the cores something, too.
+    // Polling also costs Slurm and the cores some time.
     private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Programs that do nothing: what each costs.</summary>
+    /// <summary>Measures the overhead per program with programs that do nothing.</summary>
     internal static async Task BriefAsync(Figures figures, CancellationToken ct)
     {
         figures.Say($"{s_programs:N0} /bin/true on {Nodes} virtual nodes of Slurm");
@@ -31,7 +31,7 @@ internal static class BatchBenchmark
             cluster, $"for i in $(seq {s_programs}); do sbatch -Q -o /dev/null --wrap /bin/true; done", ct);
         figures.Add("pilots.sbatch_loop_s", loop, "s, a job for each");
         double pilots = await OnPilotsAsync(cluster, "/bin/true", ct);
-        figures.Add("pilots.brief_s", pilots, "s, an activity for each, on four pilots that are there");
+        figures.Add("pilots.brief_s", pilots, "s, an activity for each, on four running pilots");
         figures.Add("pilots.brief_against_loop", loop / pilots, "times as fast (aim: 5)");
     }
 
@@ -43,18 +43,18 @@ internal static class BatchBenchmark
         double jobs = await AsJobsAsync(cluster, ct);
         figures.Add("pilots.jobs_s", jobs, "s, a job for each activity");
         double pilots = await OnPilotsAsync(cluster, "/bin/true", ct);
-        figures.Add("pilots.instead_of_jobs_s", pilots, "s, on four pilots that are there");
+        figures.Add("pilots.instead_of_jobs_s", pilots, "s, on four running pilots");
         figures.Add("pilots.against_jobs", jobs / pilots, "times as fast");
     }
 
-    /// <summary>Programs that take a second each, on pilots: how busy the cores are kept.</summary>
+    /// <summary>Measures core utilization on pilots with one-second programs.</summary>
     internal static async Task SecondsAsync(Figures figures, CancellationToken ct)
     {
         figures.Say($"{s_programs:N0} times a second on {Nodes} pilots, {Cores} cores");
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(Nodes);
         double pilots = await OnPilotsAsync(cluster, "sleep 1", ct);
-        figures.Add("pilots.seconds_s", pilots, "s, an activity for each, on four pilots that are there");
-        figures.Add("pilots.seconds_against_floor", pilots * Cores / s_programs, "times the least (aim: 1.1)");
+        figures.Add("pilots.seconds_s", pilots, "s, an activity for each, on four running pilots");
+        figures.Add("pilots.seconds_against_floor", pilots * Cores / s_programs, "times the minimum (aim: 1.1)");
     }
 
     /// <summary>Programs that take a second each, as the elements of one array.</summary>
@@ -69,7 +69,7 @@ internal static class BatchBenchmark
         Campaign campaign = new("array");
         campaign.Run("all", "sleep", "1").By("slurm").With("elements", $"{s_programs}");
         double activity = await swarm.RunAsync(campaign, ct);
-        figures.Add("arrays.activity_s", activity, "s, one activity of so many elements");
+        figures.Add("arrays.activity_s", activity, "s, one array activity");
         figures.Add("arrays.activity_against_array", activity / array, "times as long (aim: 1.05)");
     }
 
@@ -88,7 +88,7 @@ internal static class BatchBenchmark
         return await swarm.RunAsync(Programs(line, _ => { }), ct);
     }
 
-    // All jobs may wait in Slurm's queue at a time: how many run is Slurm's affair.
+    // All jobs may be queued at once; Slurm decides how many run.
     private static async Task<double> AsJobsAsync(SlurmCluster cluster, CancellationToken ct)
     {
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(
@@ -107,7 +107,7 @@ internal static class BatchBenchmark
         return campaign;
     }
 
-    /// <summary>How long it takes from a line of shell until no job is left.</summary>
+    /// <summary>Measures the time from running a shell command until no job is left.</summary>
     private static async Task<double> SlurmAsync(SlurmCluster cluster, string line, CancellationToken ct)
     {
         long start = Stopwatch.GetTimestamp();

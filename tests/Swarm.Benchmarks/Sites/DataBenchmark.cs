@@ -10,8 +10,8 @@ using Activity = Swarm.Sdk.Activity;
 namespace Swarm.Benchmarks.Sites;
 
 /// <summary>
-/// Data between two real daemons over mutual TLS, against what the machine can do and what rsync over ssh does with the
-/// same files, in the same run.
+/// Transfers between two real daemons over mutual TLS, compared in the same run with the machine's limits and with
+/// rsync over ssh.
 /// </summary>
 internal static class DataBenchmark
 {
@@ -73,7 +73,7 @@ internal static class DataBenchmark
         CampaignRun run = await campaign.DispatchAsync(swarm.Client, ct);
         if (!(await run.Completion.WaitAsync(ct)).Succeeded)
         {
-            throw new InvalidOperationException("the data did not come");
+            throw new InvalidOperationException("the transfer failed");
         }
 
         CampaignReport report = await swarm.Client.ShowCampaignAsync(run.Id, cancellationToken: ct);

@@ -8,7 +8,7 @@ using Activity = Swarm.Sdk.Activity;
 namespace Swarm.Benchmarks.Sites;
 
 /// <summary>
-/// Maps against a loop that starts programs, Dask through an activity against a bare client, and what isolation costs.
+/// Compares maps with a process spawn loop and Dask activities with a bare client, and measures the cost of isolation.
 /// </summary>
 internal static class FlowsBenchmark
 {
@@ -44,9 +44,7 @@ internal static class FlowsBenchmark
         figures.Add("map_noops.rate", noops.Rate, "elements/s, with the campaign around them (aim: 2,000)");
     }
 
-    /// <summary>
-    /// 10,000 tasks on a Dask cluster of two workers: an activity's own, and one that a client was given.
-    /// </summary>
+    /// <summary>10,000 tasks on a Dask cluster of two workers, through an activity and through a bare client.</summary>
     internal static async Task DaskAsync(Figures figures, CancellationToken ct)
     {
         figures.Say($"{Elements:N0} tasks on Dask");
@@ -69,7 +67,7 @@ internal static class FlowsBenchmark
         return new Leg(count, seconds, swarm.CpuSeconds() - cpu);
     }
 
-    // What a C# program would write by itself: as many at a time as there are cores, both outputs read.
+    // The baseline of a plain C# program: one process for each core, with both output streams read.
     private static async Task<Leg> SpawnAsync(int count, CancellationToken ct)
     {
         double cpu = ProcessTimes.CpuSeconds([Environment.ProcessId]);
@@ -114,13 +112,13 @@ internal static class FlowsBenchmark
         }
     }
 
-    /// <summary>What a memory limit and a sandbox cost one program.</summary>
+    /// <summary>Measures the overhead of a memory limit and of a sandbox for one program.</summary>
     internal static async Task IsolationAsync(Figures figures, CancellationToken ct)
     {
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(1, ct);
         await using BenchSwarm strict =
             await BenchSwarm.StartAsync(1, ct, ("SWARM_EXECUTION__MAXOUTPUTBYTES", "1000000000"));
-        figures.Say("one /bin/true, in the plugin's hands");
+        figures.Say("one /bin/true, as timed by the plugin");
         List<(double Plain, double Step, double Limits, double Bare, double Sandbox)> turns = [];
         for (int turn = 0; turn < WarmTurns + Turns; turn++)
         {
@@ -157,7 +155,7 @@ internal static class FlowsBenchmark
         return Figures.Median(bare);
     }
 
-    // Of one program, and from the end of one to that of the next: a group is made before it and removed after it.
+    // The run time of one program, and the time between ends, which includes creating and removing its cgroup.
     private static async Task<(double Run, double Step)> RunMillisAsync(
         BenchSwarm swarm, Action<Activity> set, CancellationToken ct)
     {

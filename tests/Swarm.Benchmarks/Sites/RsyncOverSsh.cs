@@ -4,10 +4,10 @@ using Swarm.Tests;
 
 namespace Swarm.Benchmarks.Sites;
 
-/// <summary>The usual way: rsync over ssh from this host to itself, with an sshd and keys of its own.</summary>
+/// <summary>The baseline: rsync over ssh to this host, with a private sshd and keys.</summary>
 internal static class RsyncOverSsh
 {
-    // Prints the seconds that the copy and what is done with it afterwards took.
+    // Prints the microseconds that the copy and the follow-up command took.
     private const string Script = """
         set -e
         what=$1 then=$2 port=$3
@@ -27,7 +27,7 @@ internal static class RsyncOverSsh
         echo $(( ($(date +%s%N) - begin) / 1000 ))
         """;
 
-    /// <summary>How long it takes to copy a file or folder, and to run a program over the copy.</summary>
+    /// <summary>Measures the time to copy a file or folder and run a program on the copy.</summary>
     internal static async Task<double> SecondsAsync(string what, string then, CancellationToken ct)
     {
         string port = LoopbackPort.Reserve().ToString(CultureInfo.InvariantCulture);

@@ -3,8 +3,7 @@ using Swarm.Model;
 namespace Swarm.Benchmarks.Sites;
 
 /// <summary>
-/// What agents do with what a site has: its disks and lines, its batch system, its workflow tools. Each part stands
-/// alone and may be run alone; a new one is a line here.
+/// Benchmarks of site resources: disks, networks, batch systems and workflow tools. Each part can run alone.
 /// </summary>
 internal static class SitesBenchmark
 {

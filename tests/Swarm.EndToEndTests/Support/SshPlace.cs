@@ -1,7 +1,7 @@
 
 namespace Swarm.EndToEndTests.Support;
 
-/// <summary>A host that is reached by ssh alone: an sshd with keys of its own, and no agent.</summary>
+/// <summary>A host that is reachable only by ssh: an sshd with its own keys and no agent.</summary>
 internal sealed class SshPlace : IAsyncDisposable
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
@@ -13,14 +13,14 @@ internal sealed class SshPlace : IAsyncDisposable
     private SshPlace(string folder, int port, ChildProgram daemon) =>
         (_folder, _port, _daemon) = (folder, port, daemon);
 
-    /// <summary>What lies there.</summary>
+    /// <summary>The host's data folder.</summary>
     internal string Files => Path.Combine(_folder, "files");
 
-    /// <summary>How an agent gets in.</summary>
+    /// <summary>The settings with which an agent logs in.</summary>
     internal string[] Settings =>
         [$"movers.ssh.keyFile={_folder}/user", $"movers.ssh.knownHostsFile={_folder}/known_hosts"];
 
-    /// <summary>Its folder, as references name it.</summary>
+    /// <summary>The data folder as an sftp reference.</summary>
     internal string Ref => $"sftp://{Environment.UserName}@127.0.0.1:{_port}{Files}";
 
     internal static async Task<SshPlace> StartAsync(TestHome home)

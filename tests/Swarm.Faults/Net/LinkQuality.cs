@@ -1,9 +1,9 @@
 namespace Swarm.Faults.Net;
 
-/// <summary>What happens to frames on the way from one host to another, in that direction only.</summary>
-/// <param name="Delay">How long each travels.</param>
-/// <param name="Jitter">By how much that varies, either way; frames may overtake each other.</param>
-/// <param name="Loss">The share that never arrives; 1 is a cut.</param>
+/// <summary>The impairment of one direction of a link.</summary>
+/// <param name="Delay">The latency.</param>
+/// <param name="Jitter">The variation in both directions; frames may be reordered.</param>
+/// <param name="Loss">The fraction of frames dropped; 1 cuts the link.</param>
 internal readonly record struct LinkQuality(TimeSpan Delay, TimeSpan Jitter, double Loss)
 {
     internal static LinkQuality Clean { get; } = new(TimeSpan.Zero, TimeSpan.Zero, 0);

@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace Swarm.Faults.Net;
 
 /// <summary>
-/// The network between the hosts of a test: a switch in this process, whose links can be slow, lossy and cut, each
-/// direction by itself. Losses and delays are drawn from a seed. It stands in for netem, which many kernels lack.
+/// An in-process Ethernet switch with seeded delay and loss for each direction of each link. It replaces netem, which
+/// many kernels lack.
 /// </summary>
 internal sealed partial class NetSwitch : IDisposable
 {
@@ -33,10 +33,10 @@ internal sealed partial class NetSwitch : IDisposable
         _thread.Start();
     }
 
-    /// <summary>The frames that were carried so far, and those that were lost on the way.</summary>
+    /// <summary>The numbers of frames forwarded and dropped so far.</summary>
     internal (long Carried, long Lost) Frames { get; private set; }
 
-    /// <summary>Says how a direction is from now on.</summary>
+    /// <summary>Sets the quality of one direction.</summary>
     internal void Set(int from, int to, LinkQuality quality)
     {
         lock (_gate)
@@ -75,13 +75,13 @@ internal sealed partial class NetSwitch : IDisposable
         }
     }
 
-    // Until the next frame is due; at the end of a millisecond, for poll knows nothing finer.
+    // The time until the next frame is due, rounded up to poll's millisecond resolution.
     private int Pause() => _waiting.TryPeek(out _, out (long Due, long) next)
         ? (int)Math.Clamp(
             Math.Ceiling((next.Due - Stopwatch.GetTimestamp()) * 1000.0 / Stopwatch.Frequency), 0, LookMillis)
         : LookMillis;
 
-    // The last byte of a host's hardware address is its number, from 1; everybody gets what is meant for a group.
+    // The last byte of a host's MAC address is its number, from 1. Multicast frames go to all hosts.
     private void Take(int from, ReadOnlySpan<byte> frame)
     {
         bool isForAll = (frame[0] & 1) == 1;

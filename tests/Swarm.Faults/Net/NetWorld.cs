@@ -1,8 +1,8 @@
 namespace Swarm.Faults.Net;
 
 /// <summary>
-/// Hosts with addresses of their own: one for the broker, called <c>pool</c>, and one for each agent, all of a swarm
-/// with an operator's authority. At its end the namespaces are gone.
+/// A swarm with a CA in network namespaces: one for the broker, named <c>pool</c>, and one for each agent. Disposal
+/// deletes them.
 /// </summary>
 internal sealed class NetWorld : IAsyncDisposable
 {
@@ -14,7 +14,7 @@ internal sealed class NetWorld : IAsyncDisposable
 
     private static int s_worlds;
 
-    // Of its namespaces and devices, whose names have 15 letters at most.
+    // A unique part of the namespace and device names, which may have at most 15 characters.
     private readonly string _mark = $"{Environment.ProcessId:x}w{Interlocked.Increment(ref s_worlds):x}";
     private readonly FaultRun _run;
     private readonly SiteMatrix? _sites;
@@ -28,19 +28,21 @@ internal sealed class NetWorld : IAsyncDisposable
 
     private string Store => Path.Combine(_run.Swarm.Home.Folder, "pool", "js");
 
-    /// <summary>The frames that were carried so far, and those that were lost on the way.</summary>
+    /// <summary>The numbers of frames forwarded and dropped so far.</summary>
     internal (long Carried, long Lost) Frames => _switch!.Frames;
 
-    /// <summary>Why this machine can have none; null when it can.</summary>
+    /// <summary>Why this machine cannot create the network, or null if it can.</summary>
     internal static string? WhyNot() => RequiresToolAttribute.WhyNot("nats-server", "ip")
         ?? (!Environment.IsPrivilegedProcess ? "network namespaces need root"
             : !File.Exists("/dev/net/tun") ? "there are no TAP devices here"
             : null);
 
-    /// <summary>Makes the hosts and starts the broker and the agents on theirs.</summary>
-    /// <param name="run">Whose swarm it is.</param>
-    /// <param name="names">The agents.</param>
-    /// <param name="sites">Where they are, each at the site of its name, and the broker with the first.</param>
+    /// <summary>Creates the hosts and starts the broker and the agents.</summary>
+    /// <param name="run">The test run.</param>
+    /// <param name="names">The agent names.</param>
+    /// <param name="sites">
+    /// The latency matrix. Each agent is at the site of its name, and the broker is with the first.
+    /// </param>
     internal static async Task<NetWorld> StartAsync(FaultRun run, string[] names, SiteMatrix? sites = null)
     {
         NetWorld world = new(run, sites);
@@ -71,14 +73,14 @@ internal sealed class NetWorld : IAsyncDisposable
         }
     }
 
-    /// <summary>Says how one direction is from now on, besides the way between its sites.</summary>
+    /// <summary>Sets the quality of one direction, on top of the latency between the sites.</summary>
     internal void Set(string from, string to, LinkQuality quality)
     {
         TimeSpan way = _sites?.Between(SiteOf(from), SiteOf(to)) ?? TimeSpan.Zero;
         _switch!.Set(_hosts.IndexOf(from), _hosts.IndexOf(to), quality with { Delay = quality.Delay + way });
     }
 
-    /// <summary>Says how every direction between two hosts is from now on.</summary>
+    /// <summary>Sets the quality of every link.</summary>
     internal void SetAll(LinkQuality quality)
     {
         foreach (string from in _hosts)
@@ -105,11 +107,11 @@ internal sealed class NetWorld : IAsyncDisposable
         _run.Talk.Say($"cut off: {string.Join(", ", group)}");
     }
 
-    /// <summary>Mends all links.</summary>
+    /// <summary>Restores all links.</summary>
     internal void Heal()
     {
         SetAll(LinkQuality.Clean);
-        _run.Talk.Say("all links are whole");
+        _run.Talk.Say("all links are restored");
     }
 
     public async ValueTask DisposeAsync()

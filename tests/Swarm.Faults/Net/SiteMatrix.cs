@@ -3,14 +3,16 @@ using System.Globalization;
 namespace Swarm.Faults.Net;
 
 /// <summary>
-/// Sites and the one-way latencies between them, from a file as <c>swarm lab start</c> takes it. The agents never see
-/// it, so what they measure can be held against it.
+/// One-way latencies between sites, in the file format of <c>swarm lab start</c>. The agents never see it, so their
+/// measurements can be checked against it.
 /// </summary>
 internal sealed class SiteMatrix
 {
     private readonly Dictionary<(string From, string To), TimeSpan> _ways = [];
 
-    /// <exception cref="FormatException">It is no square of milliseconds below a line of names.</exception>
+    /// <exception cref="FormatException">
+    /// The file is not a square matrix of milliseconds with a header line.
+    /// </exception>
     internal SiteMatrix(string file)
     {
         string[][] lines = [.. File.ReadLines(file).Where(line => line.Length > 0).Select(line => line.Split(','))];
@@ -29,10 +31,10 @@ internal sealed class SiteMatrix
         }
     }
 
-    /// <summary>The sites, as agents may be called.</summary>
+    /// <summary>The sites, as valid agent names.</summary>
     internal IReadOnlyList<string> Sites { get; }
 
-    /// <summary>How long the way from one site to another takes.</summary>
+    /// <summary>The one-way latency between two sites.</summary>
     internal TimeSpan Between(string from, string to) => _ways[(from, to)];
 
     private static string AsAgent(string site) =>

@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Swarm.Faults.Net;
 
-/// <summary>One end of a cable: what the network of a namespace sends comes out here, as frames.</summary>
+/// <summary>A TAP device, through which the Ethernet frames of a namespace are read and written.</summary>
 internal sealed partial class Tap : IDisposable
 {
     private const int ReadWriteNonBlocking = 0x802;
@@ -21,7 +21,7 @@ internal sealed partial class Tap : IDisposable
 
     internal int Descriptor => (int)_device.DangerousGetHandle();
 
-    /// <summary>Makes an interface of this host; moving it into a namespace does not cut the cable.</summary>
+    /// <summary>Creates the interface. The descriptor stays connected when it moves into a namespace.</summary>
     internal static Tap Create(string name)
     {
         SafeFileHandle device = Open("/dev/net/tun", ReadWriteNonBlocking | CloseOnExec);
@@ -37,11 +37,11 @@ internal sealed partial class Tap : IDisposable
         return new Tap(device);
     }
 
-    /// <summary>Takes the next frame; 0 when there is none.</summary>
+    /// <summary>Reads the next frame and returns its length, or 0 if there is none.</summary>
     internal int Read(Span<byte> frame) =>
         Math.Max(0, (int)ReadFrame(_device, ref MemoryMarshal.GetReference(frame), (nuint)frame.Length));
 
-    /// <summary>Puts a frame on the cable; a full queue loses it, as a cable would.</summary>
+    /// <summary>Writes a frame. It is dropped if the queue is full.</summary>
     internal void Write(ReadOnlySpan<byte> frame) =>
         WriteFrame(_device, ref MemoryMarshal.GetReference(frame), (nuint)frame.Length);
 

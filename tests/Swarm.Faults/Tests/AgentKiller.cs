@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Swarm.Faults.Tests;
 
-/// <summary>Test 15, in between: an activity that kills whoever runs it is given up before all are dead.</summary>
+/// <summary>Test 15, second part: an activity that kills its agent is failed before it kills them all.</summary>
 internal sealed class AgentKiller : IFaultTest
 {
     private const int MostKilled = 3;

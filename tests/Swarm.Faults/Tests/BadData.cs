@@ -1,6 +1,6 @@
 namespace Swarm.Faults.Tests;
 
-/// <summary>Test 14: what an agent holds is changed behind its back, and paths lead where they must not.</summary>
+/// <summary>Test 14: an agent's stored blob is corrupted, and campaigns use invalid paths.</summary>
 internal sealed class BadData : IFaultTest
 {
     private const int Usage = 2;
@@ -16,7 +16,7 @@ internal sealed class BadData : IFaultTest
 
     public string Name => "bad-data";
 
-    public string Says => "a bit flips, a tail is cut or a file goes in the store of who holds an output; bad paths";
+    public string Says => "a stored output is corrupted, truncated or deleted at its holder; invalid paths";
 
     public string? WhyNot() => RequiresToolAttribute.WhyNot("nats-server");
 
@@ -51,7 +51,7 @@ internal sealed class BadData : IFaultTest
         }
     }
 
-    // The one file of the store that is as long as what was made.
+    // Corrupts the only large file in the store, which is the output.
     private static void Spoil(FaultRun run, string store)
     {
         string held = Directory.EnumerateFiles(store, "*", SearchOption.AllDirectories)

@@ -43,7 +43,7 @@ internal sealed class BrokerKilled : IFaultTest
                 () => run.Testimonies.Count(line => !line.IsEnd) > entered, s_limit, "something new begins");
             run.Note("new_work_after_s", Stopwatch.GetElapsedTime(killed).TotalSeconds);
             await Task.WhenAll(submissions);
-            await run.Swarm.Founder.SaysAsync($"broker process {broker} ended unasked, it is started again");
+            await run.Swarm.Founder.SaysAsync($"broker process {broker} exited unexpectedly, restarting");
         }
 
         await run.Swarm.AgreesOnAsync("a", "b", "c", "d");

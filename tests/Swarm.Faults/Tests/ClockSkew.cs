@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.Faults.Tests;
 
-/// <summary>Test 10: one agent's clock is an hour off, jumps back, or runs half as fast again.</summary>
+/// <summary>Test 10: one agent's clock is an hour off, jumps back, or runs at 1.5 times the speed.</summary>
 internal sealed class ClockSkew : IFaultTest
 {
     private const string Skewed = "d";
@@ -46,26 +46,27 @@ internal sealed class ClockSkew : IFaultTest
         await AssertNamedAsync(run, after);
     }
 
-    // Nothing is taken from anybody for being late. What the false time keeps from being fetched is handed back for it.
+    // No attempt may be revoked for lateness. Attempts whose inputs cannot be fetched because of the skew are released
+    // with that reason.
     private static async Task AssertNothingLostAsync(FaultRun run, string id)
     {
         CampaignWatcher watcher = run.Swarm.Watch(id, "a");
         await watcher.EndAsync(s_limit);
         ChangeFacts[] troubles = [.. watcher.Changes.Where(change => change.Code != 0)];
         run.Note("handed_back", troubles.Length);
-        Assert.All(troubles, change => Assert.Contains("set the clocks", change.Message, StringComparison.Ordinal));
+        Assert.All(troubles, change => Assert.Contains("synchronize the clocks", change.Message, StringComparison.Ordinal));
     }
 
-    // A certificate that is good only in an hour is refused by whoever got it, with the remedy.
+    // A joiner refuses a certificate that is valid only in an hour, and names the remedy.
     private static async Task RefuseAsync(FaultRun run)
     {
         string clock = run.Swarm.Home.File("late-clock", "-3600");
         await using ChildProgram late = run.Swarm.Home.Start(
             ["agent", "start", "--name", "late", "--port", "0", .. run.Swarm.JoinFlags], Faked(clock));
-        (await late.WaitAsync(s_limit)).Refused(HostUnfit, "set the clocks");
+        (await late.WaitAsync(s_limit)).Refused(HostUnfit, "synchronize the clocks");
     }
 
-    // I6: who looks at the agent sees by how much its clock is off.
+    // I6: the agent's status shows the skew.
     private static async Task AssertNamedAsync(FaultRun run, string skew)
     {
         JsonElement status = await run.StatusAsync(Skewed);

@@ -45,7 +45,7 @@ internal sealed class DiskFull : IFaultTest
         await run.JudgeAsync();
     }
 
-    // The log takes no more; what runs goes on; and when there is space again everything does.
+    // The log rejects entries, running work continues, and everything resumes once space is freed.
     private static async Task FillPoolAsync(FaultRun run, LoopDisk pool)
     {
         await run.SubmitLoadAsync("d");
@@ -62,10 +62,10 @@ internal sealed class DiskFull : IFaultTest
         }
 
         // I6: the founder says that its disk is nearly full.
-        await run.Swarm.Founder.SaysAsync("the pool takes no entries");
+        await run.Swarm.Founder.SaysAsync("the log is rejecting new entries");
         string agent = run.OneOf<string>(["a", "b", "c", "d"]);
         (await run.Swarm.TryDispatchAsync(agent, "late", "late", "--bash", "one", run.Body("true")))
-            .Refused(DataAtRisk, "the pool is full", "free space");
+            .Refused(DataAtRisk, "the pool is full", "once space is freed");
         File.Delete(filler);
         await new Submitter(run).SubmitAsync("late", agent);
         await run.CompletesAsync("d", s_limit);

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Swarm.Faults.Tests;
 
-/// <summary>Test 11: a member that was taken over signs two different votes in one place, and tells both.</summary>
+/// <summary>Test 11: a Byzantine member signs and broadcasts two different votes for one slot.</summary>
 internal sealed class Equivocation : IFaultTest
 {
     private const int SlotsAhead = 20;
@@ -29,7 +29,7 @@ internal sealed class Equivocation : IFaultTest
         long begun = Stopwatch.GetTimestamp();
         while (!run.Others(Evil).All(IsNamed))
         {
-            // Votes for slots that are in the log already are not looked at.
+            // Votes for slots that are already in the log are ignored.
             long decided = (await run.Observer.StatusAsync("a")).Counters.Decisions;
             await evil.EquivocateAsync((int)decided + SlotsAhead, limit.Token);
             await run.Swarm.DispatchAsync("b", "more", "--noop", "one");
@@ -40,7 +40,7 @@ internal sealed class Equivocation : IFaultTest
         await run.CompletesAsync("c", s_limit);
     }
 
-    // I6, and from the log: by its name, at every honest agent.
+    // I6: every correct agent logs the member's name.
     private static bool IsNamed(TestAgent agent) => agent.Log.Any(line =>
         line.Contains(Evil, StringComparison.Ordinal)
         && line.Contains("signed two different votes", StringComparison.Ordinal));

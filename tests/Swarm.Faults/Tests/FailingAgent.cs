@@ -4,8 +4,8 @@ using Xunit;
 namespace Swarm.Faults.Tests;
 
 /// <summary>
-/// Test 12: everything fails at once at one of four agents, or one says that it is a thousand times as fast as it
-/// is. Neither draws the work to itself, and all of it is done elsewhere.
+/// Test 12: one of four agents fails every activity at once, or claims a thousand times its speed. It must not attract
+/// the work, and all work must complete.
 /// </summary>
 internal sealed class FailingAgent(string name, string[] flags, string fails) : IFaultTest
 {
@@ -47,7 +47,7 @@ internal sealed class FailingAgent(string name, string[] flags, string fails) : 
         Assert.True(captured <= MostShare, $"{Bad} drew {captured:0.00} of its fair share to itself");
         await AssertNamedAsync(run, id);
     }
-    // I6: the list shows what an agent claims, and the history where activities failed, and why.
+    // I6: the agent list shows the claimed speed, and the history shows where and why activities failed.
     private async Task AssertNamedAsync(FaultRun run, string id)
     {
         if (flags.Length > 0)

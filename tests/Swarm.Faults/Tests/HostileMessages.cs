@@ -5,8 +5,8 @@ using Xunit;
 namespace Swarm.Faults.Tests;
 
 /// <summary>
-/// Test 13: a member that was taken over floods the others with forged, replayed, truncated, oversized and wrongly
-/// signed messages on all doors while they work. Each is dropped, counted and named; nothing else changes.
+/// Test 13: a Byzantine member floods all endpoints of the working agents with forged, replayed, truncated, oversized
+/// and wrongly signed messages. They are dropped, counted and logged, with no other effect.
 /// </summary>
 internal sealed class HostileMessages : IFaultTest
 {
@@ -17,14 +17,14 @@ internal sealed class HostileMessages : IFaultTest
 
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(110);
 
-    // Of the attacker, who signs its lies on cores that other runs may share.
+    // The Byzantine member signs its messages on cores that other runs may share.
     private static readonly TimeSpan s_attackLimit = TimeSpan.FromMinutes(8);
 
     public int Number => 13;
 
     public string Name => "hostile-messages";
 
-    public string Says => "100,000 messages of a member that was taken over, on all doors, while the others work";
+    public string Says => "100,000 messages from a Byzantine member, on all endpoints, while the others work";
 
     public string? WhyNot() => RequiresToolAttribute.WhyNot("nats-server");
 
@@ -67,7 +67,7 @@ internal sealed class HostileMessages : IFaultTest
         Assert.True(run.Figures["memory_growth_mib"] < MostGrowthMib, "memory grows with bad messages");
     }
 
-    // True votes of everybody, out of the log: they were good once, in another slot.
+    // Valid votes of all members from the log, for replay after their slots are decided.
     private static async Task<PeerEnvelope[]> RecordedAsync(FaultRun run)
     {
         Signals.Stop(run.Swarm.Founder.BrokerProcessId);
@@ -99,7 +99,7 @@ internal sealed class HostileMessages : IFaultTest
         ];
     }
 
-    // Dropped, counted, named; and nobody fell for any of it.
+    // The messages were dropped, counted and logged, and the view is unaffected.
     private static async Task AssertDroppedAsync(FaultRun run, HostileMember evil, long epoch)
     {
         foreach (TestAgent agent in run.Others(Evil))
@@ -112,7 +112,7 @@ internal sealed class HostileMessages : IFaultTest
             Assert.Contains(
                 agent.Log,
                 line => line.Contains(Evil, StringComparison.Ordinal)
-                    && line.Contains("signature does not hold", StringComparison.Ordinal));
+                    && line.Contains("with an invalid signature", StringComparison.Ordinal));
             Assert.DoesNotContain(agent.Log, line => line.Contains("Unhandled", StringComparison.Ordinal)
                 || line.Contains("failed unexpectedly", StringComparison.Ordinal));
         }

@@ -4,7 +4,7 @@ using Xunit;
 namespace Swarm.Faults.Tests;
 
 /// <summary>
-/// Test 6, with a broker of three servers: the one that leads the log is killed, then all are. They come back.
+/// Test 6 with a three-server broker: the stream leader is killed, then all servers, and they restart.
 /// </summary>
 internal sealed class LeaderKilled : IFaultTest
 {
@@ -13,7 +13,7 @@ internal sealed class LeaderKilled : IFaultTest
 
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
 
-    // Short: nobody answers who was asked before somebody led.
+    // Short, because a request sent before the election gets no reply.
     private static readonly TimeSpan s_answerLimit = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan s_dark = TimeSpan.FromSeconds(5);
@@ -78,7 +78,7 @@ internal sealed class LeaderKilled : IFaultTest
         brokers.Start(leader.Value);
         await Task.WhenAll(submissions);
     }
-    // Without the log nothing is decided, and all goes on when the servers are back with what they had.
+    // Nothing is decided without the log, and work resumes when the servers restart.
     private static async Task KillAllAsync(FaultRun run, BrokerCluster brokers, Submitter submitter)
     {
         await run.AddLoadAsync("b", run.Draw.Next(1, 9));
@@ -87,7 +87,7 @@ internal sealed class LeaderKilled : IFaultTest
         Task<string>[] submissions = [.. "bcd".Select(agent => submitter.SubmitAsync($"dark-{agent}", $"{agent}"))];
         await run.HaveNoBrokerAsync(["a", "b", "c", "d"]);
         long folded = await run.FoldedAsync("b");
-        await run.Swarm["b"].SaysAsync("the broker keeps no entries at present");
+        await run.Swarm["b"].SaysAsync("the broker is not acknowledging appends");
         await Until.PassesAsync(s_dark);
         Assert.Equal(folded, await run.FoldedAsync("b"));
 

@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.Faults.Tests;
 
-/// <summary>Test 5: every link loses and delays; then one agent alone is hardly heard.</summary>
+/// <summary>Test 5: loss and delay on every link, then heavy outbound loss for one agent.</summary>
 internal sealed class LossyLinks : IFaultTest
 {
     private const int Steps = 5;
@@ -18,7 +18,7 @@ internal sealed class LossyLinks : IFaultTest
 
     public string Name => "lossy-links";
 
-    public string Says => "30 % loss and 50 ± 20 ms on every link; then 80 % loss of all that one agent says";
+    public string Says => "30 % loss and 50 ± 20 ms on every link; then 80 % outbound loss for one agent";
 
     public string? WhyNot() => NetWorld.WhyNot();
 
@@ -44,7 +44,7 @@ internal sealed class LossyLinks : IFaultTest
             world.Set(victim, host, s_hardlyHeard);
         }
 
-        run.Talk.Say($"{victim} is hardly heard");
+        run.Talk.Say($"{victim} has 80 % outbound loss");
         long begun = Stopwatch.GetTimestamp();
         await run.SubmitLoadAsync(others[0], "second");
         await Until.HoldsAsync(

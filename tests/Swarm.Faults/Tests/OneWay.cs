@@ -4,7 +4,9 @@ using Xunit;
 
 namespace Swarm.Faults.Tests;
 
-/// <summary>Test 4: one agent hears nobody, on and off. It alone may be left out, and it comes back.</summary>
+/// <summary>
+/// Test 4: one agent's inbound traffic is cut repeatedly. Only that agent may be removed, and it must rejoin.
+/// </summary>
 internal sealed class OneWay : IFaultTest
 {
     private const int Flips = 3;
@@ -15,7 +17,7 @@ internal sealed class OneWay : IFaultTest
 
     public string Name => "one-way";
 
-    public string Says => "nothing reaches one agent, everything it says arrives; 5 to 12 s on, then off, three times";
+    public string Says => "one agent can send but not receive; 5 to 12 s on, then off, three times";
 
     public string? WhyNot() => NetWorld.WhyNot();
 
@@ -38,7 +40,7 @@ internal sealed class OneWay : IFaultTest
                 world.Set(host, deaf, LinkQuality.Cut);
             }
 
-            run.Talk.Say($"{deaf} hears nobody");
+            run.Talk.Say($"{deaf} receives nothing");
             await Until.PassesAsync(TimeSpan.FromSeconds(5 + (7 * run.Draw.NextDouble())));
             await run.MissesAsync(others[0], deaf);
             foreach (string other in others)

@@ -45,7 +45,7 @@ internal sealed class OwnerFrozen : IFaultTest
         await run.CompletesAsync("a", s_limit);
     }
 
-    // The first attempt would run on for minutes after its agent woke.
+    // Unless it is killed, the first attempt would run for minutes after its agent resumes.
     private static async Task EndsItsProgramAsync(FaultRun run)
     {
         string id = await run.SubmitAsync(
@@ -61,7 +61,7 @@ internal sealed class OwnerFrozen : IFaultTest
         await run.Swarm.AgreesOnAsync("a", "b", "c", "d");
     }
 
-    // What the zombie's attempt left is neither shown nor kept, unless the attempt itself was committed in time.
+    // The zombie's outputs are neither published nor kept, unless its attempt was committed before the freeze.
     private static async Task AssertNothingIsShownAsync(FaultRun run, string id, Testimony hit)
     {
         TestAgent zombie = run.Swarm[hit.Agent];

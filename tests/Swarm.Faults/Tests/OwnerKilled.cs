@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.Faults.Tests;
 
-/// <summary>Test 1: agents that run something are killed in the middle of it, again and again, and come back.</summary>
+/// <summary>Test 1: agents are repeatedly killed while they run activities, and restarted.</summary>
 internal sealed class OwnerKilled : IFaultTest
 {
     private const int Kills = 4;
@@ -37,7 +37,7 @@ internal sealed class OwnerKilled : IFaultTest
         await run.CompletesAsync("a", s_limit);
     }
 
-    // Unless its end was on its way already, it runs again under a new attempt, and not where it was.
+    // Unless its result was already in flight, the activity runs again on another agent.
     private static async Task TakenOverAsync(FaultRun run, Testimony hit)
     {
         long killed = Stopwatch.GetTimestamp();

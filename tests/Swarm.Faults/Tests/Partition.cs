@@ -5,8 +5,8 @@ using Xunit;
 namespace Swarm.Faults.Tests;
 
 /// <summary>
-/// Test 3: four agents part in two, the broker on one side. That side goes on, be it the smaller one; the other writes
-/// nothing, and what it makes is void if the cut came first. Healed, all are one swarm again.
+/// Test 3: four agents are partitioned. The side with the broker continues, even if it is the smaller. The other side
+/// appends nothing, and its results after the cut are ignored. After healing they form one swarm again.
 /// </summary>
 internal sealed class Partition(string name, int withBroker) : IFaultTest
 {

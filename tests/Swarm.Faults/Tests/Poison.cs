@@ -3,7 +3,7 @@ using Xunit;
 
 namespace Swarm.Faults.Tests;
 
-/// <summary>Test 15, first half: activities that harm whoever runs them.</summary>
+/// <summary>Test 15, first part: misbehaving activities.</summary>
 internal sealed class Poison : IFaultTest
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(90);
@@ -12,7 +12,7 @@ internal sealed class Poison : IFaultTest
 
     public string Name => "poison";
 
-    public string Says => "activities that fail by the hundred, ignore SIGTERM and fork, say and hold all they can";
+    public string Says => "activities that fail by the hundred, ignore SIGTERM and fork, flood their log, or exhaust memory";
 
     public string? WhyNot() => RequiresToolAttribute.WhyNot("nats-server");
 

@@ -1,6 +1,6 @@
 namespace Swarm.Faults.Tests;
 
-/// <summary>Test 7: hosts lose power in the middle of the work, and have what they said they keep.</summary>
+/// <summary>Test 7: hosts lose power during a campaign and must keep what they acknowledged.</summary>
 internal sealed class PowerCut : IFaultTest
 {
     private const int DiskMiB = 400;
@@ -51,7 +51,7 @@ internal sealed class PowerCut : IFaultTest
         await run.JudgeAsync();
     }
 
-    // Whoever writes is stopped first: a computer without power does not see its disk go.
+    // The writers are stopped first, because a host without power sees no disk errors.
     private static async Task CutAsync(FaultRun run, LoopDisk disk, string[] struck)
     {
         if (struck.Contains("a"))

@@ -1,6 +1,6 @@
 namespace Swarm.Faults.Tests;
 
-/// <summary>A share of ten agents is killed at once and does not come back; no work is lost.</summary>
+/// <summary>Some of ten agents are killed at once and stay down. No work may be lost.</summary>
 internal sealed class ShareKilled : IFaultTest
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(90);

@@ -2,7 +2,7 @@ using Xunit;
 
 namespace Swarm.Faults.Tests;
 
-/// <summary>Test 9: the disk of one agent takes its time, or keeps nothing when the agent comes back.</summary>
+/// <summary>Test 9: one agent's fsync is slow, or fails after a restart.</summary>
 internal sealed class SlowDisk : IFaultTest
 {
     private const string Struck = "d";
@@ -44,7 +44,7 @@ internal sealed class SlowDisk : IFaultTest
             run.Note("most_attempts", facts.Activities.Max(facts.AttemptsOf));
             Assert.False(struck.HasExited, $"{Struck} ended");
             Assert.Equal(epoch, await run.EpochAsync("a"));
-            // I6: it said so when it started.
+            // I6: it logged a warning at startup.
             await struck.SaysAsync("is slow: it took");
         }
     }

@@ -6,11 +6,11 @@ using Xunit;
 namespace Swarm.Faults.Tests;
 
 /// <summary>
-/// Test 16: the lab with real packets. Agents are as far apart as the sites of a matrix, below their TCP and UDP; they
-/// measure that and agree on rings. Then all links lose a little, and a site is cut off in the middle of the work.
+/// Test 16: a wide-area network at packet level. Agents measure the latencies of a matrix and agree on rings. Then all
+/// links get light loss, and one site is cut off during a campaign.
 /// </summary>
-/// <param name="file">The matrix.</param>
-/// <param name="agents">At how many of its sites there is an agent; the seed draws which.</param>
+/// <param name="file">The latency matrix.</param>
+/// <param name="agents">The number of sites with an agent; the seed chooses them.</param>
 internal sealed class WideArea(string file, int agents) : IFaultTest
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(120);

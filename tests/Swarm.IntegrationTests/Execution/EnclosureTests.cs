@@ -240,7 +240,7 @@ public sealed class EnclosureTests : IAsyncLifetime
         await PrivatePodman.MakeAsync(folder, PrivatePodman.SmallImage, Path.Combine(site.Root, "image.tar"));
         string evil = await SaveAsync(site, options, "docker-archive", "localhost/swarm:00", "localhost/nice:1");
         ActivityOutcome.Failed refused = await site.Fail(InImage(evil, "echo > x"));
-        Assert.Contains("calls itself 'localhost/swarm:00'", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("is named 'localhost/swarm:00'", refused.Message, StringComparison.Ordinal);
 
         string good = await SaveAsync(site, options, "docker-archive", "localhost/nice:1", "localhost/nice:2");
         await site.Succeed(InImage(good, "echo > x"));
@@ -267,7 +267,7 @@ public sealed class EnclosureTests : IAsyncLifetime
         site.Write("recipe", $"Bootstrap: localimage\nFrom: {site.Root}\n%setup\n touch {site.Root}/outside\n");
         ActivityOutcome.Failed refused = await site.Fail(InImage("alpha://recipe", "echo > x"));
         Assert.Equal(ErrorCode.CannotStart, refused.Code);
-        Assert.Contains("does not take its image: it is no SIF file", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("cannot load its image: it is neither a SIF file", refused.Message, StringComparison.Ordinal);
         Assert.False(site.Has("outside"));
     }
 
