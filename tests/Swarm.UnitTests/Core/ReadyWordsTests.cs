@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Swarm.UnitTests.Core;
 
-/// <summary>What is said of an activity that is ready and that nobody runs.</summary>
+/// <summary>The explanation for a ready activity that is not running.</summary>
 public sealed class ReadyWordsTests
 {
     private readonly SoloSwarm _swarm = new();
@@ -29,7 +29,7 @@ public sealed class ReadyWordsTests
         int waiting = 1 - Assert.Single(_swarm.Runs).Activity.Index;
 
         Assert.Equal(
-            ["it is ready; solo could run it and is busy or about to"],
+            ["it is ready; solo could run it and is busy or about to start it"],
             _swarm.Core.Queries.Explain(graph.Id, waiting, _swarm.Now));
     }
 }
