@@ -8,7 +8,7 @@ internal sealed class HTCondorPool : IAsyncDisposable
     /// <summary>The largest array that the pool accepts.</summary>
     internal const int MaxJobsPerSubmission = 3;
 
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(90);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("swarm-condor-").FullName;
     private Process? _master;
@@ -28,7 +28,7 @@ internal sealed class HTCondorPool : IAsyncDisposable
             pool.Write(Path.GetDirectoryName(RequiresToolAttribute.Find("condor_master"))!);
             pool._master = pool.Start("sh", "-c", "exec condor_master -f >/dev/null 2>&1");
             await pool.HoldsAsync(
-                async () => await pool.AskAsync("condor_status", "-any", "-af", "MyType") is var types
+                async () => await pool.RunAsync("condor_status", "-any", "-af", "MyType") is var types
                     && types.Split('\n') is var lines && lines.Contains("Scheduler") && lines.Contains("Machine"),
                 "the pool is up");
             return pool;
@@ -41,7 +41,7 @@ internal sealed class HTCondorPool : IAsyncDisposable
     }
 
     /// <summary>Runs one of HTCondor's commands and returns its output.</summary>
-    internal async Task<string> AskAsync(params string[] command)
+    internal async Task<string> RunAsync(params string[] command)
     {
         using Process process = Start(command);
         Task<string> error = process.StandardError.ReadToEndAsync();
@@ -58,11 +58,11 @@ internal sealed class HTCondorPool : IAsyncDisposable
         long begun = Stopwatch.GetTimestamp();
         while (!await condition())
         {
-            if (Stopwatch.GetElapsedTime(begun) > s_limit)
+            if (Stopwatch.GetElapsedTime(begun) > s_timeout)
             {
                 IEnumerable<string> logs =
                     Directory.GetFiles($"{_folder}/log", "*Log").SelectMany(log => File.ReadLines(log).TakeLast(10));
-                throw new TimeoutException($"not within {s_limit.TotalSeconds} s: {what}\n{string.Join('\n', logs)}");
+                throw new TimeoutException($"not within {s_timeout.TotalSeconds} s: {what}\n{string.Join('\n', logs)}");
             }
 
             await timer.WaitForNextTickAsync();

@@ -27,8 +27,8 @@ internal sealed partial class LoopDisk : IAsyncDisposable
     public string Path => System.IO.Path.Combine(_folder, "m");
 
     /// <summary>Why this machine cannot run a broker on a loop disk, or null if it can.</summary>
-    public static string? WhyNot() =>
-        RequiresToolAttribute.WhyNot(s_tools)
+    public static string? GetSkipReason() =>
+        RequiresToolAttribute.GetSkipReason(s_tools)
         ?? (!Environment.IsPrivilegedProcess ? "mounting a disk needs root"
             : !File.Exists("/dev/loop-control") ? "there are no loop devices here"
             : null);
@@ -59,7 +59,7 @@ internal sealed partial class LoopDisk : IAsyncDisposable
     }
 
     /// <summary>Remounts the disk. The journal is replayed and unsynced data is lost.</summary>
-    public async Task ComeBackAsync()
+    public async Task RestorePowerAsync()
     {
         // A mount namespace created meanwhile keeps the old file system alive, and mounting the same file would return
         // it. Nothing writes to the image any more, so a copy is equivalent.

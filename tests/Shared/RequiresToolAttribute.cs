@@ -10,7 +10,7 @@ namespace Swarm.Tests;
 public sealed class RequiresToolAttribute : FactAttribute
 {
     /// <summary>Takes program names, such as <c>nats-server</c>, or absolute paths.</summary>
-    public RequiresToolAttribute(params string[] tools) => Skip = WhyNot(tools);
+    public RequiresToolAttribute(params string[] tools) => Skip = GetSkipReason(tools);
 
     /// <summary>Whether the test needs root, for example to mount a small disk.</summary>
     public bool AsRoot
@@ -21,28 +21,28 @@ public sealed class RequiresToolAttribute : FactAttribute
 
     // Debian does not package these. scripts/install.sh installs them below the build output if micromamba is
     // available; otherwise they are optional.
-    private static readonly string[] s_ofForge = ["apptainer", "conda", "grpcurl", "parsl-perf", "weed"];
-    private static readonly string s_own = Path.GetFullPath("../../../tools/conda-forge/bin", AppContext.BaseDirectory);
+    private static readonly string[] s_condaForgeTools = ["apptainer", "conda", "grpcurl", "parsl-perf", "weed"];
+    private static readonly string s_condaForgeBin = Path.GetFullPath("../../../tools/conda-forge/bin", AppContext.BaseDirectory);
 
     // scripts/install-htcondor.sh unpacks these, which only root can do.
-    private static readonly string[] s_ofHTCondor = ["condor_master", "condor_submit"];
+    private static readonly string[] s_condorTools = ["condor_master", "condor_submit"];
     private static readonly string s_condor = Path.GetFullPath("../../../tools/htcondor/bin", AppContext.BaseDirectory);
 
     /// <summary>Why a test that needs these programs is skipped, or null if it runs.</summary>
-    public static string? WhyNot(params string[] tools)
+    public static string? GetSkipReason(params string[] tools)
     {
         string[] missing = [.. tools.Where(tool => Find(tool) is null)];
-        bool isPromised = Environment.GetEnvironmentVariable("SWARM_REQUIRE_TOOLS") == "1"
-            && missing.Any(tool => s_ofForge.Contains(tool) ? Find("micromamba") is not null
-                : !s_ofHTCondor.Contains(tool) || Environment.IsPrivilegedProcess);
-        return missing.Length > 0 && !isPromised
+        bool isRequired = Environment.GetEnvironmentVariable("SWARM_REQUIRE_TOOLS") == "1"
+            && missing.Any(tool => s_condaForgeTools.Contains(tool) ? Find("micromamba") is not null
+                : !s_condorTools.Contains(tool) || Environment.IsPrivilegedProcess);
+        return missing.Length > 0 && !isRequired
             ? $"not installed: {string.Join(", ", missing)} (scripts/install.sh test)"
             : null;
     }
 
     /// <summary>The path of a program, or null. Also searches the folders that only root has on its PATH.</summary>
     public static string? Find(string tool) =>
-        $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin:/usr/local/sbin:{s_condor}:{s_own}".Split(':')
+        $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin:/usr/local/sbin:{s_condor}:{s_condaForgeBin}".Split(':')
             .Where(folder => folder.Length > 0)
             .Select(folder => Path.Combine(folder, tool))
             .FirstOrDefault(File.Exists);

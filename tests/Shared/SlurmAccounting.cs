@@ -24,7 +24,7 @@ internal sealed class SlurmAccounting(SlurmCluster cluster, string folder, int p
         "quit",
     ];
 
-    private readonly string _books = Path.Combine(folder, "books");
+    private readonly string _accountingFolder = Path.Combine(folder, "books");
 
     /// <summary>The accounting lines of slurm.conf.</summary>
     internal string Configuration => $"""
@@ -41,7 +41,7 @@ internal sealed class SlurmAccounting(SlurmCluster cluster, string folder, int p
     internal async Task StartAsync(Action<Process> started)
     {
         const UnixFileMode Owner = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        Directory.CreateDirectory(_books, Owner | UnixFileMode.UserExecute);
+        Directory.CreateDirectory(_accountingFolder, Owner | UnixFileMode.UserExecute);
         await StartDatabaseAsync(started);
         string log = $"{folder}/log/slurmdbd.log";
         string settings = Path.Combine(folder, "slurmdbd.conf");
@@ -53,7 +53,7 @@ internal sealed class SlurmAccounting(SlurmCluster cluster, string folder, int p
             SlurmUser={Environment.UserName}
             CommunicationParameters=NoInAddrAny
             LogFile={log}
-            PidFile={_books}/slurmdbd.pid
+            PidFile={_accountingFolder}/slurmdbd.pid
             StorageType=accounting_storage/mysql
             StorageHost=localhost
             StorageUser={Environment.UserName}
@@ -63,33 +63,33 @@ internal sealed class SlurmAccounting(SlurmCluster cluster, string folder, int p
 
         // slurmdbd listens on the address that the host name resolves to.
         started(cluster.StartDaemon(
-            "env", $"MYSQL_UNIX_PORT={_books}/socket", "unshare", "--uts",
+            "env", $"MYSQL_UNIX_PORT={_accountingFolder}/socket", "unshare", "--uts",
             "sh", "-c", "hostname localhost && exec slurmdbd -D"));
         await cluster.HoldsAsync(
             async () => File.Exists(log) && File.ReadAllText(log).Contains(" started", StringComparison.Ordinal)
-                && await cluster.AskAsync("sacctmgr", "-n", "-P", "list", "qos", "format=name") == "normal",
+                && await cluster.RunAsync("sacctmgr", "-n", "-P", "list", "qos", "format=name") == "normal",
             "slurmdbd");
-        await cluster.AskAsync("sh", ["-c", "printf '%s\\n' \"$@\" | sacctmgr -i", "sh", .. s_rules]);
+        await cluster.RunAsync("sh", ["-c", "printf '%s\\n' \"$@\" | sacctmgr -i", "sh", .. s_rules]);
     }
 
     private async Task StartDatabaseAsync(Action<Process> started)
     {
         string[] database =
         [
-            "mariadbd", "--no-defaults", $"--datadir={_books}/data", $"--user={Environment.UserName}",
+            "mariadbd", "--no-defaults", $"--datadir={_accountingFolder}/data", $"--user={Environment.UserName}",
             "--skip-grant-tables", "--innodb-log-file-size=4M", "--innodb-flush-log-at-trx-commit=0",
             "--innodb-flush-method=nosync",
         ];
-        Directory.CreateDirectory($"{_books}/data");
+        Directory.CreateDirectory($"{_accountingFolder}/data");
         const string Tables = "/usr/share/mysql/mysql_system_tables.sql";
-        await cluster.AskAsync(
+        await cluster.RunAsync(
             "sh",
             [
                 "-c", $"(echo 'create database mysql;'; echo 'use mysql;'; cat {Tables}) | \"$@\"",
                 "sh", .. database, "--bootstrap",
             ]);
         started(cluster.StartDaemon(
-            database[0], [.. database[1..], "--skip-networking", $"--socket={_books}/socket"]));
-        await cluster.HoldsAsync(() => Task.FromResult(File.Exists($"{_books}/socket")), "mariadbd");
+            database[0], [.. database[1..], "--skip-networking", $"--socket={_accountingFolder}/socket"]));
+        await cluster.HoldsAsync(() => Task.FromResult(File.Exists($"{_accountingFolder}/socket")), "mariadbd");
     }
 }

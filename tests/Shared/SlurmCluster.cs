@@ -15,24 +15,24 @@ internal sealed class SlurmCluster : IAsyncDisposable
     /// <summary>The core count that each node reports, regardless of the host.</summary>
     internal const int CoresOfNode = 4;
 
-    private const string Groups = "/sys/fs/cgroup/memory";
-    private const string Plain = "AccountingStorageType=accounting_storage/none";
-    private const string MemoryByLooking = "TaskPlugin=task/none\nJobAcctGatherParams=OverMemoryKill";
+    private const string CgroupRoot = "/sys/fs/cgroup/memory";
+    private const string NoAccounting = "AccountingStorageType=accounting_storage/none";
+    private const string MemoryByPolling = "TaskPlugin=task/none\nJobAcctGatherParams=OverMemoryKill";
 
     private static readonly string s_sizeOfNode = $"CPUs={CoresOfNode} RealMemory=2000";
 
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
 
     private readonly List<Process> _nodes = [];
-    private readonly List<Process> _books = [];
+    private readonly List<Process> _accountingDaemons = [];
     private readonly string _folder = Directory.CreateTempSubdirectory("swarm-slurm-").FullName;
     private Process? _munge;
     private Process? _controller;
 
     // Slurm names cgroups after nodes only, so only one of several concurrent clusters may use them.
-    private readonly bool _hasGroups;
+    private readonly bool _usesCgroups;
 
-    private SlurmCluster(bool isManaged) => _hasGroups = isManaged && WatchesMemory;
+    private SlurmCluster(bool isManaged) => _usesCgroups = isManaged && EnforcesMemory;
 
     /// <summary>The value of <c>SLURM_CONF</c>.</summary>
     internal string Configuration => Path.Combine(_folder, "slurm.conf");
@@ -40,7 +40,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
     /// <summary>
     /// Whether the kernel can enforce a managed cluster's memory limits. This Slurm needs cgroups v1 for that.
     /// </summary>
-    internal static bool WatchesMemory => File.Exists($"{Groups}/memory.limit_in_bytes");
+    internal static bool EnforcesMemory => File.Exists($"{CgroupRoot}/memory.limit_in_bytes");
 
     /// <summary>The size of the controller's log.</summary>
     internal long LoggedBytes => new FileInfo(Log).Length;
@@ -65,7 +65,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
                 $"--socket={cluster._folder}/munge.sock", $"--pid-file={cluster._folder}/munge/pid",
                 $"--log-file={cluster._folder}/munge/log", $"--seed-file={cluster._folder}/munge/seed");
             await cluster.HoldsAsync(() => Task.FromResult(File.Exists($"{cluster._folder}/munge.sock")), "munged");
-            await (accounting?.StartAsync(cluster._books.Add) ?? Task.CompletedTask);
+            await (accounting?.StartAsync(cluster._accountingDaemons.Add) ?? Task.CompletedTask);
             cluster.StartController();
             for (int i = 1; i <= nodes; i++)
             {
@@ -73,7 +73,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
             }
 
             await cluster.HoldsAsync(
-                async () => await cluster.AskAsync("sinfo", "-h", "-t", "idle", "-o", "%D") == $"{nodes}",
+                async () => await cluster.RunAsync("sinfo", "-h", "-t", "idle", "-o", "%D") == $"{nodes}",
                 "idle nodes");
             return cluster;
         }
@@ -85,7 +85,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
     }
 
     /// <summary>Runs a Slurm command and returns its output.</summary>
-    internal async Task<string> AskAsync(string program, params string[] arguments)
+    internal async Task<string> RunAsync(string program, params string[] arguments)
     {
         using Process process = Start(program, arguments);
         Task<string> error = process.StandardError.ReadToEndAsync();
@@ -97,18 +97,18 @@ internal sealed class SlurmCluster : IAsyncDisposable
 
     /// <summary>The ids of jobs that have not ended.</summary>
     internal async Task<string[]> JobsAsync() =>
-        (await AskAsync("squeue", "-h", "-o", "%i")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        (await RunAsync("squeue", "-h", "-o", "%i")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>Starts or restarts the controller.</summary>
     internal void StartController() => _controller = StartDaemon("slurmctld", "-D", "-f", Configuration);
 
-    internal async Task KillControllerAsync() => await EndAsync(_controller);
+    internal async Task KillControllerAsync() => await KillAsync(_controller);
 
     /// <summary>Kills a node's daemon and marks the node as down.</summary>
     internal async Task LoseNodeAsync(string name)
     {
-        await EndAsync(_nodes[int.Parse(name[1..]) - 1]);
-        await AskAsync("scontrol", "update", $"nodename={name}", "state=down", "reason=lost");
+        await KillAsync(_nodes[int.Parse(name[1..]) - 1]);
+        await RunAsync("scontrol", "update", $"nodename={name}", "state=down", "reason=lost");
     }
 
     /// <summary>Polls until a condition holds; a timeout reports the controller's log.</summary>
@@ -118,10 +118,10 @@ internal sealed class SlurmCluster : IAsyncDisposable
         long begun = Stopwatch.GetTimestamp();
         while (!await condition())
         {
-            if (Stopwatch.GetElapsedTime(begun) > s_patience)
+            if (Stopwatch.GetElapsedTime(begun) > s_timeout)
             {
                 throw new TimeoutException(
-                    $"not within {s_patience.TotalSeconds} s: {what}\n"
+                    $"not within {s_timeout.TotalSeconds} s: {what}\n"
                     + (File.Exists(Log) ? File.ReadAllText(Log) : ""));
             }
 
@@ -133,31 +133,31 @@ internal sealed class SlurmCluster : IAsyncDisposable
     {
         if (_controller is { HasExited: false })
         {
-            await AskAsync("scancel", $"--user={Environment.UserName}");
+            await RunAsync("scancel", $"--user={Environment.UserName}");
             await HoldsAsync(async () => (await JobsAsync()).Length == 0, "no jobs are left");
         }
 
-        foreach (Process? daemon in (Process?[])[.. _nodes, _controller, .. _books, _munge])
+        foreach (Process? daemon in (Process?[])[.. _nodes, _controller, .. _accountingDaemons, _munge])
         {
-            await EndAsync(daemon);
+            await KillAsync(daemon);
             daemon?.Dispose();
         }
 
-        EndStrays();
-        if (_hasGroups)
+        KillOrphans();
+        if (_usesCgroups)
         {
-            await HoldsAsync(() => Task.FromResult(RemoveGroups()), "the memory groups are empty");
+            await HoldsAsync(() => Task.FromResult(RemoveCgroups()), "the memory groups are empty");
         }
 
         Directory.Delete(_folder, recursive: true);
     }
 
     // Killed daemons leave their cgroups behind. A cgroup is busy until its last process exits.
-    private static bool RemoveGroups()
+    private static bool RemoveCgroups()
     {
         try
         {
-            foreach (string group in Directory.GetDirectories(Groups, "slurm_v*"))
+            foreach (string group in Directory.GetDirectories(CgroupRoot, "slurm_v*"))
             {
                 Array.ForEach(
                     [.. Directory.GetDirectories(group, "*", SearchOption.AllDirectories).OrderDescending(), group],
@@ -172,7 +172,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
         }
     }
 
-    private static async Task EndAsync(Process? daemon)
+    private static async Task KillAsync(Process? daemon)
     {
         if (daemon is { HasExited: false })
         {
@@ -182,7 +182,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
     }
 
     // The jobs of a lost node outlive its daemon. They have this cluster's SLURM_CONF in their environment.
-    private void EndStrays()
+    private void KillOrphans()
     {
         foreach (Process process in Process.GetProcesses())
         {
@@ -261,7 +261,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
             ProctrackType=proctrack/linuxproc
             JobAcctGatherType=jobacct_gather/linux
             JobAcctGatherFrequency=1
-            {(_hasGroups ? "TaskPlugin=task/cgroup" : MemoryByLooking)}
+            {(_usesCgroups ? "TaskPlugin=task/cgroup" : MemoryByPolling)}
             JobCompType=jobcomp/none
             SelectType=select/cons_tres
             SelectTypeParameters=CR_Core_Memory
@@ -275,7 +275,7 @@ internal sealed class SlurmCluster : IAsyncDisposable
             KillWait={graceSeconds}
             DefMemPerCPU=450
             Licenses=beam:1
-            {(accounting is null ? Plain : WriteManaged(accounting))}
+            {(accounting is null ? NoAccounting : WriteManaged(accounting))}
             {string.Join('\n', Enumerable.Range(1, nodes).Select(i =>
                 $"NodeName=v{i} NodeHostname={host} NodeAddr=127.0.0.1 Port={ports[i]} {s_sizeOfNode}"
                 + (isManaged ? " Gres=gpu:2 Feature=fast" : "")))}

@@ -15,7 +15,7 @@ using Swarm.Simulation.Disasters;
 // lab --agents N: the number of agents (default 30).
 // overlay --data FOLDER: also use the measured latencies in a folder.
 // learn UPDATES: trains the overlay builder dgro-dqn (docs/overlay.md).
-if (args is ["learn", string said] && long.TryParse(said, CultureInfo.InvariantCulture, out long updates))
+if (args is ["learn", string count] && long.TryParse(count, CultureInfo.InvariantCulture, out long updates))
 {
     LearnCommand.Run(updates);
     return 0;
@@ -25,7 +25,7 @@ string[][] options = [.. args.Skip(1).Chunk(2)];
 string? OptionOf(string name) => options.FirstOrDefault(option => option[0] == name)?[^1];
 string? file = OptionOf("--json");
 string[] only = (OptionOf("--only") ?? "").Split(',');
-SortedDictionary<string, (string Says, Func<Figures, CancellationToken, Task> Run)> groups = new(StringComparer.Ordinal)
+SortedDictionary<string, (string Says, Func<BenchmarkReport, CancellationToken, Task> Run)> groups = new(StringComparer.Ordinal)
 {
     ["activities"] = ("real daemons: activities/s, overhead, latency, memory, against Dask, GNU parallel, snakemake",
         ActivitiesBenchmark.RunAsync),
@@ -51,7 +51,7 @@ SortedDictionary<string, (string Says, Func<Figures, CancellationToken, Task> Ru
         (figures, ct) => SelectionBenchmark.RunAsync(part => only.Any(part.Contains), figures, ct)),
     ["disasters"] = ("virtual time: crashes, Byzantine members, loss, latency and pauses, fully checked", (figures, _) =>
     {
-        DisasterCommand.Measure(figures.Add, figures.Say);
+        DisasterCommand.Measure(figures.Add, figures.WriteLine);
         return Task.CompletedTask;
     }
     ),
@@ -61,9 +61,9 @@ SortedDictionary<string, (string Says, Func<Figures, CancellationToken, Task> Ru
 
 if (args.Length == 0)
 {
-    foreach ((string name, (string says, _)) in groups)
+    foreach ((string name, (string description, _)) in groups)
     {
-        Console.WriteLine($"{name,-12} {says}");
+        Console.WriteLine($"{name,-12} {description}");
     }
 
     return 0;
@@ -74,7 +74,7 @@ bool AreKnown() => options.All(
         || (option is ["--data", _] && args[0] == "overlay")
         || (option is ["--agents", var count] && args[0] == "lab" && int.TryParse(count, out int wanted)
             && wanted > 3));
-if (!groups.TryGetValue(args[0], out (string Says, Func<Figures, CancellationToken, Task> Run) group)
+if (!groups.TryGetValue(args[0], out (string Says, Func<BenchmarkReport, CancellationToken, Task> Run) group)
     || !AreKnown())
 {
     Console.Error.WriteLine(
@@ -83,7 +83,7 @@ if (!groups.TryGetValue(args[0], out (string Says, Func<Figures, CancellationTok
     return 2;
 }
 
-Figures all = new(Console.Out);
+BenchmarkReport all = new(Console.Out);
 using CancellationTokenSource interrupted = new();
 Console.CancelKeyPress += (_, key) =>
 {

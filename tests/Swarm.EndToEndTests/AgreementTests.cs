@@ -9,10 +9,10 @@ public sealed class AgreementTests(TestPrograms programs, ITestOutputHelper outp
     private const int Activities = 24;
 
     [RequiresTool("nats-server")]
-    public Task A_collector_gathers_the_votes_for_work_that_goes_round() => RunAsync("Collector", "round-robin");
+    public Task Collector_mode_works_with_round_robin() => RunAsync("Collector", "round-robin");
 
     [RequiresTool("nats-server")]
-    public Task A_single_vote_decides_what_the_published_costs_choose() => RunAsync("SingleVote", "swarm-plus");
+    public Task Single_vote_mode_works_with_swarm_plus() => RunAsync("SingleVote", "swarm-plus");
 
     private async Task RunAsync(string mode, string policy)
     {
@@ -23,11 +23,11 @@ public sealed class AgreementTests(TestPrograms programs, ITestOutputHelper outp
             await swarm.AddAsync(name, "--set", $"agreement.mode={mode}", "--set", $"agreement.policy={policy}");
         }
 
-        await swarm.AgreesOnAsync(names);
+        await swarm.WaitForCommonViewAsync(names);
         string id = await swarm.DispatchAsync("a", ["work", .. Enumerable.Range(0, Activities).SelectMany(
-            number => new[] { "--bash", $"t{number}", swarm.Testify })]);
+            number => new[] { "--bash", $"t{number}", swarm.RecordExecution })]);
 
-        Assert.Equal("Completed", (await swarm.EndOfAsync(id, "d")).State);
-        Assert.Equal(Activities, swarm.Testimonies().Count);
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "d")).State);
+        Assert.Equal(Activities, swarm.Executions().Count);
     }
 }

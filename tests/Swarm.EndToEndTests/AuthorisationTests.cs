@@ -10,7 +10,7 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
 {
     private const int NotFound = 4;
     private const int NotAllowed = 77;
-    private const int HostUnfit = 78;
+    private const int HostConfiguration = 78;
 
     private const string Workflow =
         """
@@ -39,19 +39,19 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     public ValueTask DisposeAsync() => _swarm.DisposeAsync();
 
     [RequiresTool("nats-server")]
-    public async Task An_agent_runs_what_its_allow_gives_and_only_owners_and_operators_touch_a_campaign()
+    public async Task An_agent_runs_only_what_it_allows_and_only_owners_and_operators_access_a_campaign()
     {
         TestAgent a = await FoundAsync();
         await StartAsync("b", "allow: [{ owners: ['@lab'], executables: [/bin/bash], cores: 1, hours: 1 }]");
-        await _swarm.SeesAsync("a", "a", "b");
+        await _swarm.WaitForViewAsync("a", "a", "b");
 
         // Placed on an agent that does not allow her, it is refused with each agent's reason.
         CommandResult refused = await DispatchAsync("ann", "one", "--on", "a", "--within", "60");
-        refused.Refused(NotFound, "a: the 'allow' of a names neither user ann", "b: the activity is placed on 'a'");
-        (await DispatchAsync("ann", "one", "--within", "7200")).Refused(NotFound, "at most 1 hours");
+        refused.AssertRefused(NotFound, "a: the 'allow' of a names neither user ann", "b: the activity is placed on 'a'");
+        (await DispatchAsync("ann", "one", "--within", "7200")).AssertRefused(NotFound, "at most 1 hours");
         (await DispatchAsync("bob", "one", "--within", "60"))
-            .Refused(NotFound, "the 'allow' of a names neither user bob", "the 'allow' of b names neither user bob");
-        (await DispatchAsync("nobody", "one", "--within", "60")).Refused(NotAllowed, "swarm ca user");
+            .AssertRefused(NotFound, "the 'allow' of a names neither user bob", "the 'allow' of b names neither user bob");
+        (await DispatchAsync("nobody", "one", "--within", "60")).AssertRefused(NotAllowed, "swarm ca user");
 
         // A plan reports the same, without running anything.
         CommandResult plan = await AsAsync("bob", "campaign", "plan", Home.File("one.json", Workflow), "--agent", "b");
@@ -59,115 +59,115 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
         Assert.Contains("the 'allow' of b names neither user bob", plan.Output, StringComparison.Ordinal);
 
         // It runs on the agent that allows her, and both agents show its owner.
-        string id = (await DispatchAsync("ann", "one", "--within", "60")).Well().Output.Trim();
+        string id = (await DispatchAsync("ann", "one", "--within", "60")).AssertSuccess().Output.Trim();
         await KnownToAsync(id, "b");
-        (await AsAsync("ann", "campaign", "watch", id, "--agent", "b")).Well();
+        (await AsAsync("ann", "campaign", "watch", id, "--agent", "b")).AssertSuccess();
         foreach (string agent in (string[])["a", "b"])
         {
             CommandResult shown = await AsAsync("ann", "campaign", "show", id, "--agent", agent, "-o", "json");
-            Assert.Equal("ann", shown.Well().Json.GetProperty("owner").GetString());
+            Assert.Equal("ann", shown.AssertSuccess().Json.GetProperty("owner").GetString());
         }
 
-        string why = (await AsAsync("bob", "activity", "explain", id, "one", "--agent", "b")).Well().Output;
+        string why = (await AsAsync("bob", "activity", "explain", id, "one", "--agent", "b")).AssertSuccess().Output;
         Assert.Contains("names neither user ann", why.Replace("\n", " "), StringComparison.Ordinal);
 
         // Other users see that it exists, and no more.
         (await AsAsync("bob", "data", "get", $"{id}/one", Home.File("x"), "--agent", "b"))
-            .Refused(NotAllowed, "belongs to user ann", "operator");
-        (await AsAsync("bob", "activity", "logs", id, "one", "--agent", "a")).Refused(NotAllowed, "belongs to user ann");
-        (await AsAsync("bob", "campaign", "retry", id, "--agent", "a")).Refused(NotAllowed, "you are user bob");
-        (await AsAsync("nobody", "data", "get", $"{id}/one", Home.File("x"), "--agent", "b")).Refused(NotAllowed);
-        (await AsAsync("bob", "activity", "show", id, "one", "--agent", "a")).Refused(NotAllowed, "you are user bob");
-        JsonElement strange = (await AsAsync("bob", "campaign", "show", id, "--agent", "a", "-o", "json")).Well().Json;
-        Assert.Equal(0, strange.GetProperty("published").GetArrayLength());
-        await a.SaysAsync("refused user bob at /swarm.v1.Control/RetryCampaign");
+            .AssertRefused(NotAllowed, "belongs to user ann", "operator");
+        (await AsAsync("bob", "activity", "logs", id, "one", "--agent", "a")).AssertRefused(NotAllowed, "belongs to user ann");
+        (await AsAsync("bob", "campaign", "retry", id, "--agent", "a")).AssertRefused(NotAllowed, "you are user bob");
+        (await AsAsync("nobody", "data", "get", $"{id}/one", Home.File("x"), "--agent", "b")).AssertRefused(NotAllowed);
+        (await AsAsync("bob", "activity", "show", id, "one", "--agent", "a")).AssertRefused(NotAllowed, "you are user bob");
+        JsonElement asOtherUser = (await AsAsync("bob", "campaign", "show", id, "--agent", "a", "-o", "json")).AssertSuccess().Json;
+        Assert.Equal(0, asOtherUser.GetProperty("published").GetArrayLength());
+        await a.WaitForLogAsync("refused user bob at /swarm.v1.Control/RetryCampaign");
 
         string file = Home.File("ann.txt");
-        (await AsAsync("ann", "data", "get", $"{id}/one", file, "--agent", "a")).Well();
+        (await AsAsync("ann", "data", "get", $"{id}/one", file, "--agent", "a")).AssertSuccess();
         Assert.Equal("b", File.ReadAllText(file).Trim());
-        (await AsAsync("olga", "data", "get", $"{id}/one", Home.File("olga.txt"), "--agent", "a")).Well();
+        (await AsAsync("olga", "data", "get", $"{id}/one", Home.File("olga.txt"), "--agent", "a")).AssertSuccess();
     }
 
     [RequiresTool("nats-server")]
-    public async Task Another_user_of_an_agent_does_not_get_an_output_by_the_path_where_it_lies()
+    public async Task Another_user_cannot_read_an_output_by_its_published_path()
     {
         TestAgent a = await FoundAsync("allow: [{ owners: ['*'] }]");
-        string id = (await DispatchAsync("ann", "one")).Well().Output.Trim();
+        string id = (await DispatchAsync("ann", "one")).AssertSuccess().Output.Trim();
         string path = $"campaigns/{id}/one/one.txt";
         string file = Path.Combine(a.StateFolder, "data", path);
         await Until.HoldsAsync(() => File.Exists(file), s_limit, "the output is shown");
 
-        (await GetAsync("ann", $"a://{path}")).Well();
+        (await GetAsync("ann", $"a://{path}")).AssertSuccess();
         Assert.Equal("a", File.ReadAllText(Home.File("ann.txt")).Trim());
-        (await GetAsync("bob", $"a://{path}")).Refused(NotAllowed, "belongs to user ann", "you are user bob");
+        (await GetAsync("bob", $"a://{path}")).AssertRefused(NotAllowed, "belongs to user ann", "you are user bob");
         Assert.Contains("leads to the outputs", (await GetAsync("bob", $"a://{file}")).Error, StringComparison.Ordinal);
         Assert.False(File.Exists(Home.File("bob.txt")));
-        (await DispatchAsync("bob", "one", "--reads", $"a://{path}")).Refused(NotFound, "may read its outputs");
-        (await DispatchAsync("bob", "one", "--writes", $"a://campaigns/{id}/x")).Refused(NotFound, "may write there");
+        (await DispatchAsync("bob", "one", "--reads", $"a://{path}")).AssertRefused(NotFound, "may read its outputs");
+        (await DispatchAsync("bob", "one", "--writes", $"a://campaigns/{id}/x")).AssertRefused(NotFound, "may write there");
 
         Task<CommandResult> GetAsync(string user, string reference) =>
             AsAsync(user, "data", "get", reference, Home.File($"{user}.txt"), "--agent", "a");
     }
 
     [RequiresTool("nats-server")]
-    public async Task Data_is_taken_only_from_those_whom_an_agent_works_for_and_only_as_much_as_it_keeps()
+    public async Task Uploads_need_an_allow_rule_and_obey_its_quota()
     {
         await FoundAsync("allow: [{ owners: ['@lab'], keepMib: 1 }]");
         string small = Home.File("small", new string('x', 1 << 20));
         string large = Home.File("large", new string('x', 8 << 20));
 
-        (await PutAsync("nobody", small)).Refused(NotAllowed, "swarm ca user");
-        (await PutAsync("bob", small)).Refused(NotAllowed, "no agent's 'allow' names user bob");
-        (await PutAsync("ann", large)).Refused(NotAllowed, "more than 1048576 bytes for user ann");
-        (await PutAsync("ann", small)).Well();
-        (await PutAsync("olga", large)).Well();
+        (await PutAsync("nobody", small)).AssertRefused(NotAllowed, "swarm ca user");
+        (await PutAsync("bob", small)).AssertRefused(NotAllowed, "no agent's 'allow' names user bob");
+        (await PutAsync("ann", large)).AssertRefused(NotAllowed, "more than 1048576 bytes for user ann");
+        (await PutAsync("ann", small)).AssertSuccess();
+        (await PutAsync("olga", large)).AssertSuccess();
 
         Task<CommandResult> PutAsync(string user, string file) => AsAsync(user, "data", "put", file, "--agent", "a");
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_stranger_cannot_cancel_and_an_operator_can()
+    public async Task Another_user_cannot_cancel_a_campaign_but_an_operator_can()
     {
         await FoundAsync();
         await StartAsync("b", "allow: [{ owners: [ann] }]");
-        await _swarm.SeesAsync("a", "a", "b");
+        await _swarm.WaitForViewAsync("a", "a", "b");
         string gate = Home.File("gate");
         string id = (await DispatchAsync(
-            "ann", $"while [ ! -e {gate} ]; do sleep 0.1; done; echo x", "--within", "60")).Well().Output.Trim();
+            "ann", $"while [ ! -e {gate} ]; do sleep 0.1; done; echo x", "--within", "60")).AssertSuccess().Output.Trim();
 
         await KnownToAsync(id, "b");
-        (await AsAsync("bob", "campaign", "cancel", id, "--agent", "b")).Refused(NotAllowed, "belongs to user ann");
+        (await AsAsync("bob", "campaign", "cancel", id, "--agent", "b")).AssertRefused(NotAllowed, "belongs to user ann");
         Assert.Equal("ann", (await ShownAsync(id)).GetProperty("owner").GetString());
-        (await AsAsync("olga", "campaign", "cancel", id, "--agent", "a")).Well();
+        (await AsAsync("olga", "campaign", "cancel", id, "--agent", "a")).AssertSuccess();
         await Until.HoldsAsync(
             async () => (await ShownAsync(id)).GetProperty("state").GetString() == "Canceled", s_limit, "it ends");
     }
 
     [RequiresTool("nats-server")]
-    public async Task Who_is_revoked_or_ran_out_is_refused_in_words_on_both_sides()
+    public async Task A_revoked_or_expired_user_is_refused_and_the_agent_logs_why()
     {
         TestAgent a = await FoundAsync("allow: [{ owners: ['*'] }]");
-        string id = (await DispatchAsync("ann", "one")).Well().Output.Trim();
-        (await AsAsync("ann", "campaign", "watch", id, "--agent", "a")).Well();
+        string id = (await DispatchAsync("ann", "one")).AssertSuccess().Output.Trim();
+        (await AsAsync("ann", "campaign", "watch", id, "--agent", "a")).AssertSuccess();
 
-        (await AsAsync("olga", "ca", "revoke", "ann", "--user", "--why", "left the lab")).Well();
-        await a.SaysAsync("trust list 2 is active");
-        (await DispatchAsync("ann", "one")).Refused(NotAllowed, "certificate of user ann was revoked", "left the lab");
-        (await AsAsync("ann", "campaign", "retry", id, "--agent", "a")).Refused(NotAllowed, "left the lab");
-        (await AsAsync("ann", "agent", "list", "--agent", a.Endpoint)).Refused(HostUnfit, "left the lab");
-        await a.SaysAsync("SubmitCampaign", "/Submit: the campaign is not accepted: the certificate of user ann was");
+        (await AsAsync("olga", "ca", "revoke", "ann", "--user", "--why", "left the lab")).AssertSuccess();
+        await a.WaitForLogAsync("trust list 2 is active");
+        (await DispatchAsync("ann", "one")).AssertRefused(NotAllowed, "certificate of user ann was revoked", "left the lab");
+        (await AsAsync("ann", "campaign", "retry", id, "--agent", "a")).AssertRefused(NotAllowed, "left the lab");
+        (await AsAsync("ann", "agent", "list", "--agent", a.Endpoint)).AssertRefused(HostConfiguration, "left the lab");
+        await a.WaitForLogAsync("SubmitCampaign", "/Submit: the campaign is not accepted: the certificate of user ann was");
 
         // The expiry is truncated to a whole second, and the certificate must still be valid once its issuance is
         // recorded.
         await UserAsync("carl", "--good-for", "6s");
         await Until.HoldsAsync(
             async () => (await DispatchAsync("carl", "one")).ExitCode == NotAllowed, s_limit, "carl's time is over");
-        (await DispatchAsync("carl", "one")).Refused(NotAllowed, "certificate of user carl expired");
-        await a.SaysAsync("the certificate of user carl expired");
+        (await DispatchAsync("carl", "one")).AssertRefused(NotAllowed, "certificate of user carl expired");
+        await a.WaitForLogAsync("the certificate of user carl expired");
     }
 
     [RequiresTool("nats-server")]
-    public async Task What_is_wrong_with_an_allow_is_said_all_at_once()
+    public async Task All_errors_in_allow_rules_are_reported_together()
     {
         string config = Home.File("wrong.yaml", """
             name: wrong
@@ -181,15 +181,15 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
 
         CommandResult refused = await Home.RunAsync("agent", "start", "--config", config, "--port", "0");
 
-        refused.Refused(
-            HostUnfit, "'allow.0.owners' is empty", "'allow.0.cores'", "'allow.1.owners' has 'Ann Smith'",
+        refused.AssertRefused(
+            HostConfiguration, "'allow.0.owners' is empty", "'allow.0.cores'", "'allow.1.owners' has 'Ann Smith'",
             "'allow.1.data' has '../elsewhere'", "'allow.1.hours'");
     }
 
     // Olga is the founder and operator, Ann is in the group lab, and Bob has no group.
     private async Task<TestAgent> FoundAsync(string allow = "{}")
     {
-        (await AsAsync("olga", "ca", "init", "--title", "lab", "--owner", "olga")).Well();
+        (await AsAsync("olga", "ca", "init", "--title", "lab", "--owner", "olga")).AssertSuccess();
         await UserAsync("ann", "--group", "lab");
         await UserAsync("bob");
         return await StartAsync("a", allow, "--accept-data-loss");
@@ -198,19 +198,19 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     private async Task UserAsync(string name, params string[] flags)
     {
         string folder = Home.File($"of-{name}/swarm/user");
-        (await AsAsync("olga", ["ca", "user", name, "--to", folder, .. flags])).Well();
+        (await AsAsync("olga", ["ca", "user", name, "--to", folder, .. flags])).AssertSuccess();
     }
 
     private async Task<TestAgent> StartAsync(string name, string allow, params string[] flags)
     {
         string[] issuer = _swarm.Agents.Count == 0 ? ["--issuer"] : [];
-        string token = (await AsAsync("olga", ["ca", "token", "--for", name, "-o", "quiet", .. issuer])).Well().Output;
-        (await Home.TellAsync(token, "ca", "join", "-")).Well();
+        string token = (await AsAsync("olga", ["ca", "token", "--for", name, "-o", "quiet", .. issuer])).AssertSuccess().Output;
+        (await Home.RunWithInputAsync(token, "ca", "join", "-")).AssertSuccess();
         string config = Home.File($"{name}.yaml", $"name: {name}\n{(allow == "{}" ? "" : allow)}\n");
-        return await _swarm.AddAsToldAsync(name, flags, config);
+        return await _swarm.AddWithFlagsAsync(name, flags, config);
     }
 
-    private Task<CommandResult> AsAsync(string user, params string[] words) => Home.RunAsAsync(user, words);
+    private Task<CommandResult> AsAsync(string user, params string[] arguments) => Home.RunAsAsync(user, arguments);
 
     // Dispatches one activity that writes its agent's name, or runs the given command.
     private async Task<CommandResult> DispatchAsync(string user, string what, params string[] verbs)
@@ -220,7 +220,7 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
             [.. programs.Shape, "small", "--bash", "one", command, "--writes", "one.txt", .. verbs],
             [.. Home.Variables, Home.DataOf(user), new("SWARM_AGENT", "a")],
             Home.Folder);
-        return await program.WaitAsync(TestHome.CommandLimit);
+        return await program.WaitAsync(TestHome.CommandTimeout);
     }
 
     private Task KnownToAsync(string id, string agent) => Until.HoldsAsync(
@@ -228,5 +228,5 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
         $"{agent} knows campaign {id}");
 
     private async Task<JsonElement> ShownAsync(string id) =>
-        (await AsAsync("bob", "campaign", "show", id, "--agent", "a", "-o", "json")).Well().Json;
+        (await AsAsync("bob", "campaign", "show", id, "--agent", "a", "-o", "json")).AssertSuccess().Json;
 }

@@ -9,11 +9,11 @@ namespace Swarm.EndToEndTests;
 /// </summary>
 public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
 {
-    private const int HostUnfit = 78;
+    private const int HostConfiguration = 78;
     private const int Unreachable = 3;
     private const int Usage = 2;
 
-    private static readonly string[] s_fine = ["--name", "a", "--port", "0"];
+    private static readonly string[] s_validFlags = ["--name", "a", "--port", "0"];
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 
     private readonly TestHome _home = new();
@@ -22,7 +22,7 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        Assert.Empty(_home.Residents());
+        Assert.Empty(_home.ProcessIds());
         await _home.DisposeAsync();
     }
 
@@ -32,14 +32,14 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
     public async Task Malformed_yaml_is_named_with_its_line()
     {
         string file = _home.File("agent.yaml", "name: a\ntags: [x\nport: 0\n");
-        (await StartAsync("--config", file)).Refused(HostUnfit, "agent.yaml:", "YAML");
+        (await StartAsync("--config", file)).AssertRefused(HostConfiguration, "agent.yaml:", "YAML");
         AssertUntouched();
     }
 
     [Fact]
     public async Task A_missing_configuration_is_named()
     {
-        (await StartAsync("--config", _home.File("none.yaml"))).Refused(HostUnfit, "none.yaml");
+        (await StartAsync("--config", _home.File("none.yaml"))).AssertRefused(HostConfiguration, "none.yaml");
         AssertUntouched();
     }
 
@@ -47,7 +47,7 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
     public async Task An_unknown_key_is_named_with_its_line_and_the_nearest_key()
     {
         string file = _home.File("agent.yaml", "name: a\nprot: 0\n");
-        (await StartAsync("--config", file)).Refused(HostUnfit, "agent.yaml:2", "'prot'", "did you mean 'port'");
+        (await StartAsync("--config", file)).AssertRefused(HostConfiguration, "agent.yaml:2", "'prot'", "did you mean 'port'");
         AssertUntouched();
     }
 
@@ -57,15 +57,15 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
     [InlineData("grace: soon\n", "grace")]
     [InlineData("grace: 30\n", "grace")]
     [InlineData("cores: -1\n", "cores")]
-    public async Task A_value_of_another_kind_is_named(string yaml, string key)
+    public async Task A_value_of_the_wrong_type_is_named(string yaml, string key)
     {
-        (await StartAsync("--config", _home.File("agent.yaml", "name: a\n" + yaml))).Refused(HostUnfit, key);
+        (await StartAsync("--config", _home.File("agent.yaml", "name: a\n" + yaml))).AssertRefused(HostConfiguration, key);
     }
 
     [Fact]
     public async Task An_unknown_flag_is_a_usage_error()
     {
-        (await StartAsync("--name", "a", "--prot", "0")).Refused(Usage, "--prot", "--help");
+        (await StartAsync("--name", "a", "--prot", "0")).AssertRefused(Usage, "--prot", "--help");
         AssertUntouched();
     }
 
@@ -75,8 +75,8 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
         using TcpListener taken = new(IPAddress.Loopback, 0);
         taken.Start();
         string port = $"{((IPEndPoint)taken.LocalEndpoint).Port}";
-        (await StartAsync("--name", "a", "--port", port)).Refused(HostUnfit, port, "in use", "--port");
-        Assert.Empty(_home.Residents());
+        (await StartAsync("--name", "a", "--port", port)).AssertRefused(HostConfiguration, port, "in use", "--port");
+        Assert.Empty(_home.ProcessIds());
         await AssertStartsAsync();
     }
 
@@ -84,15 +84,15 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
     public async Task An_unknown_plugin_is_named_and_no_broker_is_left()
     {
         (await StartAsync("--name", "a", "--port", "0", "--set", "plugins.0=shel", "--accept-data-loss"))
-            .Refused(HostUnfit, "shel");
-        Assert.Empty(_home.Residents());
+            .AssertRefused(HostConfiguration, "shel");
+        Assert.Empty(_home.ProcessIds());
     }
 
     [Fact]
-    public async Task A_broker_that_is_not_where_it_is_said_to_be_is_named_with_the_package_to_install()
+    public async Task A_wrong_broker_path_is_named_with_the_package_to_install()
     {
         (await StartAsync("--name", "a", "--port", "0", "--set", "broker.executable=/nowhere/nats-server"))
-            .Refused(HostUnfit, "/nowhere/nats-server", "apt-get install nats-server", "pool.url");
+            .AssertRefused(HostConfiguration, "/nowhere/nats-server", "apt-get install nats-server", "pool.url");
     }
 
     [RequiresTool("nats-server", "unshare", "mount", AsRoot = true)]
@@ -102,19 +102,19 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
         // mount over it.
         string hide = "mount -t tmpfs tmpfs /usr/sbin && PATH= exec \"$@\"";
         await using ChildProgram start = ChildProgram.Start(
-            ["unshare", "--mount", "sh", "-c", hide, "sh", .. SwarmBinary.Command, "agent", "start", .. s_fine],
+            ["unshare", "--mount", "sh", "-c", hide, "sh", .. SwarmBinary.Command, "agent", "start", .. s_validFlags],
             _home.Variables,
             _home.Folder);
-        (await start.WaitAsync(TestHome.CommandLimit))
-            .Refused(HostUnfit, "nats-server is not installed", "apt-get install nats-server", "pool.url");
+        (await start.WaitAsync(TestHome.CommandTimeout))
+            .AssertRefused(HostConfiguration, "nats-server is not installed", "apt-get install nats-server", "pool.url");
         await AssertStartsAsync();
     }
 
     [Fact]
-    public async Task An_address_beyond_this_host_is_refused()
+    public async Task A_non_loopback_address_is_refused()
     {
         (await StartAsync("--name", "a", "--port", "0", "--set", "listen=0.0.0.0"))
-            .Refused(HostUnfit, "0.0.0.0", "ssh tunnel");
+            .AssertRefused(HostConfiguration, "0.0.0.0", "ssh tunnel");
     }
 
     [Fact]
@@ -122,9 +122,9 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
     {
         // Not even root can make a folder there.
         (await StartAsync("--name", "a", "--port", "0", "--state", "/proc/swarm-state"))
-            .Refused(HostUnfit, "/proc/swarm-state", "--state");
+            .AssertRefused(HostConfiguration, "/proc/swarm-state", "--state");
         string file = _home.File("taken", "mine");
-        (await StartAsync("--name", "a", "--port", "0", "--state", file)).Refused(HostUnfit, file, "--state");
+        (await StartAsync("--name", "a", "--port", "0", "--state", file)).AssertRefused(HostConfiguration, file, "--state");
         Assert.Equal("mine", File.ReadAllText(file));
         AssertUntouched();
     }
@@ -134,9 +134,9 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
     [InlineData("two\nlines")]
     [InlineData("")]
     [InlineData("Upper")]
-    public async Task A_name_that_is_none_is_refused(string name)
+    public async Task An_invalid_name_is_refused(string name)
     {
-        (await StartAsync("--name", name, "--port", "0")).Refused(HostUnfit, "agent name", "--name");
+        (await StartAsync("--name", name, "--port", "0")).AssertRefused(HostConfiguration, "agent name", "--name");
         AssertUntouched();
     }
 
@@ -144,10 +144,10 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
     [InlineData("a\\0b")]
     [InlineData("two\\nlines")]
     [InlineData("../evil")]
-    public async Task A_name_in_a_file_that_is_none_is_refused(string name)
+    public async Task An_invalid_name_in_a_file_is_refused(string name)
     {
         string file = _home.File("agent.yaml", $"name: \"{name}\"\n");
-        (await StartAsync("--config", file)).Refused(HostUnfit, "agent name", "--name");
+        (await StartAsync("--config", file)).AssertRefused(HostConfiguration, "agent name", "--name");
         AssertUntouched();
     }
 
@@ -157,7 +157,7 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
         string secret = _home.File("secret", new string('x', 32));
         File.SetUnixFileMode(secret, (UnixFileMode)Convert.ToInt32("644", 8));
         (await StartAsync("--name", "a", "--port", "0", "--join", "127.0.0.1:1", "--secret-file", secret))
-            .Refused(HostUnfit, "chmod 600");
+            .AssertRefused(HostConfiguration, "chmod 600");
     }
 
     [Fact]
@@ -166,7 +166,7 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
         string secret = _home.File("secret", new string('x', 32));
         File.SetUnixFileMode(secret, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         (await StartAsync("--name", "a", "--port", "0", "--join", "127.0.0.1:1", "--secret-file", secret))
-            .Refused(Unreachable, "127.0.0.1:1");
+            .AssertRefused(Unreachable, "127.0.0.1:1");
     }
 
     [Theory]
@@ -177,9 +177,9 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
     [InlineData(2, "campaign", "destroy")]
     [InlineData(2, "campaign", "list", "--nope")]
     [InlineData(2, "nonsense")]
-    public async Task A_command_without_an_agent_or_sense_says_so(int exitCode, params string[] words)
+    public async Task A_command_without_an_agent_or_with_bad_usage_fails_cleanly(int exitCode, params string[] arguments)
     {
-        CommandResult refused = (await _home.RunAsync(words)).Refused(exitCode);
+        CommandResult refused = (await _home.RunAsync(arguments)).AssertRefused(exitCode);
         Assert.Contains("swarm", refused.Error, StringComparison.OrdinalIgnoreCase);
     }
 
@@ -188,9 +188,9 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
     // A refused start leaves nothing that blocks a later one.
     private async Task AssertStartsAsync()
     {
-        (await StartAsync([.. s_fine, "--detach"])).Well();
-        (await _home.RunAsync("agent", "stop", "a")).Well();
-        await Until.HoldsAsync(() => _home.Residents().Count == 0, s_limit, "the agent and its broker are gone");
+        (await StartAsync([.. s_validFlags, "--detach"])).AssertSuccess();
+        (await _home.RunAsync("agent", "stop", "a")).AssertSuccess();
+        await Until.HoldsAsync(() => _home.ProcessIds().Count == 0, s_limit, "the agent and its broker are gone");
     }
 
     private void AssertUntouched() =>

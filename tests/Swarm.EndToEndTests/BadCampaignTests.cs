@@ -34,24 +34,24 @@ public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper ou
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_campaign_with_a_name_or_an_id_that_is_none_is_refused()
+    public async Task A_campaign_with_an_invalid_name_or_id_is_refused()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
         foreach (string name in new[] { "two\nlines", "nul\\0l", "" })
         {
-            (await swarm.TryDispatchAsync("solo", null, name, "--noop", "one")).Refused(Usage, "campaign", "name");
+            (await swarm.TryDispatchAsync("solo", null, name, "--noop", "one")).AssertRefused(Usage, "campaign", "name");
         }
 
         foreach (string id in new[] { "../up", "two\nlines", "a/b", "A id" })
         {
-            (await swarm.TryDispatchAsync("solo", id, "fine", "--noop", "one")).Refused(Usage, "campaign id");
+            (await swarm.TryDispatchAsync("solo", id, "fine", "--noop", "one")).AssertRefused(Usage, "campaign id");
         }
 
         Assert.Empty((await swarm.JsonAsync("campaign", "list")).EnumerateArray());
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_campaign_above_its_bytes_is_refused()
+    public async Task An_oversize_campaign_is_refused()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
         await RefusedAsync(swarm, Usage, "256 MiB|split it", "--heavy", "300");
@@ -60,7 +60,7 @@ public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper ou
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_campaign_that_nobody_can_run_says_who_lacks_what()
+    public async Task A_campaign_that_no_agent_can_run_names_what_is_missing()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
         await RefusedAsync(swarm, NotFound, "nowhere|start a suitable agent", "--noop", "lost", "--on", "nowhere");
@@ -70,13 +70,13 @@ public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper ou
     }
 
     [RequiresTool("nats-server")]
-    public async Task Things_that_are_not_there_are_not_found()
+    public async Task Unknown_campaigns_and_uncompilable_programs_are_reported()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
-        (await swarm.RunAsync("campaign", "show", "none")).Refused(NotFound, "campaign");
-        (await swarm.RunAsync("campaign", "watch", "none")).Refused(NotFound, "campaign");
-        (await swarm.RunAsync("campaign", "cancel", "none")).Refused(NotFound, "campaign");
-        (await swarm.RunAsync("activity", "explain", "none/act")).Refused(NotFound, "campaign");
+        (await swarm.RunAsync("campaign", "show", "none")).AssertRefused(NotFound, "campaign");
+        (await swarm.RunAsync("campaign", "watch", "none")).AssertRefused(NotFound, "campaign");
+        (await swarm.RunAsync("campaign", "cancel", "none")).AssertRefused(NotFound, "campaign");
+        (await swarm.RunAsync("activity", "explain", "none/act")).AssertRefused(NotFound, "campaign");
         string file = swarm.Home.File("broken.cs", "this is no C#;\n");
         CommandResult broken = await swarm.RunAsync("campaign", "run", file);
         Assert.Equal(Usage, broken.ExitCode);
@@ -84,10 +84,10 @@ public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper ou
     }
 
     // The expected fragments are separated by '|'.
-    private async Task RefusedAsync(TestSwarm swarm, int exitCode, string words, params string[] shape)
+    private async Task RefusedAsync(TestSwarm swarm, int exitCode, string fragments, params string[] shape)
     {
         CommandResult refused = await swarm.TryDispatchAsync("solo", null, ["wrong", .. shape]);
         output.WriteLine(refused.Error);
-        refused.Refused(exitCode, words.Split('|', StringSplitOptions.RemoveEmptyEntries));
+        refused.AssertRefused(exitCode, fragments.Split('|', StringSplitOptions.RemoveEmptyEntries));
     }
 }

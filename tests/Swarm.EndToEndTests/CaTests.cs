@@ -13,7 +13,7 @@ namespace Swarm.EndToEndTests;
 public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     : IClassFixture<TestPrograms>, IAsyncLifetime, IAsyncDisposable
 {
-    private const int HostUnfit = 78;
+    private const int HostConfiguration = 78;
     private const int Usage = 2;
     private const int NotAllowed = 77;
 
@@ -32,161 +32,161 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     public ValueTask DisposeAsync() => _swarm.DisposeAsync();
 
     [RequiresTool("nats-server")]
-    public async Task An_operator_lets_agents_and_users_in_and_revokes_one()
+    public async Task An_operator_enrols_agents_and_users_and_revokes_an_agent()
     {
         TestAgent a = await FoundAsync();
-        (await Home.TellAsync(await TokenAsync("--for", "b"), "ca", "join", "-")).Well();
+        (await Home.RunWithInputAsync(await TokenAsync("--for", "b"), "ca", "join", "-")).AssertSuccess();
         TestAgent b = await StartAsync("b");
-        await _swarm.SeesAsync("a", "a", "b");
+        await _swarm.WaitForViewAsync("a", "a", "b");
         await RunsOnAsync("b");
 
         // Remote commands need a user certificate.
-        string far = a.Endpoint;
-        (await Home.RunAsAsync("ann", "agent", "list", "--agent", far)).Refused(HostUnfit, "swarm ca token --user");
+        string remote = a.Endpoint;
+        (await Home.RunAsAsync("ann", "agent", "list", "--agent", remote)).AssertRefused(HostConfiguration, "swarm ca token --user");
         string token = await TokenAsync("--for", "ann", "--user");
-        (await Home.TellAsync(token, "ca", "join", "-", "--state", Home.File("of-ann/swarm/user"))).Well();
-        JsonElement list = (await Home.RunAsAsync("ann", "agent", "list", "--agent", far, "-o", "json")).Well().Json;
+        (await Home.RunWithInputAsync(token, "ca", "join", "-", "--state", Home.File("of-ann/swarm/user"))).AssertSuccess();
+        JsonElement list = (await Home.RunAsAsync("ann", "agent", "list", "--agent", remote, "-o", "json")).AssertSuccess().Json;
         Assert.Equal(2, list.GetArrayLength());
-        (await Home.RunAsAsync("ann", "agent", "drain", "--agent", far)).Refused(NotAllowed, "operator");
+        (await Home.RunAsAsync("ann", "agent", "drain", "--agent", remote)).AssertRefused(NotAllowed, "operator");
 
-        (await Home.RunAsync("ca", "revoke", "b", "--why", "left the lab")).Well();
-        await a.SaysAsync("the link of b is closed: the certificate of agent b was revoked");
-        await b.SaysAsync("left the lab");
-        await _swarm.SeesAsync("a", "a");
+        (await Home.RunAsync("ca", "revoke", "b", "--why", "left the lab")).AssertSuccess();
+        await a.WaitForLogAsync("the link of b is closed: the certificate of agent b was revoked");
+        await b.WaitForLogAsync("left the lab");
+        await _swarm.WaitForViewAsync("a", "a");
         await b.KillAsync();
         (await Home.RunAsync("agent", "start", "--name", "b", "--port", "0"))
-            .Refused(HostUnfit, "certificate of agent b was revoked", "left the lab");
+            .AssertRefused(HostConfiguration, "certificate of agent b was revoked", "left the lab");
 
         // A certificate issued in the same second as the revocation is revoked too.
         long second = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
         await Until.HoldsAsync(() => TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() > second, s_limit, "a second");
-        (await Home.TellAsync(await TokenAsync("--for", "b"), "ca", "join", "-")).Well();
+        (await Home.RunWithInputAsync(await TokenAsync("--for", "b"), "ca", "join", "-")).AssertSuccess();
         await StartAsync("b");
-        await _swarm.SeesAsync("a", "a", "b");
+        await _swarm.WaitForViewAsync("a", "a", "b");
         await RunsOnAsync("b");
     }
 
     [RequiresTool("nats-server")]
-    public async Task Who_comes_with_a_foreign_or_an_expired_certificate_is_refused_and_both_sides_say_why()
+    public async Task A_foreign_or_expired_certificate_is_refused_and_both_sides_say_why()
     {
         TestAgent a = await FoundAsync();
-        (await Home.TellAsync(await TokenAsync("--for", "old", "--good-for", "5s"), "ca", "join", "-")).Well();
-        (await Home.RunAsAsync("eve", "ca", "init")).Well();
+        (await Home.RunWithInputAsync(await TokenAsync("--for", "old", "--good-for", "5s"), "ca", "join", "-")).AssertSuccess();
+        (await Home.RunAsAsync("eve", "ca", "init")).AssertSuccess();
         CommandResult token = await Home.RunAsAsync(
             "eve", "ca", "token", "--for", "eve", "--folder", Home.File("of-eve/swarm/ca"), "-o", "quiet");
-        (await Home.TellAsync(token.Well().Output, "ca", "join", "-")).Well();
+        (await Home.RunWithInputAsync(token.AssertSuccess().Output, "ca", "join", "-")).AssertSuccess();
 
         (await Home.RunAsync("agent", "start", "--name", "eve", "--port", "0", "--join", a.Endpoint))
-            .Refused(HostUnfit, "certificate of agent a was not issued by this swarm's authority");
-        await a.SaysAsync("certificate of agent eve was not issued by this swarm's authority");
+            .AssertRefused(HostConfiguration, "certificate of agent a was not issued by this swarm's authority");
+        await a.WaitForLogAsync("certificate of agent eve was not issued by this swarm's authority");
 
         X509Certificate2Collection old = HostileMember.ReadCertificates(Home.StateOf("old"));
         await Until.HoldsAsync(
             () => TimeProvider.System.GetUtcNow() > old[0].NotAfter.ToUniversalTime(), s_limit, "it runs out");
         (await Home.RunAsync("agent", "start", "--name", "old", "--port", "0", "--join", a.Endpoint))
-            .Refused(HostUnfit, "certificate of agent old expired at", "swarm ca join");
+            .AssertRefused(HostConfiguration, "certificate of agent old expired at", "swarm ca join");
 
         // The agent refuses to start, and a raw client with its certificate is rejected.
         using HostileClient client = HostileClient.OfPort(a.Endpoint, old, new Random(1));
         await client.LinkAsync([new PeerFrame()], CancellationToken.None);
-        await a.SaysAsync("certificate of agent old expired at");
+        await a.WaitForLogAsync("certificate of agent old expired at");
     }
 
     [RequiresTool("nats-server")]
-    public async Task An_agent_lets_others_in_while_the_authority_is_away()
+    public async Task A_delegated_agent_enrols_others_while_the_CA_is_offline()
     {
         await FoundAsync();
-        (await Home.RunAsync("ca", "delegate", "b")).Well();
+        (await Home.RunAsync("ca", "delegate", "b")).AssertSuccess();
         await StartAsync("b", "--join", _swarm["a"].Endpoint);
-        await _swarm.SeesAsync("a", "a", "b");
+        await _swarm.WaitForViewAsync("a", "a", "b");
 
         string away = Ca + ".away";
         Directory.Move(Ca, away);
         string token = await TokenAsync("--by", "b", "--uses", "2");
         foreach (string pilot in (string[])["p1", "p2"])
         {
-            (await Home.TellAsync(token, "ca", "join", "-", "--name", pilot)).Well();
+            (await Home.RunWithInputAsync(token, "ca", "join", "-", "--name", pilot)).AssertSuccess();
             await StartAsync(pilot);
         }
 
-        (await Home.TellAsync(token, "ca", "join", "-", "--name", "p3")).Refused(HostUnfit, "was already used");
-        await _swarm.SeesAsync("a", "a", "b", "p1", "p2");
+        (await Home.RunWithInputAsync(token, "ca", "join", "-", "--name", "p3")).AssertRefused(HostConfiguration, "was already used");
+        await _swarm.WaitForViewAsync("a", "a", "b", "p1", "p2");
         await RunsOnAsync("p1");
 
         // Evictions and pardons are signed by the operator, and every agent verifies them.
-        (await Home.RunAsync("agent", "evict", "p2", "--agent", "b")).Well();
-        await _swarm.SeesAsync("a", "a", "b", "p1");
-        (await Home.RunAsync("agent", "pardon", "p2", "--agent", "a")).Well();
+        (await Home.RunAsync("agent", "evict", "p2", "--agent", "b")).AssertSuccess();
+        await _swarm.WaitForViewAsync("a", "a", "b", "p1");
+        (await Home.RunAsync("agent", "pardon", "p2", "--agent", "a")).AssertSuccess();
 
         Directory.Move(away, Ca);
-        (await Home.RunAsync("ca", "revoke", "b", "--why", "stolen")).Well();
-        await _swarm["a"].SaysAsync("the link of p1 is closed: the certificate of issuer b was revoked");
-        await _swarm.SeesAsync("a", "a");
+        (await Home.RunAsync("ca", "revoke", "b", "--why", "stolen")).AssertSuccess();
+        await _swarm["a"].WaitForLogAsync("the link of p1 is closed: the certificate of issuer b was revoked");
+        await _swarm.WaitForViewAsync("a", "a");
     }
 
     [RequiresTool("nats-server")]
-    public async Task The_authoritys_key_is_changed_under_a_running_swarm()
+    public async Task The_CA_key_is_rotated_in_a_running_swarm()
     {
         await FoundAsync();
-        (await Home.TellAsync(await TokenAsync("--for", "b"), "ca", "join", "-")).Well();
+        (await Home.RunWithInputAsync(await TokenAsync("--for", "b"), "ca", "join", "-")).AssertSuccess();
         await StartAsync("b");
-        await _swarm.SeesAsync("a", "a", "b");
+        await _swarm.WaitForViewAsync("a", "a", "b");
 
-        (await Home.RunAsync("ca", "rotate")).Well();
+        (await Home.RunAsync("ca", "rotate")).AssertSuccess();
         foreach (string name in (string[])["a", "b"])
         {
             string kind = name == "a" ? "--issuer" : "--folder";
             string[] more = name == "a" ? [] : [Ca];
             string token = (await Home.RunAsync(["ca", "token", "--for", name, kind, .. more, "-o", "quiet"]))
-                .Well().Output;
-            (await Home.TellAsync(token, "ca", "join", "-")).Well();
+                .AssertSuccess().Output;
+            (await Home.RunWithInputAsync(token, "ca", "join", "-")).AssertSuccess();
         }
 
-        (await Home.RunAsync("ca", "user", User, "--group", "founder", "--operator")).Well();
-        await _swarm["a"].SaysAsync("trust list 2 is active");
-        await _swarm["b"].SaysAsync("trust list 2 is active");
+        (await Home.RunAsync("ca", "user", User, "--group", "founder", "--operator")).AssertSuccess();
+        await _swarm["a"].WaitForLogAsync("trust list 2 is active");
+        await _swarm["b"].WaitForLogAsync("trust list 2 is active");
         await Until.HoldsAsync(
             () => _swarm.Agents.All(agent => agent.Log.Count(line => line.Contains("this is agent")) == 2),
             s_limit, "both show their new certificates");
-        (await Home.RunAsync("ca", "rotate", "--finish")).Well();
-        await _swarm["b"].SaysAsync("trust list 3 is active");
+        (await Home.RunAsync("ca", "rotate", "--finish")).AssertSuccess();
+        await _swarm["b"].WaitForLogAsync("trust list 3 is active");
 
-        await _swarm.SeesAsync("a", "a", "b");
+        await _swarm.WaitForViewAsync("a", "a", "b");
         await RunsOnAsync("b");
-        (await Home.TellAsync(await TokenAsync("--for", "c"), "ca", "join", "-")).Well();
+        (await Home.RunWithInputAsync(await TokenAsync("--for", "c"), "ca", "join", "-")).AssertSuccess();
         await StartAsync("c");
-        await _swarm.SeesAsync("a", "a", "b", "c");
+        await _swarm.WaitForViewAsync("a", "a", "b", "c");
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_swarm_without_an_operator_stays_on_its_host()
+    public async Task A_swarm_without_a_CA_listens_only_on_loopback()
     {
         (await Home.RunAsync(
             "agent", "start", "--name", "a", "--port", "0", "--accept-data-loss", "--set", "listen=0.0.0.0"))
-            .Refused(HostUnfit, "swarm ca init", "127.0.0.1");
+            .AssertRefused(HostConfiguration, "swarm ca init", "127.0.0.1");
     }
 
     [Fact]
-    public async Task What_is_wrong_with_a_token_or_a_folder_is_said_with_the_remedy()
+    public async Task Token_and_folder_errors_name_the_remedy()
     {
-        (await Home.RunAsync("ca", "token", "--for", "a")).Refused(HostUnfit, "swarm ca init");
-        (await Home.RunAsync("ca", "init")).Well();
-        (await Home.RunAsync("ca", "init")).Refused(HostUnfit, "swarm ca rotate");
-        (await Home.RunAsync("ca", "join", "swarm-join-nonsense")).Refused(Usage, "swarm ca token");
-        (await Home.RunAsync("ca", "token", "--valid", "soon")).Refused(Usage, "15m");
-        (await Home.RunAsync("ca", "token", "--for", "A B")).Refused(Usage, "a-z");
-        (await Home.RunAsync("ca", "token", "--by", "nobody")).Refused(HostUnfit, "swarm ca token --issuer");
-        (await Home.RunAsync("ca", "revoke", "No Name")).Refused(Usage, "swarm ca list");
-        (await Home.RunAsync("ca", "rotate", "--finish")).Refused(HostUnfit, "swarm ca rotate");
+        (await Home.RunAsync("ca", "token", "--for", "a")).AssertRefused(HostConfiguration, "swarm ca init");
+        (await Home.RunAsync("ca", "init")).AssertSuccess();
+        (await Home.RunAsync("ca", "init")).AssertRefused(HostConfiguration, "swarm ca rotate");
+        (await Home.RunAsync("ca", "join", "swarm-join-nonsense")).AssertRefused(Usage, "swarm ca token");
+        (await Home.RunAsync("ca", "token", "--valid", "soon")).AssertRefused(Usage, "15m");
+        (await Home.RunAsync("ca", "token", "--for", "A B")).AssertRefused(Usage, "a-z");
+        (await Home.RunAsync("ca", "token", "--by", "nobody")).AssertRefused(HostConfiguration, "swarm ca token --issuer");
+        (await Home.RunAsync("ca", "revoke", "No Name")).AssertRefused(Usage, "swarm ca list");
+        (await Home.RunAsync("ca", "rotate", "--finish")).AssertRefused(HostConfiguration, "swarm ca rotate");
 
-        string token = (await Home.RunAsync("ca", "token", "--for", "a", "-o", "quiet")).Well().Output;
-        (await Home.TellAsync(token, "ca", "join", "-", "--name", "b")).Refused(Usage, "for 'a'");
-        (await Home.TellAsync(token, "ca", "join", "-")).Well();
-        (await Home.TellAsync(token, "ca", "join", "-", "--state", Home.File("elsewhere")))
-            .Refused(HostUnfit, "was already used");
+        string token = (await Home.RunAsync("ca", "token", "--for", "a", "-o", "quiet")).AssertSuccess().Output;
+        (await Home.RunWithInputAsync(token, "ca", "join", "-", "--name", "b")).AssertRefused(Usage, "for 'a'");
+        (await Home.RunWithInputAsync(token, "ca", "join", "-")).AssertSuccess();
+        (await Home.RunWithInputAsync(token, "ca", "join", "-", "--state", Home.File("elsewhere")))
+            .AssertRefused(HostConfiguration, "was already used");
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite,
             File.GetUnixFileMode(Path.Combine(Ca, "authority.key")));
-        JsonElement list = (await Home.RunAsync("ca", "list", "--output", "json")).Well().Json;
+        JsonElement list = (await Home.RunAsync("ca", "list", "--output", "json")).AssertSuccess().Json;
         Assert.Equal(
             ["agent", "user"],
             list.GetProperty("certificates").EnumerateArray()
@@ -194,13 +194,13 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task A_token_on_the_command_line_is_taken_off_it()
+    public async Task A_token_on_the_command_line_is_redacted()
     {
         using TcpListener silent = new(IPAddress.Loopback, 0);
         silent.Start();
-        (await Home.RunAsync("ca", "init")).Well();
-        string folder = (await Home.RunAsync("ca", "token", "--for", "a", "-o", "quiet")).Well().Output.Trim();
-        string token = LeadTo(folder, $"127.0.0.1:{((IPEndPoint)silent.LocalEndpoint).Port}");
+        (await Home.RunAsync("ca", "init")).AssertSuccess();
+        string folder = (await Home.RunAsync("ca", "token", "--for", "a", "-o", "quiet")).AssertSuccess().Output.Trim();
+        string token = WithIssuerAddress(folder, $"127.0.0.1:{((IPEndPoint)silent.LocalEndpoint).Port}");
 
         await using ChildProgram join = Home.Start(["ca", "join", token]);
         using Socket _ = await silent.AcceptSocketAsync();
@@ -219,16 +219,16 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         Task watching = WatchArgumentsAsync(shown, enough.Token);
         await FoundAsync();
         string token = await TokenAsync("--for", "b");
-        (await Home.TellAsync(token, "ca", "join", "-")).Well();
+        (await Home.RunWithInputAsync(token, "ca", "join", "-")).AssertSuccess();
         await StartAsync("b");
         TestAgent loose = await StartAsync("loose", "--accept-data-loss");
         string secretFile = Path.Combine(loose.StateFolder, "swarm.secret");
         await StartAsync("other", "--join", loose.Endpoint, "--secret-file", secretFile);
-        await _swarm.SeesAsync("a", "a", "b");
-        await _swarm.SeesAsync("loose", "loose", "other");
+        await _swarm.WaitForViewAsync("a", "a", "b");
+        await _swarm.WaitForViewAsync("loose", "loose", "other");
         string campaign = await RunsOnAsync("b");
         string document =
-            (await Home.RunAsync("campaign", "show", campaign, "--agent", "a", "--output", "json")).Well().Output;
+            (await Home.RunAsync("campaign", "show", campaign, "--agent", "a", "--output", "json")).AssertSuccess().Output;
         await enough.CancelAsync();
         await watching;
 
@@ -283,7 +283,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         {
             while (await timer.WaitForNextTickAsync(cancellationToken))
             {
-                foreach (int processId in Home.Residents())
+                foreach (int processId in Home.ProcessIds())
                 {
                     shown.Add(Read($"/proc/{processId}/cmdline") + Read($"/proc/{processId}/environ"));
                 }
@@ -307,7 +307,7 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     }
 
     // Returns the token with another issuer address, which is its last field.
-    private static string LeadTo(string token, string place)
+    private static string WithIssuerAddress(string token, string place)
     {
         byte[] bytes = Decode(token);
         int name = 51 + bytes[50];
@@ -325,9 +325,9 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     // These tests remove one of two members, which takes lossWait. FaultTests keep the real timeouts.
     private async Task<TestAgent> FoundAsync()
     {
-        (await Home.RunAsync("ca", "init", "--title", "lab")).Well();
-        string token = (await Home.RunAsync("ca", "token", "--issuer", "--for", "a", "-o", "quiet")).Well().Output;
-        (await Home.TellAsync(token, "ca", "join", "-")).Well();
+        (await Home.RunAsync("ca", "init", "--title", "lab")).AssertSuccess();
+        string token = (await Home.RunAsync("ca", "token", "--issuer", "--for", "a", "-o", "quiet")).AssertSuccess().Output;
+        (await Home.RunWithInputAsync(token, "ca", "join", "-")).AssertSuccess();
         int port = LoopbackPort.Reserve();
         return await StartAsync(
             "a", "--accept-data-loss", "--set", "listen=0.0.0.0", "--set", $"advertise=127.0.0.1:{port}",
@@ -335,18 +335,18 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     }
 
     // An agent enrolled with a token needs no join flags.
-    private Task<TestAgent> StartAsync(string name, params string[] flags) => _swarm.AddAsToldAsync(name, flags);
+    private Task<TestAgent> StartAsync(string name, params string[] flags) => _swarm.AddWithFlagsAsync(name, flags);
 
-    private async Task<string> TokenAsync(params string[] words) =>
-        (await Home.RunAsync(["ca", "token", "-o", "quiet", .. words])).Well().Output.Trim();
+    private async Task<string> TokenAsync(params string[] arguments) =>
+        (await Home.RunAsync(["ca", "token", "-o", "quiet", .. arguments])).AssertSuccess().Output.Trim();
 
     private async Task<string> RunsOnAsync(string agent)
     {
         string id = await _swarm.DispatchAsync(
             "a", "small", "--bash", "one", "echo \"$SWARM_AGENT\" > one.txt", "--writes", "one.txt", "--on", agent);
-        (await Home.RunAsync("campaign", "watch", id, "--agent", "a")).Well();
+        (await Home.RunAsync("campaign", "watch", id, "--agent", "a")).AssertSuccess();
         string file = Home.File($"{id}.txt");
-        (await Home.RunAsync("data", "get", $"{id}/one", file, "--agent", "a")).Well();
+        (await Home.RunAsync("data", "get", $"{id}/one", file, "--agent", "a")).AssertSuccess();
         Assert.Equal(agent, File.ReadAllText(file).Trim());
         return id;
     }

@@ -11,7 +11,7 @@ public sealed class CampaignTests(TestPrograms programs, ITestOutputHelper outpu
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(4);
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch", "dask")]
-    public async Task The_detectors_are_the_same_whichever_engine_trains_them()
+    public async Task The_microscopy_scores_are_the_same_with_every_engine()
     {
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 2);
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
@@ -23,15 +23,15 @@ public sealed class CampaignTests(TestPrograms programs, ITestOutputHelper outpu
                 "dotnet", "publish", "campaigns/microscopy/tool", "-c", "Release", "-o",
                 Path.Combine(swarm["instrument"].StateFolder, "data", "bin"),
             ],
-            [.. Ambient.Variables, .. TestPrograms.NoServers],
+            [.. AmbientEnvironment.Variables, .. TestPrograms.NoServers],
             SwarmBinary.Repository);
-        (await publish.WaitAsync(s_limit)).Well();
+        (await publish.WaitAsync(s_limit)).AssertSuccess();
 
         foreach (string engine in new[] { "map", "slurm", "dask" })
         {
             await RunAsync(swarm, "microscopy", "--models", "4", "--engine", engine);
             string scores = swarm.Home.File($"{engine}.csv");
-            (await swarm.RunAsync("data", "get", "last/select/best/scores.csv", scores)).Well();
+            (await swarm.RunAsync("data", "get", "last/select/best/scores.csv", scores)).AssertSuccess();
             Assert.Equal(5, File.ReadAllLines(scores).Length);
             Assert.Equal(File.ReadAllText(swarm.Home.File("map.csv")), File.ReadAllText(scores));
         }
@@ -40,17 +40,17 @@ public sealed class CampaignTests(TestPrograms programs, ITestOutputHelper outpu
     [RequiresTool(
         "nats-server", "slurmctld", "slurmd", "munged", "sbatch", "sshd", "rsync", "bowtie2", "samtools", "bcftools",
         "/usr/share/doc/bowtie2/examples/reads/longreads.fq.gz")]
-    public async Task The_variants_are_those_found_by_hand_although_no_two_sites_are_alike()
+    public async Task The_variants_match_the_reference_script_across_different_sites()
     {
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 2);
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
-        await using SshPlace archive = await SshPlace.StartAsync(swarm.Home);
+        await using SshServer archive = await SshServer.StartAsync(swarm.Home);
         await using ChildProgram byHand = ChildProgram.Start(
             ["/bin/bash", "-c", $"cp -rL /usr/share/doc/bowtie2/examples {archive.Files}/ && ./by-hand.sh $0",
                 swarm.Home.File("by-hand")],
-            Ambient.Variables,
+            AmbientEnvironment.Variables,
             Path.Combine(SwarmBinary.Repository, "campaigns", "variant-calling"));
-        (await byHand.WaitAsync(s_limit)).Well();
+        (await byHand.WaitAsync(s_limit)).AssertSuccess();
         await swarm.AddAsync("instrument", Place(null, ["plugins.0=shell", .. archive.Settings]));
         await swarm.AddAsync("hpc", Place(cluster, ["cores=4", .. archive.Settings]));
 
@@ -65,10 +65,10 @@ public sealed class CampaignTests(TestPrograms programs, ITestOutputHelper outpu
         string program = Path.Combine(SwarmBinary.Repository, "campaigns", campaign, "campaign.cs");
         await using ChildProgram run = swarm.Home.Start(
             ["campaign", "run", program, "--agent", "instrument", "--", .. arguments], TestPrograms.NoServers);
-        (await run.WaitAsync(s_limit)).Well();
+        (await run.WaitAsync(s_limit)).AssertSuccess();
     }
 
-    private static AgentPlace Place(SlurmCluster? cluster, params string[] settings) => new(
+    private static AgentLaunchOptions Place(SlurmCluster? cluster, params string[] settings) => new(
         [],
         cluster is null ? [] : [new("SLURM_CONF", cluster.Configuration)],
         [.. settings.SelectMany(setting => new[] { "--set", setting })]);

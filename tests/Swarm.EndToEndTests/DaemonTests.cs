@@ -18,7 +18,7 @@ public sealed class DaemonTests : IAsyncLifetime, IAsyncDisposable
     async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
 
     [RequiresTool("nats-server")]
-    public async Task Who_joins_while_the_broker_is_away_waits_for_it_and_does_not_take_its_host_for_unfit()
+    public async Task A_joiner_waits_for_an_unreachable_broker_and_does_not_report_a_host_error()
     {
         string broker = Broker($"exec {RequiresToolAttribute.Find("nats-server")} \"$@\"");
         await using TestAgent founder = new(_home, "founder");
@@ -28,9 +28,9 @@ public sealed class DaemonTests : IAsyncLifetime, IAsyncDisposable
         File.Move(broker, $"{broker}.away");
         Signals.Kill(founder.BrokerProcessId);
 
-        await using TestAgent vain = new(_home, "vain");
-        vain.Launch(join);
-        Assert.Equal(3, (await vain.EndAsync(s_limit)).ExitCode);
+        await using TestAgent timedOut = new(_home, "vain");
+        timedOut.Launch(join);
+        Assert.Equal(3, (await timedOut.WaitForExitAsync(s_limit)).ExitCode);
 
         await using TestAgent patient = new(_home, "patient");
         patient.Launch(join);
@@ -43,19 +43,19 @@ public sealed class DaemonTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [RequiresTool("nats-server")]
-    public async Task An_agent_that_is_to_end_at_once_has_the_time_to_end_its_broker()
+    public async Task An_immediate_stop_still_stops_the_broker()
     {
         await using TestAgent solo = new(_home, "solo");
         await solo.StartAsync();
         Signals.Stop(solo.BrokerProcessId);
 
-        (await StopAsync("solo", "--now", "--with-broker")).Well();
+        (await StopAsync("solo", "--now", "--with-broker")).AssertSuccess();
 
-        Assert.Empty(_home.Residents());
+        Assert.Empty(_home.ProcessIds());
     }
 
     [RequiresTool("nats-server")]
-    public async Task The_broker_of_an_agent_that_had_to_be_killed_is_named_unless_it_is_to_end_too()
+    public async Task The_broker_of_a_killed_agent_is_reported_unless_it_is_stopped_too()
     {
         await using TestAgent one = new(_home, "one");
         await using TestAgent other = new(_home, "other");
@@ -68,41 +68,41 @@ public sealed class DaemonTests : IAsyncLifetime, IAsyncDisposable
         CommandResult[] stops =
             await Task.WhenAll(StopAsync("one", "--now"), StopAsync("other", "--now", "--with-broker"));
 
-        Assert.Contains($"process {broker}", stops[0].Well().Error, StringComparison.Ordinal);
-        Assert.DoesNotContain("broker", stops[1].Well().Error, StringComparison.Ordinal);
-        Assert.Equal([broker], _home.Residents());
+        Assert.Contains($"process {broker}", stops[0].AssertSuccess().Error, StringComparison.Ordinal);
+        Assert.DoesNotContain("broker", stops[1].AssertSuccess().Error, StringComparison.Ordinal);
+        Assert.Equal([broker], _home.ProcessIds());
     }
 
     [Theory]
     [InlineData("agent", "is being stopped")]
     [InlineData("lab", "'swarm lab stop'")]
-    public async Task Who_does_not_wait_until_an_agent_is_ready_leaves_none_behind(string what, string hint)
+    public async Task Interrupting_a_start_leaves_no_agent_behind(string what, string hint)
     {
         string sites = _home.File("sites.csv", "site,Oslo,Rome\nOslo,0,60\nRome,60,0\n");
-        string[] words = what == "lab" ? ["lab", "start", sites, "--agents", "1"]
+        string[] arguments = what == "lab" ? ["lab", "start", sites, "--agents", "1"]
             : ["agent", "start", "--name", "oslo-1", "--port", "0", "--detach"];
 
         // A broker that prints its version but never becomes ready.
         string broker = Broker("[ \"$1\" = --version ] && echo 'nats-server: v2.10.27' && exit\nexec sleep 600");
-        await using ChildProgram start = _home.Start([.. words, "--set", $"broker.executable={broker}"]);
+        await using ChildProgram start = _home.Start([.. arguments, "--set", $"broker.executable={broker}"]);
         string log = Path.Combine(_home.StateOf("oslo-1"), "broker", "broker.log");
         await Until.HoldsAsync(() => start.HasExited || File.Exists(log), s_limit, "it waits for its broker");
 
         Signals.Interrupt(start.ProcessId);
 
-        (await start.WaitAsync(s_limit)).Refused(130, "'oslo-1'", hint);
-        await Until.HoldsAsync(() => _home.Residents().Count == 0, s_limit, "nothing is left");
+        (await start.WaitAsync(s_limit)).AssertRefused(130, "'oslo-1'", hint);
+        await Until.HoldsAsync(() => _home.ProcessIds().Count == 0, s_limit, "nothing is left");
     }
 
     [RequiresTool("sh", "head")]
-    public async Task Following_ends_when_nobody_reads_it_any_more()
+    public async Task Following_a_log_ends_when_the_pipe_closes()
     {
         _home.File("agent.log", "first\nsecond\n");
         string[] follow = [.. SwarmBinary.Command, "agent", "logs", "--state", _home.Folder, "--follow"];
         await using ChildProgram pipe = ChildProgram.Start(
             ["sh", "-c", "\"$@\" | head -n 1", "sh", .. follow], _home.Variables, _home.Folder);
 
-        Assert.Equal("first", (await pipe.WaitAsync(TestHome.CommandLimit)).Well().Output);
+        Assert.Equal("first", (await pipe.WaitAsync(TestHome.CommandTimeout)).AssertSuccess().Output);
     }
 
     private string Broker(string script)
@@ -112,9 +112,9 @@ public sealed class DaemonTests : IAsyncLifetime, IAsyncDisposable
         return program;
     }
 
-    private async Task<CommandResult> StopAsync(params string[] words)
+    private async Task<CommandResult> StopAsync(params string[] arguments)
     {
-        await using ChildProgram stop = _home.Start(["agent", "stop", .. words]);
+        await using ChildProgram stop = _home.Start(["agent", "stop", .. arguments]);
         return await stop.WaitAsync(s_limit);
     }
 }

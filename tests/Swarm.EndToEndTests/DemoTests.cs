@@ -32,7 +32,7 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
         await using ChildProgram demo = Start();
         CommandResult end = await demo.WaitAsync(s_limit);
         output.WriteLine(end.Output);
-        end.Well();
+        end.AssertSuccess();
 
         Assert.Matches("ACTIVITY +# +STATE +AGENT +ATTEMPTS +WAITED +STAGED +RAN", end.Output);
         IEnumerable<string> trained = Enumerable.Range(1, 12).Select(number => $"train model-{number:00}");
@@ -50,7 +50,7 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [RequiresTool("nats-server", "rsync", "ssh", "chattr", "bowtie2", "samtools", "bcftools", "convert")]
-    public async Task Interrupted_in_the_middle_it_leaves_nothing_behind()
+    public async Task An_interrupted_demo_leaves_nothing_behind()
     {
         await using ChildProgram demo = Start();
         await Until.HoldsAsync(
@@ -59,7 +59,7 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
             s_limit,
             "a detector is being trained");
         Assert.False(demo.HasExited, string.Join('\n', [.. demo.Output, .. demo.Error]));
-        Assert.NotEmpty(_home.Residents());
+        Assert.NotEmpty(_home.ProcessIds());
         Signals.InterruptGroup(demo.ProcessId);
 
         Assert.Equal(130, (await demo.WaitAsync(s_limit)).ExitCode);
@@ -80,7 +80,7 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
 
     private void AssertNothingLeft()
     {
-        Assert.Empty(_home.Residents());
+        Assert.Empty(_home.ProcessIds());
         Assert.Empty(Directory.EnumerateFileSystemEntries(TemporaryFolder, "swarm-*"));
     }
 

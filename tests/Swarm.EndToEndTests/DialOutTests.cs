@@ -12,13 +12,13 @@ public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output
     private const string Outside = "10.97.31.1";
     private const string Inside = "10.97.31.2";
 
-    private static readonly string s_space = $"swo{Environment.ProcessId}";
+    private static readonly string s_namespace = $"swo{Environment.ProcessId}";
 
     private readonly TestSwarm _swarm = TestSwarm.Empty(programs, output);
 
     private TestHome Home => _swarm.Home;
 
-    private static string[] Within => ["ip", "netns", "exec", s_space];
+    private static string[] Within => ["ip", "netns", "exec", s_namespace];
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -27,30 +27,30 @@ public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output
     public async ValueTask DisposeAsync()
     {
         await _swarm.DisposeAsync();
-        await LoopDisk.RunAsync("ip", "netns", "del", s_space);
+        await LoopDisk.RunAsync("ip", "netns", "del", s_namespace);
     }
 
     [RequiresTool("nats-server", "ip", "iptables", AsRoot = true)]
-    public async Task Data_goes_to_and_from_an_agent_whose_port_nobody_can_reach()
+    public async Task Data_moves_to_and_from_an_agent_with_an_unreachable_port()
     {
         await MakeHostAsync();
-        (int port, int kept) = (LoopbackPort.Reserve(), LoopbackPort.Reserve());
-        (await Home.RunAsync("ca", "init")).Well();
+        (int port, int relayPort) = (LoopbackPort.Reserve(), LoopbackPort.Reserve());
+        (await Home.RunAsync("ca", "init")).AssertSuccess();
         await EnrolAsync("hub", "--issuer");
-        await _swarm.AddAsToldAsync("hub",
+        await _swarm.AddWithFlagsAsync("hub",
         [
             "--accept-data-loss", "--set", $"listen={Outside}", "--set", $"port={port}",
-            "--set", $"relays.0=far:{kept}",
+            "--set", $"relays.0=far:{relayPort}",
         ]);
         await EnrolAsync("near");
         await EnrolAsync("far");
         await _swarm.AddAsync("near", "--set", $"listen={Outside}");
         await _swarm.AddAsync(
             "far",
-            new AgentPlace(Within, [], []),
-            "--set", $"listen={Inside}", "--set", $"through={Outside}:{port}", "--set", $"advertise={Outside}:{kept}");
-        await _swarm.AgreesOnAsync("hub", "near", "far");
-        await AssertNobodyReachesAsync(int.Parse(File.ReadAllText(Path.Combine(_swarm["far"].StateFolder, "port"))));
+            new AgentLaunchOptions(Within, [], []),
+            "--set", $"listen={Inside}", "--set", $"through={Outside}:{port}", "--set", $"advertise={Outside}:{relayPort}");
+        await _swarm.WaitForCommonViewAsync("hub", "near", "far");
+        await AssertUnreachableAsync(int.Parse(File.ReadAllText(Path.Combine(_swarm["far"].StateFolder, "port"))));
 
         const string Fill = "head -c 3000000 /dev/urandom | tee x | sha256sum > x.sum";
         string id = await _swarm.DispatchAsync(
@@ -61,24 +61,24 @@ public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output
             "--on", "near",
             "--bash", "back", "test $(stat -Lc %s y) = 6000000", "--reads", "near", "--on", "far");
 
-        Assert.Equal("Completed", (await _swarm.EndOfAsync(id, "near")).State);
+        Assert.Equal("Completed", (await _swarm.WaitForEndAsync(id, "near")).State);
     }
 
     private static async Task MakeHostAsync()
     {
-        string link = $"{s_space}v";
-        await LoopDisk.RunAsync("ip", "netns", "add", s_space);
-        await LoopDisk.RunAsync("ip", "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", s_space);
+        string link = $"{s_namespace}v";
+        await LoopDisk.RunAsync("ip", "netns", "add", s_namespace);
+        await LoopDisk.RunAsync("ip", "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", s_namespace);
         await LoopDisk.RunAsync("ip", "addr", "add", $"{Outside}/30", "dev", link);
         await LoopDisk.RunAsync("ip", "link", "set", link, "up");
-        await LoopDisk.RunAsync("ip", "-n", s_space, "addr", "add", $"{Inside}/30", "dev", "eth0");
-        await LoopDisk.RunAsync("ip", "-n", s_space, "link", "set", "eth0", "up");
-        await LoopDisk.RunAsync("ip", "-n", s_space, "link", "set", "lo", "up");
+        await LoopDisk.RunAsync("ip", "-n", s_namespace, "addr", "add", $"{Inside}/30", "dev", "eth0");
+        await LoopDisk.RunAsync("ip", "-n", s_namespace, "link", "set", "eth0", "up");
+        await LoopDisk.RunAsync("ip", "-n", s_namespace, "link", "set", "lo", "up");
         await LoopDisk.RunAsync(
             "ip", [.. Within[1..], "iptables", "-A", "INPUT", "-i", "eth0", "-p", "tcp", "--syn", "-j", "REJECT"]);
     }
 
-    private static async Task AssertNobodyReachesAsync(int port)
+    private static async Task AssertUnreachableAsync(int port)
     {
         using Socket caller = new(SocketType.Stream, ProtocolType.Tcp);
         await Assert.ThrowsAsync<SocketException>(() => caller.ConnectAsync(IPAddress.Parse(Inside), port));
@@ -86,7 +86,7 @@ public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output
 
     private async Task EnrolAsync(string name, params string[] more)
     {
-        string token = (await Home.RunAsync(["ca", "token", "-o", "quiet", "--for", name, .. more])).Well().Output;
-        (await Home.TellAsync(token, "ca", "join", "-")).Well();
+        string token = (await Home.RunAsync(["ca", "token", "-o", "quiet", "--for", name, .. more])).AssertSuccess().Output;
+        (await Home.RunWithInputAsync(token, "ca", "join", "-")).AssertSuccess();
     }
 }

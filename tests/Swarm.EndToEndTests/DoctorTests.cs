@@ -7,14 +7,14 @@ namespace Swarm.EndToEndTests;
 public sealed class DoctorTests
 {
     [Fact]
-    public async Task A_site_owner_is_told_what_is_missing_and_what_to_do()
+    public async Task Missing_tools_are_reported_with_their_remedies()
     {
         await using TestHome home = new();
         await using ChildProgram doctor = home.Start(
             ["agent", "doctor", "--port", "0", "--set", "pilots.by=slurm", "--output", "json"],
             new KeyValuePair<string, string?>("PATH", home.Folder));
-        CommandResult said = await doctor.WaitAsync(TestHome.CommandLimit);
-        Dictionary<string, (string Verdict, string Finding)> checks = said.Json.GetProperty("checks").EnumerateArray()
+        CommandResult result = await doctor.WaitAsync(TestHome.CommandTimeout);
+        Dictionary<string, (string Verdict, string Finding)> checks = result.Json.GetProperty("checks").EnumerateArray()
             .ToDictionary(check => Text(check, "check"), check => (Text(check, "verdict"), Text(check, "finding")));
 
         (string Check, string Verdict, string Remedy)[] expected =
@@ -32,7 +32,7 @@ public sealed class DoctorTests
             Assert.Equal(one.Verdict, checks[one.Check].Verdict);
             Assert.Contains(one.Remedy, checks[one.Check].Finding, StringComparison.Ordinal);
         });
-        Assert.Equal(78, said.ExitCode);
+        Assert.Equal(78, result.ExitCode);
     }
 
     [Fact]
@@ -49,10 +49,10 @@ public sealed class DoctorTests
         await using ChildProgram doctor = home.Start(
             ["agent", "doctor", "--port", "0", "--output", "json"],
             new KeyValuePair<string, string?>("PATH", home.Folder));
-        CommandResult said = await doctor.WaitAsync(TestHome.CommandLimit);
+        CommandResult result = await doctor.WaitAsync(TestHome.CommandTimeout);
 
         JsonElement found = Assert.Single(
-            said.Json.GetProperty("checks").EnumerateArray(),
+            result.Json.GetProperty("checks").EnumerateArray(),
             check => Text(check, "check") is "podman" or "apptainer");
         Assert.Equal(
             ("apptainer", "ok", "apptainer 1.4.5"),
@@ -60,7 +60,7 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    public async Task The_plugins_that_a_site_brings_are_looked_at_too()
+    public async Task Site_plugins_are_checked_too()
     {
         await using TestHome home = new();
         string greet = home.File("greet", """
@@ -75,14 +75,14 @@ public sealed class DoctorTests
         string silent = home.File("silent", "#!/bin/sh\necho no beam >&2; exit 3\n");
         File.SetUnixFileMode(silent, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         string[] plugins = ["shell", greet, silent, home.File("missing"), "shel"];
-        CommandResult said = await home.RunAsync(
+        CommandResult result = await home.RunAsync(
         [
             "agent", "doctor", "--port", "0", "--output", "json",
             .. plugins.SelectMany((plugin, i) => new[] { "--set", $"plugins.{i}={plugin}" }),
         ]);
         (string, string, string)[] checks =
         [
-            .. said.Json.GetProperty("checks").EnumerateArray()
+            .. result.Json.GetProperty("checks").EnumerateArray()
                 .Select(check => (Text(check, "check"), Text(check, "verdict"), Text(check, "finding")))
                 .Where(check => check.Item1.StartsWith("plugin ", StringComparison.Ordinal)),
         ];

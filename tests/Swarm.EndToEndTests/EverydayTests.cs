@@ -27,7 +27,7 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
             return await run.WaitAsync(s_limit);
         }
 
-        CommandResult plan = (await RunAsync("--dry-run", "--agnet", "b")).Well();
+        CommandResult plan = (await RunAsync("--dry-run", "--agnet", "b")).AssertSuccess();
         Assert.Contains("gc-s3", plan.Output, StringComparison.Ordinal);
         Assert.Contains("Did you mean '--agent'?", plan.Error, StringComparison.Ordinal);
         Assert.Empty((await swarm.JsonAsync("campaign", "list")).EnumerateArray());
@@ -36,18 +36,18 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
         File.Move(swarm.Home.File("reads/s2.fa"), swarm.Home.File("s2.fa"));
         Directory.CreateDirectory(swarm.Home.File("reads/s2.fa"));
         swarm.Home.File("reads/s2.fa/x", "");
-        string first = (await RunAsync("--detach")).Well().Output.Trim();
+        string first = (await RunAsync("--detach")).AssertSuccess().Output.Trim();
         CommandResult failed = await swarm.RunAsync("campaign", "watch", first);
         Assert.Equal(1, failed.ExitCode);
         Assert.Contains("'gc-s2' failed on a", failed.Output, StringComparison.Ordinal);
         Assert.Contains($"swarm activity logs {first}/gc-s2", failed.Output, StringComparison.Ordinal);
-        Assert.Equal("gc-s2", (await swarm.RunAsync("activity", "list", "--failed", "-o", "quiet")).Well().Output);
+        Assert.Equal("gc-s2", (await swarm.RunAsync("activity", "list", "--failed", "-o", "quiet")).AssertSuccess().Output);
         Assert.StartsWith(
-            "[gc-s2] ", (await swarm.RunAsync("campaign", "logs", "--failed")).Well().Output, StringComparison.Ordinal);
+            "[gc-s2] ", (await swarm.RunAsync("campaign", "logs", "--failed")).AssertSuccess().Output, StringComparison.Ordinal);
 
         Directory.Delete(swarm.Home.File("reads/s2.fa"), recursive: true);
         File.Move(swarm.Home.File("s2.fa"), swarm.Home.File("reads/s2.fa"));
-        Assert.Contains("4 done (2 reused)", (await RunAsync("--resume", "--results", "out")).Well().Output,
+        Assert.Contains("4 done (2 reused)", (await RunAsync("--resume", "--results", "out")).AssertSuccess().Output,
             StringComparison.Ordinal);
 
         Assert.Equal(
@@ -60,20 +60,20 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
                 .Select(row => row.GetProperty("activity").GetString()));
         Assert.Contains(
             $"the result of campaign {first} was not reused",
-            (await swarm.RunAsync("activity", "explain", "gc-s2")).Well().Output,
+            (await swarm.RunAsync("activity", "explain", "gc-s2")).AssertSuccess().Output,
             StringComparison.Ordinal);
         JsonElement listed = Assert.Single((await swarm.JsonAsync("data", "ls")).EnumerateArray());
         Assert.EndsWith("/table/gc-content.tsv", listed.GetProperty("reference").GetString(), StringComparison.Ordinal);
-        (await swarm.RunAsync("data", "get", "last", "all", "--all")).Well();
+        (await swarm.RunAsync("data", "get", "last", "all", "--all")).AssertSuccess();
         Assert.Equal(4, Directory.GetFiles(swarm.Home.File("all"), "*", SearchOption.AllDirectories).Length);
 
         string second = await swarm.DispatchAsync(
-            "a", "cancel", "--bash", "slow", $"echo started; {swarm.Testify}; {swarm.WaitFor("never")}",
+            "a", "cancel", "--bash", "slow", $"echo started; {swarm.RecordExecution}; {swarm.WaitFor("never")}",
             "--writes", "x",
             "--bash", "child", "true", "--reads", "slow", "--bash", "other", "echo fine");
         await using ChildProgram logs = swarm.Home.Start(["campaign", "logs", second, "--follow"]);
-        await swarm.RunsOfAsync("slow", 1);
-        (await swarm.RunAsync("activity", "cancel", $"{second}/slow")).Well();
+        await swarm.WaitForRunsAsync("slow", 1);
+        (await swarm.RunAsync("activity", "cancel", $"{second}/slow")).AssertSuccess();
         Assert.Contains("[other] fine", (await logs.WaitAsync(s_limit)).Output, StringComparison.Ordinal);
         Assert.Equal(
             ["Canceled", "Skipped", "Completed"],

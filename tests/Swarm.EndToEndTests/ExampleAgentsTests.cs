@@ -15,7 +15,7 @@ public sealed partial class ExampleAgentsTests(TestPrograms programs, ITestOutpu
         [.. Directory.EnumerateFiles(Folder, "*.yaml").Select(file => Path.GetFileName(file)).Order()];
 
     [RequiresTool("nats-server")]
-    public async Task The_three_of_the_readme_are_a_swarm_and_each_of_them_works()
+    public async Task The_three_agents_of_the_readme_form_a_swarm_and_each_runs_work()
     {
         await using TestSwarm swarm = await StartAsync("instrument", "hpc", "repository");
         Dictionary<string, JsonElement> agents = (await swarm.JsonAsync("agent", "list", "--agent", "repository"))
@@ -24,27 +24,27 @@ public sealed partial class ExampleAgentsTests(TestPrograms programs, ITestOutpu
 
         string id = await swarm.DispatchAsync(
             "hpc", "examples",
-            "--bash", "a", $"{swarm.Testify}; echo one > one.txt", "--writes", "one.txt", "--on", "tag:instrument",
-            "--bash", "b", $"{swarm.Testify}; cat one.txt > two.txt", "--reads", "a", "--writes", "two.txt",
+            "--bash", "a", $"{swarm.RecordExecution}; echo one > one.txt", "--writes", "one.txt", "--on", "tag:instrument",
+            "--bash", "b", $"{swarm.RecordExecution}; cat one.txt > two.txt", "--reads", "a", "--writes", "two.txt",
             "--on", "hpc",
-            "--bash", "c", $"{swarm.Testify}; cat two.txt", "--reads", "b", "--on", "tag:archive");
-        CampaignFacts facts = await swarm.EndOfAsync(id, "instrument");
+            "--bash", "c", $"{swarm.RecordExecution}; cat two.txt", "--reads", "b", "--on", "tag:archive");
+        CampaignJson facts = await swarm.WaitForEndAsync(id, "instrument");
         Assert.True(facts.State == "Completed", $"{facts.State}: {facts.RootCause}");
-        Assert.Equal(["a 1 instrument", "b 1 hpc", "c 1 repository"], swarm.Testimonies());
+        Assert.Equal(["a 1 instrument", "b 1 hpc", "c 1 repository"], swarm.Executions());
     }
 
     [RequiresTool("nats-server")]
-    public async Task The_one_at_the_edge_joins_and_works()
+    public async Task The_edge_agent_joins_and_runs_work()
     {
         await using TestSwarm swarm = await StartAsync("instrument", "edge");
-        string id = await swarm.DispatchAsync("instrument", "edge", "--bash", "e", swarm.Testify, "--on", "tag:camera");
-        Assert.Equal("Completed", (await swarm.EndOfAsync(id, "edge")).State);
-        Assert.Equal(["e 1 edge"], swarm.Testimonies());
+        string id = await swarm.DispatchAsync("instrument", "edge", "--bash", "e", swarm.RecordExecution, "--on", "tag:camera");
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "edge")).State);
+        Assert.Equal(["e 1 edge"], swarm.Executions());
     }
 
     [Theory]
     [MemberData(nameof(Files))]
-    public async Task What_is_commented_out_is_known_too(string name)
+    public async Task Commented_out_settings_are_valid(string name)
     {
         await using TestHome home = new();
         string text = File.ReadAllText(Path.Combine(Folder, name));

@@ -14,16 +14,16 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
         string id = await DispatchGatedAsync(swarm, "killed");
-        string doomed = await swarm.RunsOfAsync("work", 1);
-        string witness = swarm.Agents.First(agent => agent.Name != doomed).Name;
-        await swarm.KnownToAsync(id, witness);
-        CampaignWatcher watcher = swarm.Watch(id, witness);
-        await swarm[doomed].KillAsync();
+        string victim = await swarm.WaitForRunsAsync("work", 1);
+        string observer = swarm.Agents.First(agent => agent.Name != victim).Name;
+        await swarm.WaitUntilKnownAsync(id, observer);
+        CampaignWatcher watcher = swarm.Watch(id, observer);
+        await swarm[victim].KillAsync();
 
-        string heir = await swarm.RunsOfAsync("work", 2);
-        Assert.NotEqual(doomed, heir);
+        string successor = await swarm.WaitForRunsAsync("work", 2);
+        Assert.NotEqual(victim, successor);
         swarm.Open("go");
-        await AssertCommittedOnceAsync(swarm, id, watcher, heir, attempt: 2);
+        await AssertCommittedOnceAsync(swarm, id, watcher, successor, attempt: 2);
     }
 
     [RequiresTool("nats-server")]
@@ -31,17 +31,17 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
         string id = await DispatchGatedAsync(swarm, "frozen");
-        TestAgent zombie = swarm[await swarm.RunsOfAsync("work", 1)];
-        string witness = swarm.Agents.First(agent => agent != zombie).Name;
-        await swarm.KnownToAsync(id, witness);
-        CampaignWatcher watcher = swarm.Watch(id, witness);
+        TestAgent zombie = swarm[await swarm.WaitForRunsAsync("work", 1)];
+        string observer = swarm.Agents.First(agent => agent != zombie).Name;
+        await swarm.WaitUntilKnownAsync(id, observer);
+        CampaignWatcher watcher = swarm.Watch(id, observer);
         Signals.Stop(zombie.ProcessId);
-        string heir = await swarm.RunsOfAsync("work", 2);
+        string successor = await swarm.WaitForRunsAsync("work", 2);
         swarm.Open("go");
-        await watcher.EndAsync(s_limit);
+        await watcher.WaitForExitAsync(s_limit);
         Signals.Continue(zombie.ProcessId);
 
-        await AssertZombieLeftNothingAsync(swarm, id, watcher, zombie, heir);
+        await AssertZombieLeftNothingAsync(swarm, id, watcher, zombie, successor);
 
         // It either learns first that its program exited, or that it was removed from the view.
         Assert.Contains(
@@ -51,76 +51,76 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
     }
 
     [RequiresTool("nats-server", "iptables", "ss", AsRoot = true)]
-    public async Task Fault_2_a_late_result_that_reaches_the_log_is_refused_there_by_everybody()
+    public async Task Fault_2_a_late_result_that_reaches_the_log_is_refused_by_every_agent()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
         string id = await DispatchGatedAsync(swarm, "deaf");
-        TestAgent zombie = swarm[await swarm.RunsOfAsync("work", 1)];
+        TestAgent zombie = swarm[await swarm.WaitForRunsAsync("work", 1)];
         TestAgent[] others = [.. swarm.Agents.Where(agent => agent != zombie)];
-        await swarm.KnownToAsync(id, others[0].Name);
+        await swarm.WaitUntilKnownAsync(id, others[0].Name);
         CampaignWatcher watcher = swarm.Watch(id, others[0].Name);
-        string heir;
-        await using (await Deafness.OfAsync(zombie.ProcessId, swarm.Founder.BrokerPort))
+        string successor;
+        await using (await InboundPacketDrop.DropDataAsync(zombie.ProcessId, swarm.Founder.BrokerPort))
         {
             // It does not learn that it was removed, so it appends its result.
             Signals.Stop(zombie.ProcessId);
-            heir = await swarm.RunsOfAsync("work", 2);
+            successor = await swarm.WaitForRunsAsync("work", 2);
             swarm.Open("go");
-            await watcher.EndAsync(s_limit);
+            await watcher.WaitForExitAsync(s_limit);
             Signals.Continue(zombie.ProcessId);
             foreach (TestAgent other in others)
             {
-                await other.SaysAsync($"the result of {id}/0, attempt 1, came too late and was refused (StaleFence)");
+                await other.WaitForLogAsync($"the result of {id}/0, attempt 1, came too late and was refused (StaleFence)");
             }
         }
 
-        await AssertZombieLeftNothingAsync(swarm, id, watcher, zombie, heir);
+        await AssertZombieLeftNothingAsync(swarm, id, watcher, zombie, successor);
     }
 
     [RequiresTool("nats-server")]
     public async Task Fault_3_the_broker_is_killed_and_nothing_acknowledged_is_lost()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
-        string before = await swarm.DispatchAsync("b", "before", "--bash", "done", swarm.Testify);
-        Assert.Equal("Completed", (await swarm.EndOfAsync(before, "b")).State);
+        string before = await swarm.DispatchAsync("b", "before", "--bash", "done", swarm.RecordExecution);
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(before, "b")).State);
         string id = await DispatchGatedAsync(swarm, "brokerless");
-        await swarm.RunsOfAsync("work", 1);
-        await swarm.KnownToAsync(id, "c");
+        await swarm.WaitForRunsAsync("work", 1);
+        await swarm.WaitUntilKnownAsync(id, "c");
         CampaignWatcher watcher = swarm.Watch(id, "c");
         int broker = swarm.Founder.BrokerProcessId;
         Signals.Kill(broker);
         swarm.Open("go");
 
-        (await watcher.EndAsync(s_limit)).Well();
+        (await watcher.WaitForExitAsync(s_limit)).AssertSuccess();
         Assert.NotEqual(broker, swarm.Founder.BrokerProcessId);
-        Assert.Single(swarm.Testimonies(), line => line.StartsWith("work ", StringComparison.Ordinal));
-        Assert.Equal("Completed", (await swarm.EndOfAsync(before, "c")).State);
-        string after = await swarm.DispatchAsync("c", "after", "--bash", "later", swarm.Testify);
-        Assert.Equal("Completed", (await swarm.EndOfAsync(after, "a")).State);
+        Assert.Single(swarm.Executions(), line => line.StartsWith("work ", StringComparison.Ordinal));
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(before, "c")).State);
+        string after = await swarm.DispatchAsync("c", "after", "--bash", "later", swarm.RecordExecution);
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(after, "a")).State);
     }
 
     [RequiresTool("nats-server")]
-    public async Task Fault_4_the_accepting_agent_is_killed_and_the_watch_goes_on_without_a_gap()
+    public async Task Fault_4_the_accepting_agent_is_killed_and_the_watch_resumes_without_a_gap()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
         string id = await swarm.DispatchAsync(
             "b", "orphan",
-            "--bash", "first", swarm.Testify, "--on", "c",
-            "--bash", "work", $"{swarm.Testify}; {swarm.WaitFor("go")}", "--after", "first", "--on", "c");
+            "--bash", "first", swarm.RecordExecution, "--on", "c",
+            "--bash", "work", $"{swarm.RecordExecution}; {swarm.WaitFor("go")}", "--after", "first", "--on", "c");
         CampaignWatcher watcher = swarm.Watch(id, "b");
-        await watcher.SeesAsync(
+        await watcher.WaitForChangeAsync(
             change => change.Activity == "work" && change.State == "Running", s_limit, "the work runs");
         long last = watcher.Changes[^1].Number;
         await swarm["b"].KillAsync();
         CampaignWatcher resumed = swarm.Watch(id, "c", last);
         swarm.Open("go");
 
-        (await resumed.EndAsync(s_limit)).Well();
+        (await resumed.WaitForExitAsync(s_limit)).AssertSuccess();
         Assert.Equal(
             Enumerable.Range(1, resumed.Changes.Count).Select(n => last + n),
             resumed.Changes.Select(change => change.Number));
-        Assert.Equal("Completed", (await swarm.EndOfAsync(id, "a")).State);
-        Assert.Equal(2, swarm.Testimonies().Count);
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "a")).State);
+        Assert.Equal(2, swarm.Executions().Count);
     }
 
     [RequiresTool("nats-server")]
@@ -129,21 +129,21 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
         string id = await swarm.DispatchAsync(
             "a", "failing",
-            "--bash", "bad", $"{swarm.Testify}; echo the beam is lost >&2; exit 3", "--retry", "2",
+            "--bash", "bad", $"{swarm.RecordExecution}; echo the beam is lost >&2; exit 3", "--retry", "2",
             "--noop", "child", "--after", "bad",
             "--noop", "grandchild", "--after", "child",
-            "--bash", "free", swarm.Testify);
+            "--bash", "free", swarm.RecordExecution);
         CampaignWatcher watcher = swarm.Watch(id, "a");
-        Assert.Equal(1, (await watcher.EndAsync(s_limit)).ExitCode);
+        Assert.Equal(1, (await watcher.WaitForExitAsync(s_limit)).ExitCode);
 
-        CampaignFacts facts = await swarm.EndOfAsync(id, "b");
+        CampaignJson facts = await swarm.WaitForEndAsync(id, "b");
         Assert.Equal(
             ["Failed", "Skipped", "Skipped", "Completed"],
             new[] { "bad", "child", "grandchild", "free" }.Select(facts.StateOf));
         Assert.Equal("ExitCode", facts.CodeOf("bad"));
         Assert.Contains("bad", facts.RootCause, StringComparison.Ordinal);
         Assert.Contains("the beam is lost", facts.RootCause, StringComparison.Ordinal);
-        string[] runs = [.. swarm.Testimonies().Where(line => line.StartsWith("bad ", StringComparison.Ordinal))];
+        string[] runs = [.. swarm.Executions().Where(line => line.StartsWith("bad ", StringComparison.Ordinal))];
         Assert.Equal(3, runs.Length);
         Assert.Equal(3, runs.Select(line => line.Split(' ')[2]).Distinct().Count());
     }
@@ -154,44 +154,44 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a");
         await swarm.AddAsync("b", "--set", "tags.0=maker");
         await swarm.AddAsync("c", "--set", "tags.0=maker");
-        await swarm.AgreesOnAsync("a", "b", "c");
+        await swarm.WaitForCommonViewAsync("a", "b", "c");
         string id = await swarm.DispatchAsync(
             "a", "holder",
-            "--bash", "make", $"{swarm.Testify}; echo made > made.txt", "--writes", "made.txt", "--on", "tag:maker",
-            "--bash", "gate", $"{swarm.Testify}; {swarm.WaitFor("go")}", "--on", "a",
-            "--bash", "use", $"{swarm.Testify}; cat made.txt", "--reads", "make", "--after", "gate", "--on", "a");
+            "--bash", "make", $"{swarm.RecordExecution}; echo made > made.txt", "--writes", "made.txt", "--on", "tag:maker",
+            "--bash", "gate", $"{swarm.RecordExecution}; {swarm.WaitFor("go")}", "--on", "a",
+            "--bash", "use", $"{swarm.RecordExecution}; cat made.txt", "--reads", "make", "--after", "gate", "--on", "a");
         CampaignWatcher watcher = swarm.Watch(id, "a");
-        ChangeFacts made = await watcher.SeesAsync(
+        ChangeJson made = await watcher.WaitForChangeAsync(
             change => change.Activity == "make" && change.State == "Completed", s_limit, "the output is made");
-        await swarm.RunsOfAsync("gate", 1);
+        await swarm.WaitForRunsAsync("gate", 1);
         await swarm[made.Agent].KillAsync();
         swarm.Open("go");
-        (await watcher.EndAsync(s_limit)).Well();
-        Assert.Equal("Completed", (await swarm.EndOfAsync(id, "a")).StateOf("use"));
-        Assert.Equal(2, swarm.Testimonies().Count(line => line.StartsWith("make ", StringComparison.Ordinal)));
+        (await watcher.WaitForExitAsync(s_limit)).AssertSuccess();
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "a")).StateOf("use"));
+        Assert.Equal(2, swarm.Executions().Count(line => line.StartsWith("make ", StringComparison.Ordinal)));
     }
 
     private static Task<string> DispatchGatedAsync(TestSwarm swarm, string name) => swarm.DispatchAsync(
         "a", name,
-        "--bash", "work", $"{swarm.Testify}; {swarm.WaitFor("go")}; echo $SWARM_AGENT > by.txt", "--writes", "by.txt",
-        "--bash", "next", $"{swarm.Testify}; cat by.txt", "--reads", "work");
+        "--bash", "work", $"{swarm.RecordExecution}; {swarm.WaitFor("go")}; echo $SWARM_AGENT > by.txt", "--writes", "by.txt",
+        "--bash", "next", $"{swarm.RecordExecution}; cat by.txt", "--reads", "work");
 
     private static async Task AssertZombieLeftNothingAsync(
-        TestSwarm swarm, string id, CampaignWatcher watcher, TestAgent zombie, string heir)
+        TestSwarm swarm, string id, CampaignWatcher watcher, TestAgent zombie, string successor)
     {
-        Assert.NotEqual(zombie.Name, heir);
-        await swarm.AgreesOnAsync([.. swarm.Agents.Select(agent => agent.Name)]);
-        await AssertCommittedOnceAsync(swarm, id, watcher, heir, attempt: 2);
+        Assert.NotEqual(zombie.Name, successor);
+        await swarm.WaitForCommonViewAsync([.. swarm.Agents.Select(agent => agent.Name)]);
+        await AssertCommittedOnceAsync(swarm, id, watcher, successor, attempt: 2);
 
         JsonElement places = await swarm.JsonAsync("data", "locate", $"{id}/work", "--agent", zombie.Name);
         JsonElement file = Assert.Single(places.EnumerateArray());
         Assert.DoesNotContain(
             zombie.Name, file.GetProperty("agents").EnumerateArray().Select(agent => agent.GetString()));
-        (await swarm.RunAsync("data", "get", $"{id}/work", swarm.Home.File("by.txt"), "--agent", zombie.Name)).Well();
-        Assert.Equal($"{heir}\n", File.ReadAllText(swarm.Home.File("by.txt")));
+        (await swarm.RunAsync("data", "get", $"{id}/work", swarm.Home.File("by.txt"), "--agent", zombie.Name)).AssertSuccess();
+        Assert.Equal($"{successor}\n", File.ReadAllText(swarm.Home.File("by.txt")));
 
         string shown = Path.Combine("data", "campaigns", id);
-        Assert.True(Directory.Exists(Path.Combine(swarm[heir].StateFolder, shown)));
+        Assert.True(Directory.Exists(Path.Combine(swarm[successor].StateFolder, shown)));
         Assert.False(Directory.Exists(Path.Combine(zombie.StateFolder, shown)), "the zombie shows what it made");
         string runs = Path.Combine(zombie.StateFolder, "data", ".swarm", "runs", id);
         await Until.HoldsAsync(
@@ -199,15 +199,15 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
     }
 
     private static async Task AssertCommittedOnceAsync(
-        TestSwarm swarm, string id, CampaignWatcher watcher, string heir, long attempt)
+        TestSwarm swarm, string id, CampaignWatcher watcher, string successor, long attempt)
     {
-        (await watcher.EndAsync(s_limit)).Well();
-        ChangeFacts committed = Assert.Single(
+        (await watcher.WaitForExitAsync(s_limit)).AssertSuccess();
+        ChangeJson committed = Assert.Single(
             watcher.Changes, change => change.Activity == "work" && change.State == "Completed");
-        Assert.Equal((heir, attempt), (committed.Agent, committed.Attempt));
-        Assert.Equal(2, swarm.Testimonies().Count(line => line.StartsWith("work ", StringComparison.Ordinal)));
-        CampaignFacts facts = await swarm.EndOfAsync(id, heir);
+        Assert.Equal((successor, attempt), (committed.Agent, committed.Attempt));
+        Assert.Equal(2, swarm.Executions().Count(line => line.StartsWith("work ", StringComparison.Ordinal)));
+        CampaignJson facts = await swarm.WaitForEndAsync(id, successor);
         Assert.Equal("Completed", facts.State);
-        Assert.Equal(heir, facts.AgentOf("work"));
+        Assert.Equal(successor, facts.AgentOf("work"));
     }
 }

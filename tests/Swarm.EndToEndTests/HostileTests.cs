@@ -16,15 +16,15 @@ public sealed class HostileTests(TestPrograms programs, ITestOutputHelper output
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
 
     [RequiresTool("nats-server")]
-    public async Task Bad_messages_on_all_doors_are_dropped_counted_and_named_while_work_goes_on()
+    public async Task Bad_messages_on_all_endpoints_are_dropped_counted_and_logged_while_work_continues()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c", "evil");
         using HostileMember evil = await HostileMember.TakeOverAsync(swarm, swarm["evil"], new Random(Seed));
         using CancellationTokenSource limit = new(s_limit);
         Task attack = evil.AttackAsync(Messages, limit.Token);
         string id = await swarm.DispatchAsync("a", ["work", .. Enumerable.Range(0, Activities).SelectMany(number =>
-            new[] { "--bash", $"t{number}", $"{swarm.Testify}; sleep 0.1" })]);
-        CampaignFacts facts = await swarm.EndOfAsync(id, "b");
+            new[] { "--bash", $"t{number}", $"{swarm.RecordExecution}; sleep 0.1" })]);
+        CampaignJson facts = await swarm.WaitForEndAsync(id, "b");
         await attack;
 
         Assert.True(facts.State == "Completed", $"{facts.State}: {facts.RootCause}");
@@ -50,35 +50,35 @@ public sealed class HostileTests(TestPrograms programs, ITestOutputHelper output
             Assert.True(faults.Length == 0, string.Join('\n', faults));
         }
 
-        foreach ((string answer, long count) in evil.Answers)
+        foreach ((string answer, long count) in evil.Responses)
         {
             output.WriteLine($"{count} × {answer}");
         }
     }
 
     [RequiresTool("nats-server")]
-    public async Task Votes_signed_for_elsewhere_are_dropped_and_two_for_one_slot_bar_until_a_pardon()
+    public async Task Votes_for_another_swarm_or_epoch_are_dropped_and_equivocation_bans_until_a_pardon()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c", "evil");
         using HostileMember evil = await HostileMember.TakeOverAsync(swarm, swarm["evil"], new Random(Seed));
         using CancellationTokenSource limit = new(s_limit);
 
         // One frame, because a pause would remove it from the view, and votes of a past epoch cause no ban.
-        await evil.SayAsync(
+        await evil.BroadcastAsync(
             Enumerable.Range(0, Misplaced).Select(number =>
-                number % 2 == 0 ? evil.Words.VoteOfAnotherSwarm() : evil.Words.VoteOfAnotherEpoch())
-                .Concat(Enumerable.Range(0, Slots).SelectMany(slot => evil.Words.Equivocate(slot))),
+                number % 2 == 0 ? evil.Messages.VoteOfAnotherSwarm() : evil.Messages.VoteOfAnotherEpoch())
+                .Concat(Enumerable.Range(0, Slots).SelectMany(slot => evil.Messages.Equivocate(slot))),
             limit.Token);
         foreach (string name in new[] { "a", "b", "c" })
         {
             // The count is logged at each power of two, so this line shows that all were dropped.
-            await swarm[name].SaysAsync($"a VoteCast with an invalid signature ({Misplaced} so far)");
+            await swarm[name].WaitForLogAsync($"a VoteCast with an invalid signature ({Misplaced} so far)");
         }
 
         // The votes signed for this swarm and epoch are valid, and they prove the equivocation.
         foreach (string name in new[] { "a", "b", "c" })
         {
-            await swarm[name].SaysAsync("signed two different votes");
+            await swarm[name].WaitForLogAsync("signed two different votes");
         }
 
         // It stops sending and is removed from the view. The ban stays listed.
@@ -93,7 +93,7 @@ public sealed class HostileTests(TestPrograms programs, ITestOutputHelper output
         await Until.HoldsAsync(
             async () => (await EntryAsync()).GetProperty("observers").GetArrayLength() > 0, s_limit, "evil is in");
         await ListsAsync("barred");
-        (await swarm.RunAsync("agent", "pardon", "evil", "--agent", "b")).Well();
+        (await swarm.RunAsync("agent", "pardon", "evil", "--agent", "b")).AssertSuccess();
         await ListsAsync("member");
 
         async Task<JsonElement> EntryAsync() => (await swarm.JsonAsync("agent", "list", "--agent", "a"))

@@ -18,7 +18,7 @@ public sealed class HttpsTests(TestPrograms programs, ITestOutputHelper output)
     public void Dispose() => _listener.Dispose();
 
     [RequiresTool("nats-server")]
-    public async Task An_agent_trusts_the_authority_it_is_told_and_is_not_led_from_https_to_http()
+    public async Task An_agent_trusts_the_configured_CA_and_refuses_a_redirect_from_https_to_http()
     {
         using X509Certificate2 certificate = MakeCertificate();
         _listener.Start();
@@ -26,15 +26,15 @@ public sealed class HttpsTests(TestPrograms programs, ITestOutputHelper output)
         Task serving = ServeAsync(certificate);
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         string trusted = swarm.Home.File("trusted.pem", certificate.ExportCertificatePem());
-        await swarm.AddAsync("solo", new AgentPlace([], [new("SSL_CERT_FILE", trusted)], []));
-        await swarm.AgreesOnAsync("solo");
+        await swarm.AddAsync("solo", new AgentLaunchOptions([], [new("SSL_CERT_FILE", trusted)], []));
+        await swarm.WaitForCommonViewAsync("solo");
 
         string id = await swarm.DispatchAsync(
             "solo", "safe", "--bash", "use", "test $(cat x) = safe", "--reads", $"{site}/x");
-        Assert.Equal("Completed", (await swarm.EndOfAsync(id, "solo")).State);
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "solo")).State);
 
         await swarm.DispatchAsync("solo", "led-away", "--bash", "use", "cat away", "--reads", $"{site}/away");
-        await swarm.Founder.SaysAsync("is redirected to http://127.0.0.1, which is less safe");
+        await swarm.Founder.WaitForLogAsync("is redirected to http://127.0.0.1, which is less safe");
 
         _listener.Stop();
         await serving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

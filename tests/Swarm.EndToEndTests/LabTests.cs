@@ -17,7 +17,7 @@ public sealed class LabTests : IAsyncLifetime, IAsyncDisposable
             "sites.csv",
             "site,Oslo,Lima,Perth,Rome\nOslo,0,60,80,60\nLima,60,0,70,75\nPerth,80,70,0,65\nRome,60,75,65,0\n");
         await using ChildProgram start = _home.Start(["lab", "start", sites, "--output", "json"]);
-        Losses = (await start.WaitAsync(s_limit)).Well().Json.GetProperty("losses").GetString()!;
+        Losses = (await start.WaitAsync(s_limit)).AssertSuccess().Json.GetProperty("losses").GetString()!;
     }
 
     private string Losses { get; set; } = "";
@@ -27,7 +27,7 @@ public sealed class LabTests : IAsyncLifetime, IAsyncDisposable
     async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
 
     [RequiresTool("nats-server")]
-    public async Task They_measure_the_matrix_lose_whom_it_silences_and_leave_nothing()
+    public async Task Agents_measure_the_matrix_remove_a_silenced_member_and_leave_nothing_behind()
     {
         Assert.Contains("lima", (await JsonAsync("agent", "status", "lima-1")).GetProperty("lab").GetString());
         JsonElement rings = default;
@@ -54,11 +54,11 @@ public sealed class LabTests : IAsyncLifetime, IAsyncDisposable
             "the silenced agent is removed from the view");
 
         await using ChildProgram stop = _home.Start(["lab", "stop", "--output", "quiet"]);
-        Assert.Equal(s_agents, (await stop.WaitAsync(s_limit)).Well().Output.Trim().Split('\n'));
-        Assert.Empty(_home.Residents());
+        Assert.Equal(s_agents, (await stop.WaitAsync(s_limit)).AssertSuccess().Output.Trim().Split('\n'));
+        Assert.Empty(_home.ProcessIds());
         Assert.Empty(Directory.EnumerateFileSystemEntries(Path.Combine(_home.Folder, "state", "swarm")));
     }
 
-    private async Task<JsonElement> JsonAsync(params string[] words) =>
-        (await _home.RunAsync([.. words, "--output", "json"])).Well().Json;
+    private async Task<JsonElement> JsonAsync(params string[] arguments) =>
+        (await _home.RunAsync([.. arguments, "--output", "json"])).AssertSuccess().Json;
 }

@@ -34,11 +34,11 @@ public sealed class LocalAgentTests : IAsyncLifetime
             new("SWARM_AGENT", "absent"), new("SWARM_NAME", "other"), new("SWARM_STATE", Home.File("other")),
             new("SWARM_FABRIC__ROOT", Home.File("other")),
         ]);
-        (await RunAsync("ca", "init")).Well();
+        (await RunAsync("ca", "init")).AssertSuccess();
 
-        (await RunAsync("campaign", "run", Campaign("first", 0), "--local")).Well();
+        (await RunAsync("campaign", "run", Campaign("first", 0), "--local")).AssertSuccess();
 
-        Assert.Empty(Home.Residents());
+        Assert.Empty(Home.ProcessIds());
         Assert.False(Directory.Exists(Home.File("other")));
         Assert.Equal(
             UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, File.GetUnixFileMode(State));
@@ -46,15 +46,15 @@ public sealed class LocalAgentTests : IAsyncLifetime
         // Another program may take the broker's port while the agent is stopped.
         using TcpListener squatter = new(IPAddress.Loopback, int.Parse(File.ReadAllText($"{State}/broker/port")));
         squatter.Start();
-        (await RunAsync("data", "get", "first/work", Home.File("result"), "--local")).Well();
+        (await RunAsync("data", "get", "first/work", Home.File("result"), "--local")).AssertSuccess();
         Assert.Equal(50, new FileInfo(Home.File("result")).Length);
-        (await RunAsync("campaign", "show", "frist", "--local")).Refused(4, "'swarm campaign list --local'");
-        (await RunAsync("agent", "status", "--local")).Refused(3, "not running", State);
-        Assert.Empty(Home.Residents());
+        (await RunAsync("campaign", "show", "frist", "--local")).AssertRefused(4, "'swarm campaign list --local'");
+        (await RunAsync("agent", "status", "--local")).AssertRefused(3, "not running", State);
+        Assert.Empty(Home.ProcessIds());
     }
 
     [RequiresTool("nats-server")]
-    public async Task Concurrent_runs_share_one_agent_that_discovery_misses_and_a_detached_campaign_keeps()
+    public async Task Concurrent_runs_share_one_hidden_agent_that_a_detached_campaign_keeps_running()
     {
         await using ChildProgram slow = Start("campaign", "run", Campaign("slow", 3600), "--local", "--id", "slow-1");
         CommandResult[] quick = await Task.WhenAll(Enumerable.Range(0, 2).Select(
@@ -62,9 +62,9 @@ public sealed class LocalAgentTests : IAsyncLifetime
         await HasStartedAsync(slow);
         int agent = await AgentProcessAsync();
 
-        Assert.All(quick, run => run.Well());
-        (await RunAsync("campaign", "list")).Refused(3, "No agent runs", "--local");
-        (await RunAsync("campaign", "list", "--agent", "localhost")).Refused(3, "No agent answers");
+        Assert.All(quick, run => run.AssertSuccess());
+        (await RunAsync("campaign", "list")).AssertRefused(3, "No agent runs", "--local");
+        (await RunAsync("campaign", "list", "--agent", "localhost")).AssertRefused(3, "No agent answers");
 
         Signals.Interrupt(slow.ProcessId);
         CommandResult detached = await slow.WaitAsync(s_limit);
@@ -72,12 +72,12 @@ public sealed class LocalAgentTests : IAsyncLifetime
         Assert.Contains("swarm campaign cancel slow-1 --local", detached.Error, StringComparison.Ordinal);
         Assert.Contains("keeps running for campaign slow-1", detached.Error, StringComparison.Ordinal);
 
-        JsonElement all = (await RunAsync("campaign", "list", "--local", "-o", "json")).Well().Json;
+        JsonElement all = (await RunAsync("campaign", "list", "--local", "-o", "json")).AssertSuccess().Json;
         Assert.Equal(
             ["quick0 Completed", "quick1 Completed", "slow Running"],
             all.EnumerateArray().Select(one => $"{one.GetProperty("name")} {one.GetProperty("state")}").Order());
         Assert.Equal(agent, await AgentProcessAsync());
-        (await RunAsync("campaign", "cancel", "slow-1", "--local")).Well();
+        (await RunAsync("campaign", "cancel", "slow-1", "--local")).AssertSuccess();
         await IsGoneAsync();
     }
 
@@ -102,16 +102,16 @@ public sealed class LocalAgentTests : IAsyncLifetime
         int agent = await AgentProcessAsync();
         await run.KillAsync();
         Signals.Kill(agent);
-        await Until.HoldsAsync(() => !Home.Residents().Contains(agent), s_limit, "the agent is gone");
+        await Until.HoldsAsync(() => !Home.ProcessIds().Contains(agent), s_limit, "the agent is gone");
 
-        CommandResult shown = (await RunAsync("campaign", "show", "slow", "--local", "-o", "json")).Well();
+        CommandResult shown = (await RunAsync("campaign", "show", "slow", "--local", "-o", "json")).AssertSuccess();
 
         Assert.Equal("Running", shown.Json.GetProperty("state").GetString());
         Assert.Contains("swarm agent stop --local", shown.Error, StringComparison.Ordinal);
-        (await RunAsync("agent", "stop", "--local", "--grace", "0")).Well();
-        Assert.Empty(Home.Residents());
+        (await RunAsync("agent", "stop", "--local", "--grace", "0")).AssertSuccess();
+        Assert.Empty(Home.ProcessIds());
         Assert.Contains(
-            "stopping", (await RunAsync("agent", "logs", "--local")).Well().Output, StringComparison.Ordinal);
+            "stopping", (await RunAsync("agent", "logs", "--local")).AssertSuccess().Output, StringComparison.Ordinal);
     }
 
     [RequiresTool("nats-server")]
@@ -125,7 +125,7 @@ public sealed class LocalAgentTests : IAsyncLifetime
         ]);
         try
         {
-            CommandResult run = (await RunAsync("campaign", "run", Campaign("volatile", 0), "--local")).Well();
+            CommandResult run = (await RunAsync("campaign", "run", Campaign("volatile", 0), "--local")).AssertSuccess();
 
             Assert.Contains(
                 "Warning: the local agent's state may not be durable", run.Error, StringComparison.Ordinal);
@@ -146,28 +146,28 @@ public sealed class LocalAgentTests : IAsyncLifetime
 
         CommandResult run = await RunAsync("campaign", "run", Campaign("first", 0), "--local");
 
-        run.Refused(78, "The local agent did not start", "apt-get install nats-server");
+        run.AssertRefused(78, "The local agent did not start", "apt-get install nats-server");
         Assert.DoesNotContain("pool.url", run.Error, StringComparison.Ordinal);
-        Assert.Empty(Home.Residents());
+        Assert.Empty(Home.ProcessIds());
     }
 
     private static Task HasStartedAsync(ChildProgram run) => Until.HoldsAsync(
         () => run.Error.Any(line => line.Contains("work Running", StringComparison.Ordinal)), s_limit, "the work runs");
 
-    private Task IsGoneAsync() => Until.HoldsAsync(() => Home.Residents().Count == 0, s_limit, "the agent stops");
+    private Task IsGoneAsync() => Until.HoldsAsync(() => Home.ProcessIds().Count == 0, s_limit, "the agent stops");
 
     private async Task<int> AgentProcessAsync() =>
-        (await RunAsync("agent", "status", "--local", "-o", "json")).Well().Json.GetProperty("processId").GetInt32();
+        (await RunAsync("agent", "status", "--local", "-o", "json")).AssertSuccess().Json.GetProperty("processId").GetInt32();
 
     private string Campaign(string name, int seconds) => Home.File($"{name}.json", WorkflowText.Waiting(name, seconds));
 
     // A test run in the background of a shell ignores SIGINT, and so would the command.
-    private ChildProgram Start(params string[] words) =>
-        Home.Start(new AgentPlace(["env", "--default-signal=INT"], _variables, []), words);
+    private ChildProgram Start(params string[] arguments) =>
+        Home.Start(new AgentLaunchOptions(["env", "--default-signal=INT"], _variables, []), arguments);
 
-    private async Task<CommandResult> RunAsync(params string[] words)
+    private async Task<CommandResult> RunAsync(params string[] arguments)
     {
-        await using ChildProgram program = Start(words);
+        await using ChildProgram program = Start(arguments);
         return await program.WaitAsync(s_limit);
     }
 }

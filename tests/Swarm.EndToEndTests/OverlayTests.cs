@@ -23,16 +23,16 @@ public sealed class OverlayTests(TestPrograms programs, ITestOutputHelper output
         Assert.InRange(diameter, Math.Max(1, overlay.GetProperty("boundMicros").GetInt64()), 1_000_000);
         Assert.All(
             overlay.GetProperty("rings").EnumerateArray(),
-            ring => Assert.Equal(names, Words(ring.GetProperty("members")).Order()));
-        Assert.All(Words(overlay.GetProperty("path")), name => Assert.Contains(name, names));
+            ring => Assert.Equal(names, Strings(ring.GetProperty("members")).Order()));
+        Assert.All(Strings(overlay.GetProperty("path")), name => Assert.Contains(name, names));
         Assert.All(names, name => Assert.Contains($">{name}</text>", File.ReadAllText(picture)));
 
         JsonElement b = (await swarm.JsonAsync("agent", "list", "--agent", "a")).EnumerateArray()
             .Single(agent => agent.GetProperty("agent").GetString() == "b");
-        Assert.Equal(["a", "c", "d", "e"], Words(b.GetProperty("observers")));
+        Assert.Equal(["a", "c", "d", "e"], Strings(b.GetProperty("observers")));
         Assert.InRange(b.GetProperty("roundTripMicros").GetInt64(), 1, 10_000_000);
 
-        (await swarm.RunAsync("agent", "stop", "e")).Well();
+        (await swarm.RunAsync("agent", "stop", "e")).AssertSuccess();
         await AgreeAsync(swarm, "a", "b", "c", "d");
     }
 
@@ -57,5 +57,5 @@ public sealed class OverlayTests(TestPrograms programs, ITestOutputHelper output
             $"{string.Join(", ", names)} use the same rings");
     }
 
-    private static string[] Words(JsonElement list) => [.. list.EnumerateArray().Select(word => word.GetString()!)];
+    private static string[] Strings(JsonElement list) => [.. list.EnumerateArray().Select(item => item.GetString()!)];
 }

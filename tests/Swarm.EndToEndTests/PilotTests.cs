@@ -10,7 +10,7 @@ public sealed class PilotTests(TestPrograms programs, ITestOutputHelper output) 
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
-    public async Task Pilots_come_for_work_and_leave_what_they_made_when_they_go()
+    public async Task Pilots_start_for_work_and_their_outputs_outlive_them()
     {
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 2);
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
@@ -19,21 +19,21 @@ public sealed class PilotTests(TestPrograms programs, ITestOutputHelper output) 
 
         string id = await swarm.DispatchAsync(
             "login", "grows",
-            "--bash", "make", $"{swarm.Testify}; echo made > made.txt", "--writes", "made.txt",
-            "--bash", "use", $"{swarm.Testify}; cat made.txt made.txt > used.txt", "--reads", "make",
+            "--bash", "make", $"{swarm.RecordExecution}; echo made > made.txt", "--writes", "made.txt",
+            "--bash", "use", $"{swarm.RecordExecution}; cat made.txt made.txt > used.txt", "--reads", "make",
             "--writes", "used.txt");
-        CampaignFacts facts = await swarm.EndOfAsync(id, "login");
+        CampaignJson facts = await swarm.WaitForEndAsync(id, "login");
         Assert.True(facts.State == "Completed", $"{facts.State}: {facts.RootCause}");
         Assert.StartsWith("login-p", facts.AgentOf("make"), StringComparison.Ordinal);
 
         await cluster.HoldsAsync(async () => (await cluster.JobsAsync()).Length == 0, "the idle pilots left");
-        await swarm.AgreesOnAsync("login");
-        (await swarm.RunAsync("data", "get", $"{id}/use", swarm.Home.File("used.txt"))).Well();
+        await swarm.WaitForCommonViewAsync("login");
+        (await swarm.RunAsync("data", "get", $"{id}/use", swarm.Home.File("used.txt"))).AssertSuccess();
         Assert.Equal("made\nmade\n", File.ReadAllText(swarm.Home.File("used.txt")));
     }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
-    public async Task An_agent_that_comes_back_knows_its_pilots_and_one_that_stops_leaves_none()
+    public async Task A_restarted_agent_recovers_its_pilots_and_a_stopped_one_cancels_them()
     {
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 2);
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
@@ -47,7 +47,7 @@ public sealed class PilotTests(TestPrograms programs, ITestOutputHelper output) 
         Assert.Equal(job, Assert.Single(await PilotsAsync()).Job);
         Assert.Equal([job], await cluster.JobsAsync());
 
-        (await swarm.RunAsync("agent", "stop", "login", "--with-broker")).Well();
+        (await swarm.RunAsync("agent", "stop", "login", "--with-broker")).AssertSuccess();
         await cluster.HoldsAsync(async () => (await cluster.JobsAsync()).Length == 0, "no job is left");
 
         async Task<(string Job, string State)[]> PilotsAsync() =>
@@ -58,34 +58,34 @@ public sealed class PilotTests(TestPrograms programs, ITestOutputHelper output) 
     }
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
-    public async Task What_ran_on_a_pilot_that_is_killed_or_whose_walltime_ends_is_run_by_another()
+    public async Task Work_on_a_killed_or_expired_pilot_is_rerun_on_another()
     {
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 2);
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await swarm.AddAsync("login", Login(cluster, "pilots.max=2", "pilots.idle=00:00:10"));
-        string line = $"{swarm.Testify}; [ $SWARM_ATTEMPT != 1 ] || exec sleep 300; echo $SWARM_AGENT > out";
+        string line = $"{swarm.RecordExecution}; [ $SWARM_ATTEMPT != 1 ] || exec sleep 300; echo $SWARM_AGENT > out";
         string id = await swarm.DispatchAsync(
             "login", "lost", "--bash", "a", line, "--writes", "out", "--bash", "b", line, "--writes", "out");
-        await Until.HoldsAsync(() => swarm.Testimonies().Count == 2, s_limit, "both run");
+        await Until.HoldsAsync(() => swarm.Executions().Count == 2, s_limit, "both run");
 
         // Slurm accepts no end time in the past, and checks for expired jobs twice a minute.
         string[] jobs = await cluster.JobsAsync();
-        await cluster.AskAsync("scontrol", "update", $"jobid={jobs[0]}", "endtime=now+10");
-        await cluster.AskAsync("scancel", jobs[1]);
-        await Until.HoldsAsync(() => swarm.Testimonies().Count == 4, s_limit, "both run again");
-        CampaignFacts facts = await swarm.EndOfAsync(id, "login");
+        await cluster.RunAsync("scontrol", "update", $"jobid={jobs[0]}", "endtime=now+10");
+        await cluster.RunAsync("scancel", jobs[1]);
+        await Until.HoldsAsync(() => swarm.Executions().Count == 4, s_limit, "both run again");
+        CampaignJson facts = await swarm.WaitForEndAsync(id, "login");
 
         Assert.True(facts.State == "Completed", $"{facts.State}: {facts.RootCause}");
         Assert.All(facts.Activities, activity => Assert.Equal(2, facts.AttemptsOf(activity)));
         await Until.HoldsAsync(async () => (await cluster.JobsAsync()).Length == 0, s_limit, "no job is left");
-        await swarm.AgreesOnAsync("login");
-        Assert.Equal(4, swarm.Testimonies().Count);
+        await swarm.WaitForCommonViewAsync("login");
+        Assert.Equal(4, swarm.Executions().Count);
     }
 
     private static string Text(JsonElement pilot, string key) => pilot.GetProperty(key).GetString()!;
 
     // The login agent runs nothing itself, so all work runs on pilots.
-    private static AgentPlace Login(SlurmCluster cluster, params string[] settings) => new(
+    private static AgentLaunchOptions Login(SlurmCluster cluster, params string[] settings) => new(
         [],
         [new("SLURM_CONF", cluster.Configuration)],
         [

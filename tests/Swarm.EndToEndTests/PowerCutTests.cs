@@ -11,54 +11,54 @@ public sealed class PowerCutTests(TestPrograms programs, ITestOutputHelper outpu
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
 
     [SkippableFact]
-    public async Task Fault_7_what_was_acknowledged_before_a_power_cut_is_there_after_it_and_the_campaigns_end()
+    public async Task Fault_7_acknowledged_work_survives_a_power_cut_and_the_campaigns_complete()
     {
-        Skip.If(LoopDisk.WhyNot() is not null, LoopDisk.WhyNot());
+        Skip.If(LoopDisk.GetSkipReason() is not null, LoopDisk.GetSkipReason());
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 200, swarm.Home.Folder);
         string[] place = ["--state", Path.Combine(disk.Path, "a")];
         await swarm.AddAsync("a", place);
         await swarm.AddAsync("b");
         await swarm.AddAsync("c");
-        await swarm.AgreesOnAsync("a", "b", "c");
+        await swarm.WaitForCommonViewAsync("a", "b", "c");
 
         string relay = await DispatchRelayAsync(swarm);
-        await swarm.RunsOfAsync("gate", 1);
+        await swarm.WaitForRunsAsync("gate", 1);
         string tasks = await DispatchTasksAsync(swarm);
-        await swarm.KnownToAsync(tasks, "b");
+        await swarm.WaitUntilKnownAsync(tasks, "b");
         CampaignWatcher watcher = swarm.Watch(tasks, "b");
         await Until.HoldsAsync(() => Ends(watcher).Count >= Tasks / 6, s_limit, "some of the tasks have ended");
 
         // One is acknowledged, and the others are in flight during the power cut.
         Task<string>[] submissions = [.. Enumerable.Range(0, 4).Select(number => swarm.DispatchAsync(
-            number % 2 == 0 ? "b" : "c", $"late{number}", "--bash", "one", swarm.Testify))];
+            number % 2 == 0 ? "b" : "c", $"late{number}", "--bash", "one", swarm.RecordExecution))];
         await Task.WhenAny(submissions);
-        IReadOnlyList<ChangeFacts> finished = Ends(watcher);
+        IReadOnlyList<ChangeJson> finished = Ends(watcher);
         await CutAsync(swarm.Founder, disk);
         Assert.InRange(finished.Count, 1, Tasks - 1);
         await swarm.Founder.StartAsync(place);
         swarm.Open("go");
         foreach (string id in (string[])[relay, tasks, .. await Task.WhenAll(submissions)])
         {
-            CampaignFacts facts = await swarm.EndOfAsync(id, "a");
+            CampaignJson facts = await swarm.WaitForEndAsync(id, "a");
             Assert.True(facts.State == "Completed", $"{id} is {facts.State}: {facts.RootCause}");
         }
 
-        CampaignWatcher story = swarm.Watch(tasks, "c");
-        (await story.EndAsync(s_limit)).Well();
-        Assert.Equal(Tasks, Ends(story).Count);
-        Assert.Equal(Tasks, Ends(story).Select(change => change.Activity).Distinct().Count());
-        Assert.Subset(Ends(story).ToHashSet(), finished.ToHashSet());
+        CampaignWatcher history = swarm.Watch(tasks, "c");
+        (await history.WaitForExitAsync(s_limit)).AssertSuccess();
+        Assert.Equal(Tasks, Ends(history).Count);
+        Assert.Equal(Tasks, Ends(history).Select(change => change.Activity).Distinct().Count());
+        Assert.Subset(Ends(history).ToHashSet(), finished.ToHashSet());
     }
 
-    private static IReadOnlyList<ChangeFacts> Ends(CampaignWatcher watcher) =>
+    private static IReadOnlyList<ChangeJson> Ends(CampaignWatcher watcher) =>
         [.. watcher.Changes.Where(change => change.Activity is not null && change.State == "Completed")];
 
     // Agent b needs a's output only after the cut.
     private static Task<string> DispatchRelayAsync(TestSwarm swarm) => swarm.DispatchAsync(
         "a", "relay",
         "--bash", "make", "seq 100000 > made.txt", "--writes", "made.txt", "--on", "a",
-        "--bash", "gate", $"{swarm.Testify}; {swarm.WaitFor("go")}", "--after", "make", "--on", "c",
+        "--bash", "gate", $"{swarm.RecordExecution}; {swarm.WaitFor("go")}", "--after", "make", "--on", "c",
         "--bash", "use", "[ $(wc -l < made.txt) = 100000 ]", "--reads", "make", "--after", "gate", "--on", "b");
 
     // The last one cannot end before the cut, however late that comes.
@@ -67,8 +67,8 @@ public sealed class PowerCutTests(TestPrograms programs, ITestOutputHelper outpu
         [
             "tasks",
             .. Enumerable.Range(0, Tasks - 1).SelectMany(number =>
-                new[] { "--bash", $"t{number}", $"{swarm.Testify}; sleep 0.5" }),
-            "--bash", "held", $"{swarm.Testify}; {swarm.WaitFor("go")}", "--on", "b",
+                new[] { "--bash", $"t{number}", $"{swarm.RecordExecution}; sleep 0.5" }),
+            "--bash", "held", $"{swarm.RecordExecution}; {swarm.WaitFor("go")}", "--on", "b",
         ]);
 
     // The writers are stopped first, because a host without power sees no disk errors.
@@ -78,6 +78,6 @@ public sealed class PowerCutTests(TestPrograms programs, ITestOutputHelper outpu
         Signals.Stop(victim.ProcessId);
         disk.CutPower();
         await Processes.EndAsync(disk.Path);
-        await disk.ComeBackAsync();
+        await disk.RestorePowerAsync();
     }
 }

@@ -7,7 +7,7 @@ namespace Swarm.EndToEndTests;
 public sealed class SitePluginTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     [RequiresTool("nats-server", "setsid")]
-    public async Task What_a_program_began_is_not_run_twice_when_the_agent_dies()
+    public async Task A_plugins_job_is_not_run_twice_when_the_agent_dies()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         string plugin = swarm.Home.File("outside", $$"""
@@ -23,7 +23,7 @@ public sealed class SitePluginTests(TestPrograms programs, ITestOutputHelper out
               cancel) kill -- "-$job"; exit 0 ;;
               run)
                 export SWARM_JOB=outside
-                setsid bash -c '{{swarm.Testify}}; {{swarm.WaitFor("gate")}}; echo made > made.txt' > /dev/null &
+                setsid bash -c '{{swarm.RecordExecution}}; {{swarm.WaitFor("gate")}}; echo made > made.txt' > /dev/null &
                 echo "{\"handle\":\"$!\",\"progress\":\"is $!\"}"
                 wait ;;
               attach)
@@ -35,22 +35,22 @@ public sealed class SitePluginTests(TestPrograms programs, ITestOutputHelper out
             """);
         File.SetUnixFileMode(plugin, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         TestAgent agent = await swarm.AddAsync(
-            "site", new AgentPlace([], [], ["--set", "plugins.0=shell", "--set", $"plugins.1={plugin}"]));
+            "site", new AgentLaunchOptions([], [], ["--set", "plugins.0=shell", "--set", $"plugins.1={plugin}"]));
         string id = await swarm.DispatchAsync(
             "site", "beam",
             "--bash", "make", "unheeded", "--writes", "made.txt", "--by", "outside", "--with", "sample=1",
             "--bash", "bad", "unheeded", "--by", "outside");
-        await swarm.RunsOfAsync("make", 1);
+        await swarm.WaitForRunsAsync("make", 1);
         await ProgressAsync("is ");
 
         await agent.KillAsync();
         await agent.StartAsync();
         await ProgressAsync("is still ");
         swarm.Open("gate");
-        CampaignFacts facts = await swarm.EndOfAsync(id, "site");
+        CampaignJson facts = await swarm.WaitForEndAsync(id, "site");
 
         Assert.Equal(("Completed", 2), (facts.StateOf("make"), facts.AttemptsOf("make")));
-        Assert.Single(swarm.Testimonies());
+        Assert.Single(swarm.Executions());
         Assert.Equal("PluginRefused", facts.CodeOf("bad"));
         string why = (await swarm.RunAsync("activity", "explain", $"{id}/bad")).Output;
         Assert.Contains("the beam is off; say which sample", why, StringComparison.Ordinal);
@@ -63,7 +63,7 @@ public sealed class SitePluginTests(TestPrograms programs, ITestOutputHelper out
     }
 
     [RequiresTool("nats-server")]
-    public async Task An_input_comes_by_a_mover_that_the_site_brings()
+    public async Task An_input_is_fetched_by_a_site_mover()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         string mover = swarm.Home.File("s3", """
@@ -81,7 +81,7 @@ public sealed class SitePluginTests(TestPrograms programs, ITestOutputHelper out
         await swarm.AddAsync("site", "--set", $"movers.programs.0={mover}");
         string id = await swarm.DispatchAsync("site", "fetched", "--bash", "use", "cat x", "--reads", "s3://bucket/x");
 
-        Assert.Equal("Completed", (await swarm.EndOfAsync(id, "site")).State);
-        Assert.Equal("beam", (await swarm.RunAsync("activity", "logs", $"{id}/use")).Well().Output.Trim());
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "site")).State);
+        Assert.Equal("beam", (await swarm.RunAsync("activity", "logs", $"{id}/use")).AssertSuccess().Output.Trim());
     }
 }

@@ -15,16 +15,16 @@ public sealed class SlurmCampaignTests(TestPrograms programs, ITestOutputHelper 
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 2);
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         TestAgent agent = await swarm.AddAsync(
-            "login", new AgentPlace([], [new("SLURM_CONF", cluster.Configuration)], []));
+            "login", new AgentLaunchOptions([], [new("SLURM_CONF", cluster.Configuration)], []));
         JsonElement slurm = Assert.Single((await swarm.JsonAsync("plugin", "check", "slurm")).EnumerateArray());
         Assert.Contains("partition main*", slurm.GetProperty("offers").ToString(), StringComparison.Ordinal);
 
         string id = await swarm.DispatchAsync(
             "login", "cluster",
-            "--bash", "make", $"{swarm.Testify}; {swarm.WaitFor("gate")}; echo made > made.txt",
+            "--bash", "make", $"{swarm.RecordExecution}; {swarm.WaitFor("gate")}; echo made > made.txt",
             "--writes", "made.txt", "--by", "slurm", "--with", "nodes=1",
             "--bash", "use", "cat made.txt; echo $SLURM_JOB_NAME", "--reads", "make", "--by", "slurm");
-        await swarm.RunsOfAsync("make", 1);
+        await swarm.WaitForRunsAsync("make", 1);
         await Until.HoldsAsync(async () => await ProgressAsync() is "running as job 1 of Slurm on v1", s_limit, "it is told");
 
         await agent.KillAsync();
@@ -32,12 +32,12 @@ public sealed class SlurmCampaignTests(TestPrograms programs, ITestOutputHelper 
         await Until.HoldsAsync(
             async () => await ProgressAsync() is "running as job 1 of Slurm on v1", s_limit, "the agent found its job");
         swarm.Open("gate");
-        CampaignFacts facts = await swarm.EndOfAsync(id, "login");
+        CampaignJson facts = await swarm.WaitForEndAsync(id, "login");
 
         Assert.Equal("Completed", facts.State);
         Assert.Equal(2, facts.AttemptsOf("make"));
-        Assert.Single(swarm.Testimonies());
-        Assert.Equal($"made\nswarm-{id}-1-1", (await swarm.RunAsync("activity", "logs", $"{id}/use")).Well().Output);
+        Assert.Single(swarm.Executions());
+        Assert.Equal($"made\nswarm-{id}-1-1", (await swarm.RunAsync("activity", "logs", $"{id}/use")).AssertSuccess().Output);
 
         async Task<string?> ProgressAsync() =>
             (await swarm.JsonAsync("activity", "show", $"{id}/make")).GetProperty("progress").GetString();
@@ -48,11 +48,11 @@ public sealed class SlurmCampaignTests(TestPrograms programs, ITestOutputHelper 
     {
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 1);
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
-        await swarm.AddAsync("login", new AgentPlace([], [new("SLURM_CONF", cluster.Configuration)], []));
+        await swarm.AddAsync("login", new AgentLaunchOptions([], [new("SLURM_CONF", cluster.Configuration)], []));
         string id = await swarm.DispatchAsync("login", "c", "--bash", "long", "sleep 300", "--by", "slurm");
         await cluster.HoldsAsync(async () => (await cluster.JobsAsync()).Length == 1, "it is submitted");
 
-        (await swarm.RunAsync("campaign", "cancel", id)).Well();
+        (await swarm.RunAsync("campaign", "cancel", id)).AssertSuccess();
         await cluster.HoldsAsync(async () => (await cluster.JobsAsync()).Length == 0, "no job is left");
     }
 }

@@ -16,11 +16,11 @@ public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) :
         string file = Path.Combine(SwarmBinary.Repository, "campaigns", "hello", "campaign.cs");
 
         CommandResult run = await swarm.RunAsync("campaign", "run", file);
-        run.Well();
+        run.AssertSuccess();
         Assert.Contains("Completed", run.Output, StringComparison.Ordinal);
 
         CommandResult get = await swarm.RunAsync("data", "get", "last/shout", swarm.Home.File("loud.txt"));
-        get.Well();
+        get.AssertSuccess();
         Assert.Equal("HELLO, SWARM\n", File.ReadAllText(swarm.Home.File("loud.txt")));
 
         JsonElement plan = await swarm.JsonAsync("campaign", "plan", file);
@@ -29,14 +29,14 @@ public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) :
     }
 
     [RequiresTool("nats-server")]
-    public async Task Every_view_of_a_campaign_tells_the_same()
+    public async Task All_views_of_a_campaign_agree()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
         string id = await swarm.DispatchAsync(
             "solo", "views",
             "--bash", "make", "echo to-out; echo to-err >&2; echo made > made.txt", "--writes", "made.txt",
             "--bash", "use", "cat made.txt", "--reads", "make");
-        CampaignFacts facts = await swarm.EndOfAsync(id, "solo");
+        CampaignJson facts = await swarm.WaitForEndAsync(id, "solo");
         Assert.Equal("Completed", facts.State);
         Assert.Equal("Completed", facts.StateOf("use"));
         Assert.Equal(1, facts.AttemptsOf("make"));
@@ -46,33 +46,33 @@ public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) :
         Assert.Equal(2, row.GetProperty("completed").GetInt64());
 
         CampaignWatcher watcher = swarm.Watch(id, "solo");
-        (await watcher.EndAsync(s_limit)).Well();
+        (await watcher.WaitForExitAsync(s_limit)).AssertSuccess();
         Assert.Equal(Enumerable.Range(1, watcher.Changes.Count).Select(n => (long)n),
             watcher.Changes.Select(c => c.Number));
 
-        CommandResult logs = (await swarm.RunAsync("activity", "logs", $"{id}/make")).Well();
+        CommandResult logs = (await swarm.RunAsync("activity", "logs", $"{id}/make")).AssertSuccess();
         Assert.Equal("to-out", logs.Output);
         Assert.Contains("to-err", logs.Error, StringComparison.Ordinal);
-        Assert.Equal("made", (await swarm.RunAsync("activity", "logs", $"{id}/use")).Well().Output);
+        Assert.Equal("made", (await swarm.RunAsync("activity", "logs", $"{id}/use")).AssertSuccess().Output);
 
-        (await swarm.RunAsync("activity", "show", $"{id}/make")).Well();
+        (await swarm.RunAsync("activity", "show", $"{id}/make")).AssertSuccess();
         JsonElement explained = await swarm.JsonAsync("activity", "explain", $"{id}/make");
         Assert.NotEmpty(explained.GetProperty("reasons").EnumerateArray());
         Assert.Contains(
-            "solo", (await swarm.RunAsync("data", "locate", $"{id}/make")).Well().Output, StringComparison.Ordinal);
+            "solo", (await swarm.RunAsync("data", "locate", $"{id}/make")).AssertSuccess().Output, StringComparison.Ordinal);
     }
 
     // Some daemons ignore SIGCHLD, and their children inherit that.
     [RequiresTool("nats-server", "env")]
-    public async Task A_program_that_failed_has_failed_whoever_started_the_agent()
+    public async Task A_failure_is_detected_when_the_agent_inherits_an_ignored_SIGCHLD()
     {
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
-        await swarm.AddAsync("solo", new AgentPlace(["env", "--ignore-signal=CHLD"], [], []));
-        await swarm.AgreesOnAsync("solo");
+        await swarm.AddAsync("solo", new AgentLaunchOptions(["env", "--ignore-signal=CHLD"], [], []));
+        await swarm.WaitForCommonViewAsync("solo");
 
         string id = await swarm.DispatchAsync("solo", "deaf", "--bash", "fail", "sleep 1; exit 3");
 
-        Assert.Equal("Failed", (await swarm.EndOfAsync(id, "solo")).StateOf("fail"));
+        Assert.Equal("Failed", (await swarm.WaitForEndAsync(id, "solo")).StateOf("fail"));
     }
 
     [RequiresTool("nats-server")]
@@ -83,9 +83,9 @@ public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) :
         string digest = receipt.GetProperty("sha256").GetString()!;
         Assert.Equal(8, receipt.GetProperty("sizeBytes").GetInt64());
 
-        (await swarm.RunAsync("data", "get", digest, swarm.Home.File("out.txt"))).Well();
+        (await swarm.RunAsync("data", "get", digest, swarm.Home.File("out.txt"))).AssertSuccess();
         Assert.Equal("precious", File.ReadAllText(swarm.Home.File("out.txt")));
-        (await swarm.RunAsync("data", "get", new string('0', 64), swarm.Home.File("none.txt"))).Refused(4);
+        (await swarm.RunAsync("data", "get", new string('0', 64), swarm.Home.File("none.txt"))).AssertRefused(4);
         Assert.False(File.Exists(swarm.Home.File("none.txt")));
     }
 
@@ -93,24 +93,24 @@ public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) :
     public async Task The_same_body_under_the_same_id_is_one_run_and_another_body_is_refused()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
-        string[] body = ["once", "--bash", "one", swarm.Testify];
-        (await swarm.TryDispatchAsync("solo", "fixed", body)).Well();
-        Assert.Equal("Completed", (await swarm.EndOfAsync("fixed", "solo")).State);
-        (await swarm.TryDispatchAsync("solo", "fixed", body)).Well();
+        string[] body = ["once", "--bash", "one", swarm.RecordExecution];
+        (await swarm.TryDispatchAsync("solo", "fixed", body)).AssertSuccess();
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync("fixed", "solo")).State);
+        (await swarm.TryDispatchAsync("solo", "fixed", body)).AssertSuccess();
 
         CommandResult other = await swarm.TryDispatchAsync("solo", "fixed", "once", "--noop", "other");
-        other.Refused(2, "fixed");
-        Assert.Equal(["one 1 solo"], swarm.Testimonies());
+        other.AssertRefused(2, "fixed");
+        Assert.Equal(["one 1 solo"], swarm.Executions());
         Assert.Single((await swarm.JsonAsync("campaign", "list")).EnumerateArray());
     }
 
     [RequiresTool("nats-server")]
-    public async Task What_is_repeatable_runs_once_unless_everything_is_to_run()
+    public async Task A_repeatable_activity_runs_once_unless_reuse_is_disabled()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
         string[] shape =
         [
-            "--", "again", "--bash", "one", $"{swarm.Testify}; echo 1 > x", "--writes", "x", "--repeatable", "true",
+            "--", "again", "--bash", "one", $"{swarm.RecordExecution}; echo 1 > x", "--writes", "x", "--repeatable", "true",
         ];
 
         // The program is already built, so this drops the arguments for 'dotnet run'.
@@ -122,12 +122,12 @@ public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) :
             """);
         File.SetUnixFileMode(dotnet, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         string file = swarm.Home.File("shape.cs", "");
-        (await RunAsync()).Well();
-        (await RunAsync()).Well();
-        Assert.Single(swarm.Testimonies());
+        (await RunAsync()).AssertSuccess();
+        (await RunAsync()).AssertSuccess();
+        Assert.Single(swarm.Executions());
 
-        (await RunAsync("--no-reuse")).Well();
-        Assert.Equal(2, swarm.Testimonies().Count);
+        (await RunAsync("--no-reuse")).AssertSuccess();
+        Assert.Equal(2, swarm.Executions().Count);
 
         async Task<CommandResult> RunAsync(params string[] flags)
         {
@@ -143,16 +143,16 @@ public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) :
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
         string id = await swarm.DispatchAsync(
-            "solo", "stop", "--bash", "long", $"{swarm.Testify}; {swarm.WaitFor("never")}", "--noop", "later",
+            "solo", "stop", "--bash", "long", $"{swarm.RecordExecution}; {swarm.WaitFor("never")}", "--noop", "later",
             "--after", "long");
         CampaignWatcher watcher = swarm.Watch(id, "solo");
-        await swarm.RunsOfAsync("long", 1);
-        (await swarm.RunAsync("campaign", "cancel", id)).Well();
-        Assert.Equal(5, (await watcher.EndAsync(s_limit)).ExitCode);
+        await swarm.WaitForRunsAsync("long", 1);
+        (await swarm.RunAsync("campaign", "cancel", id)).AssertSuccess();
+        Assert.Equal(5, (await watcher.WaitForExitAsync(s_limit)).ExitCode);
 
         HashSet<int> daemons = [swarm.Founder.ProcessId, swarm.Founder.BrokerProcessId];
         await Until.HoldsAsync(
-            () => swarm.Home.Residents().All(daemons.Contains), s_limit,
+            () => swarm.Home.ProcessIds().All(daemons.Contains), s_limit,
                 "the program of the canceled activity is gone");
     }
 
@@ -163,59 +163,59 @@ public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) :
         string id = await swarm.DispatchAsync(
             "solo", "late", "--bash", "slow", swarm.WaitFor("never"), "--within", "0.5");
         CampaignWatcher watcher = swarm.Watch(id, "solo");
-        Assert.Equal(6, (await watcher.EndAsync(s_limit)).ExitCode);
-        Assert.Equal("TimedOut", (await swarm.EndOfAsync(id, "solo")).CodeOf("slow"));
+        Assert.Equal(6, (await watcher.WaitForExitAsync(s_limit)).ExitCode);
+        Assert.Equal("TimedOut", (await swarm.WaitForEndAsync(id, "solo")).CodeOf("slow"));
     }
 
     [RequiresTool("nats-server")]
     public async Task An_agent_drains_and_takes_work_again()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
-        (await swarm.RunAsync("agent", "drain", "solo")).Well();
+        (await swarm.RunAsync("agent", "drain", "solo")).AssertSuccess();
         Assert.Equal("draining", (await swarm.JsonAsync("agent", "status", "solo")).GetProperty("state").GetString());
-        string id = await swarm.DispatchAsync("solo", "patient", "--bash", "one", swarm.Testify);
+        string id = await swarm.DispatchAsync("solo", "patient", "--bash", "one", swarm.RecordExecution);
         CampaignWatcher watcher = swarm.Watch(id, "solo");
-        await watcher.SeesAsync(change => change.Activity == "one", s_limit, "the activity is queued");
-        Assert.Empty(swarm.Testimonies());
+        await watcher.WaitForChangeAsync(change => change.Activity == "one", s_limit, "the activity is queued");
+        Assert.Empty(swarm.Executions());
 
-        (await swarm.RunAsync("agent", "drain", "solo", "--resume")).Well();
-        (await watcher.EndAsync(s_limit)).Well();
-        Assert.Equal(["one 1 solo"], swarm.Testimonies());
+        (await swarm.RunAsync("agent", "drain", "solo", "--resume")).AssertSuccess();
+        (await watcher.WaitForExitAsync(s_limit)).AssertSuccess();
+        Assert.Equal(["one 1 solo"], swarm.Executions());
     }
 
     [RequiresTool("nats-server")]
-    public async Task An_agent_is_one_of_its_name_and_leaves_nothing_behind_when_it_stops()
+    public async Task An_agent_name_is_unique_and_a_stopped_agent_leaves_nothing_behind()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
         (await swarm.Home.RunAsync("agent", "start", "--name", "solo", "--port", "0"))
-            .Refused(78, "is already running", "--name");
+            .AssertRefused(78, "is already running", "--name");
         (await swarm.Home.RunAsync("agent", "start", "--name", "solo", "--port", "0", "--detach"))
-            .Refused(78, "is already running");
+            .AssertRefused(78, "is already running");
         UnixFileMode mode = File.GetUnixFileMode(Path.Combine(swarm.Home.Folder, "run", "swarm", "solo.sock"));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, mode);
 
-        (await swarm.RunAsync("agent", "stop", "solo")).Well();
-        Assert.Equal(0, (await swarm.Founder.EndAsync(s_limit)).ExitCode);
-        await Until.HoldsAsync(() => swarm.Home.Residents().Count == 0, s_limit, "the broker is gone too");
+        (await swarm.RunAsync("agent", "stop", "solo")).AssertSuccess();
+        Assert.Equal(0, (await swarm.Founder.WaitForExitAsync(s_limit)).ExitCode);
+        await Until.HoldsAsync(() => swarm.Home.ProcessIds().Count == 0, s_limit, "the broker is gone too");
         Assert.False(File.Exists(Path.Combine(swarm.Home.Folder, "run", "swarm", "solo.sock")));
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_restarted_agent_still_knows_its_campaigns_and_goes_on()
+    public async Task A_restarted_agent_continues_its_campaigns()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
         string id = await swarm.DispatchAsync(
-            "solo", "again", "--bash", "first", swarm.Testify, "--bash", "gated",
-                $"{swarm.Testify}; {swarm.WaitFor("go")}",
+            "solo", "again", "--bash", "first", swarm.RecordExecution, "--bash", "gated",
+                $"{swarm.RecordExecution}; {swarm.WaitFor("go")}",
             "--after", "first");
-        await swarm.RunsOfAsync("gated", 1);
+        await swarm.WaitForRunsAsync("gated", 1);
         await swarm.Founder.KillAsync();
         swarm.Open("go");
         await swarm.Founder.StartAsync();
 
-        CampaignFacts facts = await swarm.EndOfAsync(id, "solo");
+        CampaignJson facts = await swarm.WaitForEndAsync(id, "solo");
         Assert.Equal("Completed", facts.State);
-        Assert.Single(swarm.Testimonies(), "first 1 solo");
+        Assert.Single(swarm.Executions(), "first 1 solo");
     }
 
     [RequiresTool("nats-server")]
@@ -224,11 +224,11 @@ public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) :
         await using TestHome home = new();
         CommandResult started = await home.RunAsync(
             "agent", "start", "--name", "back", "--port", "0", "--detach", "--output", "json");
-        Assert.Equal("back", started.Well().Json.GetProperty("agent").GetString());
-        (await home.RunAsync("campaign", "list")).Well();
-        Assert.Contains("ready", (await home.RunAsync("agent", "logs", "back")).Well().Output,
+        Assert.Equal("back", started.AssertSuccess().Json.GetProperty("agent").GetString());
+        (await home.RunAsync("campaign", "list")).AssertSuccess();
+        Assert.Contains("ready", (await home.RunAsync("agent", "logs", "back")).AssertSuccess().Output,
             StringComparison.Ordinal);
-        (await home.RunAsync("agent", "stop", "back")).Well();
-        await Until.HoldsAsync(() => home.Residents().Count == 0, s_limit, "nothing is left");
+        (await home.RunAsync("agent", "stop", "back")).AssertSuccess();
+        await Until.HoldsAsync(() => home.ProcessIds().Count == 0, s_limit, "nothing is left");
     }
 }

@@ -16,7 +16,7 @@ public sealed class SystemdTests
         using Socket systemd = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         systemd.Bind(new UnixDomainSocketEndPoint(home.File("notify")));
         await using TestAgent agent =
-            new(home, "solo", place: new AgentPlace([], [new("NOTIFY_SOCKET", home.File("notify"))], []));
+            new(home, "solo", launch: new AgentLaunchOptions([], [new("NOTIFY_SOCKET", home.File("notify"))], []));
 
         agent.Launch();
 
@@ -24,7 +24,7 @@ public sealed class SystemdTests
         Assert.True(File.Exists(home.SocketOf("solo")));
         Signals.Interrupt(agent.ProcessId);
         Assert.Equal("STOPPING=1", await ReceiveAsync(systemd));
-        Assert.Equal(0, (await agent.EndAsync(s_timeout)).ExitCode);
+        Assert.Equal(0, (await agent.WaitForExitAsync(s_timeout)).ExitCode);
     }
 
     private static async Task<string> ReceiveAsync(Socket socket)

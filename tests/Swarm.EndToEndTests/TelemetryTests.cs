@@ -102,10 +102,10 @@ public sealed class TelemetryTests
             s_limit,
             "it is ready");
         Assert.False(agent.HasExited, string.Join('\n', agent.Error));
-        (await home.RunAsync("campaign", "run", home.File("one.json", WorkflowText.Waiting("one", 0)))).Well();
+        (await home.RunAsync("campaign", "run", home.File("one.json", WorkflowText.Waiting("one", 0)))).AssertSuccess();
         string mapped = await File.ReadAllTextAsync($"/proc/{agent.ProcessId}/maps");
-        (await home.RunAsync("agent", "stop")).Well();
-        (await agent.WaitAsync(s_limit)).Well();
+        (await home.RunAsync("agent", "stop")).AssertSuccess();
+        (await agent.WaitAsync(s_limit)).AssertSuccess();
         return mapped;
     }
 }

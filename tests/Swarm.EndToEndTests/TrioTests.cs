@@ -16,15 +16,15 @@ public sealed class TrioTests(TestPrograms programs, ITestOutputHelper output) :
         string id = await swarm.DispatchAsync(
             "a", "moves",
             "--bash", "make", "seq 100000 > n.txt", "--writes", "n.txt", "--on", "b",
-            "--bash", "use", $"{swarm.Testify}; sha256sum < n.txt > sum.txt", "--reads", "make", "--writes", "sum.txt",
+            "--bash", "use", $"{swarm.RecordExecution}; sha256sum < n.txt > sum.txt", "--reads", "make", "--writes", "sum.txt",
             "--on", "c");
-        CampaignFacts facts = await swarm.EndOfAsync(id, "a");
+        CampaignJson facts = await swarm.WaitForEndAsync(id, "a");
         Assert.Equal("Completed", facts.State);
         Assert.Equal(["b", "c"], new[] { facts.AgentOf("make"), facts.AgentOf("use") });
-        Assert.Equal(["use 1 c"], swarm.Testimonies());
+        Assert.Equal(["use 1 c"], swarm.Executions());
 
-        (await swarm.RunAsync("data", "get", $"{id}/use", swarm.Home.File("sum.txt"))).Well();
-        (await swarm.RunAsync("data", "get", $"{id}/make", swarm.Home.File("n.txt"), "--agent", "c")).Well();
+        (await swarm.RunAsync("data", "get", $"{id}/use", swarm.Home.File("sum.txt"))).AssertSuccess();
+        (await swarm.RunAsync("data", "get", $"{id}/make", swarm.Home.File("n.txt"), "--agent", "c")).AssertSuccess();
         string digest = Convert.ToHexStringLower(
             System.Security.Cryptography.SHA256.HashData(File.ReadAllBytes(swarm.Home.File("n.txt"))));
         Assert.StartsWith(digest, File.ReadAllText(swarm.Home.File("sum.txt")), StringComparison.Ordinal);
@@ -37,7 +37,7 @@ public sealed class TrioTests(TestPrograms programs, ITestOutputHelper output) :
     }
 
     [RequiresTool("nats-server")]
-    public async Task Agents_say_good_bye_come_back_and_strangers_stay_out()
+    public async Task Agents_leave_rejoin_are_evicted_and_pardoned_and_a_wrong_secret_is_refused()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b", "c");
 
@@ -45,50 +45,50 @@ public sealed class TrioTests(TestPrograms programs, ITestOutputHelper output) :
         File.SetUnixFileMode(wrong, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         (await swarm.Home.RunAsync(
             "agent", "start", "--name", "d", "--port", "0", "--join", swarm.Founder.Endpoint, "--secret-file", wrong))
-            .Refused(78, "secret");
+            .AssertRefused(78, "secret");
 
-        (await swarm.RunAsync("agent", "stop", "c")).Well();
-        Assert.Equal(0, (await swarm["c"].EndAsync(s_limit)).ExitCode);
-        await swarm.AgreesOnAsync("a", "b");
+        (await swarm.RunAsync("agent", "stop", "c")).AssertSuccess();
+        Assert.Equal(0, (await swarm["c"].WaitForExitAsync(s_limit)).ExitCode);
+        await swarm.WaitForCommonViewAsync("a", "b");
         await swarm["c"].StartAsync(swarm.JoinFlags);
-        await swarm.AgreesOnAsync("a", "b", "c");
+        await swarm.WaitForCommonViewAsync("a", "b", "c");
 
-        (await swarm.RunAsync("agent", "evict", "c", "--reason", "a test", "--agent", "a")).Well();
-        await swarm["c"].EndAsync(s_limit);
-        await swarm["c"].StaysOutAsync(s_limit, "a test", swarm.JoinFlags);
+        (await swarm.RunAsync("agent", "evict", "c", "--reason", "a test", "--agent", "a")).AssertSuccess();
+        await swarm["c"].WaitForExitAsync(s_limit);
+        await swarm["c"].AssertJoinRefusedAsync(s_limit, "a test", swarm.JoinFlags);
         Assert.Equal("evicted", await swarm.StateOfAsync("c"));
-        (await swarm.RunAsync("agent", "pardon", "c", "--agent", "b")).Well();
+        (await swarm.RunAsync("agent", "pardon", "c", "--agent", "b")).AssertSuccess();
 
         // Any member can admit it, not only the founder.
         await swarm["c"].StartAsync(["--join", swarm["b"].Endpoint, .. swarm.JoinFlags[2..]]);
-        await swarm.AgreesOnAsync("a", "b", "c");
+        await swarm.WaitForCommonViewAsync("a", "b", "c");
 
-        string id = await swarm.DispatchAsync("b", "back", "--bash", "one", swarm.Testify, "--on", "c");
-        Assert.Equal("Completed", (await swarm.EndOfAsync(id, "a")).State);
-        Assert.Equal(["one 1 c"], swarm.Testimonies());
+        string id = await swarm.DispatchAsync("b", "back", "--bash", "one", swarm.RecordExecution, "--on", "c");
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "a")).State);
+        Assert.Equal(["one 1 c"], swarm.Executions());
     }
 
     [RequiresTool("nats-server")]
-    public async Task What_an_agent_recorded_is_decided_again_by_the_simulator()
+    public async Task The_simulator_replays_an_agents_recording()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "a", "b");
         string recording = swarm.Home.File("recording");
         await swarm.AddAsync("c", "--record", recording);
-        await swarm.AgreesOnAsync("a", "b", "c");
+        await swarm.WaitForCommonViewAsync("a", "b", "c");
         string id = await swarm.DispatchAsync(
-            "a", "recorded", "--bash", "one", swarm.Testify, "--on", "c", "--bash", "two", swarm.Testify, "--on", "b");
-        Assert.Equal("Completed", (await swarm.EndOfAsync(id, "c")).State);
-        (await swarm.RunAsync("agent", "stop", "c")).Well();
-        await swarm["c"].EndAsync(s_limit);
+            "a", "recorded", "--bash", "one", swarm.RecordExecution, "--on", "c", "--bash", "two", swarm.RecordExecution, "--on", "b");
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "c")).State);
+        (await swarm.RunAsync("agent", "stop", "c")).AssertSuccess();
+        await swarm["c"].WaitForExitAsync(s_limit);
 
         await using ChildProgram replay =
-            ChildProgram.Start([.. SwarmBinary.Simulator, "--replay", recording], Ambient.Variables);
-        string[] story = (await replay.WaitAsync(s_limit)).Well().Output.Split('\n');
+            ChildProgram.Start([.. SwarmBinary.Simulator, "--replay", recording], AmbientEnvironment.Variables);
+        string[] trace = (await replay.WaitAsync(s_limit)).AssertSuccess().Output.Split('\n');
 
         // It received both decisions and ran only its own assignment.
-        Assert.EndsWith("steps repeated: nothing wrong", story[^1], StringComparison.Ordinal);
-        Assert.Contains(story, line => line.Contains($"{id}/0#1 to c@", StringComparison.Ordinal));
-        Assert.Contains(story, line => line.Contains($"{id}/1#1 to b@", StringComparison.Ordinal));
-        Assert.Single(story, line => line.Contains("-> run ", StringComparison.Ordinal));
+        Assert.EndsWith("steps repeated: nothing wrong", trace[^1], StringComparison.Ordinal);
+        Assert.Contains(trace, line => line.Contains($"{id}/0#1 to c@", StringComparison.Ordinal));
+        Assert.Contains(trace, line => line.Contains($"{id}/1#1 to b@", StringComparison.Ordinal));
+        Assert.Single(trace, line => line.Contains("-> run ", StringComparison.Ordinal));
     }
 }

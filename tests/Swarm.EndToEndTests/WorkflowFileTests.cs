@@ -41,18 +41,18 @@ public sealed class WorkflowFileTests(TestPrograms programs, ITestOutputHelper o
         """;
 
     [RequiresTool("nats-server")]
-    public async Task A_workflow_is_played_written_down_and_played_again()
+    public async Task A_workflow_is_run_exported_and_run_again()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
         string first = swarm.Home.File("diamond.json");
         string second = swarm.Home.File("again.json");
         await File.WriteAllTextAsync(first, Diamond);
 
-        CommandResult run = (await swarm.RunAsync("campaign", "run", first, "--time-scale", "0.01")).Well();
+        CommandResult run = (await swarm.RunAsync("campaign", "run", first, "--time-scale", "0.01")).AssertSuccess();
         Assert.Contains("1 files come from outside", run.Error, StringComparison.Ordinal);
-        (await swarm.RunAsync("campaign", "export", "--to", second)).Well();
-        (await swarm.RunAsync("campaign", "run", second)).Well();
-        CommandResult again = (await swarm.RunAsync("campaign", "export", "--schema", "1.4")).Well();
+        (await swarm.RunAsync("campaign", "export", "--to", second)).AssertSuccess();
+        (await swarm.RunAsync("campaign", "run", second)).AssertSuccess();
+        CommandResult again = (await swarm.RunAsync("campaign", "export", "--schema", "1.4")).AssertSuccess();
 
         using JsonDocument recorded = JsonDocument.Parse(File.ReadAllText(second));
         JsonElement workflow = recorded.RootElement.GetProperty("workflow");

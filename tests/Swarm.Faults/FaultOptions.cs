@@ -36,18 +36,18 @@ internal sealed record FaultOptions
     internal string? Json { get; init; }
 
     /// <summary>Whether a test is selected.</summary>
-    internal bool Wants(IFaultTest test) =>
+    internal bool Selects(IFaultTest test) =>
         Only.Count == 0 || Only.Contains(test.Name) || Only.Contains($"{test.Number}");
 
     /// <summary>Parses the command line. Returns null if it is invalid.</summary>
-    internal static FaultOptions? Read(IReadOnlyList<string> words)
+    internal static FaultOptions? Parse(IReadOnlyList<string> arguments)
     {
         FaultOptions? options = new();
-        for (int i = 0; i < words.Count && options is not null; i += words[i] == "--again" ? 1 : 2)
+        for (int i = 0; i < arguments.Count && options is not null; i += arguments[i] == "--again" ? 1 : 2)
         {
-            string? text = words.ElementAtOrDefault(i + 1);
+            string? text = arguments.ElementAtOrDefault(i + 1);
             int number = int.TryParse(text, out int read) ? read : 0;
-            options = words[i] switch
+            options = arguments[i] switch
             {
                 "--again" => options with { Again = true },
                 "--seeds" when number > 0 => options with { Seeds = number },

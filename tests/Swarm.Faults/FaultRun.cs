@@ -19,22 +19,22 @@ internal sealed class FaultRun : IAsyncDisposable
     internal FaultRun(TestPrograms programs, int seed)
     {
         Seed = seed;
-        Draw = new Random(seed);
-        Swarm = TestSwarm.Empty(programs, Talk);
-        Observer = new Observer(Swarm.Home, Exhibits);
-        Swarm.SeenByAsync = Observer.SeenByAsync;
+        Random = new Random(seed);
+        Swarm = TestSwarm.Empty(programs, Log);
+        Observer = new Observer(Swarm.Home, Artifacts);
+        Swarm.GetMembersAsync = Observer.GetMembersAsync;
     }
 
     internal int Seed { get; }
 
     /// <summary>Chooses the time and the target of each fault.</summary>
-    internal Random Draw { get; }
+    internal Random Random { get; }
 
     internal TestSwarm Swarm { get; }
 
     internal Observer Observer { get; }
 
-    internal Talk Talk { get; } = new(TimeProvider.System);
+    internal FaultRunLog Log { get; } = new(TimeProvider.System);
 
     /// <summary>The campaigns whose submission was acknowledged.</summary>
     internal IReadOnlyList<string> Accepted => _accepted;
@@ -45,18 +45,18 @@ internal sealed class FaultRun : IAsyncDisposable
     internal string? Store { get; set; }
 
     /// <summary>Texts to save with the logs on failure, by file name.</summary>
-    internal ConcurrentDictionary<string, IReadOnlyList<string>> Exhibits { get; } = [];
+    internal ConcurrentDictionary<string, IReadOnlyList<string>> Artifacts { get; } = [];
 
     /// <summary>Agents that the test left dead, which the final checks skip.</summary>
-    internal HashSet<string> Gone { get; } = [];
+    internal HashSet<string> Dead { get; } = [];
 
-    private bool IsJudged { get; set; }
+    private bool IsVerified { get; set; }
 
     /// <summary>Records a measurement, keeping the maximum for each name.</summary>
-    internal void Note(string figure, double value)
+    internal void Measure(string figure, double value)
     {
         _figures[figure] = Math.Max(value, _figures.GetValueOrDefault(figure, double.MinValue));
-        Talk.Say($"{figure} = {value:0.###}");
+        Log.Write($"{figure} = {value:0.###}");
     }
 
     /// <summary>Starts agents on this host and waits until they share a view.</summary>
@@ -67,13 +67,13 @@ internal sealed class FaultRun : IAsyncDisposable
             await Swarm.AddAsync(name);
         }
 
-        await Swarm.AgreesOnAsync(names);
-        Talk.Say($"{names.Length} agents share a view");
+        await Swarm.WaitForCommonViewAsync(names);
+        Log.Write($"{names.Length} agents share a view");
     }
 
     /// <summary>Wraps a command so that it records its start and end.</summary>
     internal string Body(string does) =>
-        $"{Testimony.Shell(Swarm.Witness, "begin")}; {does} && {Testimony.Shell(Swarm.Witness, "end")}";
+        $"{ExecutionRecord.Shell(Swarm.ExecutionLog, "begin")}; {does} && {ExecutionRecord.Shell(Swarm.ExecutionLog, "end")}";
 
     /// <summary>Submits a campaign, which must not be lost from then on.</summary>
     internal async Task<string> SubmitAsync(string agent, string name, params string[] shape)
@@ -91,7 +91,7 @@ internal sealed class FaultRun : IAsyncDisposable
     internal async Task AddLoadAsync(string agent, int more)
     {
         await SubmitAsync(agent, "more", Load.Shape(this, MoreActivities));
-        await DoneAsync(Testimonies.Count(line => line.IsEnd) + more, s_limit);
+        await DoneAsync(Executions.Count(line => line.IsEnd) + more, s_limit);
     }
 
     /// <summary>Records an acknowledged campaign.</summary>
@@ -100,35 +100,35 @@ internal sealed class FaultRun : IAsyncDisposable
         if (!_accepted.Contains(id))
         {
             _accepted.Add(id);
-            Talk.Say($"{id} is accepted");
+            Log.Write($"{id} is accepted");
         }
     }
 
     /// <summary>The starts and ends that the activities recorded.</summary>
-    internal IReadOnlyList<Testimony> Testimonies => [.. Swarm.Testimonies().Select(Testimony.Read)];
+    internal IReadOnlyList<ExecutionRecord> Executions => [.. Swarm.Executions().Select(ExecutionRecord.Read)];
 
     /// <summary>The runs that recorded a start but no end, including killed ones.</summary>
-    internal IReadOnlyList<Testimony> Open()
+    internal IReadOnlyList<ExecutionRecord> Open()
     {
-        IReadOnlyList<Testimony> all = Testimonies;
-        return [.. all.Where(begin => !begin.IsEnd && !all.Any(end => end.IsEnd && end.IsOf(begin)))];
+        IReadOnlyList<ExecutionRecord> all = Executions;
+        return [.. all.Where(begin => !begin.IsEnd && !all.Any(end => end.IsEnd && end.IsSameRun(begin)))];
     }
 
     /// <summary>Picks a random running attempt, waiting for one if necessary.</summary>
-    internal async Task<Testimony> SomeRunAsync()
+    internal async Task<ExecutionRecord> SomeRunAsync()
     {
-        IReadOnlyList<Testimony> open = [];
+        IReadOnlyList<ExecutionRecord> open = [];
         await Until.HoldsAsync(() => (open = Open()).Count > 0, s_limit, "an activity is running");
         return OneOf(open);
     }
 
     /// <summary>The live agents other than this one.</summary>
     internal IReadOnlyList<TestAgent> Others(string name) =>
-        [.. Swarm.Agents.Where(agent => agent.Name != name && !agent.HasExited && !Gone.Contains(agent.Name))];
+        [.. Swarm.Agents.Where(agent => agent.Name != name && !agent.HasExited && !Dead.Contains(agent.Name))];
 
     /// <summary>Waits until this many runs have finished.</summary>
     internal Task DoneAsync(int count, TimeSpan limit) => Until.HoldsAsync(
-        () => Swarm.Testimonies().Count(line => line.EndsWith(" end", StringComparison.Ordinal)) >= count,
+        () => Swarm.Executions().Count(line => line.EndsWith(" end", StringComparison.Ordinal)) >= count,
         limit,
         $"{count} runs are done");
 
@@ -140,15 +140,15 @@ internal sealed class FaultRun : IAsyncDisposable
         long begun = TimeProvider.System.GetTimestamp();
         foreach (string id in _accepted)
         {
-            CampaignEvent end = (await Observer.StoryAsync(id, agent, limit))[^1];
+            CampaignEvent end = (await Observer.HistoryAsync(id, agent, limit))[^1];
             Assert.True(end is { Activity: null, State: ActivityState.Completed }, $"{id} ends with: {end}");
         }
 
-        Note("completed_after_s", TimeProvider.System.GetElapsedTime(begun).TotalSeconds);
+        Measure("completed_after_s", TimeProvider.System.GetElapsedTime(begun).TotalSeconds);
     }
 
     /// <summary>Waits until an agent reports that a campaign has ended, in any state.</summary>
-    internal Task EndsAsync(string id, string agent, TimeSpan limit) => Observer.StoryAsync(id, agent, limit);
+    internal Task EndsAsync(string id, string agent, TimeSpan limit) => Observer.HistoryAsync(id, agent, limit);
 
     /// <summary>
     /// Measures the step latencies of a chain of no-ops, in milliseconds by the broker's clock, sorted ascending. Each
@@ -161,7 +161,7 @@ internal sealed class FaultRun : IAsyncDisposable
             .. Enumerable.Range(0, steps).SelectMany(i => (string[])["--noop", $"n{i + 1}", "--after", $"n{i}"])]);
         DateTimeOffset[] ends =
         [
-            .. from change in await Observer.StoryAsync(id, agent, limit)
+            .. from change in await Observer.HistoryAsync(id, agent, limit)
                where change is { Activity: not null, State: ActivityState.Completed }
                select change.Time,
         ];
@@ -169,11 +169,11 @@ internal sealed class FaultRun : IAsyncDisposable
     }
 
     /// <summary>Waits until an activity has started and returns its record.</summary>
-    internal async Task<Testimony> RunningAsync(string id, string activity)
+    internal async Task<ExecutionRecord> RunningAsync(string id, string activity)
     {
-        Testimony? begun = null;
+        ExecutionRecord? begun = null;
         await Until.HoldsAsync(
-            () => (begun = Testimonies.FirstOrDefault(
+            () => (begun = Executions.FirstOrDefault(
                 line => line.Campaign == id && line.Activity == activity && !line.IsEnd)) is not null,
             s_limit,
             $"{activity} runs");
@@ -182,18 +182,18 @@ internal sealed class FaultRun : IAsyncDisposable
 
     /// <summary>Returns an agent's status.</summary>
     internal async Task<JsonElement> StatusAsync(string agent) =>
-        (await Swarm.Home.RunAsync("agent", "status", agent, "--output", "json")).Well().Json;
+        (await Swarm.Home.RunAsync("agent", "status", agent, "--output", "json")).AssertSuccess().Json;
 
     /// <summary>I6: waits until an agent lists another as suspected or lost.</summary>
-    internal Task MissesAsync(string agent, string missed) => Until.HoldsAsync(
-        async () => (await Swarm.Home.RunAsync("agent", "list", "--agent", agent, "--output", "json")).Well().Json
+    internal Task WaitUntilSuspectedAsync(string agent, string missed) => Until.HoldsAsync(
+        async () => (await Swarm.Home.RunAsync("agent", "list", "--agent", agent, "--output", "json")).AssertSuccess().Json
             .EnumerateArray().Any(one => one.GetProperty("agent").GetString() == missed
                 && one.GetProperty("state").GetString() is "suspected" or "lost"),
         s_limit,
         $"I6: {agent} lists {missed} as missed");
 
     /// <summary>I6: waits until agents report that the broker is unreachable.</summary>
-    internal async Task HaveNoBrokerAsync(IEnumerable<string> agents)
+    internal async Task WaitUntilDisconnectedAsync(IEnumerable<string> agents)
     {
         foreach (string agent in agents)
         {
@@ -205,39 +205,39 @@ internal sealed class FaultRun : IAsyncDisposable
     }
 
     /// <summary>The number of log entries that an agent has applied.</summary>
-    internal async Task<long> FoldedAsync(string agent) => (await StatusAsync(agent)).GetProperty("folded").GetInt64();
+    internal async Task<long> AppliedEntriesAsync(string agent) => (await StatusAsync(agent)).GetProperty("folded").GetInt64();
 
     /// <summary>The epoch of an agent's view.</summary>
     internal async Task<long> EpochAsync(string agent) => (await Observer.StatusAsync(agent)).Epoch;
 
     /// <summary>A campaign's state as an agent reports it.</summary>
-    internal async Task<CampaignFacts> ShowAsync(string id, string agent) => new(
+    internal async Task<CampaignJson> ShowAsync(string id, string agent) => new(
         (await Swarm.Home.RunAsync("campaign", "show", id, "--limit", "0", "--agent", agent, "--output", "json"))
-        .Well().Json);
+        .AssertSuccess().Json);
 
     /// <summary>
     /// Checks the common invariants and kills all processes. A test calls this itself if it owns something that the
     /// agents need, such as a disk.
     /// </summary>
     /// <param name="readLog">Reads the log of an external broker; by default the founder's is read.</param>
-    internal async Task JudgeAsync(Func<Task<PoolLog>>? readLog = null)
+    internal async Task VerifyAsync(Func<Task<StoredLog>>? readLog = null)
     {
-        if (IsJudged)
+        if (IsVerified)
         {
             return;
         }
 
         Invariants invariants = new(this);
         await invariants.CheckLiveAsync();
-        PoolLog? left = readLog is null ? null : await readLog();
+        StoredLog? left = readLog is null ? null : await readLog();
         string store = Store ?? Path.Combine(Swarm.Founder.StateFolder, "broker", "js");
         await Processes.EndAsync(Swarm.Home.Folder);
-        invariants.CheckLog(left ?? await PoolLog.ReadAsync(store, Swarm.Home.Folder));
-        IsJudged = true;
+        invariants.CheckLog(left ?? await StoredLog.ReadAsync(store, Swarm.Home.Folder));
+        IsVerified = true;
     }
 
     /// <summary>Picks a random element.</summary>
-    internal T OneOf<T>(IReadOnlyList<T> choices) => choices[Draw.Next(choices.Count)];
+    internal T OneOf<T>(IReadOnlyList<T> choices) => choices[Random.Next(choices.Count)];
 
     public ValueTask DisposeAsync() => Swarm.DisposeAsync();
 }

@@ -10,7 +10,7 @@ internal sealed class FaultSuite(TestPrograms programs, Journal journal, string 
 {
     private static readonly JsonSerializerOptions s_indented = new() { WriteIndented = true };
 
-    private static readonly TimeSpan s_storyLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_historyTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentBag<string> _homes = [];
     private readonly Lock _gate = new();
@@ -39,7 +39,7 @@ internal sealed class FaultSuite(TestPrograms programs, Journal journal, string 
         [
             .. from seed in Enumerable.Range(options.From, options.Seeds)
                from test in tests
-               where test.WhyNot() is null && (options.Again || !journal.HasHeld(test.Name, seed))
+               where test.GetSkipReason() is null && (options.Again || !journal.HasPassed(test.Name, seed))
                select (test, seed),
         ];
         output.WriteLine($"{open.Length} runs to do, {options.Jobs} at a time");
@@ -55,7 +55,7 @@ internal sealed class FaultSuite(TestPrograms programs, Journal journal, string 
                 }
             });
 
-        Tell(tests);
+        PrintSummary(tests);
         if (options.Json is not null)
         {
             File.WriteAllText(options.Json, JsonSerializer.Serialize(journal.Verdicts, s_indented) + "\n");
@@ -68,7 +68,7 @@ internal sealed class FaultSuite(TestPrograms programs, Journal journal, string 
     {
         lock (_gate)
         {
-            journal.Keep(verdict);
+            journal.Append(verdict);
             _isBroken |= !verdict.Held;
             output.WriteLine(
                 $"{verdict.Test} seed {verdict.Seed}: {(verdict.Held ? "held" : "BROKEN")} in {verdict.Seconds:0.0} s"
@@ -85,13 +85,13 @@ internal sealed class FaultSuite(TestPrograms programs, Journal journal, string 
         try
         {
             await test.RunAsync(run);
-            await run.JudgeAsync();
+            await run.VerifyAsync();
         }
         catch (Exception broken)
         {
             why = broken.ToString();
-            await TellStoriesAsync(run);
-            Keep(run, Path.Combine(logs, $"{test.Name}-{seed}"), why);
+            await SaveHistoriesAsync(run);
+            SaveLogs(run, Path.Combine(logs, $"{test.Name}-{seed}"), why);
         }
 
         try
@@ -109,7 +109,7 @@ internal sealed class FaultSuite(TestPrograms programs, Journal journal, string 
     }
 
     // Saves the history of each campaign from the first agent that responds.
-    private static async Task TellStoriesAsync(FaultRun run)
+    private static async Task SaveHistoriesAsync(FaultRun run)
     {
         foreach (string id in run.Accepted)
         {
@@ -117,19 +117,19 @@ internal sealed class FaultSuite(TestPrograms programs, Journal journal, string 
                 run.Swarm.Watch(id, string.Join(',', run.Swarm.Agents.Select(agent => agent.Name)));
             try
             {
-                await watcher.EndAsync(s_storyLimit);
+                await watcher.WaitForExitAsync(s_historyTimeout);
             }
             catch (TimeoutException)
             {
                 // The campaign has not ended; keep its history so far.
             }
 
-            run.Exhibits[$"{id}.story"] = watcher.Lines;
+            run.Artifacts[$"{id}.story"] = watcher.Lines;
         }
     }
 
     // Saves the logs and artifacts needed to diagnose a failure.
-    private static void Keep(FaultRun run, string folder, string why)
+    private static void SaveLogs(FaultRun run, string folder, string why)
     {
         if (Directory.Exists(folder))
         {
@@ -137,23 +137,23 @@ internal sealed class FaultSuite(TestPrograms programs, Journal journal, string 
         }
 
         Directory.CreateDirectory(folder);
-        File.WriteAllLines(Path.Combine(folder, "talk"), [.. run.Talk.Lines, why]);
-        File.WriteAllLines(Path.Combine(folder, "witness"), run.Swarm.Testimonies());
-        foreach ((string name, IReadOnlyList<string> lines) in run.Exhibits)
+        File.WriteAllLines(Path.Combine(folder, "talk"), [.. run.Log.Lines, why]);
+        File.WriteAllLines(Path.Combine(folder, "witness"), run.Swarm.Executions());
+        foreach ((string name, IReadOnlyList<string> lines) in run.Artifacts)
         {
             File.WriteAllLines(Path.Combine(folder, name), lines);
         }
 
         foreach (TestAgent agent in run.Swarm.Agents)
         {
-            File.WriteAllLines(Path.Combine(folder, $"{agent.Name}.log"), agent.Story);
+            File.WriteAllLines(Path.Combine(folder, $"{agent.Name}.log"), agent.FullLog);
         }
     }
 
     private static string Shorten(string why) => string.Join(
         '\n', why.Split('\n').TakeWhile(line => !line.StartsWith("   at ", StringComparison.Ordinal)).Take(12));
 
-    private void Tell(IReadOnlyList<IFaultTest> tests)
+    private void PrintSummary(IReadOnlyList<IFaultTest> tests)
     {
         output.WriteLine($"\n{"#",2}  {"test",-22} {"held",7} {"median",8}   figures (the largest of all seeds)");
         foreach (IFaultTest test in tests)
@@ -163,7 +163,7 @@ internal sealed class FaultSuite(TestPrograms programs, Journal journal, string 
                 .GroupBy(figure => figure.Key).OrderBy(figure => figure.Key, StringComparer.Ordinal)
                 .Select(figure => $"{figure.Key} {figure.Max(one => one.Value):0.###}"));
             double[] seconds = [.. verdicts.Select(verdict => verdict.Seconds).Order()];
-            string rest = test.WhyNot() is { } reason ? $"not run: {reason}"
+            string rest = test.GetSkipReason() is { } reason ? $"not run: {reason}"
                 : verdicts.Length == 0 ? "not run yet"
                 : $"{verdicts.Count(verdict => verdict.Held),3}/{verdicts.Length,-3} "
                 + $"{seconds[seconds.Length / 2],6:0.0} s   {figures}";

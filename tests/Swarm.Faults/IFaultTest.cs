@@ -10,10 +10,10 @@ internal interface IFaultTest
     string Name { get; }
 
     /// <summary>A one-line description.</summary>
-    string Says { get; }
+    string Description { get; }
 
     /// <summary>Why this machine or build cannot run the test, or null if it can.</summary>
-    string? WhyNot();
+    string? GetSkipReason();
 
     /// <summary>
     /// Runs the test with one seed until the swarm has recovered. The common invariants are checked afterwards.

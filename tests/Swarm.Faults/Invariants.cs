@@ -17,22 +17,22 @@ internal sealed class Invariants(FaultRun run)
 
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
 
-    private readonly Dictionary<string, IReadOnlyList<ChangeFacts>> _stories = [];
-    private readonly Dictionary<string, CampaignFacts> _facts = [];
+    private readonly Dictionary<string, IReadOnlyList<ChangeJson>> _histories = [];
+    private readonly Dictionary<string, CampaignJson> _facts = [];
 
     /// <summary>Checks the invariants that need running agents.</summary>
     internal async Task CheckLiveAsync()
     {
-        string[] names = [.. run.Swarm.Agents.Select(agent => agent.Name).Where(name => !run.Gone.Contains(name))];
+        string[] names = [.. run.Swarm.Agents.Select(agent => agent.Name).Where(name => !run.Dead.Contains(name))];
         foreach (string id in run.Accepted)
         {
             foreach (string name in names)
             {
-                IReadOnlyList<ChangeFacts> story = await StoryAsync(id, name);
-                _stories.TryAdd(id, story);
+                IReadOnlyList<ChangeJson> history = await HistoryAsync(id, name);
+                _histories.TryAdd(id, history);
                 Assert.True(
-                    _stories[id].SequenceEqual(story),
-                    $"I1: {names[0]} and {name} report different histories of {id}:\n{Differences(_stories[id], story)}");
+                    _histories[id].SequenceEqual(history),
+                    $"I1: {names[0]} and {name} report different histories of {id}:\n{Differences(_histories[id], history)}");
             }
 
             _facts[id] = await run.ShowAsync(id, names[0]);
@@ -40,24 +40,24 @@ internal sealed class Invariants(FaultRun run)
         }
 
         // Reassigned attempts must be killed; no process may outlive its activity.
-        await Until.HoldsAsync(() => Bodies().Count == 0, s_limit, "I5: no process outlives its activity");
-        CheckPlaces();
-        run.Note("witness_minus_commits", Surplus());
+        await Until.HoldsAsync(() => ActivityProcesses().Count == 0, s_limit, "I5: no process outlives its activity");
+        CheckStrayFiles();
+        run.Measure("witness_minus_commits", Surplus());
     }
 
     /// <summary>Checks the history against the broker's log, after all processes have exited.</summary>
-    internal void CheckLog(PoolLog log)
+    internal void CheckLog(StoredLog log)
     {
         string[] submitted =
         [
-            .. log.Entries.Where(said => said.Entry.CampaignSubmitted is not null)
-                .Select(said => said.Entry.CampaignSubmitted.Campaign.ToStringUtf8()),
+            .. log.Entries.Where(logged => logged.Entry.CampaignSubmitted is not null)
+                .Select(logged => logged.Entry.CampaignSubmitted.Campaign.ToStringUtf8()),
         ];
         foreach (string id in run.Accepted)
         {
             Assert.True(
                 submitted.Any(body => body.Contains(id, StringComparison.Ordinal)), $"I2: {id} is not in {OnDisk}");
-            foreach (ChangeFacts commit in Commits(id))
+            foreach (ChangeJson commit in Commits(id))
             {
                 IReadOnlyList<string> finishers =
                     log.FinishersOf(id, _facts[id].IndexOf(commit.Activity!), commit.Attempt);
@@ -68,20 +68,20 @@ internal sealed class Invariants(FaultRun run)
             }
         }
 
-        run.Note("log_entries", log.Entries.Count);
+        run.Measure("log_entries", log.Entries.Count);
     }
 
     private void CheckCommits(string id)
     {
-        foreach (IGrouping<string, ChangeFacts> activity in _stories[id].Where(change => change.Activity is not null)
+        foreach (IGrouping<string, ChangeJson> activity in _histories[id].Where(change => change.Activity is not null)
             .GroupBy(change => change.Activity!))
         {
-            ChangeFacts[] committed = [.. activity.Where(change => change.State == "Completed")];
-            CheckStanding(id, activity.Key, [.. activity]);
+            ChangeJson[] committed = [.. activity.Where(change => change.State == "Completed")];
+            CheckSingleResult(id, activity.Key, [.. activity]);
             Assert.True(
                 activity.Zip(activity.Skip(1)).All(pair => pair.First.Attempt <= pair.Second.Attempt),
                 $"I3: the attempts of {id}/{activity.Key} do not only grow");
-            foreach (IGrouping<long, ChangeFacts> attempt in activity.GroupBy(change => change.Attempt))
+            foreach (IGrouping<long, ChangeJson> attempt in activity.GroupBy(change => change.Attempt))
             {
                 string[] owners = [.. attempt.Select(change => change.Agent).Where(name => name.Length > 0).Distinct()];
                 Assert.True(
@@ -89,95 +89,95 @@ internal sealed class Invariants(FaultRun run)
                     $"I3: {id}/{activity.Key}.{attempt.Key} has the owners {string.Join(", ", owners)}");
             }
 
-            CheckWitness(id, committed);
+            CheckExecutions(id, committed);
             CheckReasons(id, [.. activity]);
         }
     }
 
-    private void CheckReasons(string id, ChangeFacts[] changes)
+    private void CheckReasons(string id, ChangeJson[] changes)
     {
-        foreach (Testimony begun in run.Testimonies.Where(
+        foreach (ExecutionRecord begun in run.Executions.Where(
             line => !line.IsEnd && line.Campaign == id && line.Activity == changes[0].Activity))
         {
             Assert.True(
-                changes.Any(change => change.Attempt == begun.Attempt && IsClear(change, begun.Agent)),
+                changes.Any(change => change.Attempt == begun.Attempt && IsExplained(change, begun.Agent)),
                 $"I6: the history has no outcome for {id}/{begun.Activity}.{begun.Attempt} at {begun.Agent}");
         }
     }
 
     // The attempt completed, was canceled, or has a reason, which must name the agent if that was lost.
-    private static bool IsClear(ChangeFacts change, string agent) => change.State is "Completed" or "Canceled"
+    private static bool IsExplained(ChangeJson change, string agent) => change.State is "Completed" or "Canceled"
         || (change.Message.Length > 0
             && (change.Code != AgentLost || change.Message.Contains(agent, StringComparison.Ordinal)));
 
     // A second result is allowed only after the log records that the first one's outputs are lost.
-    private void CheckStanding(string id, string activity, IReadOnlyList<ChangeFacts> changes)
+    private void CheckSingleResult(string id, string activity, IReadOnlyList<ChangeJson> changes)
     {
-        bool stands = false;
-        foreach (ChangeFacts change in changes)
+        bool hasResult = false;
+        foreach (ChangeJson change in changes)
         {
             Assert.False(
-                stands && change.State == "Completed",
+                hasResult && change.State == "Completed",
                 $"I1: {id}/{activity} is committed again in attempt {change.Attempt} although an earlier result is valid");
-            stands = change.State == "Completed" || (stands && change.Code != InputMissing);
+            hasResult = change.State == "Completed" || (hasResult && change.Code != InputMissing);
         }
 
         Assert.True(
-            stands == (_facts[id].StateOf(activity) == "Completed"),
+            hasResult == (_facts[id].StateOf(activity) == "Completed"),
             $"I1: {id}/{activity} is shown as {_facts[id].StateOf(activity)}, and its history says otherwise");
     }
 
     // Each committed result was produced exactly once, by that agent and in that attempt.
-    private void CheckWitness(string id, ChangeFacts[] committed)
+    private void CheckExecutions(string id, ChangeJson[] committed)
     {
-        foreach (ChangeFacts commit in committed)
+        foreach (ChangeJson commit in committed)
         {
-            Testimony[] ends =
+            ExecutionRecord[] ends =
             [
-                .. run.Testimonies.Where(line => line.Campaign == id && line.Activity == commit.Activity
+                .. run.Executions.Where(line => line.Campaign == id && line.Activity == commit.Activity
                     && line.Attempt == commit.Attempt && line.IsEnd),
             ];
-            bool testifies = run.Testimonies.Any(line => line.Campaign == id && line.Activity == commit.Activity);
+            bool isRecorded = run.Executions.Any(line => line.Campaign == id && line.Activity == commit.Activity);
             Assert.True(
-                !testifies || (ends.Length == 1 && ends[0].Agent == commit.Agent),
+                !isRecorded || (ends.Length == 1 && ends[0].Agent == commit.Agent),
                 $"I1: {id}/{commit.Activity}.{commit.Attempt} is committed for {commit.Agent}, and its end was "
                 + $"recorded by: {string.Join(", ", ends.Select(end => end.Agent))}");
         }
     }
 
-    private IEnumerable<ChangeFacts> Commits(string id) =>
-        _stories[id].Where(change => change.Activity is not null && change.State == "Completed");
+    private IEnumerable<ChangeJson> Commits(string id) =>
+        _histories[id].Where(change => change.Activity is not null && change.State == "Completed");
 
     private int Surplus() =>
-        run.Testimonies.Count(line => line.IsEnd && run.Accepted.Contains(line.Campaign))
-        - run.Accepted.Sum(id => Commits(id).Count(commit => run.Testimonies.Any(
+        run.Executions.Count(line => line.IsEnd && run.Accepted.Contains(line.Campaign))
+        - run.Accepted.Sum(id => Commits(id).Count(commit => run.Executions.Any(
             line => line.IsEnd && line.Campaign == id && line.Activity == commit.Activity)));
 
-    private async Task<IReadOnlyList<ChangeFacts>> StoryAsync(string id, string agent)
+    private async Task<IReadOnlyList<ChangeJson>> HistoryAsync(string id, string agent)
     {
-        ChangeFacts[] story =
+        ChangeJson[] history =
         [
-            .. (await run.Observer.StoryAsync(id, agent, s_limit)).Select(change => new ChangeFacts(
+            .. (await run.Observer.HistoryAsync(id, agent, s_limit)).Select(change => new ChangeJson(
                 change.Number, change.Activity, $"{change.State}", change.Attempt, change.Agent, (int)change.Code,
                 change.Message)),
         ];
-        return story;
+        return history;
     }
 
-    private IReadOnlyList<int> Bodies() => Processes.Naming($">> {run.Swarm.Witness}");
+    private IReadOnlyList<int> ActivityProcesses() => Processes.Naming($">> {run.Swarm.ExecutionLog}");
 
-    private void CheckPlaces()
+    private void CheckStrayFiles()
     {
         foreach (TestAgent agent in run.Swarm.Agents)
         {
             string root = Path.Combine(agent.StateFolder, "data");
-            string[] strange =
+            string[] stray =
             [
                 .. Entries(root).Where(name => name is not "campaigns" and not ".swarm"),
                 .. Entries(Path.Combine(root, "campaigns"))
                     .Where(name => !run.Accepted.Contains(name) && Regex.IsMatch(name, "^[0-9a-z-]+$")),
             ];
-            Assert.True(strange.Length == 0, $"I5: {agent.Name}'s root has stray entries: {string.Join(", ", strange)}");
+            Assert.True(stray.Length == 0, $"I5: {agent.Name}'s root has stray entries: {string.Join(", ", stray)}");
         }
     }
 
@@ -185,7 +185,7 @@ internal sealed class Invariants(FaultRun run)
         ? Directory.EnumerateFileSystemEntries(folder).Select(path => Path.GetFileName(path))
         : [];
 
-    private static string Differences(IReadOnlyList<ChangeFacts> first, IReadOnlyList<ChangeFacts> second) =>
+    private static string Differences(IReadOnlyList<ChangeJson> first, IReadOnlyList<ChangeJson> second) =>
         string.Join('\n', first.Except(second).Take(3).Select(change => $"< {change}")
             .Concat(second.Except(first).Take(3).Select(change => $"> {change}")));
 }

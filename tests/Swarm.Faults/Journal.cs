@@ -34,11 +34,11 @@ internal sealed class Journal
     ];
 
     /// <summary>Whether a test has passed with a seed. Failed runs are repeated.</summary>
-    internal bool HasHeld(string test, int seed) =>
+    internal bool HasPassed(string test, int seed) =>
         Verdicts.Any(verdict => verdict.Held && verdict.Test == test && verdict.Seed == seed);
 
     /// <summary>Appends a result and syncs it to disk.</summary>
-    internal void Keep(Verdict verdict)
+    internal void Append(Verdict verdict)
     {
         _verdicts.Add(verdict);
         using FileStream file = new(_file, FileMode.Append);

@@ -13,28 +13,28 @@ internal static class Load
     /// <summary>The arguments of the test campaign program for this load.</summary>
     internal static string[] Shape(FaultRun run, int activities = Activities)
     {
-        List<string> words = [];
+        List<string> arguments = [];
         for (int number = 0; number < activities - (2 * Pairs); number++)
         {
-            words.AddRange(["--bash", $"t{number}", run.Body(Pause(run.Draw))]);
+            arguments.AddRange(["--bash", $"t{number}", run.Body(Pause(run.Random))]);
         }
 
         for (int number = 0; number < Pairs; number++)
         {
-            words.AddRange(
+            arguments.AddRange(
             [
                 "--bash", $"make{number}",
                 run.Body(
-                    $"{Pause(run.Draw)}; (echo \"$SWARM_ATTEMPT $SWARM_AGENT\"; seq 2000) > made{number}"),
+                    $"{Pause(run.Random)}; (echo \"$SWARM_ATTEMPT $SWARM_AGENT\"; seq 2000) > made{number}"),
                 "--writes", $"made{number}",
-                "--bash", $"use{number}", run.Body($"{Pause(run.Draw)}; [ $(wc -l < made{number}) = 2001 ] || exit 9"),
+                "--bash", $"use{number}", run.Body($"{Pause(run.Random)}; [ $(wc -l < made{number}) = 2001 ] || exit 9"),
                 "--reads", $"make{number}",
             ]);
         }
 
-        return [.. words];
+        return [.. arguments];
     }
 
     /// <summary>A shell command that sleeps for 0 to 2 s.</summary>
-    private static string Pause(Random draw) => $"sleep {draw.Next(2000) / 1000.0:0.000}";
+    private static string Pause(Random random) => $"sleep {random.Next(2000) / 1000.0:0.000}";
 }

@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 using Swarm.Faults;
-using Swarm.Faults.Tests;
+using Swarm.Faults.Scenarios;
 
 // --seeds N [--only NAME] ...: injects faults into real daemons and checks the invariants. See docs/faults.md.
-if (FaultOptions.Read(args) is not { } options)
+if (FaultOptions.Parse(args) is not { } options)
 {
     Console.Error.WriteLine(FaultOptions.Usage);
     return 2;
@@ -36,7 +36,7 @@ IFaultTest[] all =
     new WideArea(options.Sites, options.Agents),
 ];
 
-IFaultTest[] chosen = [.. all.Where(options.Wants)];
+IFaultTest[] chosen = [.. all.Where(options.Selects)];
 if (chosen.Length == 0)
 {
     Console.Error.WriteLine($"no such test; there are: {string.Join(", ", all.Select(test => test.Name))}");

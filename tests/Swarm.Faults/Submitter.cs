@@ -12,10 +12,10 @@ internal sealed class Submitter(FaultRun run)
     private const int Unreachable = 3;
     private const int DataAtRisk = 74;
 
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(180);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(180);
 
     // An agent without a broker retries for a minute before it reports that.
-    private static readonly TimeSpan s_answerLimit = TimeSpan.FromSeconds(75);
+    private static readonly TimeSpan s_responseTimeout = TimeSpan.FromSeconds(75);
 
     /// <summary>Submits through the agents in turn.</summary>
     internal async Task<string> SubmitAsync(string id, params string[] agents)
@@ -28,9 +28,9 @@ internal sealed class Submitter(FaultRun run)
             CommandResult answer = await run.Swarm.TryDispatchAsync(
                 agent,
                 id,
-                s_answerLimit,
+                s_responseTimeout,
                 [id, "--bash", "one", run.Body("true"), "--bash", "two", run.Body("true"), "--after", "one"]);
-            run.Note("slowest_answer_s", Stopwatch.GetElapsedTime(asked).TotalSeconds);
+            run.Measure("slowest_answer_s", Stopwatch.GetElapsedTime(asked).TotalSeconds);
             if (answer.ExitCode == 0)
             {
                 Assert.Equal(id, answer.Output.Trim());
@@ -38,10 +38,10 @@ internal sealed class Submitter(FaultRun run)
                 return id;
             }
 
-            run.Note("refusals", run.Figures.GetValueOrDefault("refusals") + 1);
-            run.Talk.Say($"{agent} refuses {id} ({answer.ExitCode}): {answer.Error}");
-            answer.Refused(answer.ExitCode is DataAtRisk ? DataAtRisk : Unreachable);
-            Assert.True(Stopwatch.GetElapsedTime(begun) < s_patience, $"{id} is refused for ever: {answer.Error}");
+            run.Measure("refusals", run.Figures.GetValueOrDefault("refusals") + 1);
+            run.Log.Write($"{agent} refuses {id} ({answer.ExitCode}): {answer.Error}");
+            answer.AssertRefused(answer.ExitCode is DataAtRisk ? DataAtRisk : Unreachable);
+            Assert.True(Stopwatch.GetElapsedTime(begun) < s_timeout, $"{id} is refused for ever: {answer.Error}");
         }
     }
 }

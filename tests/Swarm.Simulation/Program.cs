@@ -1,9 +1,9 @@
 using Swarm.Simulation.Disasters;
-using Swarm.Simulation.Exploring;
-using Swarm.Simulation.Memberships;
+using Swarm.Simulation.ModelChecking;
+using Swarm.Simulation.Membership;
 using Swarm.Simulation.Mutants;
 using Swarm.Simulation.Overlays;
-using Swarm.Simulation.Rivals;
+using Swarm.Simulation.Baselines;
 using Swarm.Simulation.Runs;
 using Swarm.Simulation.Scenarios;
 
@@ -32,7 +32,7 @@ try
         ["scheduling", .. string[] rest] => ScenarioCommand.Run(rest, Console.WriteLine),
         ["overlay", .. string[] rest] => OverlayCommand.Run(rest, Console.WriteLine),
         ["membership", .. string[] rest] => MembershipCommand.Run(rest, Console.WriteLine),
-        ["rival", .. string[] rest] => RivalCommand.Run(rest, Console.WriteLine),
+        ["rival", .. string[] rest] => BaselineCommand.Run(rest, Console.WriteLine),
         ["long", .. string[] rest] => LongCommand.Run(rest, Console.WriteLine),
         ["explore", .. string[] rest] => ExploreCommand.Run(rest, Console.WriteLine),
         ["mutants", .. string[] rest] => await MutantCommand.RunAsync(rest, Console.WriteLine),

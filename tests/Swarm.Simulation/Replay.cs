@@ -9,8 +9,8 @@ namespace Swarm.Simulation;
 
 /// <summary>Replays a real agent's recorded inputs on a fresh core, under the checkers.</summary>
 /// <param name="recording">The file written by <c>swarm agent start --record FILE</c>.</param>
-/// <param name="tell">Receives the transcript; may be null.</param>
-public sealed class Replay(Stream recording, Action<string>? tell = null)
+/// <param name="trace">Receives the transcript; may be null.</param>
+public sealed class Replay(Stream recording, Action<string>? trace = null)
 {
     private readonly SingleRunChecker _singleRun = new();
     private readonly ChangeChecker _ledger = new();
@@ -26,7 +26,7 @@ public sealed class Replay(Stream recording, Action<string>? tell = null)
     public string? Run()
     {
         RecordedProcess process = RecordingCodec.ReadProcess(recording);
-        tell?.Invoke(
+        trace?.Invoke(
             $"agent {process.Agent} of version {process.Version} at {process.Settings.Endpoint}, seed {process.Seed}");
         AgentCore core = new(process.Settings, process.Agent, process.Seed);
         while (RecordingCodec.ReadStep(recording) is { } step)
@@ -40,15 +40,15 @@ public sealed class Replay(Stream recording, Action<string>? tell = null)
                     return $"{difference}: it was recorded by another build, or the core is not deterministic";
                 }
 
-                tell?.Invoke($"{difference}: it was recorded by another version, so only the inputs follow");
+                trace?.Invoke($"{difference}: it was recorded by another version, so only the inputs follow");
                 PrintInputs(step);
                 return null;
             }
 
             Steps++;
-            if (Repeat(core, step) is { } wrong)
+            if (ReplayStep(core, step) is { } violation)
             {
-                return $"step {Steps}: {wrong}";
+                return $"step {Steps}: {violation}";
             }
         }
 
@@ -61,11 +61,11 @@ public sealed class Replay(Stream recording, Action<string>? tell = null)
         for (RecordedStep? next = first; next is { } step; next = RecordingCodec.ReadStep(recording))
         {
             Steps++;
-            Tell(step);
+            TraceStep(step);
         }
     }
 
-    private string? Repeat(AgentCore core, RecordedStep step)
+    private string? ReplayStep(AgentCore core, RecordedStep step)
     {
         _outbox.Clear();
         try
@@ -74,18 +74,18 @@ public sealed class Replay(Stream recording, Action<string>? tell = null)
         }
         catch (InvariantViolationException violated)
         {
-            tell?.Invoke($"{step.At.Micros / 1e6:F6} {Words.Of(step.Input)}");
+            trace?.Invoke($"{step.At.Micros / 1e6:F6} {TraceFormat.Of(step.Input)}");
             return violated.Message;
         }
 
-        Tell(step);
+        TraceStep(step);
         if (step.Input is AgentInput.LogEntryRead { Event: LogEntry.Founded founded })
         {
             _agreement = new AgreementChecker(founded.Rules.Mode);
         }
 
-        string? wrong = step.Input is AgentInput.LogEntryRead entry ? _agreement.OnLogged(entry.Event) : null;
-        return wrong ?? _outbox.Effects.Select(effect => Check(effect, core)).OfType<string>().FirstOrDefault();
+        string? violation = step.Input is AgentInput.LogEntryRead entry ? _agreement.OnLogged(entry.Event) : null;
+        return violation ?? _outbox.Effects.Select(effect => Check(effect, core)).OfType<string>().FirstOrDefault();
     }
 
     private string? Check(Effect effect, AgentCore core) => effect switch
@@ -98,27 +98,27 @@ public sealed class Replay(Stream recording, Action<string>? tell = null)
     };
 
     // Omits heartbeats, ticks and idle steps that have no other effect.
-    private void Tell(RecordedStep step)
+    private void TraceStep(RecordedStep step)
     {
-        List<Effect> worthy =
+        List<Effect> notable =
             [.. _outbox.Effects.Where(effect => effect is not Effect.Send { Message: PeerMessage.Heartbeat })];
-        bool isDull = step.Input is AgentInput.Tick or AgentInput.Idle
+        bool isRoutine = step.Input is AgentInput.Tick or AgentInput.Idle
             or AgentInput.Peer { Message: PeerMessage.Heartbeat };
-        if (tell is null || (isDull && worthy.Count == 0))
+        if (trace is null || (isRoutine && notable.Count == 0))
         {
             return;
         }
 
-        tell($"{step.At.Micros / 1e6:F6} {Words.Of(step.Input)}");
-        foreach (Effect effect in worthy.Where(effect => effect is not Effect.Send))
+        trace($"{step.At.Micros / 1e6:F6} {TraceFormat.Of(step.Input)}");
+        foreach (Effect effect in notable.Where(effect => effect is not Effect.Send))
         {
-            tell($"           -> {Words.Of(effect)}");
+            trace($"           -> {TraceFormat.Of(effect)}");
         }
 
         // A broadcast is printed once.
-        foreach (IGrouping<PeerMessage, Effect.Send> said in worthy.OfType<Effect.Send>().GroupBy(send => send.Message))
+        foreach (IGrouping<PeerMessage, Effect.Send> broadcast in notable.OfType<Effect.Send>().GroupBy(send => send.Message))
         {
-            tell($"           -> send to {string.Join(' ', said.Select(send => send.To))}: {Words.Of(said.Key)}");
+            trace($"           -> send to {string.Join(' ', broadcast.Select(send => send.To))}: {TraceFormat.Of(broadcast.Key)}");
         }
     }
 }

@@ -47,7 +47,7 @@ public sealed record SimOptions
     public Action<string>? Trace { get; init; }
 
     /// <summary>Whether the transcript includes peer messages.</summary>
-    public bool WithWords { get; init; }
+    public bool TracesMessages { get; init; }
 
     /// <summary>Fixed agents and campaigns instead of drawn ones; null to draw them.</summary>
     internal Scenarios.Scenario? Scenario { get; init; }

@@ -10,7 +10,7 @@ public sealed record SimScale(
     int MinAgents, int MaxAgents, int MinActivities, int MaxActivities, int MinFaultKinds)
 {
     /// <summary>The command-line flag that selects it.</summary>
-    public string Words => MinAgents < 4 ? " --small" : "";
+    public string Flag => MinAgents < 4 ? " --small" : "";
 
     /// <summary>One to seven agents, with or without faults. A hundred runs take seconds.</summary>
     public static SimScale Small { get; } = new(1, 7, 1, 60, 0);

@@ -2,7 +2,7 @@ using System.Text;
 using Swarm.Core.Policies;
 using Swarm.Simulation.Checkers;
 using Swarm.Simulation.Faults;
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation;
 
@@ -14,7 +14,7 @@ public sealed class Simulator
 {
     private const long GraceMicros = 120_000_000;
 
-    private readonly Watch _watch;
+    private readonly InvariantMonitor _monitor;
     private readonly SimWorld _world;
 
     /// <summary>Draws a swarm, its work and its faults.</summary>
@@ -23,14 +23,14 @@ public sealed class Simulator
     public Simulator(ulong seed, SimOptions? options = null)
     {
         options ??= new SimOptions();
-        Transcript? transcript = options.Trace is { } write ? new Transcript(write, options.WithWords) : null;
+        Transcript? transcript = options.Trace is { } write ? new Transcript(write, options.TracesMessages) : null;
         string keeps = options.Keep is { } kept ? $" --keep {string.Join(',', kept)}" : "";
         string signs = options.HasRealSignatures ? " --real" : "";
         string policy = options.Policy == PolicyKind.Swarm ? "" : $" --policy {options.Policy}";
         string upgrade = (options.IsUpgrading ? " --upgrade" : "") + (options.IsResuming ? " --resume" : "");
-        _watch = new Watch(seed, options.Scale.Words + policy + signs + upgrade + keeps, transcript);
-        _world = new SimWorld(seed, options, _watch);
-        _watch.Use(_world);
+        _monitor = new InvariantMonitor(seed, options.Scale.Flag + policy + signs + upgrade + keeps, transcript);
+        _world = new SimWorld(seed, options, _monitor);
+        _monitor.Attach(_world);
         Plan = options.Plan ?? FaultPlan.Draw(SimWorld.Stream(seed, 8), _world.Map, options.Scale.MinFaultKinds);
         Plan = options.IsUpgrading ? RollingUpgrade.AddTo(Plan, SimWorld.Stream(seed, 11), Agents) : Plan;
         Plan = options.Keep is { } keep ? Plan.Keeping(keep) : Plan;
@@ -55,13 +55,13 @@ public sealed class Simulator
     public int Activities => _world.Activities;
 
     /// <summary>The number of applied decisions.</summary>
-    public int Decisions => _watch.Decisions;
+    public int Decisions => _monitor.Decisions;
 
     /// <summary>How many slots were opened while an earlier one of the bucket was.</summary>
-    public int Early => _watch.Early;
+    public int Early => _monitor.Early;
 
     /// <summary>How many entries the log has.</summary>
-    public int Entries => _world.Pool.Entries.Count;
+    public int Entries => _world.EventLog.Entries.Count;
 
     /// <summary>How many campaigns there are.</summary>
     public int Campaigns => _world.Campaigns;
@@ -70,25 +70,25 @@ public sealed class Simulator
     public int Completed => _world.User.Completed;
 
     /// <summary>How many activities were completed with an earlier result.</summary>
-    public int Reused => _watch.Resume?.Reused ?? 0;
+    public int Reused => _monitor.Resume?.Reused ?? 0;
 
     /// <summary>The number of members removed from a view.</summary>
-    public int Cuts => _watch.Cuts;
+    public int Cuts => _monitor.Cuts;
 
     /// <summary>The active protocol version.</summary>
-    public int Protocol => _watch.Protocol;
+    public int Protocol => _monitor.Protocol;
 
     /// <summary>The number of revocations, summed over all processes.</summary>
-    public int Revocations => _watch.Revocations;
+    public int Revocations => _monitor.Revocations;
 
     /// <summary>The number of ballot timeouts, summed over all processes.</summary>
-    public int RoundTimeouts => _watch.RoundTimeouts;
+    public int RoundTimeouts => _monitor.RoundTimeouts;
 
     /// <summary>The virtual time that went by, in microseconds.</summary>
     public long ElapsedMicros => _world.Clock.Now;
 
     /// <summary>A digest of all that was logged, in order: equal for equal runs.</summary>
-    public Digest LogDigest => Digest.Of(Encoding.UTF8.GetBytes(string.Join('\n', _world.Pool.Entries.Select(
+    public Digest LogDigest => Digest.Of(Encoding.UTF8.GetBytes(string.Join('\n', _world.EventLog.Entries.Select(
         entry => $"{entry.Sequence} {entry.Author} {entry.BrokerMicros} {entry.Event.GetType().Name}"))));
 
     /// <summary>Runs until all faults are over and all campaigns have ended.</summary>
@@ -105,8 +105,8 @@ public sealed class Simulator
         {
             if (_world.Clock.Now > Plan.EndMicros + GraceMicros)
             {
-                _watch.TellWhatWaits();
-                throw _watch.Wrong(_world.User.Ended == _world.Campaigns && _world.User.IsContent
+                _monitor.TraceUnfinished();
+                throw _monitor.Violation(_world.User.Ended == _world.Campaigns && _world.User.IsDone
                     ? $"all agents were upgraded, and protocol {Protocol} is still active" :
                     $"{_world.Campaigns - _world.User.Ended} of {_world.Campaigns} campaigns had not ended "
                     + $"{GraceMicros / 1_000_000} s after the faults");
@@ -134,11 +134,11 @@ public sealed class Simulator
         }
         catch (InvariantViolationException bug)
         {
-            throw _watch.Wrong($"the core violated an invariant: {bug.Message} {FirstFrame(bug)}");
+            throw _monitor.Violation($"the core violated an invariant: {bug.Message} {FirstFrame(bug)}");
         }
         catch (Exception bug) when (bug is not SimulationException)
         {
-            throw _watch.Wrong($"the core threw: {bug.GetType().Name}: {bug.Message} {FirstFrame(bug)}");
+            throw _monitor.Violation($"the core threw: {bug.GetType().Name}: {bug.Message} {FirstFrame(bug)}");
         }
     }
 
@@ -146,7 +146,7 @@ public sealed class Simulator
     internal SimWorld World => _world;
 
     private bool IsOver =>
-        _world.Clock.Now >= Plan.EndMicros && _world.User.IsContent && _world.User.Ended == _world.Campaigns
+        _world.Clock.Now >= Plan.EndMicros && _world.User.IsDone && _world.User.Ended == _world.Campaigns
         && Protocol >= _world.Agents.Min(agent => agent.Protocol);
 
     private static string FirstFrame(Exception bug) =>

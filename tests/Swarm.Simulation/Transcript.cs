@@ -1,34 +1,34 @@
 using Swarm.Core.Messages;
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation;
 
 /// <summary>Writes a readable trace of a run: log entries, events and, optionally, peer messages.</summary>
 /// <param name="write">Receives each line.</param>
-/// <param name="withWords">Whether to include peer messages.</param>
-internal sealed class Transcript(Action<string> write, bool withWords)
+/// <param name="includesMessages">Whether to include peer messages.</param>
+internal sealed class Transcript(Action<string> write, bool includesMessages)
 {
-    private string _lastWord = "";
+    private string _lastMessage = "";
 
-    internal void Tell(long now, string what) => Line(now, $"-- {what}");
+    internal void Note(long now, string what) => Line(now, $"-- {what}");
 
     internal void Stored(long now, AgentInput.LogEntryRead entry) =>
-        Line(now, $"log {entry.Sequence} by {entry.Author}: {Words.Of(entry.Event)}");
+        Line(now, $"log {entry.Sequence} by {entry.Author}: {TraceFormat.Of(entry.Event)}");
 
-    internal void Said(long now, SimProcess from, Effect.Send word)
+    internal void Sent(long now, SimProcess from, Effect.Send send)
     {
-        if (!withWords || word.Message is PeerMessage.Heartbeat)
+        if (!includesMessages || send.Message is PeerMessage.Heartbeat)
         {
             return;
         }
 
-        string said = $"{from.Self} sends: {Words.Of(word.Message)}";
-        if (said != _lastWord)
+        string text = $"{from.Self} sends: {TraceFormat.Of(send.Message)}";
+        if (text != _lastMessage)
         {
-            Line(now, $"   {said}");
+            Line(now, $"   {text}");
         }
 
-        _lastWord = said;
+        _lastMessage = text;
     }
 
     internal void Observed(long now, SimProcess process, AgentEvent seen)
@@ -39,7 +39,7 @@ internal sealed class Transcript(Action<string> write, bool withWords)
             AgentEvent.RoundDecided decided =>
                 $"sees slot {decided.Slot} decided in ballot {decided.Ballot} after {decided.Micros} us",
             AgentEvent.EntryIgnored ignored => $"ignores entry {ignored.Sequence}: {ignored.Why}",
-            AgentEvent.MemberBanned barred => $"sees {barred.Proof.First.Voter} banned",
+            AgentEvent.MemberBanned banned => $"sees {banned.Proof.First.Voter} banned",
             AgentEvent.PeerMisbehaved misbehaved => $"accuses {misbehaved.Peer}: {misbehaved.Why}",
             AgentEvent.ResultRefused refused => $"sees attempt {refused.Attempt} of {refused.Activity} refused",
             AgentEvent.ViewChanged changed =>

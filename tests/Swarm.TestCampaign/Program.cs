@@ -2,20 +2,20 @@ using Swarm.Sdk;
 
 // Builds a campaign from its arguments: the name, then activities, each followed by its options. Prints the id after
 // dispatching, and exits.
-Queue<string> words = new(args);
-Campaign campaign = new(Unescape(words.Dequeue()));
+Queue<string> arguments = new(args);
+Campaign campaign = new(Unescape(arguments.Dequeue()));
 Dictionary<string, Activity> activities = [];
 Activity? activity = null;
 
-while (words.TryDequeue(out string? verb))
+while (arguments.TryDequeue(out string? verb))
 {
-    string value = words.Dequeue();
+    string value = arguments.Dequeue();
     switch (verb)
     {
-        case "--bash": Keep(campaign.Shell(value, words.Dequeue(), shell: "/bin/bash")); break;
-        case "--line": Keep(campaign.Shell(value, words.Dequeue())); break;
+        case "--bash": Keep(campaign.Shell(value, arguments.Dequeue(), shell: "/bin/bash")); break;
+        case "--line": Keep(campaign.Shell(value, arguments.Dequeue())); break;
         case "--noop": Keep(campaign.Noop(Unescape(value))); break;
-        case "--big": Keep(campaign.Run(value, "/bin/echo", new string('x', int.Parse(words.Dequeue())))); break;
+        case "--big": Keep(campaign.Run(value, "/bin/echo", new string('x', int.Parse(arguments.Dequeue())))); break;
         case "--many": Many(int.Parse(value)); break;
         case "--heavy": Heavy(int.Parse(value)); break;
         case "--reads": activity!.Reads(activities.TryGetValue(value, out Activity? by) ? by.Output : value); break;

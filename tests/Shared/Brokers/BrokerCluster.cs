@@ -11,8 +11,8 @@ internal sealed class BrokerCluster : IAsyncDisposable
 {
     internal const int Count = 3;
 
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan s_answerLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_requestTimeout = TimeSpan.FromSeconds(5);
 
     private readonly string _folder;
     private readonly int[] _ports = LoopbackPort.Reserve(2 * Count);
@@ -35,7 +35,7 @@ internal sealed class BrokerCluster : IAsyncDisposable
         {
             if (isDurable)
             {
-                await cluster.SynchroniseAsync();
+                await cluster.SetSyncAttributeAsync();
             }
 
             for (int server = 0; server < Count; server++)
@@ -44,9 +44,9 @@ internal sealed class BrokerCluster : IAsyncDisposable
             }
 
             await Until.HoldsAsync(
-                async () => await cluster.AskAsync("$JS.API.INFO", s_answerLimit) is { } answer
+                async () => await cluster.RequestAsync("$JS.API.INFO", s_requestTimeout) is { } answer
                     && !answer.TryGetProperty("error", out _),
-                s_limit,
+                s_timeout,
                 "three servers are one broker");
             return cluster;
         }
@@ -87,11 +87,11 @@ internal sealed class BrokerCluster : IAsyncDisposable
 
     /// <summary>Returns the leader of a stream, or null if there is none.</summary>
     /// <param name="stream">The stream name.</param>
-    /// <param name="answerLimit">
+    /// <param name="requestTimeout">
     /// The request timeout, 5 s by default. A request sent before the election gets no reply.
     /// </param>
-    internal async Task<int?> LeaderOfAsync(string stream, TimeSpan? answerLimit = null) =>
-        await AskAsync($"$JS.API.STREAM.INFO.{stream}", answerLimit ?? s_answerLimit) is { } answer
+    internal async Task<int?> LeaderOfAsync(string stream, TimeSpan? requestTimeout = null) =>
+        await RequestAsync($"$JS.API.STREAM.INFO.{stream}", requestTimeout ?? s_requestTimeout) is { } answer
         && answer.TryGetProperty("cluster", out JsonElement cluster)
         && cluster.TryGetProperty("leader", out JsonElement leader)
         && leader.GetString() is { Length: > 1 } name
@@ -107,7 +107,7 @@ internal sealed class BrokerCluster : IAsyncDisposable
     }
 
     // Files created in the folder inherit the attribute.
-    private async Task SynchroniseAsync()
+    private async Task SetSyncAttributeAsync()
     {
         using Process chattr = Run("chattr", "+S", _folder);
         await chattr.WaitForExitAsync();
@@ -117,9 +117,9 @@ internal sealed class BrokerCluster : IAsyncDisposable
         }
     }
 
-    private async Task<JsonElement?> AskAsync(string subject, TimeSpan answerLimit)
+    private async Task<JsonElement?> RequestAsync(string subject, TimeSpan requestTimeout)
     {
-        using CancellationTokenSource late = new(answerLimit);
+        using CancellationTokenSource late = new(requestTimeout);
         try
         {
             await using NatsConnection connection = new(new NatsOpts { Url = Url });

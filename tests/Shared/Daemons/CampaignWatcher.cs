@@ -9,11 +9,11 @@ internal sealed class CampaignWatcher(ChildProgram program) : IAsyncDisposable
     internal IReadOnlyList<string> Lines => program.Output;
 
     /// <summary>The changes received so far.</summary>
-    internal IReadOnlyList<ChangeFacts> Changes =>
-        [.. Lines.Select(line => new ChangeFacts(JsonDocument.Parse(line).RootElement))];
+    internal IReadOnlyList<ChangeJson> Changes =>
+        [.. Lines.Select(line => new ChangeJson(JsonDocument.Parse(line).RootElement))];
 
     /// <summary>Waits for a change.</summary>
-    internal async Task<ChangeFacts> SeesAsync(Func<ChangeFacts, bool> wanted, TimeSpan limit, string what)
+    internal async Task<ChangeJson> WaitForChangeAsync(Func<ChangeJson, bool> wanted, TimeSpan limit, string what)
     {
         await Until.HoldsAsync(() => Changes.Any(wanted) || program.HasExited, limit, what);
         return Changes.FirstOrDefault(wanted)
@@ -23,7 +23,7 @@ internal sealed class CampaignWatcher(ChildProgram program) : IAsyncDisposable
     }
 
     /// <summary>Waits for the command to exit, which it does when the campaign ends.</summary>
-    internal Task<CommandResult> EndAsync(TimeSpan limit) => program.WaitAsync(limit);
+    internal Task<CommandResult> WaitForExitAsync(TimeSpan limit) => program.WaitAsync(limit);
 
     public ValueTask DisposeAsync() => program.DisposeAsync();
 }

@@ -12,7 +12,7 @@ internal sealed record CommandResult(int ExitCode, string Output, string Error)
     internal JsonElement Json => JsonDocument.Parse(Output).RootElement;
 
     /// <summary>Asserts that the exit code is 0.</summary>
-    internal CommandResult Well()
+    internal CommandResult AssertSuccess()
     {
         Assert.True(ExitCode == 0, $"ended with {ExitCode}\n{Output}\n{Error}");
         return this;
@@ -21,10 +21,10 @@ internal sealed record CommandResult(int ExitCode, string Output, string Error)
     /// <summary>
     /// Asserts a clean error: this exit code, a short message with these fragments, and no stack trace or bug report.
     /// </summary>
-    internal CommandResult Refused(int exitCode, params string[] words)
+    internal CommandResult AssertRefused(int exitCode, params string[] fragments)
     {
         Assert.True(ExitCode == exitCode, $"ended with {ExitCode} instead of {exitCode}\n{Output}\n{Error}");
-        Assert.All(words, word => Assert.Contains(word, Error, StringComparison.OrdinalIgnoreCase));
+        Assert.All(fragments, fragment => Assert.Contains(fragment, Error, StringComparison.OrdinalIgnoreCase));
         Assert.DoesNotContain("   at ", Output + Error, StringComparison.Ordinal);
         Assert.DoesNotContain("has a bug", Error, StringComparison.Ordinal);
         Assert.DoesNotContain("Unhandled", Error, StringComparison.Ordinal);

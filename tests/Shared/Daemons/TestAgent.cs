@@ -6,14 +6,14 @@ namespace Swarm.Tests;
 /// <param name="home">The test's home directory.</param>
 /// <param name="name">The agent name.</param>
 /// <param name="configuration">The configuration file; without one, <c>--name</c> is passed.</param>
-/// <param name="place">Launch options, or null for the defaults.</param>
+/// <param name="launch">Launch options, or null for the defaults.</param>
 internal sealed partial class TestAgent(
-    TestHome home, string name, string? configuration = null, AgentPlace? place = null) : IAsyncDisposable
+    TestHome home, string name, string? configuration = null, AgentLaunchOptions? launch = null) : IAsyncDisposable
 {
-    private static readonly TimeSpan s_readyLimit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan s_saysLimit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_readyTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_logTimeout = TimeSpan.FromSeconds(60);
 
-    private readonly List<ChildProgram> _lives = [];
+    private readonly List<ChildProgram> _processes = [];
 
     internal string Name => name;
 
@@ -23,9 +23,9 @@ internal sealed partial class TestAgent(
     /// <summary>The folder for state that survives a restart.</summary>
     internal string StateFolder { get; private set; } = home.StateOf(name);
 
-    internal int ProcessId => Life.ProcessId;
+    internal int ProcessId => Current.ProcessId;
 
-    internal bool HasExited => Life.HasExited;
+    internal bool HasExited => Current.HasExited;
 
     /// <summary>The PID of the agent's broker.</summary>
     internal int BrokerProcessId => FindBroker()
@@ -35,12 +35,12 @@ internal sealed partial class TestAgent(
     internal int BrokerPort => int.Parse(File.ReadAllText(Path.Combine(StateFolder, "broker", "port")));
 
     /// <summary>The output of the current process.</summary>
-    internal IReadOnlyList<string> Log => [.. Life.Output, .. Life.Error];
+    internal IReadOnlyList<string> Log => [.. Current.Output, .. Current.Error];
 
     /// <summary>The output across all restarts.</summary>
-    internal IReadOnlyList<string> Story => [.. _lives.SelectMany(life => life.Output.Concat(life.Error))];
+    internal IReadOnlyList<string> FullLog => [.. _processes.SelectMany(process => process.Output.Concat(process.Error))];
 
-    private ChildProgram Life => _lives[^1];
+    private ChildProgram Current => _processes[^1];
 
     /// <summary>Starts or restarts the agent and waits until it is ready.</summary>
     internal async Task StartAsync(params string[] flags)
@@ -58,42 +58,42 @@ internal sealed partial class TestAgent(
         }
 
         string[] who = configuration is null ? ["--name", name] : ["--config", configuration];
-        _lives.Add(home.Start(
-            place ?? AgentPlace.Here, ["agent", "start", .. who, "--port", "0", .. place?.Flags ?? [], .. flags]));
+        _processes.Add(home.Start(
+            launch ?? AgentLaunchOptions.Default, ["agent", "start", .. who, "--port", "0", .. launch?.Flags ?? [], .. flags]));
     }
 
     /// <summary>Waits until the agent reports that it is ready.</summary>
     internal async Task ReadyAsync()
     {
         await Until.HoldsAsync(
-            () => HasExited || Greeting() is not null, s_readyLimit, $"agent {name} is ready");
-        Endpoint = Greeting()
+            () => HasExited || FindReadyEndpoint() is not null, s_readyTimeout, $"agent {name} is ready");
+        Endpoint = FindReadyEndpoint()
             ?? throw new InvalidOperationException($"agent {name} ended:\n{string.Join('\n', Log)}");
     }
 
     /// <summary>Starts an agent that the swarm will refuse, waits for it to exit and asserts on the reason.</summary>
-    internal async Task StaysOutAsync(TimeSpan limit, string reason, params string[] flags)
+    internal async Task AssertJoinRefusedAsync(TimeSpan limit, string reason, params string[] flags)
     {
         Launch(flags);
-        await EndAsync(limit);
+        await WaitForExitAsync(limit);
         Xunit.Assert.Contains(Log, line => line.Contains(reason, StringComparison.Ordinal));
     }
 
     /// <summary>Waits until the current process has logged any of these fragments.</summary>
-    internal Task SaysAsync(params string[] anyOf) =>
+    internal Task WaitForLogAsync(params string[] anyOf) =>
         Until.HoldsAsync(
-            () => Log.Any(line => anyOf.Any(words => line.Contains(words, StringComparison.Ordinal))), s_saysLimit,
+            () => Log.Any(line => anyOf.Any(fragment => line.Contains(fragment, StringComparison.Ordinal))), s_logTimeout,
             $"{name} says '{anyOf[0]}'");
 
-    internal Task<CommandResult> EndAsync(TimeSpan limit) => Life.WaitAsync(limit);
+    internal Task<CommandResult> WaitForExitAsync(TimeSpan limit) => Current.WaitAsync(limit);
 
-    internal Task KillAsync() => Life.KillAsync();
+    internal Task KillAsync() => Current.KillAsync();
 
     public async ValueTask DisposeAsync()
     {
-        foreach (ChildProgram life in _lives)
+        foreach (ChildProgram process in _processes)
         {
-            await life.DisposeAsync();
+            await process.DisposeAsync();
         }
     }
 
@@ -111,7 +111,7 @@ internal sealed partial class TestAgent(
         }
     }
 
-    private string? Greeting() => Life.Error.Select(line => ReadyAt().Match(line))
+    private string? FindReadyEndpoint() => Current.Error.Select(line => ReadyAt().Match(line))
         .Where(match => match.Success).Select(match => match.Groups[1].Value).FirstOrDefault();
 
     [GeneratedRegex(@"is ready at (\S+),")]

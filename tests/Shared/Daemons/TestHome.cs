@@ -6,7 +6,7 @@ namespace Swarm.Tests;
 /// </summary>
 internal sealed class TestHome : IAsyncDisposable
 {
-    internal static readonly TimeSpan CommandLimit = TimeSpan.FromSeconds(30);
+    internal static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(30);
 
     internal TestHome()
     {
@@ -21,7 +21,7 @@ internal sealed class TestHome : IAsyncDisposable
     /// <summary>The environment variables that point a program at this home.</summary>
     internal IEnumerable<KeyValuePair<string, string?>> Variables =>
     [
-        .. Ambient.Variables,
+        .. AmbientEnvironment.Variables,
         new("XDG_STATE_HOME", Path.Combine(Folder, "state")),
         new("XDG_DATA_HOME", Path.Combine(Folder, "data")),
         new("XDG_RUNTIME_DIR", Path.Combine(Folder, "run")),
@@ -53,38 +53,38 @@ internal sealed class TestHome : IAsyncDisposable
     internal KeyValuePair<string, string?> DataOf(string user) => new("XDG_DATA_HOME", File($"of-{user}"));
 
     /// <summary>Starts <c>swarm</c> without waiting.</summary>
-    internal ChildProgram Start(IEnumerable<string> words, params KeyValuePair<string, string?>[] variables) =>
-        ChildProgram.Start([.. SwarmBinary.Command, .. words], [.. Variables, .. variables], Folder);
+    internal ChildProgram Start(IEnumerable<string> arguments, params KeyValuePair<string, string?>[] variables) =>
+        ChildProgram.Start([.. SwarmBinary.Command, .. arguments], [.. Variables, .. variables], Folder);
 
     /// <summary>Starts <c>swarm</c> with launch options, without waiting.</summary>
-    internal ChildProgram Start(AgentPlace place, IEnumerable<string> words) =>
+    internal ChildProgram Start(AgentLaunchOptions launch, IEnumerable<string> arguments) =>
         ChildProgram.Start(
-            [.. place.Prefix, .. SwarmBinary.Command, .. words], [.. Variables, .. place.Variables], Folder);
+            [.. launch.Prefix, .. SwarmBinary.Command, .. arguments], [.. Variables, .. launch.Variables], Folder);
 
     /// <summary>Runs <c>swarm</c> to completion.</summary>
-    internal async Task<CommandResult> RunAsync(params string[] words)
+    internal async Task<CommandResult> RunAsync(params string[] arguments)
     {
-        await using ChildProgram program = Start(words);
-        return await program.WaitAsync(CommandLimit);
+        await using ChildProgram program = Start(arguments);
+        return await program.WaitAsync(CommandTimeout);
     }
 
     /// <summary>Runs <c>swarm</c> to completion as another user.</summary>
-    internal async Task<CommandResult> RunAsAsync(string user, params string[] words)
+    internal async Task<CommandResult> RunAsAsync(string user, params string[] arguments)
     {
-        await using ChildProgram program = Start(words, DataOf(user));
-        return await program.WaitAsync(CommandLimit);
+        await using ChildProgram program = Start(arguments, DataOf(user));
+        return await program.WaitAsync(CommandTimeout);
     }
 
     /// <summary>Runs <c>swarm</c> to completion with the given standard input.</summary>
-    internal async Task<CommandResult> TellAsync(string input, params string[] words)
+    internal async Task<CommandResult> RunWithInputAsync(string input, params string[] arguments)
     {
         await using ChildProgram program =
-            ChildProgram.Start([.. SwarmBinary.Command, .. words], [.. Variables], Folder, input);
-        return await program.WaitAsync(CommandLimit);
+            ChildProgram.Start([.. SwarmBinary.Command, .. arguments], [.. Variables], Folder, input);
+        return await program.WaitAsync(CommandTimeout);
     }
 
     /// <summary>The PIDs of the processes whose command line or environment refers to this home.</summary>
-    internal IReadOnlyList<int> Residents() => Processes.Naming(Folder);
+    internal IReadOnlyList<int> ProcessIds() => Processes.Naming(Folder);
 
     public async ValueTask DisposeAsync()
     {

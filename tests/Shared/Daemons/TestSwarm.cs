@@ -11,8 +11,8 @@ internal sealed class TestSwarm : IAsyncDisposable
 {
     private const int TailLines = 40;
 
-    private static readonly TimeSpan s_viewLimit = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan s_campaignLimit = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan s_viewTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_campaignTimeout = TimeSpan.FromSeconds(90);
 
     private readonly TestPrograms _programs;
     private readonly ITestOutputHelper _output;
@@ -25,13 +25,13 @@ internal sealed class TestSwarm : IAsyncDisposable
         _programs = programs;
         _output = output;
         _observer = observer;
-        SeenByAsync = ListedByAsync;
+        GetMembersAsync = ListedByAsync;
     }
 
     internal TestHome Home { get; } = new();
 
     /// <summary>Returns the members in an agent's view. By default it runs <c>swarm agent list</c>.</summary>
-    internal Func<string, Task<HashSet<string>>> SeenByAsync { get; set; }
+    internal Func<string, Task<HashSet<string>>> GetMembersAsync { get; set; }
 
     /// <summary>The agent that founded the swarm and runs its broker.</summary>
     internal TestAgent Founder => _agents[0];
@@ -42,7 +42,7 @@ internal sealed class TestSwarm : IAsyncDisposable
     internal TestAgent this[string name] => _agents.Single(agent => agent.Name == name);
 
     /// <summary>The file to which each execution of a task appends a line.</summary>
-    internal string Witness => Home.File("witness");
+    internal string ExecutionLog => Home.File("witness");
 
     /// <summary>A copy of the join secret, with the same file mode.</summary>
     internal string SecretFile
@@ -80,7 +80,7 @@ internal sealed class TestSwarm : IAsyncDisposable
                 await swarm.AddAsync(new TestAgent(swarm.Home, name, file), []);
             }
 
-            await swarm.AgreesOnAsync([.. agents.Select(agent => agent.Name)]);
+            await swarm.WaitForCommonViewAsync([.. agents.Select(agent => agent.Name)]);
             return swarm;
         }
         catch
@@ -95,17 +95,17 @@ internal sealed class TestSwarm : IAsyncDisposable
         AddAsync(new TestAgent(Home, name), flags);
 
     /// <summary>Starts one more agent with launch options.</summary>
-    internal Task<TestAgent> AddAsync(string name, AgentPlace place, params string[] flags) =>
-        AddAsync(new TestAgent(Home, name, null, place), flags);
+    internal Task<TestAgent> AddAsync(string name, AgentLaunchOptions launch, params string[] flags) =>
+        AddAsync(new TestAgent(Home, name, null, launch), flags);
 
     /// <summary>Starts one more agent with only these flags; no join flags are added.</summary>
-    internal Task<TestAgent> AddAsToldAsync(string name, string[] flags, string? configuration = null) =>
-        AddAsToldAsync(new TestAgent(Home, name, configuration), flags);
+    internal Task<TestAgent> AddWithFlagsAsync(string name, string[] flags, string? configuration = null) =>
+        AddWithFlagsAsync(new TestAgent(Home, name, configuration), flags);
 
     private Task<TestAgent> AddAsync(TestAgent agent, string[] flags) =>
-        AddAsToldAsync(agent, _agents.Count == 0 ? flags : [.. JoinFlags, .. flags]);
+        AddWithFlagsAsync(agent, _agents.Count == 0 ? flags : [.. JoinFlags, .. flags]);
 
-    private async Task<TestAgent> AddAsToldAsync(TestAgent agent, string[] flags)
+    private async Task<TestAgent> AddWithFlagsAsync(TestAgent agent, string[] flags)
     {
         _agents.Add(agent);
         await agent.StartAsync(flags);
@@ -118,35 +118,35 @@ internal sealed class TestSwarm : IAsyncDisposable
         : ["--join", Founder.Endpoint];
 
     /// <summary>Waits until the view of each of these agents holds exactly these agents.</summary>
-    internal async Task AgreesOnAsync(params string[] names)
+    internal async Task WaitForCommonViewAsync(params string[] names)
     {
         foreach (string name in names)
         {
-            await SeesAsync(name, names);
+            await WaitForViewAsync(name, names);
         }
     }
 
     /// <summary>Waits until one agent's view holds exactly these agents.</summary>
-    internal Task SeesAsync(string name, params string[] names) =>
+    internal Task WaitForViewAsync(string name, params string[] names) =>
         Until.HoldsAsync(
-            async () => (await SeenByAsync(name)).SetEquals(names), s_viewLimit,
+            async () => (await GetMembersAsync(name)).SetEquals(names), s_viewTimeout,
             $"{name} sees {string.Join(", ", names)}");
 
     /// <summary>Runs <c>swarm</c> against the first agent, unless the arguments name another.</summary>
-    internal Task<CommandResult> RunAsync(params string[] words) =>
-        Home.RunAsync(words.Contains("--agent") || words[0] == "agent" ? words : [.. words, "--agent", Founder.Name]);
+    internal Task<CommandResult> RunAsync(params string[] arguments) =>
+        Home.RunAsync(arguments.Contains("--agent") || arguments[0] == "agent" ? arguments : [.. arguments, "--agent", Founder.Name]);
 
     /// <summary>Runs <c>swarm</c> and parses its JSON output.</summary>
-    internal async Task<JsonElement> JsonAsync(params string[] words) =>
-        (await RunAsync([.. words, "--output", "json"])).Well().Json;
+    internal async Task<JsonElement> JsonAsync(params string[] arguments) =>
+        (await RunAsync([.. arguments, "--output", "json"])).AssertSuccess().Json;
 
     /// <summary>Dispatches a campaign through an agent and returns its id.</summary>
     internal async Task<string> DispatchAsync(string agent, params string[] shape) =>
-        (await TryDispatchAsync(agent, null, shape)).Well().Output.Trim();
+        (await TryDispatchAsync(agent, null, shape)).AssertSuccess().Output.Trim();
 
     /// <summary>Dispatches a campaign that may be refused.</summary>
     internal Task<CommandResult> TryDispatchAsync(string agent, string? id, params string[] shape) =>
-        TryDispatchAsync(agent, id, TestHome.CommandLimit, shape);
+        TryDispatchAsync(agent, id, TestHome.CommandTimeout, shape);
 
     /// <summary>Dispatches a campaign that may be refused, with a timeout.</summary>
     internal async Task<CommandResult> TryDispatchAsync(
@@ -174,22 +174,22 @@ internal sealed class TestSwarm : IAsyncDisposable
     /// <summary>
     /// Waits until an agent has applied the submission. Only the accepting agent is sure to have done so.
     /// </summary>
-    internal Task KnownToAsync(string campaign, string agent) => Until.HoldsAsync(
+    internal Task WaitUntilKnownAsync(string campaign, string agent) => Until.HoldsAsync(
         async () => (await RunAsync("campaign", "show", campaign, "--agent", agent)).ExitCode == 0,
-        s_campaignLimit,
+        s_campaignTimeout,
         $"{agent} knows campaign {campaign}");
 
     /// <summary>Waits until a campaign ends and returns its final state.</summary>
-    internal async Task<CampaignFacts> EndOfAsync(string campaign, string agent)
+    internal async Task<CampaignJson> WaitForEndAsync(string campaign, string agent)
     {
-        await KnownToAsync(campaign, agent);
-        await Watch(campaign, agent).EndAsync(s_campaignLimit);
-        return new CampaignFacts(
-            (await Home.RunAsync("campaign", "show", campaign, "--agent", agent, "--output", "json")).Well().Json);
+        await WaitUntilKnownAsync(campaign, agent);
+        await Watch(campaign, agent).WaitForExitAsync(s_campaignTimeout);
+        return new CampaignJson(
+            (await Home.RunAsync("campaign", "show", campaign, "--agent", agent, "--output", "json")).AssertSuccess().Json);
     }
 
     /// <summary>A shell command that appends the activity, attempt and agent to the execution log.</summary>
-    internal string Testify => $"echo \"$SWARM_ACTIVITY $SWARM_ATTEMPT $SWARM_AGENT\" >> {Witness}";
+    internal string RecordExecution => $"echo \"$SWARM_ACTIVITY $SWARM_ATTEMPT $SWARM_AGENT\" >> {ExecutionLog}";
 
     /// <summary>A shell command that waits, for at most a minute, until the test opens a gate.</summary>
     internal string WaitFor(string gate) =>
@@ -199,13 +199,13 @@ internal sealed class TestSwarm : IAsyncDisposable
     internal void Open(string gate) => Home.File(gate, "open");
 
     /// <summary>The execution log, one line for each run.</summary>
-    internal IReadOnlyList<string> Testimonies() => File.Exists(Witness) ? File.ReadAllLines(Witness) : [];
+    internal IReadOnlyList<string> Executions() => File.Exists(ExecutionLog) ? File.ReadAllLines(ExecutionLog) : [];
 
     /// <summary>Waits for the given number of runs of an activity and returns the agent of the last.</summary>
-    internal async Task<string> RunsOfAsync(string activity, int count)
+    internal async Task<string> WaitForRunsAsync(string activity, int count)
     {
-        string[] Runs() => [.. Testimonies().Where(line => line.StartsWith(activity + " ", StringComparison.Ordinal))];
-        await Until.HoldsAsync(() => Runs().Length >= count, s_viewLimit, $"run {count} of {activity}");
+        string[] Runs() => [.. Executions().Where(line => line.StartsWith(activity + " ", StringComparison.Ordinal))];
+        await Until.HoldsAsync(() => Runs().Length >= count, s_viewTimeout, $"run {count} of {activity}");
         return Runs()[count - 1].Split(' ')[2];
     }
 
@@ -245,8 +245,8 @@ internal sealed class TestSwarm : IAsyncDisposable
 
     private async Task<HashSet<string>> ListedByAsync(string name)
     {
-        string[] words = ["agent", "list", "--agent", name, "--output", "json"];
-        CommandResult list = await (_observer is null ? Home.RunAsync(words) : Home.RunAsAsync(_observer, words));
+        string[] arguments = ["agent", "list", "--agent", name, "--output", "json"];
+        CommandResult list = await (_observer is null ? Home.RunAsync(arguments) : Home.RunAsAsync(_observer, arguments));
         return list.ExitCode != 0
             ? []
             : [.. list.Json.EnumerateArray()

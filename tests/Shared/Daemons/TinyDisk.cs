@@ -21,6 +21,6 @@ internal sealed class TinyDisk : IAsyncDisposable
     private static async Task RunAsync(params string[] command)
     {
         await using ChildProgram program = ChildProgram.Start(command, []);
-        (await program.WaitAsync(s_limit)).Well();
+        (await program.WaitAsync(s_limit)).AssertSuccess();
     }
 }

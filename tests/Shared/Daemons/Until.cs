@@ -3,8 +3,8 @@ namespace Swarm.Tests;
 /// <summary>Polls for a condition, with a timeout.</summary>
 internal static class Until
 {
-    private static readonly TimeSpan s_shortestRest = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan s_longestRest = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_minInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan s_maxInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns once a condition holds.</summary>
     /// <exception cref="TimeoutException">The timeout expired.</exception>
@@ -12,7 +12,7 @@ internal static class Until
         await HoldsAsync(() => Task.FromResult(condition()), limit, what);
 
     /// <summary>Waits for a fixed time, for faults that have no event to wait for.</summary>
-    internal static async Task PassesAsync(TimeSpan span)
+    internal static async Task DelayAsync(TimeSpan span)
     {
         using PeriodicTimer timer = new(span);
         await timer.WaitForNextTickAsync();
@@ -33,8 +33,8 @@ internal static class Until
 
             // A poll may start a process, so polling without a pause would take a whole core from the system under
             // test. The interval grows to a twentieth of the time waited.
-            TimeSpan rest = (3 * TimeProvider.System.GetElapsedTime(asked)) + (waited / 20);
-            await PassesAsync(TimeSpan.FromTicks(Math.Clamp(rest.Ticks, s_shortestRest.Ticks, s_longestRest.Ticks)));
+            TimeSpan interval = (3 * TimeProvider.System.GetElapsedTime(asked)) + (waited / 20);
+            await DelayAsync(TimeSpan.FromTicks(Math.Clamp(interval.Ticks, s_minInterval.Ticks, s_maxInterval.Ticks)));
         }
     }
 }

@@ -20,7 +20,7 @@ internal sealed class HostileClient : IDisposable
     private static readonly TimeSpan s_answerLimit = TimeSpan.FromSeconds(20);
 
     // Field 2 is a message or a digest. It claims a length of almost 2 GiB, and so does an unknown field in it.
-    private static readonly byte[] s_lyingLengths = Convert.FromHexString("000000000c12fdffffff077ab0ffffff07");
+    private static readonly byte[] s_falseLengths = Convert.FromHexString("000000000c12fdffffff077ab0ffffff07");
 
     // None of these methods stops or drains an agent when it gets an empty request.
     private static readonly string[] s_peerMethods =
@@ -33,38 +33,38 @@ internal sealed class HostileClient : IDisposable
 
     private readonly HttpMessageInvoker _http;
     private readonly Uri _base;
-    private readonly Random _draw;
+    private readonly Random _random;
     private readonly HostileLink? _link;
 
-    private HostileClient(SocketsHttpHandler handler, Uri address, HostileLink? link, Random draw)
+    private HostileClient(SocketsHttpHandler handler, Uri address, HostileLink? link, Random random)
     {
         _http = new HttpMessageInvoker(handler);
         _base = address;
         _link = link;
-        _draw = draw;
+        _random = random;
     }
 
     /// <summary>The count of each (shortened) response, including failures to respond.</summary>
-    internal SortedDictionary<string, long> Answers { get; } = new(StringComparer.Ordinal);
+    internal SortedDictionary<string, long> Responses { get; } = new(StringComparer.Ordinal);
 
     /// <summary>Creates a client for an agent's port, with or without a client certificate.</summary>
-    internal static HostileClient OfPort(string endpoint, X509Certificate2Collection? certificates, Random draw)
+    internal static HostileClient OfPort(string endpoint, X509Certificate2Collection? certificates, Random random)
     {
-        SslStreamCertificateContext? shown = certificates is null
+        SslStreamCertificateContext? certificateContext = certificates is null
             ? null : SslStreamCertificateContext.Create(certificates[0], certificates, offline: true);
         SocketsHttpHandler handler = new()
         {
             SslOptions =
             {
-                ClientCertificateContext = shown,
+                ClientCertificateContext = certificateContext,
                 RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
             },
         };
-        return new HostileClient(handler, new Uri($"https://{endpoint}"), new HostileLink(endpoint, shown), draw);
+        return new HostileClient(handler, new Uri($"https://{endpoint}"), new HostileLink(endpoint, certificateContext), random);
     }
 
     /// <summary>Creates a client for an agent's control socket.</summary>
-    internal static HostileClient OfSocket(string path, Random draw) => new(
+    internal static HostileClient OfSocket(string path, Random random) => new(
         new SocketsHttpHandler
         {
             ConnectCallback = async (_, token) =>
@@ -76,29 +76,29 @@ internal sealed class HostileClient : IDisposable
         },
         new Uri("http://localhost"),
         null,
-        draw);
+        random);
 
     /// <summary>Sends valid frames on the peer link.</summary>
     internal async Task LinkAsync(IEnumerable<PeerFrame> frames, CancellationToken ct) =>
-        Keep(await _link!.SayAsync(frames, ct));
+        Record(await _link!.SendAsync(frames, ct));
 
     /// <summary>Sends a corrupt frame on the peer link, whose prefix is gRPC's without the flag byte.</summary>
-    internal async Task SpoilLinkAsync(PeerFrame around, CancellationToken ct) =>
-        Keep(await _link!.SpoilAsync(Spoilt(around).AsSpan(1), ct));
+    internal async Task SendCorruptFrameAsync(PeerFrame original, CancellationToken ct) =>
+        Record(await _link!.SendCorruptAsync(Corrupt(original).AsSpan(1), ct));
 
     /// <summary>Sends a corrupt message to a random method of a service.</summary>
-    internal Task SpoilAsync(string service, IMessage around, CancellationToken ct)
+    internal Task SendCorruptRequestAsync(string service, IMessage original, CancellationToken ct)
     {
         string[] methods = service == "Control" ? s_controlMethods : s_peerMethods;
-        return PostAsync($"/swarm.v1.{service}/{methods[_draw.Next(methods.Length)]}", Spoilt(around), ct);
+        return PostAsync($"/swarm.v1.{service}/{methods[_random.Next(methods.Length)]}", Corrupt(original), ct);
     }
 
     /// <summary>Connects and sends random bytes instead of a TLS handshake.</summary>
-    internal static async Task MumbleAsync(string endpoint, Random draw, CancellationToken ct)
+    internal static async Task SendNoiseAsync(string endpoint, Random random, CancellationToken ct)
     {
-        byte[] noise = new byte[draw.Next(1, 4096)];
-        draw.NextBytes(noise);
-        if (draw.Next(2) == 0)
+        byte[] noise = new byte[random.Next(1, 4096)];
+        random.NextBytes(noise);
+        if (random.Next(2) == 0)
         {
             // The start of a handshake record that announces more bytes than follow.
             Convert.FromHexString("16030100ff").AsSpan(0, Math.Min(5, noise.Length)).CopyTo(noise);
@@ -115,24 +115,24 @@ internal sealed class HostileClient : IDisposable
         _link?.Dispose();
     }
 
-    private byte[] Spoilt(IMessage around)
+    private byte[] Corrupt(IMessage original)
     {
-        byte[] whole = Framed(around.ToByteArray());
-        switch (_draw.Next(6))
+        byte[] whole = Framed(original.ToByteArray());
+        switch (_random.Next(6))
         {
-            case 0: return whole[.._draw.Next(1, whole.Length)];
+            case 0: return whole[.._random.Next(1, whole.Length)];
             case 1:
-                whole[_draw.Next(PrefixBytes, whole.Length)] ^= (byte)(1 << _draw.Next(8));
+                whole[_random.Next(PrefixBytes, whole.Length)] ^= (byte)(1 << _random.Next(8));
                 return whole;
             case 2:
-                BinaryPrimitives.WriteUInt32BigEndian(whole.AsSpan(1), (uint)_draw.Next(1 << 24, int.MaxValue));
+                BinaryPrimitives.WriteUInt32BigEndian(whole.AsSpan(1), (uint)_random.Next(1 << 24, int.MaxValue));
                 return whole;
-            case 3: return s_lyingLengths;
+            case 3: return s_falseLengths;
             case 4:
-                byte[] noise = new byte[_draw.Next(1, 2000)];
-                _draw.NextBytes(noise);
+                byte[] noise = new byte[_random.Next(1, 2000)];
+                _random.NextBytes(noise);
                 return Framed(noise);
-            default: return _draw.Next(20) == 0 ? Framed(new byte[HugeBytes]) : [.. whole.Reverse()];
+            default: return _random.Next(20) == 0 ? Framed(new byte[HugeBytes]) : [.. whole.Reverse()];
         }
     }
 
@@ -151,31 +151,31 @@ internal sealed class HostileClient : IDisposable
             request.Content.Headers.ContentType = MediaTypeHeaderValue.Parse("application/grpc");
             using HttpResponseMessage response = await _http.SendAsync(request, limit.Token);
             await response.Content.ReadAsByteArrayAsync(limit.Token);
-            Keep($"{WordOf(response, "grpc-status")} {WordOf(response, "grpc-message")}");
+            Record($"{HeaderOf(response, "grpc-status")} {HeaderOf(response, "grpc-message")}");
         }
         catch (HttpRequestException broken)
         {
-            Keep($"no answer: {broken.HttpRequestError}");
+            Record($"no answer: {broken.HttpRequestError}");
         }
         catch (OperationCanceledException) when (!ct.IsCancellationRequested)
         {
-            Keep("no answer in time");
+            Record("no answer in time");
         }
     }
 
-    private void Keep(string answer)
+    private void Record(string answer)
     {
         string reason = Regex.Replace(answer, @"(?<=.)[0-9]+|""\S*|'.*?'|\\x\S*|%\S*", "*");
         reason = reason.Length > MaxReasonLength ? reason[..MaxReasonLength] : reason;
-        lock (Answers)
+        lock (Responses)
         {
-            Answers[reason] = Answers.GetValueOrDefault(reason) + 1;
+            Responses[reason] = Responses.GetValueOrDefault(reason) + 1;
         }
     }
 
-    private static string WordOf(HttpResponseMessage response, string name) =>
-        response.TrailingHeaders.TryGetValues(name, out IEnumerable<string>? words)
-        || response.Headers.TryGetValues(name, out words) ? words.First() : $"{(int)response.StatusCode}";
+    private static string HeaderOf(HttpResponseMessage response, string name) =>
+        response.TrailingHeaders.TryGetValues(name, out IEnumerable<string>? values)
+        || response.Headers.TryGetValues(name, out values) ? values.First() : $"{(int)response.StatusCode}";
 
     private static byte[] Framed(byte[] message)
     {

@@ -11,7 +11,7 @@ namespace Swarm.Tests;
 /// <summary>
 /// A raw peer link, opened with a member's certificate or without one. It stays open until the agent closes it.
 /// </summary>
-internal sealed class HostileLink(string endpoint, SslStreamCertificateContext? shown) : IDisposable
+internal sealed class HostileLink(string endpoint, SslStreamCertificateContext? certificateContext) : IDisposable
 {
     private const int PrefixBytes = 4;
 
@@ -23,7 +23,7 @@ internal sealed class HostileLink(string endpoint, SslStreamCertificateContext? 
 
     /// <summary>Sends frames and waits until the last is acknowledged.</summary>
     /// <returns>The agent's response.</returns>
-    internal async Task<string> SayAsync(IEnumerable<PeerFrame> frames, CancellationToken ct)
+    internal async Task<string> SendAsync(IEnumerable<PeerFrame> frames, CancellationToken ct)
     {
         PeerFrame[] all = [.. frames];
         all[^1].Asks = true;
@@ -35,7 +35,7 @@ internal sealed class HostileLink(string endpoint, SslStreamCertificateContext? 
     /// frame that never arrives.
     /// </summary>
     /// <returns>The agent's response.</returns>
-    internal Task<string> SpoilAsync(ReadOnlySpan<byte> bytes, CancellationToken ct) =>
+    internal Task<string> SendCorruptAsync(ReadOnlySpan<byte> bytes, CancellationToken ct) =>
         ExchangeAsync([.. bytes, .. Framed(new PeerFrame { Asks = true })], isLast: true, ct);
 
     public void Dispose() => _stream?.Dispose();
@@ -47,10 +47,10 @@ internal sealed class HostileLink(string endpoint, SslStreamCertificateContext? 
             if (_stream is null)
             {
                 _stream = await ConnectAsync(ct);
-                await AskAsync(Framed(s_greeting), isLast: false, ct);
+                await RequestAsync(Framed(s_greeting), isLast: false, ct);
             }
 
-            await AskAsync(bytes, isLast, ct);
+            await RequestAsync(bytes, isLast, ct);
             Close(isLast);
             return "link: read";
         }
@@ -80,14 +80,14 @@ internal sealed class HostileLink(string endpoint, SslStreamCertificateContext? 
             {
                 TargetHost = endpoint,
                 ApplicationProtocols = [new SslApplicationProtocol("swarm-link")],
-                ClientCertificateContext = shown,
+                ClientCertificateContext = certificateContext,
                 RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
             },
             ct);
         return stream;
     }
 
-    private async Task AskAsync(byte[] bytes, bool isLast, CancellationToken ct)
+    private async Task RequestAsync(byte[] bytes, bool isLast, CancellationToken ct)
     {
         await _stream!.WriteAsync(bytes, ct);
         if (isLast)

@@ -11,55 +11,55 @@ namespace Swarm.Tests;
 /// </summary>
 internal sealed class HostileMember : IDisposable
 {
-    private const int WordsInFrame = 8;
+    private const int MessagesPerFrame = 8;
     private const int FramesInLink = 8;
-    private const int SpoiltOfEight = 2;
+    private const int CorruptPerRound = 2;
 
     private readonly TestAgent[] _targets;
     private readonly X509Certificate2Collection _certificates;
     private readonly ECDsa _key;
-    private readonly Random _draw;
+    private readonly Random _random;
     private readonly HostileClient[] _links;
     private readonly HostileClient[] _sockets;
-    private readonly HostileClient[] _strangers;
+    private readonly HostileClient[] _anonymous;
 
-    private HostileMember(TestSwarm swarm, TestAgent taken, JsonElement status, Random draw)
+    private HostileMember(TestSwarm swarm, TestAgent taken, JsonElement status, Random random)
     {
-        _draw = draw;
+        _random = random;
         _targets = [.. swarm.Agents.Where(agent => agent != taken)];
         _certificates = ReadCertificates(taken.StateFolder);
         _key = _certificates[0].GetECDsaPrivateKey()!;
-        Words = new HostileWords(
+        Messages = new ByzantineMessageGenerator(
             new MemberKey { Agent = taken.Name, Incarnation = status.GetProperty("incarnation").GetUInt64() },
             [.. _targets.Select(agent => agent.Name)],
             status.GetProperty("epoch").GetInt64(),
             _key,
-            draw)
+            random)
         {
             Swarm = Convert.FromHexString(status.GetProperty("swarmId").GetString()!),
         };
         _links = [.. _targets.Select(agent => HostileClient.OfPort(agent.Endpoint, _certificates, Fork()))];
-        _strangers = [.. _targets.Select(agent => HostileClient.OfPort(agent.Endpoint, null, Fork()))];
+        _anonymous = [.. _targets.Select(agent => HostileClient.OfPort(agent.Endpoint, null, Fork()))];
         _sockets = [.. _targets.Select(agent => HostileClient.OfSocket(swarm.Home.SocketOf(agent.Name), Fork()))];
     }
 
-    internal HostileWords Words { get; }
+    internal ByzantineMessageGenerator Messages { get; }
 
     /// <summary>The number of messages sent, valid or corrupt.</summary>
     internal long Sent { get; private set; }
 
     /// <summary>The count of each response.</summary>
-    internal IEnumerable<(string Answer, long Count)> Answers =>
-        from client in _links.Concat(_strangers).Concat(_sockets)
-        from answer in client.Answers
+    internal IEnumerable<(string Answer, long Count)> Responses =>
+        from client in _links.Concat(_anonymous).Concat(_sockets)
+        from answer in client.Responses
         group answer.Value by answer.Key into same
         orderby same.Key
         select (same.Key, same.Sum());
 
-    internal static async Task<HostileMember> TakeOverAsync(TestSwarm swarm, TestAgent taken, Random draw)
+    internal static async Task<HostileMember> TakeOverAsync(TestSwarm swarm, TestAgent taken, Random random)
     {
         CommandResult status = await swarm.Home.RunAsync("agent", "status", taken.Name, "--output", "json");
-        HostileMember member = new(swarm, taken, status.Well().Json, draw);
+        HostileMember member = new(swarm, taken, status.AssertSuccess().Json, random);
         await taken.KillAsync();
         return member;
     }
@@ -78,14 +78,14 @@ internal sealed class HostileMember : IDisposable
 
     /// <summary>Broadcasts two conflicting, validly signed votes in each of the given number of slots.</summary>
     internal Task EquivocateAsync(int slots, CancellationToken ct) =>
-        SayAsync(Enumerable.Range(0, slots).SelectMany(slot => Words.Equivocate(slot)), ct);
+        BroadcastAsync(Enumerable.Range(0, slots).SelectMany(slot => Messages.Equivocate(slot)), ct);
 
     /// <summary>Broadcasts the messages with a heartbeat.</summary>
-    internal async Task SayAsync(IEnumerable<PeerEnvelope> words, CancellationToken ct)
+    internal async Task BroadcastAsync(IEnumerable<PeerEnvelope> messages, CancellationToken ct)
     {
-        PeerFrame frame = new() { Incarnation = Words.Incarnation };
-        frame.Messages.Add(Words.Heartbeat());
-        frame.Messages.AddRange(words);
+        PeerFrame frame = new() { Incarnation = Messages.Incarnation };
+        frame.Messages.Add(Messages.Heartbeat());
+        frame.Messages.AddRange(messages);
         Sent += frame.Messages.Count * _targets.Length;
         await Task.WhenAll(_links.Select(link => link.LinkAsync([frame], ct)));
     }
@@ -99,16 +99,16 @@ internal sealed class HostileMember : IDisposable
             List<Task> all = [];
             for (int target = 0; target < _targets.Length; target++)
             {
-                PeerFrame[] frames = [.. Enumerable.Range(0, FramesInLink).Select(_ => Words.Frame(WordsInFrame))];
+                PeerFrame[] frames = [.. Enumerable.Range(0, FramesInLink).Select(_ => Messages.Frame(MessagesPerFrame))];
                 all.Add(_links[target].LinkAsync(frames, ct));
-                Sent += FramesInLink * WordsInFrame;
+                Sent += FramesInLink * MessagesPerFrame;
             }
 
             await Task.WhenAll(all);
             all.Clear();
             for (int target = 0; target < _targets.Length; target++)
             {
-                all.AddRange(Spoil(target, ct));
+                all.AddRange(SendCorrupt(target, ct));
             }
 
             Sent += all.Count;
@@ -118,7 +118,7 @@ internal sealed class HostileMember : IDisposable
 
     public void Dispose()
     {
-        foreach (HostileClient client in _links.Concat(_strangers).Concat(_sockets))
+        foreach (HostileClient client in _links.Concat(_anonymous).Concat(_sockets))
         {
             client.Dispose();
         }
@@ -130,19 +130,19 @@ internal sealed class HostileMember : IDisposable
         }
     }
 
-    private IEnumerable<Task> Spoil(int target, CancellationToken ct)
+    private IEnumerable<Task> SendCorrupt(int target, CancellationToken ct)
     {
-        for (int i = 0; i < SpoiltOfEight; i++)
+        for (int i = 0; i < CorruptPerRound; i++)
         {
-            yield return _links[target].SpoilAsync("Peer", Words.Frame(1), ct);
-            yield return _links[target].SpoilAsync("Control", Words.Frame(1), ct);
-            yield return _strangers[target].SpoilAsync(_draw.Next(2) == 0 ? "Peer" : "Control", Words.Frame(1), ct);
-            yield return _sockets[target].SpoilAsync("Control", Words.Frame(1), ct);
+            yield return _links[target].SendCorruptRequestAsync("Peer", Messages.Frame(1), ct);
+            yield return _links[target].SendCorruptRequestAsync("Control", Messages.Frame(1), ct);
+            yield return _anonymous[target].SendCorruptRequestAsync(_random.Next(2) == 0 ? "Peer" : "Control", Messages.Frame(1), ct);
+            yield return _sockets[target].SendCorruptRequestAsync("Control", Messages.Frame(1), ct);
         }
 
-        yield return _links[target].SpoilLinkAsync(Words.Frame(1), ct);
-        yield return HostileClient.MumbleAsync(_targets[target].Endpoint, _draw, ct);
+        yield return _links[target].SendCorruptFrameAsync(Messages.Frame(1), ct);
+        yield return HostileClient.SendNoiseAsync(_targets[target].Endpoint, _random, ct);
     }
 
-    private Random Fork() => new(_draw.Next());
+    private Random Fork() => new(_random.Next());
 }

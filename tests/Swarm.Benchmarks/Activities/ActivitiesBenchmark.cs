@@ -16,14 +16,14 @@ internal static class ActivitiesBenchmark
     private const int Singles = 100;
     private const int Chain = 200;
     private const int Large = 100_000;
-    private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_idle = TimeSpan.FromSeconds(30);
 
     // Until then the JIT still recompiles hot startup code, so the agent is not idle.
     private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(30);
 
-    internal static async Task RunAsync(Figures figures, CancellationToken ct)
+    internal static async Task RunAsync(BenchmarkReport figures, CancellationToken ct)
     {
-        await TryAsync("rest", figures, () => RestAsync(figures, ct));
+        await TryAsync("rest", figures, () => IdleAsync(figures, ct));
         await TryAsync("large", figures, () => LargeAsync(figures, ct));
         await TryAsync("single", figures, () => OneAgentAsync(figures, ct));
         await TryAsync("three", figures, () => ThreeAgentsAsync(figures, ct));
@@ -31,7 +31,7 @@ internal static class ActivitiesBenchmark
     }
 
     // A part that cannot be measured is reported and omitted, and the others continue.
-    private static async Task TryAsync(string part, Figures figures, Func<Task> run)
+    private static async Task TryAsync(string part, BenchmarkReport figures, Func<Task> run)
     {
         try
         {
@@ -40,29 +40,29 @@ internal static class ActivitiesBenchmark
         catch (Exception broken) when (broken
             is TimeoutException or InvalidOperationException or SwarmException or IOException)
         {
-            figures.Miss(part, broken.Message);
+            figures.ReportFailure(part, broken.Message);
         }
     }
 
-    private static async Task RestAsync(Figures figures, CancellationToken ct)
+    private static async Task IdleAsync(BenchmarkReport figures, CancellationToken ct)
     {
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(1, ct);
-        figures.Say($"one agent at rest for {s_rest.TotalSeconds} s");
+        figures.WriteLine($"one agent at rest for {s_idle.TotalSeconds} s");
         await Task.Delay(s_settling, ct);
         double before = ProcessTimes.CpuSeconds([swarm.FirstPid]);
         double all = swarm.CpuSeconds();
-        await Task.Delay(s_rest, ct);
+        await Task.Delay(s_idle, ct);
         figures.Add("rest.agent_cpu_percent",
-            (ProcessTimes.CpuSeconds([swarm.FirstPid]) - before) / s_rest.TotalSeconds * 100, "% of a core");
-        figures.Add("rest.agent_and_broker_cpu_percent", (swarm.CpuSeconds() - all) / s_rest.TotalSeconds * 100,
+            (ProcessTimes.CpuSeconds([swarm.FirstPid]) - before) / s_idle.TotalSeconds * 100, "% of a core");
+        figures.Add("rest.agent_and_broker_cpu_percent", (swarm.CpuSeconds() - all) / s_idle.TotalSeconds * 100,
             "% of a core");
         figures.Add("rest.agent_memory_mb", ProcessTimes.MemoryBytes(swarm.FirstPid, "VmRSS") / 1e6, "MB resident");
     }
 
-    private static async Task LargeAsync(Figures figures, CancellationToken ct)
+    private static async Task LargeAsync(BenchmarkReport figures, CancellationToken ct)
     {
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(1, ct);
-        figures.Say($"a campaign of {Large:N0} activities");
+        figures.WriteLine($"a campaign of {Large:N0} activities");
         Campaign campaign = Of(Large, Noop);
         long start = Stopwatch.GetTimestamp();
         await campaign.DispatchAsync(swarm.Client, ct);
@@ -78,72 +78,72 @@ internal static class ActivitiesBenchmark
             "MB peak, 10 s later");
     }
 
-    private static async Task OneAgentAsync(Figures figures, CancellationToken ct)
+    private static async Task OneAgentAsync(BenchmarkReport figures, CancellationToken ct)
     {
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(1, ct);
         await WarmAsync(swarm, ct);
-        figures.Say("1 daemon");
+        figures.WriteLine("1 daemon");
         await RateAsync("noop1", swarm, Noops, Noop, figures, ct);
         await RateAsync("true1", swarm, Programs, True, figures, ct);
         await LatencyAsync("latency1", swarm, figures, ct);
     }
 
-    private static async Task ThreeAgentsAsync(Figures figures, CancellationToken ct)
+    private static async Task ThreeAgentsAsync(BenchmarkReport figures, CancellationToken ct)
     {
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(3, ct);
         await WarmAsync(swarm, ct);
-        figures.Say("3 daemons, in turn with others");
+        figures.WriteLine("3 daemons, in turn with others");
         await RateAsync("noop3", swarm, Noops, Noop, figures, ct);
         await LatencyAsync("latency3", swarm, figures, ct);
-        await using (DaskRival dask = await DaskRival.StartAsync(ct))
+        await using (DaskBaseline dask = await DaskBaseline.StartAsync(ct))
         {
-            await Legs.CompareAsync(
-                ("dask", () => dask.MapAsync(Noops, ct)), ("noop3_against_dask", () => LegAsync(swarm, Noops, Noop,
+            await Trials.CompareAsync(
+                ("dask", () => dask.MapAsync(Noops, ct)), ("noop3_against_dask", () => TrialAsync(swarm, Noops, Noop,
                     ct)), figures);
             double[] times = await dask.SubmitAsync(Singles, ct);
-            figures.Add("dask.submit_result_p50_ms", Figures.Median(times), "ms");
-            figures.Add("dask.submit_result_p95_ms", Figures.Quantile(times, 0.95), "ms");
+            figures.Add("dask.submit_result_p50_ms", BenchmarkReport.Median(times), "ms");
+            figures.Add("dask.submit_result_p95_ms", BenchmarkReport.Quantile(times, 0.95), "ms");
         }
 
-        await Legs.CompareAsync(
-            ("parallel", () => Rivals.ParallelAsync(Programs, ct)),
-            ("true3_against_parallel", () => LegAsync(swarm, Programs, True, ct)), figures);
-        await Legs.CompareAsync(
-            ("snakemake", () => Rivals.SnakemakeAsync(Few, ct)), ("true3_against_snakemake", () => LegAsync(swarm, Few,
+        await Trials.CompareAsync(
+            ("parallel", () => ToolBaselines.ParallelAsync(Programs, ct)),
+            ("true3_against_parallel", () => TrialAsync(swarm, Programs, True, ct)), figures);
+        await Trials.CompareAsync(
+            ("snakemake", () => ToolBaselines.SnakemakeAsync(Few, ct)), ("true3_against_snakemake", () => TrialAsync(swarm, Few,
                 True, ct)), figures);
     }
 
-    private static async Task TenAgentsAsync(Figures figures, CancellationToken ct)
+    private static async Task TenAgentsAsync(BenchmarkReport figures, CancellationToken ct)
     {
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(10, ct);
         await WarmAsync(swarm, ct);
-        await LegAsync(swarm, Noops, Noop, ct);
-        figures.Say("10 daemons");
+        await TrialAsync(swarm, Noops, Noop, ct);
+        figures.WriteLine("10 daemons");
         await RateAsync("noop10", swarm, Noops, Noop, figures, ct);
     }
 
     private static async Task WarmAsync(BenchSwarm swarm, CancellationToken ct)
     {
-        await LegAsync(swarm, Warm, Noop, ct);
-        await LegAsync(swarm, Few, True, ct);
+        await TrialAsync(swarm, Warm, Noop, ct);
+        await TrialAsync(swarm, Few, True, ct);
     }
 
     private static async Task RateAsync(
-        string name, BenchSwarm swarm, int count, Action<Campaign, int> activity, Figures figures, CancellationToken ct)
+        string name, BenchSwarm swarm, int count, Action<Campaign, int> activity, BenchmarkReport figures, CancellationToken ct)
     {
-        List<Leg> legs = [];
+        List<Trial> trials = [];
         for (int i = 0; i < 3; i++)
         {
-            legs.Add(await LegAsync(swarm, count, activity, ct));
+            trials.Add(await TrialAsync(swarm, count, activity, ct));
         }
 
-        figures.Add($"{name}.rate", Figures.Median([.. legs.Select(leg => leg.Rate)]), "activities/s");
-        figures.Add($"{name}.cpu_us", Figures.Median([.. legs.Select(leg => leg.CpuMicros)]),
+        figures.Add($"{name}.rate", BenchmarkReport.Median([.. trials.Select(trial => trial.Rate)]), "activities/s");
+        figures.Add($"{name}.cpu_us", BenchmarkReport.Median([.. trials.Select(trial => trial.CpuMicros)]),
             "us CPU per activity, daemons and broker");
     }
 
     // Repeats one /bin/true on an idle swarm, then runs a chain of no-ops, which measures only the swarm's overhead.
-    private static async Task LatencyAsync(string name, BenchSwarm swarm, Figures figures, CancellationToken ct)
+    private static async Task LatencyAsync(string name, BenchSwarm swarm, BenchmarkReport figures, CancellationToken ct)
     {
         List<double> results = [];
         List<double> starts = [];
@@ -163,13 +163,13 @@ internal static class ActivitiesBenchmark
             results.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
         }
 
-        figures.Add($"{name}.submit_assigned_p50_ms", Figures.Median(starts), "ms, sent to assigned in the log");
-        figures.Add($"{name}.submit_assigned_p95_ms", Figures.Quantile(starts, 0.95), "ms");
-        figures.Add($"{name}.submit_result_p50_ms", Figures.Median(results), "ms, sent to result known, one /bin/true");
-        figures.Add($"{name}.submit_result_p95_ms", Figures.Quantile(results, 0.95), "ms");
+        figures.Add($"{name}.submit_assigned_p50_ms", BenchmarkReport.Median(starts), "ms, sent to assigned in the log");
+        figures.Add($"{name}.submit_assigned_p95_ms", BenchmarkReport.Quantile(starts, 0.95), "ms");
+        figures.Add($"{name}.submit_result_p50_ms", BenchmarkReport.Median(results), "ms, sent to result known, one /bin/true");
+        figures.Add($"{name}.submit_result_p95_ms", BenchmarkReport.Quantile(results, 0.95), "ms");
         List<double> links = await ChainAsync(swarm, ct);
-        figures.Add($"{name}.overhead_p50_ms", Figures.Median(links), "ms, a no-op that waited for another");
-        figures.Add($"{name}.overhead_p95_ms", Figures.Quantile(links, 0.95), "ms");
+        figures.Add($"{name}.overhead_p50_ms", BenchmarkReport.Median(links), "ms, a no-op that waited for another");
+        figures.Add($"{name}.overhead_p95_ms", BenchmarkReport.Quantile(links, 0.95), "ms");
     }
 
     private static async Task<List<double>> ChainAsync(BenchSwarm swarm, CancellationToken ct)
@@ -195,13 +195,13 @@ internal static class ActivitiesBenchmark
         return [.. ends.Zip(ends.Skip(1), (before, after) => (after - before).TotalMilliseconds)];
     }
 
-    private static async Task<Leg> LegAsync(BenchSwarm swarm, int count, Action<Campaign, int> activity,
+    private static async Task<Trial> TrialAsync(BenchSwarm swarm, int count, Action<Campaign, int> activity,
         CancellationToken ct)
     {
         Campaign campaign = Of(count, activity);
         double cpu = swarm.CpuSeconds();
         double seconds = await swarm.RunAsync(campaign, ct);
-        return new Leg(count, seconds, swarm.CpuSeconds() - cpu);
+        return new Trial(count, seconds, swarm.CpuSeconds() - cpu);
     }
 
     private static Campaign Of(int count, Action<Campaign, int> add)

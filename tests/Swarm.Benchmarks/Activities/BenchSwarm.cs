@@ -9,8 +9,8 @@ namespace Swarm.Benchmarks.Activities;
 /// <summary>A swarm of real agents on loopback, from the built <c>swarm</c> command, with a durable broker.</summary>
 internal sealed class BenchSwarm : IAsyncDisposable
 {
-    private static readonly TimeSpan s_formLimit = TimeSpan.FromMinutes(4);
-    private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan s_formTimeout = TimeSpan.FromMinutes(4);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly string _folder = Directory.CreateTempSubdirectory("swb-").FullName;
     private readonly (string Name, string Value)[] _variables;
@@ -112,7 +112,7 @@ internal sealed class BenchSwarm : IAsyncDisposable
                 return;
             }
 
-            await Task.Delay(s_look, ct);
+            await Task.Delay(s_pollInterval, ct);
         }
     }
 
@@ -179,7 +179,7 @@ internal sealed class BenchSwarm : IAsyncDisposable
     internal async Task MembersAsync(int wanted, CancellationToken ct)
     {
         long start = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(start) < s_formLimit)
+        while (Stopwatch.GetElapsedTime(start) < s_formTimeout)
         {
             try
             {
@@ -201,10 +201,10 @@ internal sealed class BenchSwarm : IAsyncDisposable
                     $"a daemon ended with code {ended.ExitCode}; its log:\n{Tail(ended)}");
             }
 
-            await Task.Delay(s_look, ct);
+            await Task.Delay(s_pollInterval, ct);
         }
 
-        throw new TimeoutException($"{wanted} daemons did not become one swarm in {s_formLimit.TotalSeconds} s");
+        throw new TimeoutException($"{wanted} daemons did not become one swarm in {s_formTimeout.TotalSeconds} s");
     }
 
     private string Tail(Process daemon) =>

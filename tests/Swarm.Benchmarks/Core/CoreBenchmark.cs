@@ -21,15 +21,15 @@ internal static class CoreBenchmark
     private const int SmallCampaign = 20_000;
     private const int LargeCampaign = 100_000;
 
-    internal static void Run(Figures figures)
+    internal static void Run(BenchmarkReport figures)
     {
         foreach (int agents in new[] { 1, 3, 7 })
         {
             Decide(agents, figures);
         }
 
-        FoldLog(figures);
-        FoldSubmission(figures);
+        ApplyLog(figures);
+        ApplySubmission(figures);
         Encode(figures);
     }
 
@@ -45,7 +45,7 @@ internal static class CoreBenchmark
         return CampaignGraph.Create(CampaignId.Parse(id), id, specs, []);
     }
 
-    private static void Decide(int agents, Figures figures)
+    private static void Decide(int agents, BenchmarkReport figures)
     {
         CampaignGraph graph = Campaign("decide", SmallCampaign);
         List<CoreSwarm> runs = Repeat(() =>
@@ -56,7 +56,7 @@ internal static class CoreBenchmark
             return swarm;
         });
         string name = $"core.swarm{agents}";
-        figures.Say($"{agents} cores in one process, {SmallCampaign:N0} no-ops");
+        figures.WriteLine($"{agents} cores in one process, {SmallCampaign:N0} no-ops");
         figures.Add($"{name}.steps_per_second", Of(runs, run => run.Steps / run.Seconds), "steps/s");
         figures.Add($"{name}.bytes_per_step", Of(runs, run => (double)run.Bytes / run.Steps), "bytes");
         figures.Add($"{name}.activities_per_second", Of(runs, run => SmallCampaign / run.Seconds),
@@ -68,7 +68,7 @@ internal static class CoreBenchmark
     }
 
     // A new agent replays the whole log.
-    private static void FoldLog(Figures figures)
+    private static void ApplyLog(BenchmarkReport figures)
     {
         CoreSwarm swarm = new(3);
         swarm.Form();
@@ -88,17 +88,17 @@ internal static class CoreBenchmark
                 }
             });
         });
-        figures.Say($"applying a log of {swarm.Log.Count:N0} entries, {SmallCampaign:N0} activities");
+        figures.WriteLine($"applying a log of {swarm.Log.Count:N0} entries, {SmallCampaign:N0} activities");
         figures.Add("core.fold.entries_per_second", Of(runs, run => swarm.Log.Count / run.Seconds), "entries/s");
         figures.Add("core.fold.activities_per_second", Of(runs, run => SmallCampaign / run.Seconds), "activities/s");
         figures.Add("core.fold.bytes_per_activity", Of(runs, run => run.Bytes / SmallCampaign), "bytes");
     }
 
-    private static void FoldSubmission(Figures figures)
+    private static void ApplySubmission(BenchmarkReport figures)
     {
         CampaignGraph graph = Campaign("large", LargeCampaign);
         ReadOnlyMemory<byte> bytes = CampaignCodec.Encode(graph);
-        List<(double Seconds, double Bytes)> folds = Repeat(() =>
+        List<(double Seconds, double Bytes)> applies = Repeat(() =>
         {
             AgentId id = AgentId.Parse("reader");
             Capabilities offer = new(["noop"], [], [], new Resources(2000, 1L << 30, 0), 1000);
@@ -108,9 +108,9 @@ internal static class CoreBenchmark
         });
         List<(double Seconds, double Bytes)> decodes = Repeat(() => Timed(() => CampaignCodec.Decode(bytes)));
         List<(double Seconds, double Bytes)> encodes = Repeat(() => Timed(() => CampaignCodec.Encode(graph)));
-        figures.Say($"a campaign of {LargeCampaign:N0} activities, {bytes.Length / 1e6:F1} MB encoded");
-        figures.Add("core.submit100k.fold_ms", Of(folds, run => run.Seconds * 1e3), "ms");
-        figures.Add("core.submit100k.fold_bytes_per_activity", Of(folds, run => run.Bytes / LargeCampaign), "bytes");
+        figures.WriteLine($"a campaign of {LargeCampaign:N0} activities, {bytes.Length / 1e6:F1} MB encoded");
+        figures.Add("core.submit100k.fold_ms", Of(applies, run => run.Seconds * 1e3), "ms");
+        figures.Add("core.submit100k.fold_bytes_per_activity", Of(applies, run => run.Bytes / LargeCampaign), "bytes");
         figures.Add("core.submit100k.decode_ms", Of(decodes, run => run.Seconds * 1e3), "ms, with all checks");
         figures.Add("core.submit100k.decode_bytes_per_activity", Of(decodes, run => run.Bytes / LargeCampaign),
             "bytes");
@@ -118,9 +118,9 @@ internal static class CoreBenchmark
     }
 
     private static CoreSettings Settings(AgentId id, Capabilities offer) =>
-        new() { Capabilities = offer, PublicKey = StandInSignatures.KeyOf(id), Endpoint = "reader:1" };
+        new() { Capabilities = offer, PublicKey = FakeSignatures.KeyOf(id), Endpoint = "reader:1" };
 
-    private static void Encode(Figures figures)
+    private static void Encode(BenchmarkReport figures)
     {
         const int activities = 256;
         CampaignId campaign = CampaignId.Parse("codec");
@@ -132,14 +132,14 @@ internal static class CoreBenchmark
         PeerMessage heartbeat = new PeerMessage.Heartbeat(7, 12_345, 6);
         byte[] entry = LogEntryCodec.Encode(finished);
         Swarm.Protocol.V1.PeerEnvelope envelope = PeerCodec.Encode(heartbeat);
-        figures.Say($"codecs; a Finished entry of {activities} results has {entry.Length:N0} bytes");
+        figures.WriteLine($"codecs; a Finished entry of {activities} results has {entry.Length:N0} bytes");
         Rate("core.codec.finished256_encode", 2_000, () => LogEntryCodec.Encode(finished), figures);
         Rate("core.codec.finished256_decode", 2_000, () => LogEntryCodec.Decode(entry), figures);
         Rate("core.codec.heartbeat_encode", 500_000, () => PeerCodec.Encode(heartbeat).ToByteArray(), figures);
         Rate("core.codec.heartbeat_decode", 500_000, () => PeerCodec.Decode(envelope), figures);
     }
 
-    private static void Rate(string name, int count, Action work, Figures figures)
+    private static void Rate(string name, int count, Action work, BenchmarkReport figures)
     {
         List<(double Seconds, double Bytes)> runs = Repeat(() => Timed(() =>
         {
@@ -168,5 +168,5 @@ internal static class CoreBenchmark
         return (taken.TotalSeconds, GC.GetAllocatedBytesForCurrentThread() - bytes);
     }
 
-    private static double Of<T>(List<T> runs, Func<T, double> figure) => Figures.Median([.. runs.Select(figure)]);
+    private static double Of<T>(List<T> runs, Func<T, double> figure) => BenchmarkReport.Median([.. runs.Select(figure)]);
 }

@@ -18,7 +18,7 @@ internal sealed class CoreSwarm
     private const long Epoch = 1_700_000_000_000_000;
     private const long TickMicros = 5_000;
 
-    private readonly List<Place> _places = [];
+    private readonly List<Node> _nodes = [];
     private readonly List<AgentInput.LogEntryRead> _log = [];
     private long _now;
 
@@ -31,12 +31,12 @@ internal sealed class CoreSwarm
             CoreSettings settings = new()
             {
                 Capabilities = offer,
-                PublicKey = StandInSignatures.KeyOf(id),
+                PublicKey = FakeSignatures.KeyOf(id),
                 Endpoint = $"{id}:1",
                 MayFound = i == 0,
             };
-            _places.Add(new Place(id, new AgentCore(settings, id, (ulong)i + 1)));
-            _places[i].Inputs.Enqueue(new AgentInput.CaughtUp());
+            _nodes.Add(new Node(id, new AgentCore(settings, id, (ulong)i + 1)));
+            _nodes[i].Inputs.Enqueue(new AgentInput.CaughtUp());
         }
     }
 
@@ -59,15 +59,15 @@ internal sealed class CoreSwarm
     private long _ticks;
 
     /// <summary>Runs until all agents are in one view.</summary>
-    internal void Form() => Until(() => _places.TrueForAll(place =>
-        place.Core.Queries.View.Members.Count == _places.Count));
+    internal void Form() => Until(() => _nodes.TrueForAll(node =>
+        node.Core.Queries.View.Members.Count == _nodes.Count));
 
     /// <summary>Resets the counters and runs a campaign to its end.</summary>
     internal void RunCampaign(CampaignGraph graph)
     {
         Steps = Votes = Messages = Bytes = _ticks = 0;
-        Append(_places[0].Id, new LogEntry.CampaignSubmitted(graph, Digest.Of([1])));
-        Until(() => _places[0].Core.Queries.Find(graph.Id)?.State.IsFinal() ?? false);
+        Append(_nodes[0].Id, new LogEntry.CampaignSubmitted(graph, Digest.Of([1])));
+        Until(() => _nodes[0].Core.Queries.Find(graph.Id)?.State.IsFinal() ?? false);
     }
 
     private void Until(Func<bool> done)
@@ -80,67 +80,67 @@ internal sealed class CoreSwarm
             }
 
             bool idle = true;
-            foreach (Place place in _places)
+            foreach (Node node in _nodes)
             {
-                idle &= place.Inputs.Count == 0;
-                Turn(place);
+                idle &= node.Inputs.Count == 0;
+                Pump(node);
             }
 
             if (idle)
             {
                 _now += TickMicros;
-                _places.ForEach(place => place.Inputs.Enqueue(AgentInput.Tick.Instance));
+                _nodes.ForEach(node => node.Inputs.Enqueue(AgentInput.Tick.Instance));
             }
         }
     }
 
     // Like the agent loop: a burst of inputs, then one idle step in which the core decides.
-    private void Turn(Place place)
+    private void Pump(Node node)
     {
-        for (int i = 0; i < Burst && place.Inputs.TryDequeue(out AgentInput? input); i++)
+        for (int i = 0; i < Burst && node.Inputs.TryDequeue(out AgentInput? input); i++)
         {
-            Step(place, input);
+            Step(node, input);
         }
 
-        Step(place, AgentInput.Idle.Instance);
+        Step(node, AgentInput.Idle.Instance);
         _now += 50;
     }
 
-    private void Step(Place place, AgentInput input)
+    private void Step(Node node, AgentInput input)
     {
-        place.Outbox.Clear();
+        node.Outbox.Clear();
         long bytes = GC.GetAllocatedBytesForCurrentThread();
         long start = Stopwatch.GetTimestamp();
-        place.Core.Step(input, new Instant(_now), place.Outbox);
+        node.Core.Step(input, new Instant(_now), node.Outbox);
         _ticks += Stopwatch.GetTimestamp() - start;
         Bytes += GC.GetAllocatedBytesForCurrentThread() - bytes;
         Steps++;
-        foreach (Effect effect in place.Outbox.Effects)
+        foreach (Effect effect in node.Outbox.Effects)
         {
-            Do(place, effect);
+            Do(node, effect);
         }
     }
 
-    private void Do(Place place, Effect effect)
+    private void Do(Node node, Effect effect)
     {
         switch (effect)
         {
             case Effect.Send send:
                 Messages++;
                 Votes += send.Message is PeerMessage.VoteCast ? 1 : 0;
-                _places.Find(one => one.Id == send.To)!.Inputs.Enqueue(new AgentInput.Peer(place.Core.Self,
+                _nodes.Find(one => one.Id == send.To)!.Inputs.Enqueue(new AgentInput.Peer(node.Core.Self,
                     send.Message));
                 break;
             case Effect.Sign sign:
-                place.Inputs.Enqueue(
-                    new AgentInput.Signed(sign.Draft, StandInSignatures.Sign(place.Id, sign.Statement)));
+                node.Inputs.Enqueue(
+                    new AgentInput.Signed(sign.Draft, FakeSignatures.Sign(node.Id, sign.Statement)));
                 break;
             case Effect.Append append:
-                ulong sequence = Append(place.Id, append.Event);
-                place.Inputs.Enqueue(new AgentInput.AppendCompleted(append.Number, new AppendOutcome.Stored(sequence)));
+                ulong sequence = Append(node.Id, append.Event);
+                node.Inputs.Enqueue(new AgentInput.AppendCompleted(append.Number, new AppendOutcome.Stored(sequence)));
                 break;
             case Effect.Run run:
-                place.Inputs.Enqueue(new AgentInput.RunEnded(new RunResult(
+                node.Inputs.Enqueue(new AgentInput.RunEnded(new RunResult(
                     run.Order.Activity,
                     run.Order.Attempt,
                     new ActivityOutcome.Succeeded(OutputManifest.Empty, RunFigures.None))));
@@ -154,12 +154,12 @@ internal sealed class CoreSwarm
     {
         AgentInput.LogEntryRead stored = new((ulong)_log.Count + 1, author, Epoch + _now, entry);
         _log.Add(stored);
-        _places.ForEach(place => place.Inputs.Enqueue(stored));
+        _nodes.ForEach(node => node.Inputs.Enqueue(stored));
         return stored.Sequence;
     }
 
     /// <summary>An agent and its pending inputs.</summary>
-    private sealed record Place(AgentId Id, AgentCore Core)
+    private sealed record Node(AgentId Id, AgentCore Core)
     {
         internal Queue<AgentInput> Inputs { get; } = new();
 

@@ -8,7 +8,7 @@ internal static class JoinAtOnce
     // The log event id of a view change.
     private const string View = "[1023] ";
 
-    internal static async Task RunAsync(int agents, Figures figures, CancellationToken ct)
+    internal static async Task RunAsync(int agents, BenchmarkReport figures, CancellationToken ct)
     {
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(1, ct);
         TimeSpan took = await swarm.JoinAtOnceAsync(agents - 1, ct);

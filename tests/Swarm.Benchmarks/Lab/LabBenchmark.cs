@@ -14,18 +14,18 @@ namespace Swarm.Benchmarks.Lab;
 internal static class LabBenchmark
 {
     // The log event ids of a sent and a received data query.
-    private const int Asking = 1608;
-    private const int Asked = 1609;
+    private const int QuerySent = 1608;
+    private const int QueryReceived = 1609;
 
-    private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
-    private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(20);
 
     // A new process spends this long in the JIT, and thirty of them saturate all cores.
     private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(30);
 
     internal static async Task RunAsync(
-        Func<string, bool> isWanted, int agents, Figures figures, CancellationToken ct)
+        Func<string, bool> isWanted, int agents, BenchmarkReport figures, CancellationToken ct)
     {
         if (isWanted("join"))
         {
@@ -38,21 +38,21 @@ internal static class LabBenchmark
         }
     }
 
-    private static async Task AtSitesAsync(int agents, Figures figures, CancellationToken ct)
+    private static async Task AtSitesAsync(int agents, BenchmarkReport figures, CancellationToken ct)
     {
         string sites = Path.GetFullPath("docs/seventeen-sites.csv");
         long began = Stopwatch.GetTimestamp();
         await using LabSwarm lab = await LabSwarm.StartAsync(sites, agents, ct);
-        figures.Say($"{agents} daemons at {Math.Min(agents, 17)} sites");
+        figures.WriteLine($"{agents} daemons at {Math.Min(agents, 17)} sites");
         figures.Add("lab.start_s", Stopwatch.GetElapsedTime(began).TotalSeconds, "s until all are members");
         OverlayReport rings = await AgreeAsync(lab, ct);
         figures.Add("lab.agree_s", Stopwatch.GetElapsedTime(began).TotalSeconds, "s until all use the same rings");
         await Task.Delay(s_settling, ct);
         await RestAsync(lab, figures, ct);
-        await TellNewsAsync(lab, TrueGraph(LabSites.Read(sites), rings), rings, figures, ct);
-        LabHarms harms = new(lab, figures);
-        await harms.RunAsync(ct);
-        await harms.WhenOutAsync("crash", harms.Chosen, () => Kill(lab, harms.Chosen), ct);
+        await MeasureGossipAsync(lab, TrueGraph(LabSites.Read(sites), rings), rings, figures, ct);
+        LabFaults faults = new(lab, figures);
+        await faults.RunAsync(ct);
+        await faults.WhenOutAsync("crash", faults.Chosen, () => Kill(lab, faults.Chosen), ct);
     }
 
     private static async Task<OverlayReport> AgreeAsync(LabSwarm lab, CancellationToken ct)
@@ -67,7 +67,7 @@ internal static class LabBenchmark
         return seen[0];
     }
 
-    private static async Task RestAsync(LabSwarm lab, Figures figures, CancellationToken ct)
+    private static async Task RestAsync(LabSwarm lab, BenchmarkReport figures, CancellationToken ct)
     {
         int[] pids = [.. lab.Agents.Select(lab.PidOf)];
         IReadOnlyDictionary<int, long> sent = await LabSwarm.SentAsync(ct);
@@ -77,7 +77,7 @@ internal static class LabBenchmark
         IReadOnlyDictionary<int, long> sentLater = await LabSwarm.SentAsync(ct);
         double seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
         double[] rates = [.. pids.Select(pid => (sentLater[pid] - sent[pid]) / seconds)];
-        figures.Add("lab.rest.bytes_per_second", Figures.Median(rates), "bytes/s that an agent sends over TCP");
+        figures.Add("lab.rest.bytes_per_second", BenchmarkReport.Median(rates), "bytes/s that an agent sends over TCP");
         figures.Add("lab.rest.bytes_per_second_most", rates.Max(), "bytes/s, the agent with the broker perhaps");
         figures.Add("lab.rest.cpu_percent", 100 * (ProcessTimes.CpuSeconds(pids) - cpu) / seconds / pids.Length,
             "% of a core per agent");
@@ -86,8 +86,8 @@ internal static class LabBenchmark
     }
 
     // A query for data that no agent has is gossiped to all. Each agent's first receipt counts.
-    private static async Task TellNewsAsync(
-        LabSwarm lab, OverlayGraph graph, OverlayReport rings, Figures figures, CancellationToken ct)
+    private static async Task MeasureGossipAsync(
+        LabSwarm lab, OverlayGraph graph, OverlayReport rings, BenchmarkReport figures, CancellationToken ct)
     {
         List<double> ratios = [];
         List<double> toDiameter = [];
@@ -105,32 +105,32 @@ internal static class LabBenchmark
                 // Expected: no agent has it.
             }
 
-            DateTime said = First(lab, origin, Asking, nothing)!.Value;
-            int[] ways = graph.DistancesFrom(rings.Members.ToList().IndexOf(origin));
+            DateTime sent = First(lab, origin, QuerySent, nothing)!.Value;
+            int[] distances = graph.DistancesFrom(rings.Members.ToList().IndexOf(origin));
             double longest = 0;
-            foreach ((string agent, int way) in rings.Members.Zip(ways).Where(one => one.First != origin))
+            foreach ((string agent, int distance) in rings.Members.Zip(distances).Where(one => one.First != origin))
             {
-                double took = First(lab, agent, Asked, nothing) is { } heard
-                    ? (heard - said).TotalMilliseconds : double.PositiveInfinity;
+                double took = First(lab, agent, QueryReceived, nothing) is { } received
+                    ? (received - sent).TotalMilliseconds : double.PositiveInfinity;
                 longest = Math.Max(longest, took);
-                late.Add(took - (way / 1000.0));
+                late.Add(took - (distance / 1000.0));
             }
 
-            ratios.Add(longest * 1000 / ways.Max());
+            ratios.Add(longest * 1000 / distances.Max());
             toDiameter.Add(longest * 1000 / diameter);
         }
 
         figures.Add("lab.news.diameter_ms", diameter / 1000.0, "ms, the rings' diameter as computed");
-        figures.Add("lab.news.to_diameter", Figures.Median(toDiameter), "of the diameter until all received it, the median");
+        figures.Add("lab.news.to_diameter", BenchmarkReport.Median(toDiameter), "of the diameter until all received it, the median");
         figures.Add("lab.news.to_diameter_most", toDiameter.Max(), "of it at most");
-        figures.Add("lab.news.ratio", Figures.Median(ratios), "of the longest computed path, the median");
+        figures.Add("lab.news.ratio", BenchmarkReport.Median(ratios), "of the longest computed path, the median");
         figures.Add("lab.news.ratio_most", ratios.Max(), "of it at most");
-        figures.Add("lab.news.late_ms", Figures.Median(late), "ms later than computed, the median");
+        figures.Add("lab.news.late_ms", BenchmarkReport.Median(late), "ms later than computed, the median");
     }
 
-    private static void Kill(LabSwarm lab, IReadOnlyList<string> doomed)
+    private static void Kill(LabSwarm lab, IReadOnlyList<string> victims)
     {
-        foreach (string agent in doomed)
+        foreach (string agent in victims)
         {
             using Process process = Process.GetProcessById(lab.PidOf(agent));
             process.Kill();
@@ -156,12 +156,12 @@ internal static class LabBenchmark
         long began = Stopwatch.GetTimestamp();
         while (!await condition())
         {
-            if (Stopwatch.GetElapsedTime(began) > s_limit)
+            if (Stopwatch.GetElapsedTime(began) > s_timeout)
             {
-                throw new TimeoutException($"not within {s_limit.TotalMinutes} minutes: {what}");
+                throw new TimeoutException($"not within {s_timeout.TotalMinutes} minutes: {what}");
             }
 
-            await Task.Delay(s_look, ct);
+            await Task.Delay(s_pollInterval, ct);
         }
     }
 }

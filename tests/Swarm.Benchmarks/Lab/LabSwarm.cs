@@ -66,7 +66,7 @@ internal sealed partial class LabSwarm : IAsyncDisposable
     }
 
     /// <summary>Replaces the loss rules (docs/lab.md).</summary>
-    internal void Lose(params IReadOnlyList<string> rules) =>
+    internal void SetLossRules(params IReadOnlyList<string> rules) =>
         File.WriteAllLines(Path.Combine(_folder, "state", "swarm", ".lab", "losses"), rules);
 
     /// <summary>The bytes that each agent has sent to others over TCP; those to itself do not count.</summary>
@@ -99,8 +99,8 @@ internal sealed partial class LabSwarm : IAsyncDisposable
 
     private string StateOf(string agent) => Path.Combine(_folder, "state", "swarm", agent);
 
-    private Task<string> RunAsync(CancellationToken ct, params string[] words) => OutputOfAsync(
-        new ProcessStartInfo("dotnet", ["exec", BenchSwarm.Program(), .. words])
+    private Task<string> RunAsync(CancellationToken ct, params string[] args) => OutputOfAsync(
+        new ProcessStartInfo("dotnet", ["exec", BenchSwarm.Program(), .. args])
         {
             Environment =
             {

@@ -18,11 +18,11 @@ internal sealed class Adam(int count)
     /// <summary>Takes a step.</summary>
     /// <param name="weights">The weights.</param>
     /// <param name="gradients">Their gradients.</param>
-    /// <param name="pace">The learning rate.</param>
+    /// <param name="learningRate">The learning rate.</param>
     /// <param name="steps">The number of steps so far, including this one.</param>
-    internal void Step(Span<float> weights, Span<float> gradients, double pace, long steps)
+    internal void Step(Span<float> weights, Span<float> gradients, double learningRate, long steps)
     {
-        double rate = pace * Math.Sqrt(1 - Math.Pow(SquareDecay, steps)) / (1 - Math.Pow(MeanDecay, steps));
+        double rate = learningRate * Math.Sqrt(1 - Math.Pow(SquareDecay, steps)) / (1 - Math.Pow(MeanDecay, steps));
         Span<Vector512<float>> means = MemoryMarshal.Cast<float, Vector512<float>>(Means.AsSpan());
         Span<Vector512<float>> squares = MemoryMarshal.Cast<float, Vector512<float>>(Squares.AsSpan());
         Span<Vector512<float>> all = MemoryMarshal.Cast<float, Vector512<float>>(weights);

@@ -11,7 +11,7 @@ internal static class LearnCommand
     private const string Source = "src/Swarm.Overlay/Learned/LearnedWeights.cs";
     private const string State = "artifacts/learning.bin";
     private const int LineLength = 118;
-    private const int Judged = 5_000;
+    private const int EvaluateEvery = 5_000;
     private const ulong Seed = 1;
 
     // Validation seeds start here, apart from the matrices from seed 1 that docs/benchmarks.md reports on.
@@ -34,14 +34,14 @@ internal static class LearnCommand
         }
 
         Console.WriteLine("  updates   CPU s  diameters of new matrices: uniform 1..10, N=20; {4,5,6}, N=100");
-        long judged = training.Updates;
+        long evaluatedAt = training.Updates;
         while (true)
         {
-            if (training.Updates / Judged > judged / Judged || training.Updates >= updates)
+            if (training.Updates / EvaluateEvery > evaluatedAt / EvaluateEvery || training.Updates >= updates)
             {
-                judged = training.Updates;
+                evaluatedAt = training.Updates;
                 double seconds = before + Environment.CpuUsage.TotalTime.TotalSeconds;
-                double[] found = [.. s_kinds.Select(kind => Judge(training.Learned, kind.Name, kind.Draws))];
+                double[] found = [.. s_kinds.Select(kind => Evaluate(training.Learned, kind.Name, kind.Draws))];
                 double sum = found.Zip(s_kinds, (diameter, kind) => diameter / kind.Published).Sum();
                 string kept = sum < least ? "kept" : "";
                 Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
@@ -52,7 +52,7 @@ internal static class LearnCommand
                     Write(training);
                 }
 
-                Keep(training, seconds, least);
+                SaveState(training, seconds, least);
             }
 
             if (training.Updates >= updates)
@@ -64,14 +64,14 @@ internal static class LearnCommand
         }
     }
 
-    private static double Judge(PolicyWeights weights, string name, int draws)
+    private static double Evaluate(PolicyWeights weights, string name, int draws)
     {
         OverlayInstance instance = OverlayInstances.All(null).Single(one => one.Name == name);
         return Enumerable.Range(HeldOut, draws).Average(seed => new LearnedBuilder(weights)
             .Build(instance.Draw((ulong)seed), instance.Rings, new Rng(1)).Graph.Diameter().Latency);
     }
 
-    private static void Keep(Training training, double seconds, double least)
+    private static void SaveState(Training training, double seconds, double least)
     {
         using (BinaryWriter file = new(File.Create(State + ".new")))
         {

@@ -12,40 +12,40 @@ namespace Swarm.Benchmarks.Learning;
 internal sealed class Training
 {
     private const int BatchSize = 32;
-    private const int Remembered = 3000;
+    private const int ReplayCapacity = 3000;
     private const int RandomEpisodes = 50;
     private const int StepsPerUpdate = 4;
-    private const double Chance = 0.1;
+    private const double Epsilon = 0.1;
     private const float Discount = 0.9f;
-    private const float Following = 0.002f;
-    private const double FirstPace = 7e-4;
-    private const double HalfPace = 60_000;
+    private const float TargetUpdateRate = 0.002f;
+    private const double InitialLearningRate = 7e-4;
+    private const double LearningRateHalfLife = 60_000;
 
     private readonly ulong _seed;
     private readonly QNetwork _network = new();
-    private readonly QNetwork _slow = new();
+    private readonly QNetwork _target = new();
     private readonly Adam _adam = new(PolicyLayer.AllRows * PolicyWeights.Width);
-    private readonly Episode[] _memory = new Episode[Remembered];
-    private readonly Batch _taken = new();
-    private readonly Batch _after = new();
-    private readonly float[] _goals = new float[BatchSize];
-    private readonly float[] _worths = new float[BatchSize];
-    private float[] _worthsAfter = [];
+    private readonly Episode[] _memory = new Episode[ReplayCapacity];
+    private readonly TrainingBatch _taken = new();
+    private readonly TrainingBatch _after = new();
+    private readonly float[] _targets = new float[BatchSize];
+    private readonly float[] _values = new float[BatchSize];
+    private float[] _nextValues = [];
     private long _episodes;
     private long _steps;
 
     internal Training(ulong seed)
     {
         _seed = seed;
-        _network.Draw(new Rng(seed));
-        _network.Weights.CopyTo(_slow.Weights, 0);
+        _network.Initialize(new Rng(seed));
+        _network.Weights.CopyTo(_target.Weights, 0);
     }
 
     /// <summary>The number of weight updates.</summary>
     internal long Updates { get; private set; }
 
     /// <summary>The weights of the target network, which are steadier.</summary>
-    internal PolicyWeights Learned => PolicyWeights.Of(_slow.Weights);
+    internal PolicyWeights Learned => PolicyWeights.Of(_target.Weights);
 
     /// <summary>Plays one episode and trains on the replay buffer.</summary>
     internal void Play()
@@ -53,13 +53,13 @@ internal sealed class Training
         (LatencyMatrix latencies, RingWalk walk, Rng rng) = Draw(_episodes);
         LatencyScale scale = new(latencies);
         WalkPolicy policy = new(Learned, latencies, scale, walk);
-        double chance = _episodes < RandomEpisodes ? 1 : Chance;
+        double epsilon = _episodes < RandomEpisodes ? 1 : Epsilon;
         Episode played = new(latencies, scale, walk, () =>
         {
-            bool isChance = rng.Below(1 << 20) < chance * (1 << 20);
-            return isChance ? walk.Choices()[(int)rng.Below(walk.Choices().Length)] : policy.Best();
+            bool explores = rng.Below(1 << 20) < epsilon * (1 << 20);
+            return explores ? walk.Choices()[(int)rng.Below(walk.Choices().Length)] : policy.Best();
         });
-        _memory[_episodes++ % Remembered] = played;
+        _memory[_episodes++ % ReplayCapacity] = played;
         _steps += played.Rewards.Length;
         for (; _episodes >= RandomEpisodes && Updates * StepsPerUpdate < _steps; Updates++)
         {
@@ -78,9 +78,9 @@ internal sealed class Training
             file.Write(MemoryMarshal.AsBytes(table.AsSpan()));
         }
 
-        for (long episode = Math.Max(0, _episodes - Remembered); episode < _episodes; episode++)
+        for (long episode = Math.Max(0, _episodes - ReplayCapacity); episode < _episodes; episode++)
         {
-            foreach (int node in _memory[episode % Remembered].Taken())
+            foreach (int node in _memory[episode % ReplayCapacity].Taken())
             {
                 file.Write((ushort)node);
             }
@@ -96,10 +96,10 @@ internal sealed class Training
             file.BaseStream.ReadExactly(MemoryMarshal.AsBytes(table.AsSpan()));
         }
 
-        for (long episode = Math.Max(0, _episodes - Remembered); episode < _episodes; episode++)
+        for (long episode = Math.Max(0, _episodes - ReplayCapacity); episode < _episodes; episode++)
         {
             (LatencyMatrix latencies, RingWalk walk, _) = Draw(episode);
-            _memory[episode % Remembered] = new Episode(
+            _memory[episode % ReplayCapacity] = new Episode(
                 latencies, new LatencyScale(latencies), walk, () => file.ReadUInt16());
         }
     }
@@ -115,7 +115,7 @@ internal sealed class Training
         return (latencies, new RingWalk(latencies, rings, (int)rng.Below(latencies.Count)), rng);
     }
 
-    private float[][] Tables() => [_network.Weights, _slow.Weights, _adam.Means, _adam.Squares];
+    private float[][] Tables() => [_network.Weights, _target.Weights, _adam.Means, _adam.Squares];
 
     private void Update(Rng rng)
     {
@@ -124,9 +124,9 @@ internal sealed class Training
         Span<bool> isLast = stackalloc bool[BatchSize];
         for (int at = 0; at < BatchSize; at++)
         {
-            Episode episode = _memory[rng.Below(Math.Min(_episodes, Remembered))];
+            Episode episode = _memory[rng.Below(Math.Min(_episodes, ReplayCapacity))];
             int step = (int)rng.Below(episode.Rewards.Length);
-            _goals[at] = episode.Rewards[step];
+            _targets[at] = episode.Rewards[step];
             _taken.AddTaken(episode, step);
             isLast[at] = step + 1 == episode.Rewards.Length;
             if (!isLast[at])
@@ -135,28 +135,28 @@ internal sealed class Training
             }
         }
 
-        AddWhatFollows(isLast);
-        _network.Evaluate(_taken, _worths);
+        AddFutureValues(isLast);
+        _network.Evaluate(_taken, _values);
         for (int at = 0; at < BatchSize; at++)
         {
             // The gradient of the Huber loss.
-            _worths[at] = Math.Clamp(_worths[at] - _goals[at], -1, 1) / BatchSize;
+            _values[at] = Math.Clamp(_values[at] - _targets[at], -1, 1) / BatchSize;
         }
 
-        _network.Learn(_taken, _worths);
-        _adam.Step(_network.Weights, _network.Gradients, FirstPace / (1 + (Updates / HalfPace)), Updates + 1);
-        _slow.Follow(_network, Following);
+        _network.Backpropagate(_taken, _values);
+        _adam.Step(_network.Weights, _network.Gradients, InitialLearningRate / (1 + (Updates / LearningRateHalfLife)), Updates + 1);
+        _target.SoftUpdate(_network, TargetUpdateRate);
     }
 
     // Adds the discounted value of the best next action to each reward.
-    private void AddWhatFollows(ReadOnlySpan<bool> isLast)
+    private void AddFutureValues(ReadOnlySpan<bool> isLast)
     {
-        if (_worthsAfter.Length < _after.Choices.Count)
+        if (_nextValues.Length < _after.Choices.Count)
         {
-            _worthsAfter = new float[_after.Choices.Count * 2];
+            _nextValues = new float[_after.Choices.Count * 2];
         }
 
-        _slow.Evaluate(_after, _worthsAfter);
+        _target.Evaluate(_after, _nextValues);
         int choice = 0;
         int state = 0;
         for (int at = 0; at < BatchSize; at++)
@@ -164,10 +164,10 @@ internal sealed class Training
             float best = float.MinValue;
             for (; !isLast[at] && choice < _after.Choices.Count && _after.Choices[choice].State == state; choice++)
             {
-                best = Math.Max(best, _worthsAfter[choice]);
+                best = Math.Max(best, _nextValues[choice]);
             }
 
-            _goals[at] += isLast[at] ? 0 : Discount * best;
+            _targets[at] += isLast[at] ? 0 : Discount * best;
             state += isLast[at] ? 0 : 1;
         }
     }

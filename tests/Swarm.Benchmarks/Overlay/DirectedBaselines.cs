@@ -29,15 +29,15 @@ internal static class DirectedBaselines
         }),
     ];
 
-    internal static void Run(Figures figures)
+    internal static void Run(BenchmarkReport figures)
     {
-        figures.Say(
+        figures.WriteLine(
             $"published figures reproduced: normal latencies, N={Nodes}, {Links} links one way, mean of {Draws}");
         foreach ((string name, double published, Action<LatencyMatrix, OverlayGraph, Rng> build) in s_all)
         {
             double mean = Enumerable.Range(1, Draws).Average(seed => Diameter(build, (ulong)seed));
-            figures.Keep($"overlay.published.{name}", mean);
-            figures.Say(FormattableString.Invariant(
+            figures.Record($"overlay.published.{name}", mean);
+            figures.WriteLine(FormattableString.Invariant(
                 $"  {name,-22} {mean,7:0.00}  published {published,7:0.00}  {(mean / published) - 1,7:+0.0 %;-0.0 %}"));
         }
     }

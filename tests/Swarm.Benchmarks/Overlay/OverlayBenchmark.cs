@@ -19,13 +19,13 @@ internal static class OverlayBenchmark
     private static readonly int[] s_swarms = [20, 100];
     private static readonly string[] s_published = ["random", "nearest", "mixed", "chord", "perigee", "dgro-dqn"];
 
-    internal static void Run(Figures figures, string? folder, CancellationToken ct)
+    internal static void Run(BenchmarkReport figures, string? folder, CancellationToken ct)
     {
         WarmUp();
         DirectedBaselines.Run(figures);
-        figures.Say("");
-        figures.Say("ratios to the lower bound, diameters where the aim is one; means of some draws, (the worst)");
-        figures.Say($"  {"instance",-32} {"random",7} {"1 near",7} {"mixed",7} {"chord",7} {"perigee",7} {"dqn",7}"
+        figures.WriteLine("");
+        figures.WriteLine("ratios to the lower bound, diameters where the aim is one; means of some draws, (the worst)");
+        figures.WriteLine($"  {"instance",-32} {"random",7} {"1 near",7} {"mixed",7} {"chord",7} {"perigee",7} {"dqn",7}"
             + "  ours");
         List<double[]> shorter = [];
         foreach (OverlayInstance instance in OverlayInstances.All(folder))
@@ -36,15 +36,15 @@ internal static class OverlayBenchmark
 
         for (int at = 0; at < s_published.Length; at++)
         {
-            figures.Say(FormattableString.Invariant(
+            figures.WriteLine(FormattableString.Invariant(
                 $"  ours is {shorter.Min(of => of[at]):0 %} to {shorter.Max(of => of[at]):0 %} shorter than ")
                 + s_published[at]);
         }
 
-        figures.Say("");
+        figures.WriteLine("");
         Churn(figures, folder);
-        figures.Say("");
-        figures.Say("whole swarms at 17 sites, in virtual time");
+        figures.WriteLine("");
+        figures.WriteLine("whole swarms at 17 sites, in virtual time");
         foreach (int agents in s_swarms)
         {
             ct.ThrowIfCancellationRequested();
@@ -53,7 +53,7 @@ internal static class OverlayBenchmark
     }
 
     // Returns how much shorter Swarm's diameter is than each published builder's, as a fraction of the latter.
-    private static double[] Measure(OverlayInstance instance, Figures figures)
+    private static double[] Measure(OverlayInstance instance, BenchmarkReport figures)
     {
         List<double[]> published = [];
         List<(double Value, double Seconds)[]> ours = [];
@@ -73,34 +73,34 @@ internal static class OverlayBenchmark
         for (int at = 0; at < s_published.Length; at++)
         {
             double mean = published.Average(values => values[at]);
-            figures.Keep($"overlay.{instance.Name}.{s_published[at].Replace('-', '_')}", mean);
+            figures.Record($"overlay.{instance.Name}.{s_published[at].Replace('-', '_')}", mean);
             line += FormattableString.Invariant($" {mean,7:0.000}");
         }
 
         for (int at = 0; at < instance.Budgets.Count; at++)
         {
-            line += " " + Told(instance, at, [.. ours.Select(values => values[at])], figures);
+            line += " " + FormatBudget(instance, at, [.. ours.Select(values => values[at])], figures);
         }
 
-        figures.Say(line);
+        figures.WriteLine(line);
         double best = ours.Average(values => values[^1].Value);
         return [.. s_published.Select((_, at) => 1 - (best / published.Average(values => values[at])))];
     }
 
-    private static string Told(
-        OverlayInstance instance, int budget, IReadOnlyList<(double Value, double Seconds)> all, Figures figures)
+    private static string FormatBudget(
+        OverlayInstance instance, int budget, IReadOnlyList<(double Value, double Seconds)> all, BenchmarkReport figures)
     {
         (int steps, double aim, double within) = instance.Budgets[budget];
         double mean = all.Average(one => one.Value);
         double worst = all.Max(one => one.Value);
         double seconds = all.Max(one => one.Seconds);
-        figures.Keep($"overlay.{instance.Name}.search{steps}", mean);
-        figures.Keep($"overlay.{instance.Name}.search{steps}_worst", worst);
-        figures.Keep($"overlay.{instance.Name}.search{steps}_seconds", seconds);
+        figures.Record($"overlay.{instance.Name}.search{steps}", mean);
+        figures.Record($"overlay.{instance.Name}.search{steps}_worst", worst);
+        figures.Record($"overlay.{instance.Name}.search{steps}_seconds", seconds);
         string verdict = mean <= aim && seconds <= within ? "met" : "MISSED";
-        string hoped = double.IsNaN(aim) ? "" : FormattableString.Invariant($", aim {aim} in {within} s {verdict}");
+        string target = double.IsNaN(aim) ? "" : FormattableString.Invariant($", aim {aim} in {within} s {verdict}");
         string found = FormattableString.Invariant($"{mean:0.000} ({worst:0.000}) in {seconds:0.00} s");
-        return FormattableString.Invariant($"| {found}, {steps:N0} moves{hoped}");
+        return FormattableString.Invariant($"| {found}, {steps:N0} moves{target}");
     }
 
     // The time includes the bound, the initial rings and the search.
@@ -118,10 +118,10 @@ internal static class OverlayBenchmark
         }
     }
 
-    private static void Churn(Figures figures, string? folder)
+    private static void Churn(BenchmarkReport figures, string? folder)
     {
         (string name, LatencyTable sites) = OverlayInstances.Sites(folder);
-        figures.Say($"{name} N=102 K=4 when members change, mean of 5 (the worst)");
+        figures.WriteLine($"{name} N=102 K=4 when members change, mean of 5 (the worst)");
         List<OverlayChurnRow> rows = [];
         int survived = 0;
         for (ulong seed = 1; seed <= 5; seed++)
@@ -135,15 +135,15 @@ internal static class OverlayBenchmark
 
         foreach (IGrouping<string, OverlayChurnRow> change in rows.GroupBy(row => row.Change))
         {
-            figures.Keep($"overlay.churn.{change.Key[1..3]}.at_once", change.Average(row => row.AtOnce));
-            figures.Keep($"overlay.churn.{change.Key[1..3]}.searched", change.Average(row => row.Searched));
-            figures.Say($"  {change.Key,-12} at once {Spread(change.Select(row => row.AtOnce))}, searched "
+            figures.Record($"overlay.churn.{change.Key[1..3]}.at_once", change.Average(row => row.AtOnce));
+            figures.Record($"overlay.churn.{change.Key[1..3]}.searched", change.Average(row => row.Searched));
+            figures.WriteLine($"  {change.Key,-12} at once {Spread(change.Select(row => row.AtOnce))}, searched "
                 + Spread(change.Select(row => row.Searched))
                 + FormattableString.Invariant($" in {change.Max(row => row.Took).TotalSeconds:0.00} s"));
         }
 
-        figures.Keep("overlay.churn.connected_trials", survived);
-        figures.Say($"  20 % fail    all survivors connected in {survived} of 100 trials");
+        figures.Record("overlay.churn.connected_trials", survived);
+        figures.WriteLine($"  20 % fail    all survivors connected in {survived} of 100 trials");
     }
 
     private static string Spread(IEnumerable<double> ratios) =>

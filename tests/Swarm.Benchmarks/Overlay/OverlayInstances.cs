@@ -73,7 +73,7 @@ internal static class OverlayInstances
             Budgets = [(2_000, double.NaN, double.NaN), (20_000, double.NaN, double.NaN)],
         };
 
-    private static LatencyTable? Read(string? folder, string file, LatencyFileFormat reading)
+    private static LatencyTable? Read(string? folder, string file, LatencyFileFormat format)
     {
         if (folder is null || !File.Exists(Path.Combine(folder, file)))
         {
@@ -81,6 +81,6 @@ internal static class OverlayInstances
         }
 
         using StreamReader text = File.OpenText(Path.Combine(folder, file));
-        return LatencyFile.Read(text, reading);
+        return LatencyFile.Read(text, format);
     }
 }

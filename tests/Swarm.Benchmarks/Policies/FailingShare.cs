@@ -8,7 +8,7 @@ internal static class FailingShare
     private const int Seeds = 5;
     private const int Nth = 4;
 
-    internal static async Task MeasureAsync(Figures figures)
+    internal static async Task MeasureAsync(BenchmarkReport figures)
     {
         Fleet control = Fleet.Equal(12, 4);
         Fleet failing = control.WithFailing(Nth);
@@ -24,12 +24,12 @@ internal static class FailingShare
             evenness.Add(Jain(after, failing) / Jain(before, failing));
         }
 
-        figures.Add("policies.failing.captured", Figures.Median(captured), "times their fair share");
-        figures.Add("policies.failing.jain_over_control", Figures.Median(evenness), "times");
+        figures.Add("policies.failing.captured", BenchmarkReport.Median(captured), "times their fair share");
+        figures.Add("policies.failing.jain_over_control", BenchmarkReport.Median(evenness), "times");
     }
 
     private static double Share(FleetResult result, Fleet fleet) =>
-        result.Begins.Where((_, i) => fleet.Agents[i].FailsFast).Sum() / (double)result.Begins.Sum();
+        result.Attempts.Where((_, i) => fleet.Agents[i].FailsFast).Sum() / (double)result.Attempts.Sum();
 
     private static double Jain(FleetResult result, Fleet fleet) =>
         FleetResult.Jain(result.BusySeconds.Where((_, i) => !fleet.Agents[i].FailsFast));

@@ -24,7 +24,7 @@ internal static class PoliciesBenchmark
     /// <summary>A folder of WfFormat files to run in addition to the generated workflows.</summary>
     private const string FolderVariable = "SWARM_BENCH_WORKFLOWS";
 
-    internal static async Task RunAsync(Figures figures, CancellationToken cancellationToken)
+    internal static async Task RunAsync(BenchmarkReport figures, CancellationToken cancellationToken)
     {
         PolicyTable table = new(figures);
         string part = Environment.GetEnvironmentVariable(PartVariable) ?? "";

@@ -8,7 +8,7 @@ internal sealed class PolicyRow(string name)
 {
     private readonly List<FleetResult> _ours = [];
     private readonly List<FleetResult> _known = [];
-    private readonly SortedDictionary<PolicyKind, List<FleetResult>> _rivals = [];
+    private readonly SortedDictionary<PolicyKind, List<FleetResult>> _baselines = [];
 
     internal string Name => name;
 
@@ -19,21 +19,21 @@ internal sealed class PolicyRow(string name)
     internal double KnownSeconds => Makespan(_known);
 
     /// <summary>The baseline policies.</summary>
-    internal IEnumerable<PolicyKind> Rivals => _rivals.Keys;
+    internal IEnumerable<PolicyKind> Baselines => _baselines.Keys;
 
     /// <summary>The best central policy.</summary>
     internal PolicyKind BestCentral => StudyCase.Central.MinBy(SecondsOf);
 
     /// <summary>The fractional reduction in waiting time against a baseline.</summary>
-    internal double LatencyGain(PolicyKind rival) =>
-        1 - _ours.Sum(one => one.MeanLatencySeconds) / _rivals[rival].Sum(one => one.MeanLatencySeconds);
+    internal double LatencyGain(PolicyKind baseline) =>
+        1 - _ours.Sum(one => one.MeanLatencySeconds) / _baselines[baseline].Sum(one => one.MeanLatencySeconds);
 
     /// <summary>The median makespan of a baseline, in seconds.</summary>
-    internal double SecondsOf(PolicyKind rival) => Makespan(_rivals[rival]);
+    internal double SecondsOf(PolicyKind baseline) => Makespan(_baselines[baseline]);
 
     /// <summary>The fractional reduction in idle core time against a baseline.</summary>
-    internal double IdleGain(PolicyKind rival, Fleet fleet) =>
-        1 - _ours.Sum(one => one.IdleSeconds(fleet)) / _rivals[rival].Sum(one => one.IdleSeconds(fleet));
+    internal double IdleGain(PolicyKind baseline, Fleet fleet) =>
+        1 - _ours.Sum(one => one.IdleSeconds(fleet)) / _baselines[baseline].Sum(one => one.IdleSeconds(fleet));
 
     /// <summary>The fleet it was measured on.</summary>
     internal Fleet Fleet { get; private set; } = null!;
@@ -45,17 +45,17 @@ internal sealed class PolicyRow(string name)
         FleetWork work = await one.WorkAsync(seed);
         _ours.Add(one.BySwarm(work, knowsLinks: false, seed));
         _known.Add(one.BySwarm(work, knowsLinks: true, seed));
-        foreach (PolicyKind rival in Enum.GetValues<PolicyKind>())
+        foreach (PolicyKind baseline in Enum.GetValues<PolicyKind>())
         {
-            if (!_rivals.TryGetValue(rival, out List<FleetResult>? results))
+            if (!_baselines.TryGetValue(baseline, out List<FleetResult>? results))
             {
-                _rivals[rival] = results = [];
+                _baselines[baseline] = results = [];
             }
 
-            results.Add(one.ByRival(work, rival, seed));
+            results.Add(one.ByBaseline(work, baseline, seed));
         }
     }
 
     private static double Makespan(List<FleetResult> results) =>
-        Figures.Median([.. results.Select(one => one.MakespanSeconds)]);
+        BenchmarkReport.Median([.. results.Select(one => one.MakespanSeconds)]);
 }

@@ -4,7 +4,7 @@ using Swarm.Core.Policies;
 namespace Swarm.Benchmarks.Policies;
 
 /// <summary>Prints each row, and finally how often each target was met.</summary>
-internal sealed class PolicyTable(Figures figures)
+internal sealed class PolicyTable(BenchmarkReport figures)
 {
     private const double Aim = 1.10;
 
@@ -25,15 +25,15 @@ internal sealed class PolicyTable(Figures figures)
     {
         if (_rows.Count == 0)
         {
-            figures.Say("makespan in seconds, median of the seeds; 'known': the agents know their links; 'Swarm': our "
+            figures.WriteLine("makespan in seconds, median of the seeds; 'known': the agents know their links; 'Swarm': our "
                 + "rule with perfect knowledge");
-            figures.Say($"{"",-32}{"ours",9}{"known",9} |"
+            figures.WriteLine($"{"",-32}{"ours",9}{"known",9} |"
                 + string.Concat(s_columns.Select(column => $"{column,14}")) + " | best central");
         }
 
         _rows.Add(row);
         double best = row.SecondsOf(row.BestCentral);
-        figures.Say(string.Create(
+        figures.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{row.Name,-32}{row.OursSeconds,9:F1}{row.KnownSeconds,9:F1} |")
             + string.Concat(s_columns.Select(column =>
@@ -41,11 +41,11 @@ internal sealed class PolicyTable(Figures figures)
             + string.Create(
                 CultureInfo.InvariantCulture,
                 $" | {row.OursSeconds / best:F2} {row.KnownSeconds / best:F2} x {row.BestCentral}"));
-        figures.Keep($"policies.{row.Name}.ours_s", row.OursSeconds);
-        figures.Keep($"policies.{row.Name}.ours_known_s", row.KnownSeconds);
-        foreach (PolicyKind rival in row.Rivals)
+        figures.Record($"policies.{row.Name}.ours_s", row.OursSeconds);
+        figures.Record($"policies.{row.Name}.ours_known_s", row.KnownSeconds);
+        foreach (PolicyKind baseline in row.Baselines)
         {
-            figures.Keep($"policies.{row.Name}.{rival.ToString().ToLowerInvariant()}_s", row.SecondsOf(rival));
+            figures.Record($"policies.{row.Name}.{baseline.ToString().ToLowerInvariant()}_s", row.SecondsOf(baseline));
         }
     }
 
@@ -56,11 +56,11 @@ internal sealed class PolicyTable(Figures figures)
         Conclude("known", row => row.KnownSeconds);
         figures.Add(
             "policies.latency_below_pbft_percent",
-            100 * Figures.Median([.. _rows.Select(row => row.LatencyGain(PolicyKind.Pbft))]),
+            100 * BenchmarkReport.Median([.. _rows.Select(row => row.LatencyGain(PolicyKind.Pbft))]),
             "% (median of the sets)");
         figures.Add(
             "policies.idle_below_pbft_percent",
-            100 * Figures.Median([.. _rows.Select(row => row.IdleGain(PolicyKind.Pbft, row.Fleet))]),
+            100 * BenchmarkReport.Median([.. _rows.Select(row => row.IdleGain(PolicyKind.Pbft, row.Fleet))]),
             "% (median of the sets)");
     }
 
@@ -72,7 +72,7 @@ internal sealed class PolicyTable(Figures figures)
         int blind = _rows.Count(row => ours(row) <= s_blind.Min(row.SecondsOf) * 1.005);
         figures.Add($"policies.{name}.within_1_10_of_best_central", met, "sets");
         figures.Add($"policies.{name}.worst_over_best_central", ratios.Max(), "times");
-        figures.Add($"policies.{name}.median_over_best_central", Figures.Median(ratios), "times");
+        figures.Add($"policies.{name}.median_over_best_central", BenchmarkReport.Median(ratios), "times");
         figures.Add($"policies.{name}.better_than_swarmplus", better, "sets");
         figures.Add($"policies.{name}.not_worse_than_blind", blind, "sets");
     }

@@ -21,7 +21,7 @@ internal static class DecisionLatency
 
     /// <summary>Measures the parts selected by name.</summary>
     internal static async Task RunAsync(
-        Predicate<string> isWanted, Figures figures, CancellationToken cancellationToken)
+        Predicate<string> isWanted, BenchmarkReport figures, CancellationToken cancellationToken)
     {
         if (isWanted("daemons4.rivals"))
         {
@@ -44,7 +44,7 @@ internal static class DecisionLatency
         }
     }
 
-    private static async Task TryAsync(string part, Figures figures, Func<Task> run)
+    private static async Task TryAsync(string part, BenchmarkReport figures, Func<Task> run)
     {
         try
         {
@@ -53,13 +53,13 @@ internal static class DecisionLatency
         catch (Exception broken) when (broken is TimeoutException or InvalidOperationException or SwarmException
             or IOException or HttpRequestException or NatsException)
         {
-            figures.Miss(part, broken.Message);
+            figures.ReportFailure(part, broken.Message);
         }
     }
 
-    private static async Task CompareAsync(bool isReplicated, Figures figures, CancellationToken cancellationToken)
+    private static async Task CompareAsync(bool isReplicated, BenchmarkReport figures, CancellationToken cancellationToken)
     {
-        figures.Say(
+        figures.WriteLine(
             $"4 daemons with {(isReplicated ? "three brokers" : "one broker")}, in turn with etcd and JetStream, "
             + "three nodes each");
         await using Rival etcd = await Rival.StartAsync(new EtcdRival(), cancellationToken);
@@ -92,40 +92,40 @@ internal static class DecisionLatency
         }
 
         AddAll(name, ours, figures);
-        double selected = Figures.Median([.. ours.Select(one => one.Selected)]);
+        double selected = BenchmarkReport.Median([.. ours.Select(one => one.Selected)]);
         foreach ((string rival, _, List<double> millis) in rivals)
         {
             AddAll($"{(isReplicated ? name : "selection")}.{rival}.create", millis, figures);
-            figures.Add($"{name}.of_{rival}_p50", selected / Figures.Median(millis), $"of {rival}'s");
+            figures.Add($"{name}.of_{rival}_p50", selected / BenchmarkReport.Median(millis), $"of {rival}'s");
         }
     }
 
-    private static async Task TenAsync(Figures figures, CancellationToken cancellationToken)
+    private static async Task TenAsync(BenchmarkReport figures, CancellationToken cancellationToken)
     {
-        figures.Say("10 daemons");
+        figures.WriteLine("10 daemons");
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(10, cancellationToken);
         await WarmAsync("selection.daemons10", swarm, figures, cancellationToken);
         AddAll("selection.daemons10", await SelectAsync(swarm, Legs * Each, cancellationToken), figures);
     }
 
     private static async Task WarmAsync(
-        string name, BenchSwarm swarm, Figures figures, CancellationToken cancellationToken)
+        string name, BenchSwarm swarm, BenchmarkReport figures, CancellationToken cancellationToken)
     {
         List<(double Selected, double Told)> first = await SelectAsync(swarm, Warm, cancellationToken);
         figures.Add(
-            $"{name}.first_{Each}_p50_ms", Figures.Median([.. first.Take(Each).Select(one => one.Selected)]), "ms");
+            $"{name}.first_{Each}_p50_ms", BenchmarkReport.Median([.. first.Take(Each).Select(one => one.Selected)]), "ms");
     }
 
-    private static void AddAll(string name, List<(double Selected, double Told)> all, Figures figures)
+    private static void AddAll(string name, List<(double Selected, double Told)> all, BenchmarkReport figures)
     {
         AddAll($"{name}.select", [.. all.Select(one => one.Selected)], figures);
         AddAll($"{name}.submit_assigned", [.. all.Select(one => one.Told)], figures);
     }
 
-    private static void AddAll(string name, IReadOnlyList<double> all, Figures figures)
+    private static void AddAll(string name, IReadOnlyList<double> all, BenchmarkReport figures)
     {
-        figures.Add($"{name}_p50_ms", Figures.Median(all), "ms");
-        figures.Add($"{name}_p95_ms", Figures.Quantile(all, 0.95), "ms");
+        figures.Add($"{name}_p50_ms", BenchmarkReport.Median(all), "ms");
+        figures.Add($"{name}_p95_ms", BenchmarkReport.Quantile(all, 0.95), "ms");
     }
 
     // Uses log timestamps, from the submission to the assignment of the only activity. This includes the first of the

@@ -9,7 +9,7 @@ namespace Swarm.Benchmarks.Selection;
 internal sealed class EtcdRival : Rival
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly RivalProcesses _nodes = new("etcd");
     private readonly HttpClient _http = new();
@@ -47,21 +47,21 @@ internal sealed class EtcdRival : Rival
                 }
             }
 
-            await Task.Delay(s_look, cancellationToken);
+            await Task.Delay(s_pollInterval, cancellationToken);
         }
 
-        throw new TimeoutException($"etcd had no leader in {s_limit.TotalSeconds} s; {_nodes.LastWords()}");
+        throw new TimeoutException($"etcd had no leader in {s_limit.TotalSeconds} s; {_nodes.LastOutput()}");
     }
 
     protected override async Task CreateAsync(string key, CancellationToken cancellationToken)
     {
         string name = Convert.ToBase64String(Encoding.UTF8.GetBytes(key));
-        object order = new
+        object request = new
         {
             compare = new[] { new { target = "CREATE", key = name, create_revision = "0" } },
             success = new[] { new { request_put = new { key = name, value = name } } },
         };
-        JsonElement answer = await AskAsync($"{_leader}/v3/kv/txn", order, cancellationToken);
+        JsonElement answer = await PostAsync($"{_leader}/v3/kv/txn", request, cancellationToken);
         if (!answer.TryGetProperty("succeeded", out JsonElement succeeded) || !succeeded.GetBoolean())
         {
             throw new InvalidOperationException($"etcd did not create {key}: {answer}");
@@ -72,7 +72,7 @@ internal sealed class EtcdRival : Rival
     {
         try
         {
-            JsonElement status = await AskAsync($"{client}/v3/maintenance/status", new { }, cancellationToken);
+            JsonElement status = await PostAsync($"{client}/v3/maintenance/status", new { }, cancellationToken);
             return status.TryGetProperty("leader", out JsonElement leader)
                 && leader.GetString() == status.GetProperty("header").GetProperty("member_id").GetString();
         }
@@ -82,9 +82,9 @@ internal sealed class EtcdRival : Rival
         }
     }
 
-    private async Task<JsonElement> AskAsync(string url, object order, CancellationToken cancellationToken)
+    private async Task<JsonElement> PostAsync(string url, object request, CancellationToken cancellationToken)
     {
-        using HttpResponseMessage answer = await _http.PostAsJsonAsync(url, order, cancellationToken);
+        using HttpResponseMessage answer = await _http.PostAsJsonAsync(url, request, cancellationToken);
         answer.EnsureSuccessStatusCode();
         return await answer.Content.ReadFromJsonAsync<JsonElement>(cancellationToken);
     }

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Swarm.Simulation.Rivals;
+using Swarm.Simulation.Baselines;
 
 namespace Swarm.Benchmarks.Selection;
 
@@ -8,15 +8,15 @@ namespace Swarm.Benchmarks.Selection;
 /// </summary>
 internal static class References
 {
-    internal static void Measure(Predicate<string> isWanted, Figures figures, CancellationToken cancellationToken)
+    internal static void Measure(Predicate<string> isWanted, BenchmarkReport figures, CancellationToken cancellationToken)
     {
-        Dictionary<string, Compared> ours = [];
-        foreach (Compared one in Comparison.Measure(harm => isWanted($"references.{harm}"), figures.Say))
+        Dictionary<string, ComparisonResult> ours = [];
+        foreach (ComparisonResult one in Comparison.Measure(harm => isWanted($"references.{harm}"), figures.WriteLine))
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (ours.Count == 0)
             {
-                figures.Say(
+                figures.WriteLine(
                     $"{"virtual time",-16}{"",-10}{"complete %",12}{"lost",8}{"twice",8}{"select p50 ms",15}"
                     + $"{"p95 ms",10}{"idle s",8}");
             }
@@ -32,7 +32,7 @@ internal static class References
         }
     }
 
-    private static void Add(Compared one, Figures figures)
+    private static void Add(ComparisonResult one, BenchmarkReport figures)
     {
         string contender = one.Contender.ToString().ToLowerInvariant();
         (string Name, double Value, int Width, string Format)[] columns =
@@ -40,18 +40,18 @@ internal static class References
             ("complete_percent", 100.0 * (one.Activities - one.Lost) / one.Activities, 12, "F2"),
             ("lost", one.Lost, 8, "F0"),
             ("twice", one.Twice, 8, "F0"),
-            ("selection_p50_ms", Figures.Median(one.SelectionMillis), 15, "F1"),
-            ("selection_p95_ms", Figures.Quantile(one.SelectionMillis, 0.95), 10, "F1"),
-            ("idle_s", Figures.Median(one.IdleSeconds), 8, "F2"),
+            ("selection_p50_ms", BenchmarkReport.Median(one.SelectionMillis), 15, "F1"),
+            ("selection_p95_ms", BenchmarkReport.Quantile(one.SelectionMillis, 0.95), 10, "F1"),
+            ("idle_s", BenchmarkReport.Median(one.IdleSeconds), 8, "F2"),
         ];
-        figures.Say($"{one.Harm,-16}{contender,-10}" + string.Concat(columns.Select(
+        figures.WriteLine($"{one.Harm,-16}{contender,-10}" + string.Concat(columns.Select(
             column => column.Value.ToString(column.Format, CultureInfo.InvariantCulture).PadLeft(column.Width))));
         foreach ((string name, double value, _, _) in columns)
         {
-            figures.Keep($"selection.references.{one.Harm}.{contender}.{name}", value);
+            figures.Record($"selection.references.{one.Harm}.{contender}.{name}", value);
         }
     }
 
-    private static double Below(Compared ours, Compared pbft, Func<Compared, IReadOnlyList<double>> of) =>
+    private static double Below(ComparisonResult ours, ComparisonResult pbft, Func<ComparisonResult, IReadOnlyList<double>> of) =>
         100 * (1 - (of(ours).Average() / of(pbft).Average()));
 }

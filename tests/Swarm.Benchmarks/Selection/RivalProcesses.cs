@@ -31,7 +31,7 @@ internal sealed class RivalProcesses(string program) : IAsyncDisposable
     }
 
     /// <summary>The last log line of each node, for error messages.</summary>
-    internal string LastWords() => string.Join(
+    internal string LastOutput() => string.Join(
         "; ", _all.Select((_, node) => $"n{node}: {File.ReadLines(LogOf(node)).LastOrDefault("no output")}"));
 
     public async ValueTask DisposeAsync()

@@ -26,13 +26,13 @@ internal sealed class SelectionAgent : IDisposable
 
     private readonly SelectionSwarm _swarm;
     private readonly LogEntryVerifier _entries;
-    private readonly PeerMessageFilter _gate;
+    private readonly PeerMessageFilter _filter;
     private readonly VoteSigner? _signer;
     private readonly AgentKey _key = AgentKey.New();
-    private readonly CachingVerifier _book = new();
+    private readonly CachingVerifier _verifier = new();
     private readonly Outbox _outbox = new();
     private readonly Channel<AgentInput> _inputs = Queue<AgentInput>();
-    private readonly Channel<(MemberKey From, byte[] Bytes)> _letters = Queue<(MemberKey, byte[])>();
+    private readonly Channel<(MemberKey From, byte[] Bytes)> _messages = Queue<(MemberKey, byte[])>();
     private readonly Channel<(ulong Sequence, AgentId Author, object Entry)> _log = Queue<(ulong, AgentId, object)>();
     private readonly long _started = Stopwatch.GetTimestamp();
     private PeerMessage? _last;
@@ -46,17 +46,17 @@ internal sealed class SelectionAgent : IDisposable
         CoreSettings settings = new()
         {
             Capabilities = new(["noop"], [], [], new Resources(1000 * Math.Max(2, one.Batch), 1L << 40, 0), 1000),
-            PublicKey = one.IsSigned ? _key.PublicKey : Simulation.StandInSignatures.KeyOf(id),
+            PublicKey = one.IsSigned ? _key.PublicKey : Simulation.FakeSignatures.KeyOf(id),
             Rules = new SwarmRules(one.Mode, one.Members),
             MaxBatch = one.Batch,
             Endpoint = $"{id}:1",
             MayFound = founds,
         };
-        ISignatureVerifier signatures = one.IsSigned ? _book : new NoSignatures();
+        ISignatureVerifier signatures = one.IsSigned ? _verifier : new NoSignatures();
         _entries = new LogEntryVerifier(signatures);
-        _gate = new PeerMessageFilter(
+        _filter = new PeerMessageFilter(
             signatures, Post, (from, why, _) => throw new InvalidOperationException($"{from}: {why}"));
-        _signer = one.IsSigned ? new VoteSigner(_key, _book, _gate.Count) : null;
+        _signer = one.IsSigned ? new VoteSigner(_key, _verifier, _filter.Count) : null;
         Core = new AgentCore(settings, id, (ulong)id.Text[^1]);
         Post(new AgentInput.CaughtUp());
     }
@@ -69,7 +69,7 @@ internal sealed class SelectionAgent : IDisposable
     internal long Messages { get; private set; }
 
     /// <summary>The number of signature verifications performed.</summary>
-    internal long Checks => _book.Checks;
+    internal long Checks => _verifier.Checks;
 
     /// <summary>The number of votes that passed the message filter.</summary>
     internal long Votes { get; private set; }
@@ -77,7 +77,7 @@ internal sealed class SelectionAgent : IDisposable
     /// <summary>The duration of each round, from when it was first expected to its decision, in microseconds.</summary>
     internal List<double> RoundMicros { get; } = [];
 
-    internal void Arrive(MemberKey from, byte[] bytes) => _letters.Writer.TryWrite((from, bytes));
+    internal void Arrive(MemberKey from, byte[] bytes) => _messages.Writer.TryWrite((from, bytes));
 
     internal void Stored(ulong sequence, AgentId author, object entry) =>
         _log.Writer.TryWrite((sequence, author, entry));
@@ -93,7 +93,7 @@ internal sealed class SelectionAgent : IDisposable
     internal Task RunAsync(CancellationToken cancellationToken) => Task.WhenAll(
         Task.Run(() => DecideAsync(cancellationToken), cancellationToken),
         Task.Run(() => ReadAsync(cancellationToken), cancellationToken),
-        Task.Run(() => HearAsync(cancellationToken), cancellationToken));
+        Task.Run(() => ReceiveAsync(cancellationToken), cancellationToken));
 
     public void Dispose() => _key.Dispose();
 
@@ -106,11 +106,11 @@ internal sealed class SelectionAgent : IDisposable
         _inputs.Writer.TryWrite(input);
     }
 
-    private async Task HearAsync(CancellationToken cancellationToken)
+    private async Task ReceiveAsync(CancellationToken cancellationToken)
     {
-        await foreach ((MemberKey from, byte[] bytes) in _letters.Reader.ReadAllAsync(cancellationToken))
+        await foreach ((MemberKey from, byte[] bytes) in _messages.Reader.ReadAllAsync(cancellationToken))
         {
-            _gate.Receive(new AgentInput.Peer(from, PeerCodec.Decode(WireParser.Parse(PeerEnvelope.Parser, bytes))));
+            _filter.Receive(new AgentInput.Peer(from, PeerCodec.Decode(WireParser.Parse(PeerEnvelope.Parser, bytes))));
         }
     }
 
@@ -118,13 +118,13 @@ internal sealed class SelectionAgent : IDisposable
     {
         await foreach ((ulong sequence, AgentId author, object entry) in _log.Reader.ReadAllAsync(cancellationToken))
         {
-            LogEntry says =
+            LogEntry decoded =
                 entry as LogEntry ?? ((DecodedEntry.Complete)LogEntryCodec.Decode((ReadOnlyMemory<byte>)entry)).Entry;
             KeyTable before = _entries.Keys;
-            AgentInput.LogEntryRead good = _entries.Check(new AgentInput.LogEntryRead(sequence, author, 1, says));
+            AgentInput.LogEntryRead good = _entries.Check(new AgentInput.LogEntryRead(sequence, author, 1, decoded));
             if (_entries.Keys != before)
             {
-                _gate.SetKeys(_entries.Keys);
+                _filter.SetKeys(_entries.Keys);
             }
 
             Post(good);
@@ -147,7 +147,7 @@ internal sealed class SelectionAgent : IDisposable
             }
 
             Step(AgentInput.Idle.Instance);
-            _swarm.Look(this);
+            _swarm.CheckGoal(this);
         }
     }
 

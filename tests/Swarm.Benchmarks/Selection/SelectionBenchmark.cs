@@ -19,14 +19,14 @@ internal static class SelectionBenchmark
 
     /// <summary>Measures the parts selected by name, such as <c>all4.batch1</c> or <c>references</c>.</summary>
     internal static async Task RunAsync(
-        Predicate<string> isWanted, Figures figures, CancellationToken cancellationToken)
+        Predicate<string> isWanted, BenchmarkReport figures, CancellationToken cancellationToken)
     {
         foreach (int members in new[] { 4, 7, 10 })
         {
             SelectionCase[] cases = [.. Cases(members).Where(one => isWanted(one.Name))];
             if (cases.Length > 0)
             {
-                figures.Say($"a committee of {members}, quorum {new Quorum(members).Size}");
+                figures.WriteLine($"a committee of {members}, quorum {new Quorum(members).Size}");
             }
 
             foreach (SelectionCase one in cases)
@@ -58,7 +58,7 @@ internal static class SelectionBenchmark
         ];
     }
 
-    private static async Task MeasureAsync(SelectionCase one, Figures figures, CancellationToken cancellationToken)
+    private static async Task MeasureAsync(SelectionCase one, BenchmarkReport figures, CancellationToken cancellationToken)
     {
         List<SelectionLeg> legs = [];
         List<double> rounds = [];
@@ -86,12 +86,12 @@ internal static class SelectionBenchmark
 
         string name = $"selection.{one.Name}";
         void Add(string what, Func<SelectionLeg, double> of, string unit) =>
-            figures.Add($"{name}.{what}", Figures.Median([.. legs.Select(of)]), unit);
+            figures.Add($"{name}.{what}", BenchmarkReport.Median([.. legs.Select(of)]), unit);
         Add("decisions_per_second", leg => leg.Rate, "decisions/s");
         Add("activities_per_second", leg => leg.Rate * leg.ActivitiesPerDecision, "activities/s");
         Add("messages_per_activity", leg => leg.MessagesPerActivity, "messages");
         Add("cpu_us", leg => leg.CpuMicros, "us of processor time a decision");
-        figures.Add($"{name}.round_p50_us", Figures.Median(rounds), "us");
+        figures.Add($"{name}.round_p50_us", BenchmarkReport.Median(rounds), "us");
         if (one.IsSigned)
         {
             Add(

@@ -12,7 +12,7 @@ namespace Swarm.Benchmarks.Selection;
 internal sealed class SelectionSwarm : IDisposable
 {
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(5);
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<AgentId, SelectionAgent> _agents = [];
@@ -73,7 +73,7 @@ internal sealed class SelectionSwarm : IDisposable
     }
 
     /// <summary>Checks the awaited condition on the first agent's loop.</summary>
-    internal void Look(SelectionAgent agent)
+    internal void CheckGoal(SelectionAgent agent)
     {
         if (agent == _agents.Values.First() && _goal(agent.Core))
         {
@@ -116,7 +116,7 @@ internal sealed class SelectionSwarm : IDisposable
     {
         _reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _goal = goal;
-        Task first = await Task.WhenAny(_reached.Task, running, _failed.Task).WaitAsync(s_patience);
+        Task first = await Task.WhenAny(_reached.Task, running, _failed.Task).WaitAsync(s_timeout);
         if (first == _failed.Task)
         {
             throw new InvalidOperationException((await _failed.Task).ToString());

@@ -20,12 +20,12 @@ internal static class BatchBenchmark
         int.TryParse(Environment.GetEnvironmentVariable("SWARM_BENCH_PROGRAMS"), out int programs) ? programs : 1000;
 
     // Polling also costs Slurm and the cores some time.
-    private static readonly TimeSpan s_look = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Measures the overhead per program with programs that do nothing.</summary>
-    internal static async Task BriefAsync(Figures figures, CancellationToken ct)
+    internal static async Task BriefAsync(BenchmarkReport figures, CancellationToken ct)
     {
-        figures.Say($"{s_programs:N0} /bin/true on {Nodes} virtual nodes of Slurm");
+        figures.WriteLine($"{s_programs:N0} /bin/true on {Nodes} virtual nodes of Slurm");
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(Nodes);
         double loop = await SlurmAsync(
             cluster, $"for i in $(seq {s_programs}); do sbatch -Q -o /dev/null --wrap /bin/true; done", ct);
@@ -36,9 +36,9 @@ internal static class BatchBenchmark
     }
 
     /// <summary>The same activities, each as a job of its own and on pilots.</summary>
-    internal static async Task JobsAsync(Figures figures, CancellationToken ct)
+    internal static async Task JobsAsync(BenchmarkReport figures, CancellationToken ct)
     {
-        figures.Say($"{s_programs:N0} activities of /bin/true on {Nodes} virtual nodes of Slurm");
+        figures.WriteLine($"{s_programs:N0} activities of /bin/true on {Nodes} virtual nodes of Slurm");
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(Nodes);
         double jobs = await AsJobsAsync(cluster, ct);
         figures.Add("pilots.jobs_s", jobs, "s, a job for each activity");
@@ -48,9 +48,9 @@ internal static class BatchBenchmark
     }
 
     /// <summary>Measures core utilization on pilots with one-second programs.</summary>
-    internal static async Task SecondsAsync(Figures figures, CancellationToken ct)
+    internal static async Task SecondsAsync(BenchmarkReport figures, CancellationToken ct)
     {
-        figures.Say($"{s_programs:N0} times a second on {Nodes} pilots, {Cores} cores");
+        figures.WriteLine($"{s_programs:N0} times a second on {Nodes} pilots, {Cores} cores");
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(Nodes);
         double pilots = await OnPilotsAsync(cluster, "sleep 1", ct);
         figures.Add("pilots.seconds_s", pilots, "s, an activity for each, on four running pilots");
@@ -58,9 +58,9 @@ internal static class BatchBenchmark
     }
 
     /// <summary>Programs that take a second each, as the elements of one array.</summary>
-    internal static async Task ArrayAsync(Figures figures, CancellationToken ct)
+    internal static async Task ArrayAsync(BenchmarkReport figures, CancellationToken ct)
     {
-        figures.Say($"an array of {s_programs:N0} times a second on {Nodes} virtual nodes of Slurm, {Cores} cores");
+        figures.WriteLine($"an array of {s_programs:N0} times a second on {Nodes} virtual nodes of Slurm, {Cores} cores");
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(Nodes);
         double array = await SlurmAsync(
             cluster, $"sbatch -Q -o /dev/null --array=0-{s_programs - 1} --wrap 'sleep 1'", ct);
@@ -111,10 +111,10 @@ internal static class BatchBenchmark
     private static async Task<double> SlurmAsync(SlurmCluster cluster, string line, CancellationToken ct)
     {
         long start = Stopwatch.GetTimestamp();
-        await cluster.AskAsync("/bin/sh", "-c", line);
+        await cluster.RunAsync("/bin/sh", "-c", line);
         while ((await cluster.JobsAsync()).Length > 0)
         {
-            await Task.Delay(s_look, ct);
+            await Task.Delay(s_pollInterval, ct);
         }
 
         return Stopwatch.GetElapsedTime(start).TotalSeconds;

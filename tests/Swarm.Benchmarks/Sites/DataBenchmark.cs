@@ -21,9 +21,9 @@ internal static class DataBenchmark
     private const int Rounds = 3;
 
     /// <summary>One file of 4 GiB: sent, hashed and written.</summary>
-    internal static async Task OneLongFileAsync(Figures figures, CancellationToken ct)
+    internal static async Task OneLongFileAsync(BenchmarkReport figures, CancellationToken ct)
     {
-        figures.Say("4 GiB from one daemon to another");
+        figures.WriteLine("4 GiB from one daemon to another");
         double hash = HashBytesPerSecond();
         double tcp = await TcpBytesPerSecondAsync(ct);
         figures.Add("transfer.sha256_mb_s", hash / 1e6, "MB/s, SHA-256 in memory, one core");
@@ -32,8 +32,8 @@ internal static class DataBenchmark
         string line = $"head -c {LongBytes} /dev/urandom > big";
         (CampaignRun run, _) = await MoveAsync(swarm, line, "big", ct);
         using SwarmClient reader = swarm.ConnectTo(1);
-        LinkTraffic came = (await reader.TransfersAsync(run.Id, ct))[0];
-        double native = came.Bytes / came.Busy.TotalSeconds;
+        LinkTraffic received = (await reader.TransfersAsync(run.Id, ct))[0];
+        double native = received.Bytes / received.Busy.TotalSeconds;
         figures.Add("transfer.native_mb_s", native / 1e6, "MB/s, received, verified and written");
         figures.Add("transfer.native_against_machine", native / Math.Min(hash, tcp),
             "of the lower of the two (aim: 0.5)");
@@ -44,9 +44,9 @@ internal static class DataBenchmark
     }
 
     /// <summary>10,000 files of 4 KiB: sent, verified and put into a working directory.</summary>
-    internal static async Task ManySmallFilesAsync(Figures figures, CancellationToken ct)
+    internal static async Task ManySmallFilesAsync(BenchmarkReport figures, CancellationToken ct)
     {
-        figures.Say($"{SmallFiles:N0} files of {SmallBytes} bytes from one daemon to another");
+        figures.WriteLine($"{SmallFiles:N0} files of {SmallBytes} bytes from one daemon to another");
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(2, ct);
         string line = $"mkdir d; head -c {SmallFiles * SmallBytes} /dev/urandom | split -b {SmallBytes} -a 4 - d/f";
         List<double> ours = [];
@@ -59,9 +59,9 @@ internal static class DataBenchmark
             theirs.Add(await RsyncOverSsh.SecondsAsync(made, "true", ct));
         }
 
-        figures.Add("files.native_per_s", SmallFiles / Figures.Median(ours), "files/s, with digests");
-        figures.Add("files.rsync_per_s", SmallFiles / Figures.Median(theirs), "files/s, rsync over ssh, without");
-        figures.Add("files.native_against_rsync", Figures.Median(theirs) / Figures.Median(ours), "(aim: 0.7)");
+        figures.Add("files.native_per_s", SmallFiles / BenchmarkReport.Median(ours), "files/s, with digests");
+        figures.Add("files.rsync_per_s", SmallFiles / BenchmarkReport.Median(theirs), "files/s, rsync over ssh, without");
+        figures.Add("files.native_against_rsync", BenchmarkReport.Median(theirs) / BenchmarkReport.Median(ours), "(aim: 0.7)");
     }
 
     private static async Task<(CampaignRun Run, TimeSpan Staging)> MoveAsync(
@@ -104,14 +104,14 @@ internal static class DataBenchmark
         long start = Stopwatch.GetTimestamp();
         Task sending = SendAsync(sender, LongBytes, ct);
         byte[] chunk = new byte[256 * 1024];
-        long came = 0;
-        while (came < LongBytes)
+        long received = 0;
+        while (received < LongBytes)
         {
-            came += await receiver.ReceiveAsync(chunk, ct);
+            received += await receiver.ReceiveAsync(chunk, ct);
         }
 
         await sending;
-        return came / Stopwatch.GetElapsedTime(start).TotalSeconds;
+        return received / Stopwatch.GetElapsedTime(start).TotalSeconds;
     }
 
     private static async Task SendAsync(Socket sender, long sizeBytes, CancellationToken ct)

@@ -32,43 +32,43 @@ internal static class FlowsBenchmark
         """;
 
     /// <summary>A map of 10,000 elements, as programs and as no-ops.</summary>
-    internal static async Task MapAsync(Figures figures, CancellationToken ct)
+    internal static async Task MapAsync(BenchmarkReport figures, CancellationToken ct)
     {
-        figures.Say($"a map of {Elements:N0} elements in one activity");
+        figures.WriteLine($"a map of {Elements:N0} elements in one activity");
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(1, ct);
         await LegAsync(swarm, 500, Programs, ct);
-        await Legs.CompareAsync(
+        await Trials.CompareAsync(
             ("spawn_loop", () => SpawnAsync(Elements, ct)),
             ("map_programs", () => LegAsync(swarm, Elements, Programs, ct)), figures);
-        Leg noops = await LegAsync(swarm, Elements, campaign => campaign.Plugin("map", "map"), ct);
+        Trial noops = await LegAsync(swarm, Elements, campaign => campaign.Plugin("map", "map"), ct);
         figures.Add("map_noops.rate", noops.Rate, "elements/s, with the campaign around them (aim: 2,000)");
     }
 
     /// <summary>10,000 tasks on a Dask cluster of two workers, through an activity and through a bare client.</summary>
-    internal static async Task DaskAsync(Figures figures, CancellationToken ct)
+    internal static async Task DaskAsync(BenchmarkReport figures, CancellationToken ct)
     {
-        figures.Say($"{Elements:N0} tasks on Dask");
+        figures.WriteLine($"{Elements:N0} tasks on Dask");
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(1, ct);
-        await using DaskRival dask = await DaskRival.StartAsync(ct);
-        await Legs.CompareAsync(
+        await using DaskBaseline dask = await DaskBaseline.StartAsync(ct);
+        await Trials.CompareAsync(
             ("dask_client", () => dask.MapAsync(Elements, ct)),
             ("dask_activity", () => TasksAsync(swarm, ct)), figures);
     }
 
     private static Activity Programs(Campaign campaign) => campaign.Map("map", "/bin/true");
 
-    private static async Task<Leg> LegAsync(
+    private static async Task<Trial> LegAsync(
         BenchSwarm swarm, int count, Func<Campaign, Activity> map, CancellationToken ct)
     {
         Campaign campaign = new("map");
         map(campaign).ForEach(count).Needs(cores: Environment.ProcessorCount);
         double cpu = swarm.CpuSeconds();
         double seconds = await swarm.RunAsync(campaign, ct);
-        return new Leg(count, seconds, swarm.CpuSeconds() - cpu);
+        return new Trial(count, seconds, swarm.CpuSeconds() - cpu);
     }
 
     // The baseline of a plain C# program: one process for each core, with both output streams read.
-    private static async Task<Leg> SpawnAsync(int count, CancellationToken ct)
+    private static async Task<Trial> SpawnAsync(int count, CancellationToken ct)
     {
         double cpu = ProcessTimes.CpuSeconds([Environment.ProcessId]);
         long start = Stopwatch.GetTimestamp();
@@ -82,10 +82,10 @@ internal static class FlowsBenchmark
             await process.WaitForExitAsync(token);
         });
         double seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
-        return new Leg(count, seconds, ProcessTimes.CpuSeconds([Environment.ProcessId]) - cpu);
+        return new Trial(count, seconds, ProcessTimes.CpuSeconds([Environment.ProcessId]) - cpu);
     }
 
-    private static async Task<Leg> TasksAsync(BenchSwarm swarm, CancellationToken ct)
+    private static async Task<Trial> TasksAsync(BenchSwarm swarm, CancellationToken ct)
     {
         string script = Path.Combine(Path.GetTempPath(), $"swb-{Environment.ProcessId}.py");
         await File.WriteAllTextAsync(script, Script, ct);
@@ -97,14 +97,14 @@ internal static class FlowsBenchmark
             CampaignRun run = await campaign.DispatchAsync(swarm.Client, ct);
             await run.Completion.WaitAsync(ct);
             double cpuSeconds = swarm.CpuSeconds() - cpu;
-            using MemoryStream said = new();
+            using MemoryStream output = new();
             await foreach (Sdk.Views.LogPiece piece in swarm.Client.LogsAsync(new(run.Id, "tasks"), ct))
             {
-                await said.WriteAsync(piece.Content, ct);
+                await output.WriteAsync(piece.Content, ct);
             }
 
-            string text = System.Text.Encoding.UTF8.GetString(said.ToArray()).Trim();
-            return new Leg(Elements, double.Parse(text, CultureInfo.InvariantCulture), cpuSeconds);
+            string text = System.Text.Encoding.UTF8.GetString(output.ToArray()).Trim();
+            return new Trial(Elements, double.Parse(text, CultureInfo.InvariantCulture), cpuSeconds);
         }
         finally
         {
@@ -113,12 +113,12 @@ internal static class FlowsBenchmark
     }
 
     /// <summary>Measures the overhead of a memory limit and of a sandbox for one program.</summary>
-    internal static async Task IsolationAsync(Figures figures, CancellationToken ct)
+    internal static async Task IsolationAsync(BenchmarkReport figures, CancellationToken ct)
     {
         await using BenchSwarm swarm = await BenchSwarm.StartAsync(1, ct);
         await using BenchSwarm strict =
             await BenchSwarm.StartAsync(1, ct, ("SWARM_EXECUTION__MAXOUTPUTBYTES", "1000000000"));
-        figures.Say("one /bin/true, as timed by the plugin");
+        figures.WriteLine("one /bin/true, as timed by the plugin");
         List<(double Plain, double Step, double Limits, double Bare, double Sandbox)> turns = [];
         for (int turn = 0; turn < WarmTurns + Turns; turn++)
         {
@@ -137,7 +137,7 @@ internal static class FlowsBenchmark
         Add("sandbox_extra_ms", turns.Select(turn => turn.Sandbox), "ms more in a sandbox than that");
 
         void Add(string name, IEnumerable<double> values, string unit) =>
-            figures.Add($"isolation.{name}", Figures.Median([.. values.Skip(WarmTurns)]), unit);
+            figures.Add($"isolation.{name}", BenchmarkReport.Median([.. values.Skip(WarmTurns)]), unit);
     }
 
     private static async Task<double> BwrapMillisAsync(CancellationToken ct)
@@ -152,7 +152,7 @@ internal static class FlowsBenchmark
             bare.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
         }
 
-        return Figures.Median(bare);
+        return BenchmarkReport.Median(bare);
     }
 
     // The run time of one program, and the time between ends, which includes creating and removing its cgroup.
@@ -180,7 +180,7 @@ internal static class FlowsBenchmark
             }
         }
 
-        return (Figures.Median(times), Figures.Median(
+        return (BenchmarkReport.Median(times), BenchmarkReport.Median(
             [.. ends.Zip(ends.Skip(1)).Select(pair => (pair.Second - pair.First).TotalMilliseconds)]));
     }
 }

@@ -36,10 +36,10 @@ internal static class RsyncOverSsh
             RedirectStandardOutput = true,
         };
         using Process process = Process.Start(start)!;
-        string said = await process.StandardOutput.ReadToEndAsync(ct);
+        string output = await process.StandardOutput.ReadToEndAsync(ct);
         await process.WaitForExitAsync(ct);
         return process.ExitCode == 0
-            ? double.Parse(said, CultureInfo.InvariantCulture) / 1e6
+            ? double.Parse(output, CultureInfo.InvariantCulture) / 1e6
             : throw new InvalidOperationException($"rsync over ssh ended with {process.ExitCode}");
     }
 }

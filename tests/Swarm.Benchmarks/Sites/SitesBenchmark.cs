@@ -7,7 +7,7 @@ namespace Swarm.Benchmarks.Sites;
 /// </summary>
 internal static class SitesBenchmark
 {
-    private static readonly (string Name, Func<Figures, CancellationToken, Task> Run)[] s_parts =
+    private static readonly (string Name, Func<BenchmarkReport, CancellationToken, Task> Run)[] s_parts =
     [
         ("transfer", DataBenchmark.OneLongFileAsync),
         ("files", DataBenchmark.ManySmallFilesAsync),
@@ -20,9 +20,9 @@ internal static class SitesBenchmark
         ("arrays", BatchBenchmark.ArrayAsync),
     ];
 
-    internal static async Task RunAsync(Predicate<string> isWanted, Figures figures, CancellationToken ct)
+    internal static async Task RunAsync(Predicate<string> isWanted, BenchmarkReport figures, CancellationToken ct)
     {
-        foreach ((string name, Func<Figures, CancellationToken, Task> run) in s_parts.Where(one => isWanted(one.Name)))
+        foreach ((string name, Func<BenchmarkReport, CancellationToken, Task> run) in s_parts.Where(one => isWanted(one.Name)))
         {
             try
             {
@@ -31,7 +31,7 @@ internal static class SitesBenchmark
             catch (Exception broken) when (broken
                 is TimeoutException or InvalidOperationException or SwarmException or IOException)
             {
-                figures.Miss(name, broken.Message);
+                figures.ReportFailure(name, broken.Message);
             }
         }
     }

@@ -13,21 +13,21 @@ internal sealed class JsonFields(TestHome home)
     internal IReadOnlyCollection<string> Lines => _lines;
 
     /// <summary>Runs a command, whose first two words name it. Returns its last JSON document.</summary>
-    internal async Task<JsonElement> RunAsync(params string[] words)
+    internal async Task<JsonElement> RunAsync(params string[] arguments)
     {
-        await using ChildProgram program = home.Start([.. words, "--output", "json"]);
-        return Add(words, await program.WaitAsync(TimeSpan.FromMinutes(2)));
+        await using ChildProgram program = home.Start([.. arguments, "--output", "json"]);
+        return Add(arguments, await program.WaitAsync(TimeSpan.FromMinutes(2)));
     }
 
-    internal JsonElement Add(string[] words, CommandResult result)
+    internal JsonElement Add(string[] arguments, CommandResult result)
     {
-        Xunit.Assert.True(result.Output.Length > 0, $"swarm {string.Join(' ', words)}: {result.Error}");
+        Xunit.Assert.True(result.Output.Length > 0, $"swarm {string.Join(' ', arguments)}: {result.Error}");
         Utf8JsonReader reader = new(Encoding.UTF8.GetBytes(result.Output), new() { AllowMultipleValues = true });
         JsonElement document = default;
         while (reader.Read())
         {
             document = JsonElement.ParseValue(ref reader);
-            Add($"{words[0]} {words[1]} $", document);
+            Add($"{arguments[0]} {arguments[1]} $", document);
         }
 
         return document;

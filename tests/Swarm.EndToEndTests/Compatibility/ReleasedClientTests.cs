@@ -35,7 +35,7 @@ public sealed class ReleasedClientTests(TestPrograms programs, ITestOutputHelper
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "alpha", "beta");
         string canceled = (await swarm.TryDispatchAsync("alpha", "canceled", "canceled", "--bash", "s", "sleep 600"))
-            .Well().Output.Trim();
+            .AssertSuccess().Output.Trim();
 
         using (HttpClient client = ClientOf(swarm.Home.SocketOf("alpha")))
         {
@@ -45,9 +45,9 @@ public sealed class ReleasedClientTests(TestPrograms programs, ITestOutputHelper
             }
         }
 
-        Assert.Equal("Completed", (await swarm.EndOfAsync("completed", "alpha")).State);
-        Assert.Equal(4, (await swarm.EndOfAsync("failed", "alpha")).AttemptsOf("fails"));
-        Assert.Equal("Canceled", (await swarm.EndOfAsync(canceled, "alpha")).State);
+        Assert.Equal("Completed", (await swarm.WaitForEndAsync("completed", "alpha")).State);
+        Assert.Equal(4, (await swarm.WaitForEndAsync("failed", "alpha")).AttemptsOf("fails"));
+        Assert.Equal("Canceled", (await swarm.WaitForEndAsync(canceled, "alpha")).State);
 
         JsonFields json = new(swarm.Home);
         string workflow = swarm.Home.File("two.json", Workflow);
@@ -82,7 +82,7 @@ public sealed class ReleasedClientTests(TestPrograms programs, ITestOutputHelper
         JsonElement token = await json.RunAsync("ca", "token", "--for", "a");
         json.Add(
             ["ca", "join"],
-            await home.TellAsync(token.GetProperty("token").GetString()!, "ca", "join", "-", "-o", "json"));
+            await home.RunWithInputAsync(token.GetProperty("token").GetString()!, "ca", "join", "-", "-o", "json"));
         await json.RunAsync("ca", "delegate", "a");
         await json.RunAsync("ca", "revoke", "ann", "--user");
         await json.RunAsync("ca", "list");

@@ -26,7 +26,7 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
 
         // Held at the released protocol first, as in a rolling upgrade that may still be undone.
         TestAgent alpha = await swarm.AddAsync("alpha", "--state", state, "--set", "agreement.maxProtocol=4");
-        CampaignFacts resumed = await swarm.EndOfAsync("half-done", "alpha");
+        CampaignJson resumed = await swarm.WaitForEndAsync("half-done", "alpha");
 
         Assert.Equal("Completed", resumed.State);
         Assert.Equal([1, 2, 1], ((string[])["first", "second", "third"]).Select(resumed.AttemptsOf));
@@ -34,14 +34,14 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
         await AssertAsReleasedAsync(swarm);
         Assert.DoesNotContain(alpha.Log, line => line.Contains("uses protocol", StringComparison.Ordinal));
 
-        (await swarm.RunAsync("agent", "stop", "alpha")).Well();
+        (await swarm.RunAsync("agent", "stop", "alpha")).AssertSuccess();
         await alpha.StartAsync("--state", state);
-        await alpha.SaysAsync("the swarm uses protocol");
+        await alpha.WaitForLogAsync("the swarm uses protocol");
         await AssertAsReleasedAsync(swarm);
 
-        (await swarm.RunAsync("agent", "stop", "alpha")).Well();
+        (await swarm.RunAsync("agent", "stop", "alpha")).AssertSuccess();
         alpha.Launch("--state", state, "--set", "agreement.maxProtocol=4");
-        CommandResult refused = await alpha.EndAsync(TestHome.CommandLimit);
+        CommandResult refused = await alpha.WaitForExitAsync(TestHome.CommandTimeout);
         Assert.Equal(78, refused.ExitCode);
         Assert.Contains("this agent supports only 4", refused.Error, StringComparison.Ordinal);
     }
@@ -59,7 +59,7 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
 
         Assert.Equal("STORED DATA OPENS\n", await FetchAsync(swarm, "completed/upper/b.txt"));
         Assert.Equal("1\n2\n3\n", await FetchAsync(swarm, "completed/flaky/d/c.txt"));
-        CommandResult logs = (await swarm.RunAsync("activity", "logs", "failed/fails")).Well();
+        CommandResult logs = (await swarm.RunAsync("activity", "logs", "failed/fails")).AssertSuccess();
         Assert.Contains("broken", logs.Output + logs.Error, StringComparison.Ordinal);
     }
 
@@ -87,7 +87,7 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
     private static async Task<string> FetchAsync(TestSwarm swarm, string reference)
     {
         string file = swarm.Home.File(Path.GetRandomFileName());
-        (await swarm.RunAsync("data", "get", reference, file)).Well();
+        (await swarm.RunAsync("data", "get", reference, file)).AssertSuccess();
         return File.ReadAllText(file);
     }
 

@@ -11,16 +11,16 @@ public sealed class InstallScriptTests(SourceBuild build)
 
     [RequiresTool(
         "nats-server", "bowtie2", "samtools", "bcftools", "/usr/share/doc/bowtie2/examples/reads/longreads.fq.gz")]
-    public async Task It_runs_variant_calling_from_another_folder_and_finds_the_variants_found_by_hand()
+    public async Task It_runs_variant_calling_from_another_folder_and_matches_the_reference_script()
     {
         await using TestHome user = new();
         string folder = Path.Combine(build.Campaigns, "variant-calling");
 
-        (await build.RunAsync(user, [build.Command, "campaign", "run", $"{folder}/campaign.cs", "--local"])).Well();
+        (await build.RunAsync(user, [build.Command, "campaign", "run", $"{folder}/campaign.cs", "--local"])).AssertSuccess();
         (await build.RunAsync(
-            user, [build.Command, "data", "get", "repository://published/lambda.vcf", "--local"])).Well();
+            user, [build.Command, "data", "get", "repository://published/lambda.vcf", "--local"])).AssertSuccess();
 
-        (await build.RunAsync(user, [$"{folder}/by-hand.sh", "by-hand", "1"])).Well();
+        (await build.RunAsync(user, [$"{folder}/by-hand.sh", "by-hand", "1"])).AssertSuccess();
         Assert.Equal(File.ReadAllBytes(user.File("by-hand/lambda.vcf")), File.ReadAllBytes(user.File("lambda.vcf")));
         Assert.InRange(File.ReadLines(user.File("lambda.vcf")).Count(line => line[0] != '#'), 80, 100);
     }
@@ -51,12 +51,12 @@ public sealed class InstallScriptTests(SourceBuild build)
     public async Task Uninstalling_removes_only_what_was_installed()
     {
         await using TestHome user = new();
-        (await build.RunAsync(user, ["cp", "-al", build.Prefix, "copy"])).Well();
+        (await build.RunAsync(user, ["cp", "-al", build.Prefix, "copy"])).AssertSuccess();
         File.Delete(user.File("copy/bin/swarm"));
         File.CreateSymbolicLink(user.File("copy/bin/swarm"), user.File("copy/lib/swarm/current/swarm"));
         string other = user.File("copy/bin/other", "");
 
-        (await build.RunAsync(user, [Script, "--prefix", "copy", "--uninstall"])).Well();
+        (await build.RunAsync(user, [Script, "--prefix", "copy", "--uninstall"])).AssertSuccess();
 
         Assert.Equal([other], Directory.GetFiles(user.File("copy"), "*", SearchOption.AllDirectories));
     }
@@ -68,11 +68,11 @@ public sealed class InstallScriptTests(SourceBuild build)
         Directory.CreateDirectory(user.File("taken/bin"));
         string foreign = user.File("taken/bin/swarm", "another program");
 
-        (await build.RunAsync(user, [Script, "--prefix"])).Refused(2, "--prefix needs a folder");
-        (await build.RunAsync(user, [Script, "--perfix", "x"])).Refused(2, "'--perfix'", "--help");
-        (await build.RunAsync(user, [Script, "--prefix", "taken"])).Refused(1, foreign, "another --prefix");
-        (await build.RunAsync(user, [Script, "--prefix", "taken", "--uninstall"])).Refused(1, foreign);
-        (await build.RunAsync(user, [Script, "--prefix", $"{foreign}/below"])).Refused(1, "cannot be written");
+        (await build.RunAsync(user, [Script, "--prefix"])).AssertRefused(2, "--prefix needs a folder");
+        (await build.RunAsync(user, [Script, "--perfix", "x"])).AssertRefused(2, "'--perfix'", "--help");
+        (await build.RunAsync(user, [Script, "--prefix", "taken"])).AssertRefused(1, foreign, "another --prefix");
+        (await build.RunAsync(user, [Script, "--prefix", "taken", "--uninstall"])).AssertRefused(1, foreign);
+        (await build.RunAsync(user, [Script, "--prefix", $"{foreign}/below"])).AssertRefused(1, "cannot be written");
 
         Assert.Equal("another program", File.ReadAllText(foreign));
     }

@@ -108,10 +108,10 @@ public sealed class SourceBuild : IAsyncLifetime
         await using ChildProgram program = ChildProgram.Start(
             ["nice", "-n", "19", "env", "--", .. command],
             [
-                .. Ambient.Variables, .. Compiler, .. inherited, new("GIT_CONFIG_GLOBAL", "/dev/null"),
+                .. AmbientEnvironment.Variables, .. Compiler, .. inherited, new("GIT_CONFIG_GLOBAL", "/dev/null"),
                 new("GIT_CONFIG_NOSYSTEM", "1"), new("XDG_STATE_HOME", Home.File("state")),
             ],
             folder);
-        return (await program.WaitAsync(s_buildLimit)).Well().Output.Trim();
+        return (await program.WaitAsync(s_buildLimit)).AssertSuccess().Output.Trim();
     }
 }

@@ -12,7 +12,7 @@ public sealed class TarballTests(SourceBuild build)
     public async Task Its_agent_runs_campaigns_with_its_own_runtime_and_says_what_needs_dotnet()
     {
         await using TestHome host = new();
-        (await build.RunAsync(host, ["tar", "-xzf", build.Tarball, "--strip-components=1"])).Well();
+        (await build.RunAsync(host, ["tar", "-xzf", build.Tarball, "--strip-components=1"])).AssertSuccess();
         string tools = Directory.CreateDirectory(host.File("tools")).FullName;
         foreach (string tool in new[] { "nats-server", "setsid", "sh", "tr" })
         {
@@ -23,22 +23,22 @@ public sealed class TarballTests(SourceBuild build)
             host, [host.File("bin/swarm"), .. words], new("PATH", tools), new("DOTNET_ROOT", host.File("absent")),
             new("DOTNET_HOST_PATH", null));
         string[] start = ["agent", "start", "--detach", "--name", "bare", "--port", "0", "--accept-data-loss"];
-        JsonElement started = (await SwarmAsync([.. start, "-o", "json"])).Well().Json;
+        JsonElement started = (await SwarmAsync([.. start, "-o", "json"])).AssertSuccess().Json;
 
         string mapped = await File.ReadAllTextAsync($"/proc/{started.GetProperty("processId")}/maps");
         Assert.Contains(host.File("lib/swarm/libcoreclr.so"), mapped, StringComparison.Ordinal);
         Assert.DoesNotContain("/shared/Microsoft.", mapped, StringComparison.Ordinal);
-        (await SwarmAsync("campaign", "run", host.File("one.json", WorkflowText.Waiting("one", 0)))).Well();
+        (await SwarmAsync("campaign", "run", host.File("one.json", WorkflowText.Waiting("one", 0)))).AssertSuccess();
         string hello = Path.Combine(build.Campaigns, "hello", "campaign.cs");
-        (await SwarmAsync("campaign", "run", hello)).Refused(78, "Install the .NET SDK");
+        (await SwarmAsync("campaign", "run", hello)).AssertRefused(78, "Install the .NET SDK");
         Assert.Contains(
             "install the .NET runtime", (await SwarmAsync("plugin", "check", "function")).Output,
             StringComparison.Ordinal);
 
         // Where the SDK is installed, the tarball's command compiles campaigns too.
-        (await build.RunAsync(host, [host.File("bin/swarm"), "campaign", "run", hello])).Well();
-        (await SwarmAsync("data", "get", "hello/shout/loud.txt")).Well();
+        (await build.RunAsync(host, [host.File("bin/swarm"), "campaign", "run", hello])).AssertSuccess();
+        (await SwarmAsync("data", "get", "hello/shout/loud.txt")).AssertSuccess();
         Assert.Equal("HELLO, SWARM\n", File.ReadAllText(host.File("loud.txt")));
-        (await SwarmAsync("agent", "stop", "bare")).Well();
+        (await SwarmAsync("agent", "stop", "bare")).AssertSuccess();
     }
 }

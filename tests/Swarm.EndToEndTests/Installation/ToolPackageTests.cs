@@ -20,27 +20,27 @@ public sealed class ToolPackageTests(SourceBuild build)
         KeyValuePair<string, string?> packages = new("NUGET_PACKAGES", user.File("packages"));
         (await build.RunAsync(
             user, ["dotnet", "tool", "install", "Swarm.Cli", "--tool-path", "tool", "--source", build.Feed],
-            packages)).Well();
+            packages)).AssertSuccess();
         string swarm = user.File("tool/swarm");
-        (await build.RunAsync(user, [swarm, "campaign", "new", "first"])).Well();
+        (await build.RunAsync(user, [swarm, "campaign", "new", "first"])).AssertSuccess();
 
         // As after 'git clone', which leaves the copy of the SDK behind.
         Directory.Delete(user.File("first/.swarm"), recursive: true);
         CommandResult plan = await build.RunAsync(
             user, [swarm, "campaign", "plan", "first/campaign.cs", "-o", "quiet"], packages);
-        Assert.Equal("square-1\nsquare-2\nsquare-3\ntotal", plan.Well().Output);
+        Assert.Equal("square-1\nsquare-2\nsquare-3\ntotal", plan.AssertSuccess().Output);
         Assert.False(Directory.Exists(user.StateOf("_local")));
         CommandResult run = await build.RunAsync(
             user, [swarm, "campaign", "run", "first/campaign.cs", "--local", "-o", "quiet"], packages,
             new("SWARM_PLUGINS", "shell"));
         string results = Assert.Single(Directory.GetDirectories(user.StateOf("_local"))) + "/data/campaigns";
-        Assert.Equal("14\n", File.ReadAllText($"{results}/{run.Well().Output}/total/total.txt"));
+        Assert.Equal("14\n", File.ReadAllText($"{results}/{run.AssertSuccess().Output}/total/total.txt"));
 
         await using TestHome colleague = new();
         colleague.File("nuget.config", NoSources);
         Directory.Move(user.File("first"), colleague.File("copy"));
         Directory.Delete(user.File("tool"), recursive: true);
-        (await build.RunAsync(colleague, ["dotnet", "build", "copy", "-warnaserror"], packages)).Well();
+        (await build.RunAsync(colleague, ["dotnet", "build", "copy", "-warnaserror"], packages)).AssertSuccess();
         Assert.Contains(
             "M:Swarm.Sdk.Campaign.Shell", File.ReadAllText(colleague.File("copy/.swarm/sdk/Swarm.Sdk.xml")),
             StringComparison.Ordinal);

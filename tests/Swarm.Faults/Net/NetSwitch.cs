@@ -12,11 +12,11 @@ internal sealed partial class NetSwitch : IDisposable
     private const int FrameBytes = 2048;
     private const int MaxWaiting = 20_000;
     private const short Readable = 1;
-    private const int LookMillis = 20;
+    private const int PollMillis = 20;
 
     private readonly Tap[] _ports;
     private readonly LinkQuality[,] _links;
-    private readonly Random _draw;
+    private readonly Random _random;
     private readonly PriorityQueue<(int Port, byte[] Frame), (long Due, long Number)> _waiting = new();
     private readonly Thread _thread;
     private readonly Lock _gate = new();
@@ -27,9 +27,9 @@ internal sealed partial class NetSwitch : IDisposable
     internal NetSwitch(IReadOnlyList<Tap> ports, int seed)
     {
         _ports = [.. ports];
-        _draw = new Random(seed);
+        _random = new Random(seed);
         _links = new LinkQuality[ports.Count, ports.Count];
-        _thread = new Thread(Carry) { IsBackground = true, Name = "network" };
+        _thread = new Thread(Forward) { IsBackground = true, Name = "network" };
         _thread.Start();
     }
 
@@ -55,7 +55,7 @@ internal sealed partial class NetSwitch : IDisposable
         }
     }
 
-    private void Carry()
+    private void Forward()
     {
         PollEntry[] entries =
             [.. _ports.Select(port => new PollEntry { Descriptor = port.Descriptor, Events = Readable })];
@@ -78,8 +78,8 @@ internal sealed partial class NetSwitch : IDisposable
     // The time until the next frame is due, rounded up to poll's millisecond resolution.
     private int Pause() => _waiting.TryPeek(out _, out (long Due, long) next)
         ? (int)Math.Clamp(
-            Math.Ceiling((next.Due - Stopwatch.GetTimestamp()) * 1000.0 / Stopwatch.Frequency), 0, LookMillis)
-        : LookMillis;
+            Math.Ceiling((next.Due - Stopwatch.GetTimestamp()) * 1000.0 / Stopwatch.Frequency), 0, PollMillis)
+        : PollMillis;
 
     // The last byte of a host's MAC address is its number, from 1. Multicast frames go to all hosts.
     private void Take(int from, ReadOnlySpan<byte> frame)
@@ -102,14 +102,14 @@ internal sealed partial class NetSwitch : IDisposable
             link = _links[from, to];
         }
 
-        if (_draw.NextDouble() < link.Loss || _waiting.Count >= MaxWaiting)
+        if (_random.NextDouble() < link.Loss || _waiting.Count >= MaxWaiting)
         {
             Frames = (Frames.Carried, Frames.Lost + 1);
             return;
         }
 
         Frames = (Frames.Carried + 1, Frames.Lost);
-        TimeSpan travel = link.Delay + (((_draw.NextDouble() * 2) - 1) * link.Jitter);
+        TimeSpan travel = link.Delay + (((_random.NextDouble() * 2) - 1) * link.Jitter);
         if (travel <= TimeSpan.Zero)
         {
             _ports[to].Write(frame);

@@ -8,7 +8,7 @@ namespace Swarm.Faults.Net;
 /// </summary>
 internal sealed class SiteMatrix
 {
-    private readonly Dictionary<(string From, string To), TimeSpan> _ways = [];
+    private readonly Dictionary<(string From, string To), TimeSpan> _latencies = [];
 
     /// <exception cref="FormatException">
     /// The file is not a square matrix of milliseconds with a header line.
@@ -26,7 +26,7 @@ internal sealed class SiteMatrix
         {
             foreach ((string to, string millis) in Sites.Zip(cells.Skip(1)))
             {
-                _ways[(from, to)] = TimeSpan.FromMilliseconds(double.Parse(millis, CultureInfo.InvariantCulture));
+                _latencies[(from, to)] = TimeSpan.FromMilliseconds(double.Parse(millis, CultureInfo.InvariantCulture));
             }
         }
     }
@@ -35,7 +35,7 @@ internal sealed class SiteMatrix
     internal IReadOnlyList<string> Sites { get; }
 
     /// <summary>The one-way latency between two sites.</summary>
-    internal TimeSpan Between(string from, string to) => _ways[(from, to)];
+    internal TimeSpan Between(string from, string to) => _latencies[(from, to)];
 
     private static string AsAgent(string site) =>
         new([.. site.Trim().Select(c => char.IsAsciiLetterOrDigit(c) ? char.ToLowerInvariant(c) : '-')]);

@@ -2,7 +2,7 @@ using Grpc.Core;
 using Swarm.Agent.Control;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Runtime;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
 using V1 = Swarm.Protocol.V1;
@@ -26,7 +26,7 @@ public sealed class CampaignLookupTests
             new ReadBarrier(alpha.Get<ICoreReader>(), alpha.Get<CampaignWatch>(), new TimeWithoutLimits(),
                 _ => Task.FromResult(end + 3))
             .WaitAsync(graph.Id.Text, CancellationToken.None);
-        await alpha.AskAsync(core => core.Queries.AppliedSequence);
+        await alpha.QueryAsync(core => core.Queries.AppliedSequence);
         Assert.False(caughtUp.IsCompleted);
         await alpha.RunAsync(graph);
         await alpha.RunAsync(Orders.Graph([], Orders.Sh("b", "true")));

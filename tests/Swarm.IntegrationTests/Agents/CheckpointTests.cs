@@ -2,7 +2,7 @@ using Swarm.Agent.Runtime;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core.Queries;
 using Swarm.IntegrationTests.Broker;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
 
@@ -45,7 +45,7 @@ public sealed class CheckpointTests
         (CampaignGraph graph, LiveAgent first, LiveAgent other) = await StartAsync(swarm, traps: true);
 
         await first.Client.DrainAsync(new Protocol.V1.DrainRequest());
-        await other.EndOfAsync(graph.Id);
+        await other.WaitForEndAsync(graph.Id);
 
         Assert.Equal("first\nsignalled\nmore\n", other.Read($"campaigns/{graph.Id}/long/result"));
         await other.Store.RemoveSpentAsync(CancellationToken.None);
@@ -64,8 +64,8 @@ public sealed class CheckpointTests
             (await needs.GetAsync(CancellationToken.None))!.Manifests,
             manifest => manifest.Files![0].Digest == s_first);
 
-        await swarm.LoseAsync(first.Name.Text);
-        await other.EndOfAsync(graph.Id);
+        await swarm.CrashAsync(first.Name.Text);
+        await other.WaitForEndAsync(graph.Id);
         Assert.Equal("first\nmore\n", other.Read($"campaigns/{graph.Id}/long/result"));
     }
 
@@ -103,12 +103,12 @@ public sealed class CheckpointTests
         foreach (LiveAgent agent in (LiveAgent[])[alpha, beta])
         {
             await Until.HoldsAsync(
-                () => agent.AskAsync(core => core.Queries.Find(graph.Id)?.Checkpoints.Any() == true),
+                () => agent.QueryAsync(core => core.Queries.Find(graph.Id)?.Checkpoints.Any() == true),
                 s_limit,
                 "a checkpoint");
         }
 
-        bool isAtAlpha = await alpha.AskAsync(core => core.Queries.Find(graph.Id)!.Activity(0).Agent) == alpha.Name;
+        bool isAtAlpha = await alpha.QueryAsync(core => core.Queries.Find(graph.Id)!.Activity(0).Agent) == alpha.Name;
         return isAtAlpha ? (graph, alpha, beta) : (graph, beta, alpha);
     }
 }

@@ -2,7 +2,7 @@ using Swarm.Agent.Runtime;
 using Swarm.Agent.Storage.Content;
 using Swarm.Core.Queries;
 using Swarm.IntegrationTests.Broker;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
 
@@ -11,10 +11,10 @@ namespace Swarm.IntegrationTests.Agents;
 /// <summary>The content that the log requires an agent to keep, and eviction from a store with a budget.</summary>
 public sealed class ContentNeedsTests
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
 
     [RequiresTool("nats-server")]
-    public async Task Its_maker_keeps_an_output_until_the_campaign_ends_and_others_when_the_maker_is_lost()
+    public async Task A_producer_keeps_an_output_until_the_campaign_ends_and_other_holders_keep_it_if_the_producer_fails()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta", "gamma");
         using Execution.TempFolder gates = new();
@@ -28,27 +28,27 @@ public sealed class ContentNeedsTests
             use with { Placement = new("beta") });
         Digest made = Digest.Of("made\n"u8);
         await swarm["gamma"].SubmitAsync(graph);
-        await Until.HoldsAsync(() => swarm["beta"].Holds(made), s_patience, "beta has fetched what alpha made");
-        ulong read = await swarm["beta"].AskAsync(core => core.Queries.AppliedSequence);
+        await Until.HoldsAsync(() => swarm["beta"].Holds(made), s_timeout, "beta has fetched what alpha made");
+        ulong read = await swarm["beta"].QueryAsync(core => core.Queries.AppliedSequence);
         await Until.HoldsAsync(
-            async () => await swarm["alpha"].AskAsync(core => core.Queries.AppliedSequence) >= read,
-            s_patience,
+            async () => await swarm["alpha"].QueryAsync(core => core.Queries.AppliedSequence) >= read,
+            s_timeout,
             "alpha has read as far as beta");
 
         Assert.Equal(made, Assert.Single(await NeedsOf(swarm["alpha"])));
         Assert.Empty(await NeedsOf(swarm["beta"]));
 
-        await swarm.LoseAsync("alpha");
-        await swarm.GoesOnAsync();
+        await swarm.CrashAsync("alpha");
+        await swarm.WaitForViewAsync();
         Assert.Equal(made, Assert.Single(await NeedsOf(swarm["beta"])));
 
         File.WriteAllText(gate, "");
-        Assert.Equal(ActivityState.Completed, (await swarm["beta"].EndOfAsync(graph.Id)).State);
+        Assert.Equal(ActivityState.Completed, (await swarm["beta"].WaitForEndAsync(graph.Id)).State);
         Assert.Empty(await NeedsOf(swarm["beta"]));
     }
 
     [RequiresTool("nats-server")]
-    public async Task What_an_ended_campaign_shows_stays_although_a_spent_intermediate_output_is_equal()
+    public async Task A_final_output_is_kept_when_a_spent_intermediate_has_the_same_content()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         CampaignGraph graph = Orders.Graph(
@@ -65,7 +65,7 @@ public sealed class ContentNeedsTests
     }
 
     [RequiresTool("nats-server")]
-    public async Task What_was_put_again_for_the_next_campaign_stays_although_an_ended_one_carried_it()
+    public async Task A_file_uploaded_again_is_kept_although_an_ended_campaign_bundled_it()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         LiveAgent alpha = swarm["alpha"];
@@ -81,7 +81,7 @@ public sealed class ContentNeedsTests
     }
 
     [RequiresTool("nats-server")]
-    public async Task Campaigns_follow_each_other_through_a_store_that_holds_a_few_of_them()
+    public async Task Successive_campaigns_run_through_a_store_that_holds_only_a_few()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync();
         LiveAgent alpha = await swarm.AddAsync("alpha", fabric => fabric with { ContentMaxBytes = 4 << 20 });

@@ -17,7 +17,7 @@ using Swarm.Agent.Security.Certificates;
 using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Security.Tls;
 using Swarm.IntegrationTests.Broker;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.Protocol.Rpc;
@@ -35,10 +35,10 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
     private const string Submit = "/swarm.v1.Control/Submit";
     private const string Check = "/grpc.health.v1.Health/Check";
 
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
 
     // Field 15 claims almost 2 GiB.
-    private static readonly byte[] s_lyingLength = Frame(Convert.FromHexString("7afdffffff07"));
+    private static readonly byte[] s_falseLength = Frame(Convert.FromHexString("7afdffffff07"));
 
     private LiveAgent Agent => shared.Swarm!["alpha"];
 
@@ -52,7 +52,7 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
         foreach (string method in methods)
         {
             bool isPeer = method.StartsWith("/swarm.v1.Peer/", StringComparison.Ordinal);
-            Status status = await PostAsync(isPeer ? peer : socket, method, s_lyingLength);
+            Status status = await PostAsync(isPeer ? peer : socket, method, s_falseLength);
 
             Assert.True(
                 status.StatusCode == StatusCode.Internal
@@ -68,14 +68,14 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_stranger_can_only_enrol_and_is_refused_before_the_request_is_read()
+    public async Task An_anonymous_caller_can_only_enrol_and_is_refused_before_the_request_is_read()
     {
-        using HttpClient stranger = OverTls(null);
+        using HttpClient anonymous = OverTls(null);
         List<string> read = [];
 
         foreach (string method in Agent.Methods)
         {
-            Status status = await PostAsync(stranger, method, s_lyingLength);
+            Status status = await PostAsync(anonymous, method, s_falseLength);
             if (status.StatusCode is not (StatusCode.Unauthenticated or StatusCode.PermissionDenied))
             {
                 read.Add(method);
@@ -106,7 +106,7 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
     public async Task Refusals_keep_their_codes_are_counted_and_leave_no_framework_log()
     {
         using HttpClient socket = OverSocket();
-        using HttpClient stranger = OverTls(null);
+        using HttpClient anonymous = OverTls(null);
         using MemoryStream bomb = new();
         await using (GZipStream gzip = new(bomb, CompressionLevel.Fastest, leaveOpen: true))
         {
@@ -122,7 +122,7 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
             ([1, .. Frame(bomb.ToArray())[1..]], StatusCode.Unimplemented),
             ([7, 0, 0, 0, 0], StatusCode.Internal),
             ([0, 0, 0, 0, 9, 1], StatusCode.Internal),
-            (s_lyingLength, StatusCode.Internal),
+            (s_falseLength, StatusCode.Internal),
         ];
 
         foreach ((byte[] body, StatusCode expected) in badMessages)
@@ -135,7 +135,7 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
 
         Status badProof =
             await PostAsync(socket, "/swarm.v1.Control/ShowCampaign", Frame(unknown), ("swarm-user-bin", "?!"));
-        Status noCertificate = await PostAsync(stranger, Submit, Frame([]));
+        Status noCertificate = await PostAsync(anonymous, Submit, Frame([]));
         Status noMethod = await PostAsync(socket, "/swarm.v1.Control/Nothing", Frame([]));
 
         Assert.Equal(StatusCode.NotFound, badProof.StatusCode);
@@ -163,7 +163,7 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
         Assert.Equal("100", submit.Trailers.GetValue(WireProtocol.CodeTrailer));
         Assert.Contains("field 99 of swarm.v1.Campaign", submit.Status.Detail, StringComparison.Ordinal);
         Assert.Equal(submit.Status.Detail, plan.Status.Detail);
-        Assert.Null(await Agent.AskAsync(core => core.Queries.Find(graph.Id)));
+        Assert.Null(await Agent.QueryAsync(core => core.Queries.Find(graph.Id)));
     }
 
     [RequiresTool("nats-server")]
@@ -186,18 +186,18 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
     }
 
     [RequiresTool("nats-server")]
-    public async Task Health_is_not_serving_while_the_broker_is_away()
+    public async Task Health_is_not_serving_while_the_broker_is_unreachable()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alone");
         Health.HealthClient health = new(swarm["alone"].Invoker);
         async Task<Serving> CheckAsync(string service) => (await health.CheckAsync(
-            new HealthCheckRequest { Service = service }, deadline: AgentChannel.DeadlineIn(s_limit))).Status;
+            new HealthCheckRequest { Service = service }, deadline: AgentChannel.DeadlineIn(s_timeout))).Status;
 
         Assert.Equal([Serving.Serving, Serving.Serving], [await CheckAsync(""), await CheckAsync("swarm.v1.Control")]);
 
         await swarm.Broker.KillAsync();
 
-        await Until.HoldsAsync(async () => await CheckAsync("") == Serving.NotServing, s_limit, "it is not serving");
+        await Until.HoldsAsync(async () => await CheckAsync("") == Serving.NotServing, s_timeout, "it is not serving");
         Assert.Equal(Serving.NotServing, await CheckAsync("swarm.v1.Control"));
         Assert.DoesNotContain(
             swarm["alone"].Log.Entries, entry => entry.Category.Contains("Health", StringComparison.Ordinal));
@@ -242,7 +242,7 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
     })
     {
         BaseAddress = new Uri("http://localhost"),
-        Timeout = s_limit,
+        Timeout = s_timeout,
     };
 
     private HttpClient OverTls(SslStreamCertificateContext? certificate) => new(new SocketsHttpHandler
@@ -256,16 +256,16 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
     })
     {
         BaseAddress = new Uri($"https://127.0.0.1:{Agent.Options.Port}"),
-        Timeout = s_limit,
+        Timeout = s_timeout,
     };
 
     private async Task<SslStreamCertificateContext> EnrolUserAsync()
     {
-        using CancellationTokenSource limit = new(s_limit);
+        using CancellationTokenSource limit = new(s_timeout);
         string token = await EnrolmentAdmin
             .OfAuthority(AuthorityFolder.OfAgent(Agent.Options.State), TimeProvider.System)
             .NewTokenAsync(
-                new TokenRequest(PrincipalKind.User, "ann", s_limit, TimeSpan.FromDays(1), Agent.Options.Endpoint),
+                new TokenRequest(PrincipalKind.User, "ann", s_timeout, TimeSpan.FromDays(1), Agent.Options.Endpoint),
                 limit.Token);
         string home = Path.Combine(Agent.Options.State, "ann");
         await HostEnrolment.JoinAsync(new EnrolmentOrder(token, "ann", home), TimeProvider.System, limit.Token);
@@ -281,7 +281,7 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
         string address = $"unix://{Agent.Options.Socket}";
         await using ChildProgram grpcurl = ChildProgram.Start(
             [RequiresToolAttribute.Find("grpcurl") ?? "grpcurl", "-plaintext", address, .. arguments], []);
-        return (await grpcurl.WaitAsync(s_limit)).Well().Output;
+        return (await grpcurl.WaitAsync(s_timeout)).AssertSuccess().Output;
     }
 
     /// <summary>One agent for the whole class.</summary>
@@ -290,7 +290,7 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
         internal LiveSwarm? Swarm { get; private set; }
 
         public async Task InitializeAsync() =>
-            Swarm = RequiresToolAttribute.WhyNot("nats-server") is null ? await LiveSwarm.StartAsync("alpha") : null;
+            Swarm = RequiresToolAttribute.GetSkipReason("nats-server") is null ? await LiveSwarm.StartAsync("alpha") : null;
 
         public async Task DisposeAsync() => await (Swarm?.DisposeAsync() ?? ValueTask.CompletedTask);
     }

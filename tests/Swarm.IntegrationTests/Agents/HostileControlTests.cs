@@ -4,7 +4,7 @@ using System.Net.Http.Headers;
 using System.Net.Sockets;
 using Google.Protobuf;
 using Grpc.Core;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Protocol;
 using Xunit;
@@ -31,7 +31,7 @@ public sealed class HostileControlTests
     ];
 
     [RequiresTool("nats-server")]
-    public async Task What_was_found_once_is_refused_with_its_reason()
+    public async Task Each_request_in_the_corpus_is_refused_with_its_reason()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         await RunOneAsync(swarm["alpha"], "known");
@@ -39,15 +39,15 @@ public sealed class HostileControlTests
 
         foreach ((string method, string hex, string reason) in s_corpus)
         {
-            (_, string words) = await PostAsync(http, method, Convert.FromHexString(hex));
-            Assert.Contains(reason, words, StringComparison.Ordinal);
+            (_, string detail) = await PostAsync(http, method, Convert.FromHexString(hex));
+            Assert.Contains(reason, detail, StringComparison.Ordinal);
         }
     }
 
     [RequiresTool("nats-server")]
-    public async Task Every_spoiled_request_is_answered_or_refused_in_words_and_the_agent_goes_on()
+    public async Task Every_mutated_request_is_answered_or_refused_and_the_agent_survives()
     {
-        foreach (int seed in Enumerable.Range(0, Spoiling.Seeds))
+        foreach (int seed in Enumerable.Range(0, MessageMutator.Seeds))
         {
             await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
             await RunOneAsync(swarm["alpha"], "known");
@@ -60,9 +60,9 @@ public sealed class HostileControlTests
                 {
                     (string method, IMessage good) = random.GetItems(Requests(number, random), 1)[0];
                     byte[] bad = good is V1.SubmitRequest && random.Next(2) == 0
-                        ? good.ToByteArray() : Spoiling.Spoil(good.ToByteArray(), good.Descriptor.Parser, random);
-                    (StatusCode status, string words) = await PostAsync(http, method, bad);
-                    return ($"{method} {Convert.ToHexStringLower(bad)}", status, words);
+                        ? good.ToByteArray() : MessageMutator.Mutate(good.ToByteArray(), good.Descriptor.Parser, random);
+                    (StatusCode status, string detail) = await PostAsync(http, method, bad);
+                    return ($"{method} {Convert.ToHexStringLower(bad)}", status, detail);
                 })));
             }
 
@@ -73,7 +73,7 @@ public sealed class HostileControlTests
         }
     }
 
-    private static bool IsFault(string words) => words.Contains("The server failed", StringComparison.Ordinal);
+    private static bool IsFault(string detail) => detail.Contains("The server failed", StringComparison.Ordinal);
 
     // Covers every method except those that stop or drain. The campaign is mutated separately and starts no programs.
     private static (string, IMessage)[] Requests(int number, Random random)
@@ -92,7 +92,7 @@ public sealed class HostileControlTests
         V1.SubmitRequest submit = new()
         {
             Campaign = ByteString.CopyFrom(
-                Spoiling.Spoil(CampaignCodec.Encode(graph).ToArray(), V1.Campaign.Parser, random)),
+                MessageMutator.Mutate(CampaignCodec.Encode(graph).ToArray(), V1.Campaign.Parser, random)),
             Proof = proof,
         };
         V1.ActivityRequest activity = new() { Campaign = "known", Activity = "a" };
@@ -158,10 +158,10 @@ public sealed class HostileControlTests
         {
             using HttpResponseMessage response = await http.SendAsync(request, limit.Token);
             await response.Content.ReadAsByteArrayAsync(limit.Token);
-            HttpHeaders said = response.Headers.Contains("grpc-status") ? response.Headers : response.TrailingHeaders;
+            HttpHeaders headers = response.Headers.Contains("grpc-status") ? response.Headers : response.TrailingHeaders;
             return (
-                Enum.Parse<StatusCode>(said.GetValues("grpc-status").Single()),
-                said.TryGetValues("grpc-message", out IEnumerable<string>? words) ? words.Single() : "");
+                Enum.Parse<StatusCode>(headers.GetValues("grpc-status").Single()),
+                headers.TryGetValues("grpc-message", out IEnumerable<string>? detail) ? detail.Single() : "");
         }
         catch (OperationCanceledException)
         {

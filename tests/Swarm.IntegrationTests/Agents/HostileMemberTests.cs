@@ -7,7 +7,7 @@ using Swarm.Agent.Security.Signing;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.IntegrationTests.Broker;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
 using ActivityRequest = Swarm.Protocol.V1.ActivityRequest;
@@ -19,10 +19,10 @@ namespace Swarm.IntegrationTests.Agents;
 /// <summary>Log entries are permanent, so a bad entry from one member must not crash the others.</summary>
 public sealed class HostileMemberTests
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
 
     [RequiresTool("nats-server")]
-    public async Task An_address_that_is_none_is_linked_to_by_nobody_and_harms_nobody()
+    public async Task An_invalid_address_in_a_join_entry_does_not_crash_the_agent()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         LiveAgent alpha = swarm["alpha"];
@@ -34,30 +34,30 @@ public sealed class HostileMemberTests
             TimeProvider.System);
         await beta.StartAsync(founding: false, default);
 
-        AppendOutcome said = await beta.AppendAsync(
+        AppendOutcome appended = await beta.AppendAsync(
             new LogEntry.Joining(
                 Digest.Of("new"u8), alpha.Get<AgentKey>().PublicKey, "nowhere at all",
                 alpha.Get<LocalAgentInfo>().Capabilities),
             default);
 
-        ulong sequence = Assert.IsType<AppendOutcome.Stored>(said).Sequence;
+        ulong sequence = Assert.IsType<AppendOutcome.Stored>(appended).Sequence;
         await Until.HoldsAsync(
-            async () => await alpha.AskAsync(core => core.Queries.AppliedSequence) >= sequence, s_patience,
+            async () => await alpha.QueryAsync(core => core.Queries.AppliedSequence) >= sequence, s_timeout,
             "it has read that");
     }
 
     [RequiresTool("nats-server")]
-    public async Task Outputs_that_nobody_asked_for_are_shown_nowhere_and_harm_nobody()
+    public async Task Undeclared_outputs_in_a_result_are_not_shown()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         LiveAgent alpha = swarm["alpha"];
         CampaignGraph graph = Orders.Graph([], Orders.Sh("wait", "sleep 600"));
         await alpha.SubmitAsync(graph);
         await Until.HoldsAsync(
-            async () => await StateAsync(alpha, graph.Id) == ActivityState.Running, s_patience, "it runs");
+            async () => await StateAsync(alpha, graph.Id) == ActivityState.Running, s_timeout, "it runs");
         await FinishAsync(alpha, graph.Id, OutputManifest.Of([new OutputFile("x", 1, Digest.Of("x"u8), false)]));
         await Until.HoldsAsync(
-            async () => await StateAsync(alpha, graph.Id) == ActivityState.Completed, s_patience, "it has ended");
+            async () => await StateAsync(alpha, graph.Id) == ActivityState.Completed, s_timeout, "it has ended");
 
         ActivityRequest what = new() { Campaign = graph.Id.Text, Activity = "wait" };
         Assert.Empty((await alpha.ShowAsync(what)).Outputs);
@@ -66,9 +66,9 @@ public sealed class HostileMemberTests
     [SkippableTheory]
     [InlineData(30, 0)]
     [InlineData(2500, 2500)]
-    public async Task A_list_of_files_that_nobody_has_hides_no_other(int count, int next)
+    public async Task An_unavailable_manifest_does_not_hide_other_outputs(int count, int next)
     {
-        Skip.If(RequiresToolAttribute.WhyNot("nats-server") is not null, RequiresToolAttribute.WhyNot("nats-server"));
+        Skip.If(RequiresToolAttribute.GetSkipReason("nats-server") is not null, RequiresToolAttribute.GetSkipReason("nats-server"));
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         LiveAgent alpha = swarm["alpha"];
         CampaignGraph graph = Orders.Graph(
@@ -77,9 +77,9 @@ public sealed class HostileMemberTests
             Orders.Sh("make", "mkdir out; cd out; seq 30 | xargs touch", "out"));
         await alpha.SubmitAsync(graph);
         await Until.HoldsAsync(
-            async () => await StateAsync(alpha, graph.Id) == ActivityState.Running, s_patience, "it runs");
+            async () => await StateAsync(alpha, graph.Id) == ActivityState.Running, s_timeout, "it runs");
         await FinishAsync(alpha, graph.Id, new OutputManifest(Digest.Of("none"u8), count, 0, null));
-        await alpha.EndOfAsync(graph.Id);
+        await alpha.WaitForEndAsync(graph.Id);
 
         ShowCampaignReply first = await alpha.ShowAsync(new ShowCampaignRequest { Campaign = graph.Id.Text });
         ShowCampaignReply last = next == 0 ? first : await alpha.ShowAsync(
@@ -90,19 +90,19 @@ public sealed class HostileMemberTests
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_question_that_fails_is_a_matter_of_who_asked()
+    public async Task A_failing_query_fails_only_its_caller()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         LiveAgent alpha = swarm["alpha"];
 
-        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => alpha.AskAsync(core => core.Queries.Campaigns[7]));
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => alpha.QueryAsync(core => core.Queries.Campaigns[7]));
 
-        Assert.Equal(1, await alpha.AskAsync(core => core.Queries.View.Members.Count));
+        Assert.Equal(1, await alpha.QueryAsync(core => core.Queries.View.Members.Count));
     }
 
     private static async Task FinishAsync(LiveAgent agent, CampaignId campaign, OutputManifest made)
     {
-        MemberKey self = await agent.AskAsync(core => core.Self);
+        MemberKey self = await agent.QueryAsync(core => core.Self);
         ActivityOutcome.Succeeded outcome = new(made, RunFigures.None);
         await agent.Get<JetStreamEventLog>().AppendAsync(
             new LogEntry.Finished(self, [new RunResult(new ActivityId(campaign, 0), new Attempt(1), outcome)]),
@@ -110,5 +110,5 @@ public sealed class HostileMemberTests
     }
 
     private static Task<ActivityState?> StateAsync(LiveAgent agent, CampaignId campaign) =>
-        agent.AskAsync(core => core.Queries.Find(campaign)?.Activity(0).State);
+        agent.QueryAsync(core => core.Queries.Find(campaign)?.Activity(0).State);
 }

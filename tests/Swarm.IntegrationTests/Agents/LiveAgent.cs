@@ -27,11 +27,11 @@ internal sealed class LiveAgent : IAsyncDisposable
 {
     private const int PieceBytes = 256 * 1024;
 
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
 
     private readonly WebApplication _app;
     private readonly AgentChannel _channel;
-    private bool _isOver;
+    private bool _isDisposed;
 
     private LiveAgent(WebApplication app, AgentOptions options)
     {
@@ -85,20 +85,20 @@ internal sealed class LiveAgent : IAsyncDisposable
     }
 
     /// <summary>Waits until the agent's view holds exactly these members.</summary>
-    internal Task SeesAsync(params string[] names) => Until.HoldsAsync(
-        async () => (await AskAsync(core => core.Queries.View.Members.Select(member => member.Agent.Text).ToArray()))
+    internal Task WaitForViewAsync(params string[] names) => Until.HoldsAsync(
+        async () => (await QueryAsync(core => core.Queries.View.Members.Select(member => member.Agent.Text).ToArray()))
             .SequenceEqual(names.Order()),
-        s_patience,
+        s_timeout,
         $"{Name} sees {string.Join(", ", names)}");
 
     /// <summary>Queries the agent's core.</summary>
-    internal Task<T> AskAsync<T>(Func<AgentCore, T> question) =>
-        Get<ICoreReader>().QueryAsync((core, _) => question(core), CancellationToken.None).WaitAsync(s_patience);
+    internal Task<T> QueryAsync<T>(Func<AgentCore, T> query) =>
+        Get<ICoreReader>().QueryAsync((core, _) => query(core), CancellationToken.None).WaitAsync(s_timeout);
 
     /// <summary>Uploads content over the socket.</summary>
     internal async Task<PutReply> PutAsync(byte[] content)
     {
-        using CancellationTokenSource limit = new(s_patience);
+        using CancellationTokenSource limit = new(s_timeout);
         using AsyncClientStreamingCall<PutChunk, PutReply> call = Client.Put(cancellationToken: limit.Token);
         try
         {
@@ -158,20 +158,20 @@ internal sealed class LiveAgent : IAsyncDisposable
     internal async Task<CampaignQueries> RunAsync(CampaignGraph graph)
     {
         await SubmitAsync(graph);
-        return await EndOfAsync(graph.Id);
+        return await WaitForEndAsync(graph.Id);
     }
 
     /// <summary>Waits until a campaign has ended and this agent has published its outputs.</summary>
-    internal async Task<CampaignQueries> EndOfAsync(CampaignId campaign)
+    internal async Task<CampaignQueries> WaitForEndAsync(CampaignId campaign)
     {
-        CampaignQueries? reading = null;
+        CampaignQueries? snapshot = null;
         await Until.HoldsAsync(
-            async () => (reading = await AskAsync(core => core.Queries.Find(campaign)))?.State.IsFinal() == true,
-            s_patience,
+            async () => (snapshot = await QueryAsync(core => core.Queries.Find(campaign)))?.State.IsFinal() == true,
+            s_timeout,
             $"the end of {campaign}");
         await Until.HoldsAsync(
-            () => Get<ActivityRunner>().PendingTasks == 0, s_patience, "what it leaves is published");
-        return reading!;
+            () => Get<ActivityRunner>().PendingTasks == 0, s_timeout, "what it leaves is published");
+        return snapshot!;
     }
 
     internal bool Holds(Digest digest) => Store.SizeOf(digest) is not null;
@@ -186,17 +186,17 @@ internal sealed class LiveAgent : IAsyncDisposable
     /// <summary>Stops the agent without leaving the swarm, as a crash would.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (_isOver)
+        if (_isDisposed)
         {
             return;
         }
 
-        _isOver = true;
+        _isDisposed = true;
         _channel.Dispose();
         await _app.DisposeAsync();
     }
 
     private static async Task<TReply> CallAsync<TRequest, TReply>(
         Func<TRequest, CallOptions, AsyncUnaryCall<TReply>> method, TRequest request) =>
-        await method(request, new CallOptions(deadline: AgentChannel.DeadlineIn(s_patience)));
+        await method(request, new CallOptions(deadline: AgentChannel.DeadlineIn(s_timeout)));
 }

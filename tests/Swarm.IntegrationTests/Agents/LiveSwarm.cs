@@ -43,9 +43,9 @@ internal sealed class LiveSwarm : IAsyncDisposable
     /// <summary>Starts a new agent, or restarts a failed one on its existing state.</summary>
     /// <param name="name">The agent name.</param>
     /// <param name="change">Adjusts the data plane options.</param>
-    /// <param name="stand">Puts a proxy in front of the agent's port and returns the port to advertise.</param>
+    /// <param name="proxy">Puts a proxy in front of the agent's port and returns the port to advertise.</param>
     internal async Task<LiveAgent> AddAsync(
-        string name, Func<FabricOptions, FabricOptions>? change = null, Func<int, int>? stand = null)
+        string name, Func<FabricOptions, FabricOptions>? change = null, Func<int, int>? proxy = null)
     {
         int port = FreePort.Find();
         string state = _folder.Below(name);
@@ -56,7 +56,7 @@ internal sealed class LiveSwarm : IAsyncDisposable
             State = state,
             Socket = _folder.Below($"{name}.sock"),
             Port = port,
-            Advertise = stand is null ? null : $"127.0.0.1:{stand(port)}",
+            Advertise = proxy is null ? null : $"127.0.0.1:{proxy(port)}",
             SecretFile = _folder.Below("secret"),
             Join = [.. _agents.Values.Take(1).Select(other => $"127.0.0.1:{other.Options.Port}")],
             AcceptDataLoss = true,
@@ -67,14 +67,14 @@ internal sealed class LiveSwarm : IAsyncDisposable
         });
         foreach (LiveAgent agent in _agents.Values)
         {
-            await agent.SeesAsync([.. _agents.Keys]);
+            await agent.WaitForViewAsync([.. _agents.Keys]);
         }
 
         return _agents[name];
     }
 
     /// <summary>Stops an agent as a crash would.</summary>
-    internal async Task LoseAsync(string name)
+    internal async Task CrashAsync(string name)
     {
         if (_agents.Remove(name, out LiveAgent? agent))
         {
@@ -83,11 +83,11 @@ internal sealed class LiveSwarm : IAsyncDisposable
     }
 
     /// <summary>Waits until the failed agents are removed from every view.</summary>
-    internal async Task GoesOnAsync()
+    internal async Task WaitForViewAsync()
     {
         foreach (LiveAgent agent in _agents.Values)
         {
-            await agent.SeesAsync([.. _agents.Keys]);
+            await agent.WaitForViewAsync([.. _agents.Keys]);
         }
     }
 

@@ -1,5 +1,5 @@
 using Grpc.Core;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Protocol.V1;
 using Xunit;
@@ -22,7 +22,7 @@ public sealed class LocateFolderTests
         Directory.CreateDirectory(Path.Combine(raw, "empty"));
         await File.WriteAllTextAsync(Path.Combine(raw, "f"), "in place");
         await swarm["alpha"].RunAsync(graph);
-        await swarm["beta"].EndOfAsync(graph.Id);
+        await swarm["beta"].WaitForEndAsync(graph.Id);
 
         foreach (LiveAgent agent in swarm.Agents)
         {

@@ -1,6 +1,6 @@
 using System.Text;
 using Swarm.Agent.Control;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Protocol.V1;
 using Xunit;
@@ -11,23 +11,23 @@ namespace Swarm.IntegrationTests.Agents;
 /// <summary>Reading task output through an agent that does not run the task.</summary>
 public sealed class LogsTests
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
 
     [RequiresTool("nats-server")]
-    public async Task Who_follows_an_activity_that_still_waits_hears_it_from_the_agent_that_is_given_it()
+    public async Task Following_a_queued_activity_streams_from_the_agent_that_is_assigned_it()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         LiveAgent alpha = swarm["alpha"];
         CampaignGraph graph = Orders.Graph([], Orders.Sh("say", "echo hello") with { Placement = new("beta") });
         await alpha.SubmitAsync(graph, allowUnplaceable: true);
-        CampaignOwner owner = await alpha.AskAsync(core => core.Queries.Find(graph.Id)!.Owner);
-        using CancellationTokenSource limit = new(s_patience);
+        CampaignOwner owner = await alpha.QueryAsync(core => core.Queries.Find(graph.Id)!.Owner);
+        using CancellationTokenSource limit = new(s_timeout);
         LogsRequest request = new() { Campaign = graph.Id.Text, Activity = "say", Follow = true };
 
         Task<string> following = TextOf(alpha.Get<ActivityRequestHandler>().LogsAsync(request, owner, limit.Token));
 
         // The loop answers in order, so the follow request has been handled when this query returns.
-        await alpha.AskAsync(_ => true);
+        await alpha.QueryAsync(_ => true);
         await swarm.AddAsync("beta");
 
         Assert.Equal("hello\n", await following);

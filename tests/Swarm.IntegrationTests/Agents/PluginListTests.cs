@@ -7,7 +7,7 @@ namespace Swarm.IntegrationTests.Agents;
 public sealed class PluginListTests
 {
     [RequiresTool("nats-server")]
-    public async Task Each_mover_says_for_which_places_it_is_in_which_direction_and_what_it_costs()
+    public async Task Each_mover_lists_its_schemes_directions_and_overhead()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
 

@@ -1,4 +1,4 @@
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Protocol.V1;
 using Xunit;
@@ -9,7 +9,7 @@ namespace Swarm.IntegrationTests.Agents;
 public sealed class PublishedFilesTests
 {
     [RequiresTool("nats-server")]
-    public async Task More_files_than_the_log_names_are_shown_by_every_agent()
+    public async Task Every_agent_lists_outputs_whose_manifest_is_not_inline()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
         CampaignGraph graph = Orders.Graph(
@@ -19,7 +19,7 @@ public sealed class PublishedFilesTests
                 Placement = new("alpha"),
             });
         await swarm["alpha"].RunAsync(graph);
-        await swarm["beta"].EndOfAsync(graph.Id);
+        await swarm["beta"].WaitForEndAsync(graph.Id);
 
         foreach (LiveAgent agent in swarm.Agents)
         {

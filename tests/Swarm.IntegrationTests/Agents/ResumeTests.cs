@@ -3,7 +3,7 @@ using Swarm.Agent.Platform;
 using Swarm.Core.Queries;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Execution;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
 
@@ -52,15 +52,15 @@ public sealed class ResumeTests : IDisposable
         Assert.Equal(["plot"], TakeRuns());
         Assert.Equal("1\n2\n", alpha.Read($"campaigns/{second.Graph.Id}/plot/all"));
         Assert.Equal($"it failed in {broken.Graph.Id}, and the file 'plot.sh' changed", second.Activity(2).RerunReason);
-        await swarm["beta"].EndOfAsync(second.Graph.Id);
+        await swarm["beta"].WaitForEndAsync(second.Graph.Id);
         Assert.Equal("2\n", swarm["beta"].Read($"campaigns/{second.Graph.Id}/sim2/v/30"));
 
         // Alpha has read the outputs of beta, so they outlive it.
-        await swarm.LoseAsync("beta");
-        await swarm.GoesOnAsync();
+        await swarm.CrashAsync("beta");
+        await swarm.WaitForViewAsync();
         CampaignGraph third = Graph(second, [script], steps);
         await alpha.SubmitAsync(third, allowUnplaceable: true);
-        Assert.Equal(ActivityState.Completed, (await alpha.EndOfAsync(third.Id)).State);
+        Assert.Equal(ActivityState.Completed, (await alpha.WaitForEndAsync(third.Id)).State);
         Assert.Empty(TakeRuns());
         Assert.Equal("2\n", alpha.Read($"campaigns/{third.Id}/sim2/v/30"));
     }

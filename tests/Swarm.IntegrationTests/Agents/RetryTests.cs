@@ -2,7 +2,7 @@ using Swarm.Agent.Control;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Runtime;
 using Swarm.Core.Messages;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Protocol.V1;
 using Xunit;
@@ -15,7 +15,7 @@ namespace Swarm.IntegrationTests.Agents;
 public sealed class RetryTests
 {
     [RequiresTool("nats-server")]
-    public async Task A_retry_is_answered_when_the_agent_has_read_it()
+    public async Task A_retry_is_acknowledged_after_the_agent_has_applied_it()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         LiveAgent alpha = swarm["alpha"];
@@ -23,21 +23,21 @@ public sealed class RetryTests
         long end = (await alpha.RunAsync(graph)).LastChange;
         RetryCampaignRequest request = new() { Campaign = graph.Id.Text };
 
-        LatePool pool = new(alpha.Get<JetStreamEventLog>());
+        DelayedEventLog pool = new(alpha.Get<JetStreamEventLog>());
 
         RetryCampaignReply reply =
             await alpha.Create<CampaignRequestHandler>(alpha.Create<SubmissionHandler>(pool)).RetryAsync(
             request, CampaignOwner.Local, CancellationToken.None);
 
         Assert.Equal(1, reply.Reopened);
-        Assert.True(await alpha.AskAsync(core => core.Queries.Find(graph.Id)!.LastChange) > end);
+        Assert.True(await alpha.QueryAsync(core => core.Queries.Find(graph.Id)!.LastChange) > end);
         await pool.Appended;
     }
 
     /// <summary>A log whose entries become readable some time after they are acknowledged.</summary>
-    private sealed class LatePool(IEventLog pool) : IEventLog
+    private sealed class DelayedEventLog(IEventLog pool) : IEventLog
     {
-        private static readonly TimeSpan s_late = TimeSpan.FromMilliseconds(500);
+        private static readonly TimeSpan s_delay = TimeSpan.FromMilliseconds(500);
 
         /// <summary>Completes when the last entry can be read.</summary>
         internal Task Appended { get; private set; } = Task.CompletedTask;
@@ -64,7 +64,7 @@ public sealed class RetryTests
 
         private async Task AppendLateAsync(LogEntry entry, CancellationToken cancellationToken)
         {
-            using PeriodicTimer late = new(s_late);
+            using PeriodicTimer late = new(s_delay);
             await late.WaitForNextTickAsync(cancellationToken);
             await pool.AppendAsync(entry, cancellationToken);
         }

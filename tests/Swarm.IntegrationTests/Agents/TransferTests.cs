@@ -1,4 +1,4 @@
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.IntegrationTests.Movers;
 using Swarm.Model;
 using Swarm.Protocol.V1;
@@ -15,33 +15,33 @@ public sealed class TransferTests
     private const int SmallBytes = 300_000;
 
     [RequiresTool("nats-server")]
-    public async Task A_transfer_that_is_cut_brings_only_what_is_missing()
+    public async Task An_interrupted_transfer_fetches_only_the_missing_part()
     {
-        HarmfulProxy? line = null;
+        FaultyProxy? created = null;
         await using LiveSwarm swarm = await LiveSwarm.StartAsync();
-        await swarm.AddAsync("alpha", stand: port => (line = new HarmfulProxy(port)).Port);
-        await using HarmfulProxy proxy = line!;
+        await swarm.AddAsync("alpha", proxy: port => (created = new FaultyProxy(port)).Port);
+        await using FaultyProxy proxy = created!;
         LiveAgent beta = await swarm.AddAsync("beta");
         proxy.CutAfter(LongBytes * 6 / 10);
 
         CampaignGraph graph = Moving(LongBytes);
         Assert.Equal(ActivityState.Completed, (await beta.RunAsync(graph)).State);
 
-        Assert.Equal(1, proxy.Harms);
+        Assert.Equal(1, proxy.Faults);
         Assert.InRange(proxy.Passed, LongBytes, LongBytes * 105L / 100);
-        LinkTraffic came = Assert.Single(await beta.TransfersAsync());
-        Assert.Equal(("alpha", 2, LongBytes), (came.Link, came.Transfers, came.Bytes));
+        LinkTraffic received = Assert.Single(await beta.TransfersAsync());
+        Assert.Equal(("alpha", 2, LongBytes), (received.Link, received.Transfers, received.Bytes));
     }
 
     [RequiresTool("nats-server")]
-    public async Task What_came_is_told_by_link_and_campaign_and_what_was_damaged_by_file()
+    public async Task Transfers_are_reported_by_link_and_campaign_and_corruption_by_file()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
         LiveAgent beta = swarm["beta"];
         CampaignGraph[] graphs = [Moving(SmallBytes), Moving(SmallBytes)];
         await beta.RunAsync(graphs[0]);
         Digest made = Digest.Of(new byte[SmallBytes]);
-        KeptFile.Flip(beta.Store.Folders, made);
+        BlobCorruptor.Flip(beta.Store.Folders, made);
         await beta.RunAsync(graphs[1]);
 
         Assert.Equal(

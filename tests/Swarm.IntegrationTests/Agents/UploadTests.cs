@@ -1,6 +1,6 @@
 using Grpc.Core;
 using Swarm.Agent.Storage.Content;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Protocol;
 using Swarm.Protocol.V1;
@@ -18,7 +18,7 @@ public sealed class UploadTests
     private const int LargeBytes = (64 << 20) + 1;
 
     [RequiresTool("nats-server")]
-    public async Task A_large_file_lies_at_two_agents_and_outlives_the_one_that_took_it()
+    public async Task A_large_file_is_stored_on_two_agents_and_survives_the_loss_of_the_first()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta", "gamma");
         (byte[] content, Digest digest) = Large(1);
@@ -30,34 +30,34 @@ public sealed class UploadTests
         LiveAgent second = Assert.Single(swarm.Agents, agent => agent.Name.Text != "alpha" && agent.Holds(digest));
         LiveAgent third = swarm.Agents.Single(agent => agent.Name.Text != "alpha" && agent != second);
 
-        await swarm.LoseAsync("alpha");
-        await swarm.GoesOnAsync();
+        await swarm.CrashAsync("alpha");
+        await swarm.WaitForViewAsync();
         CampaignGraph graph = Reading(digest, third.Name);
         SubmitReply accepted = await third.SubmitAsync(graph);
 
         Assert.Empty(accepted.Warnings);
-        Assert.Equal(ActivityState.Completed, (await third.EndOfAsync(graph.Id)).State);
+        Assert.Equal(ActivityState.Completed, (await third.WaitForEndAsync(graph.Id)).State);
         Assert.Equal($"{LargeBytes}\n", third.Read($"campaigns/{graph.Id}/count/n"));
         Assert.True(third.Holds(digest) && second.Holds(digest));
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_campaign_that_was_put_at_an_agent_that_is_lost_is_submitted_to_another()
+    public async Task A_campaign_uploaded_to_a_failed_agent_can_be_submitted_to_another()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
         CampaignGraph graph = Orders.Graph([], Orders.Sh("a", "true") with { Placement = new("beta") });
         PutReply put = await swarm["alpha"].PutAsync(CampaignCodec.Encode(graph).ToArray());
-        await swarm.LoseAsync("alpha");
-        await swarm.GoesOnAsync();
+        await swarm.CrashAsync("alpha");
+        await swarm.WaitForViewAsync();
 
         SubmitReply accepted = await swarm["beta"].SubmitAsync(new SubmitRequest { CampaignDigest = put.Digest });
 
         Assert.Equal(graph.Id.Text, accepted.CampaignId);
-        Assert.Equal(ActivityState.Completed, (await swarm["beta"].EndOfAsync(graph.Id)).State);
+        Assert.Equal(ActivityState.Completed, (await swarm["beta"].WaitForEndAsync(graph.Id)).State);
     }
 
     [RequiresTool("nats-server")]
-    public async Task Putting_it_again_finds_the_copy_that_is_there()
+    public async Task A_repeated_upload_reuses_the_existing_replica()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta", "gamma");
         (byte[] content, Digest digest) = Large(2);
@@ -73,7 +73,7 @@ public sealed class UploadTests
     }
 
     [RequiresTool("nats-server")]
-    public async Task Alone_an_agent_says_that_it_has_the_only_copy()
+    public async Task A_single_agent_warns_that_it_has_the_only_copy()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         (byte[] content, Digest digest) = Large(3);
@@ -87,7 +87,7 @@ public sealed class UploadTests
     }
 
     [RequiresTool("nats-server")]
-    public async Task Why_there_is_no_second_copy_is_said()
+    public async Task The_warning_says_why_replication_failed()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         await swarm.AddAsync("beta", fabric => fabric with { ContentMaxBytes = 1 << 20 });
@@ -99,7 +99,7 @@ public sealed class UploadTests
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_campaign_whose_large_file_was_put_nowhere_is_refused()
+    public async Task A_campaign_whose_large_file_was_never_uploaded_is_refused()
     {
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha", "beta");
 
@@ -114,7 +114,7 @@ public sealed class UploadTests
     [SkippableFact]
     public async Task A_full_disk_refuses_an_upload_with_its_remedy()
     {
-        Skip.If(RequiresToolAttribute.WhyNot("nats-server") is not null, RequiresToolAttribute.WhyNot("nats-server"));
+        Skip.If(RequiresToolAttribute.GetSkipReason("nats-server") is not null, RequiresToolAttribute.GetSkipReason("nats-server"));
         string place = Directory.CreateTempSubdirectory("swarm-tiny-").FullName;
         using TinyDisk disk = TinyDisk.Mount(place, megabytes: 16);
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");

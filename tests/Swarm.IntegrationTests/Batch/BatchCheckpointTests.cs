@@ -1,6 +1,6 @@
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
 

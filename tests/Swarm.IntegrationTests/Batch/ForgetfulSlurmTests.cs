@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Swarm.Agent.Configuration;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -16,7 +16,7 @@ namespace Swarm.IntegrationTests.Batch;
 public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
 {
     private const string Forgotten = "true";
-    private const string Silent = "echo 'slurm_load_jobs error: Socket timed out on send/recv operation' >&2; exit 1";
+    private const string TimesOut = "echo 'slurm_load_jobs error: Socket timed out on send/recv operation' >&2; exit 1";
     private const string Running = "echo '7|RUNNING|None|0|v1|n;'";
 
     // Slurm keeps a copy of the script; the job runs while it is listed.
@@ -34,7 +34,7 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
     [Theory]
     [InlineData("echo 1 > x", ErrorCode.None)]
     [InlineData("exit 7", ErrorCode.ExitCode)]
-    public async Task A_job_that_ended_and_was_forgotten_is_known_by_its_marks(string line, ErrorCode code)
+    public async Task The_result_of_a_forgotten_job_is_read_from_its_marker_files(string line, ErrorCode code)
     {
         ActivityOutcome outcome = await SiteWith(RunsNow, Forgotten).Start(Orders.Single(Job(line)));
 
@@ -42,7 +42,7 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_job_that_was_forgotten_before_it_began_is_lost_and_begins_no_more()
+    public async Task A_job_forgotten_before_it_started_is_lost_and_cannot_start_later()
     {
         ActivityOutcome.Failed failed = await SiteWith(Forgotten).Fail(
             Orders.Single(Job($"touch {_tools.Below("ran")}")));
@@ -59,9 +59,9 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_job_is_not_lost_while_nobody_answers_or_for_a_moment()
+    public async Task A_job_is_not_lost_while_the_controller_is_down_or_briefly_omits_it()
     {
-        TestSite site = SiteWith(Forgotten, Silent, Forgotten, Silent, Running, Forgotten, RunsNow);
+        TestSite site = SiteWith(Forgotten, TimesOut, Forgotten, TimesOut, Running, Forgotten, RunsNow);
         OutputManifest made = await site.Succeed(Orders.Single(Job("echo 1 > x")));
 
         Assert.Equal(1, made.Count);
@@ -70,14 +70,14 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_job_is_not_lost_while_the_controller_hangs_for_longer_than_it_is_waited_for()
+    public async Task A_job_is_not_lost_when_a_listing_times_out()
     {
-        HeldTime time = new();
+        HeldTimeProvider time = new();
         _net.ProgramTime = time;
         TestSite site = SiteWith("touch hangs; exec sleep 9999", RunsNow);
         Task<OutputManifest> made = site.Succeed(Orders.Single(Job("echo 1 > x")));
-        await TempFolder.Appears(_tools.Below("hangs"));
-        while (!time.RunOut())
+        await TempFolder.WaitForFileAsync(_tools.Below("hangs"));
+        while (!time.FireOne())
         {
             await Task.Yield();
         }
@@ -87,12 +87,12 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
         Assert.Equal(2, Listings());
         Assert.Contains(
             site.Seen.OfType<AgentInput.RunAdvanced>(),
-            told => told.Report.Note.Contains("is not responding: it timed out", StringComparison.Ordinal));
+            input => input.Report.Note.Contains("is not responding: it timed out", StringComparison.Ordinal));
         Assert.False(File.Exists(_tools.Below("canceled")));
     }
 
     [Fact]
-    public async Task A_job_is_not_lost_while_the_listing_cannot_be_kept_whole()
+    public async Task A_job_is_not_lost_while_the_listing_is_truncated()
     {
         const string Long = "printf '%9999s\\n' x; " + Running;
         Script(Long, Long, Long, Long, RunsNow);
@@ -104,14 +104,14 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_job_goes_on_while_the_agents_own_disk_fails()
+    public async Task A_job_continues_while_the_agents_disk_fails()
     {
         TestSite site = SiteWith(RunsNow);
         string inTheWay = Path.Combine(site.Folders.Plugins, "slurm.jobs");
         Directory.CreateDirectory(inTheWay);
         Task<ActivityOutcome> end = site.Start(Orders.Single(Job("echo 1 > x")));
         while (!end.IsCompleted && !site.Seen.OfType<AgentInput.RunAdvanced>().Any(
-            told => told.Report.Note.Contains("is not responding", StringComparison.Ordinal)))
+            input => input.Report.Note.Contains("is not responding", StringComparison.Ordinal)))
         {
             await Task.Yield();
         }
@@ -124,17 +124,17 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task A_job_that_does_not_end_in_time_is_canceled_until_it_has_ended()
     {
-        TestSite site = SiteWith(Silent, Running, "touch last; echo '7|CANCELLED|None|0|v1|n;'");
+        TestSite site = SiteWith(TimesOut, Running, "touch last; echo '7|CANCELLED|None|0|v1|n;'");
         IPilotHost slurm = (IPilotHost)site.Plugin("slurm");
 
         Assert.False(await slurm.EndPilotsAsync(["7"], TimeSpan.Zero));
-        await TempFolder.Appears(_tools.Below("last"));
+        await TempFolder.WaitForFileAsync(_tools.Below("last"));
 
         Assert.Equal(["7", "7", "7"], await File.ReadAllLinesAsync(_tools.Below("canceled")));
     }
 
     [Fact]
-    public async Task A_job_that_was_taken_although_the_answer_got_lost_is_found_by_its_name_and_not_submitted_again()
+    public async Task A_job_whose_submission_reply_was_lost_is_found_by_name_and_not_resubmitted()
     {
         TestSite site = SiteWith("sh copy; echo \"7|RUNNING|None|0|v1|$(cat name);\"", Forgotten);
         Write("sbatch", """
@@ -152,14 +152,14 @@ public sealed class ForgetfulSlurmTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_job_of_an_agent_that_was_left_out_is_not_canceled_and_not_submitted_again()
+    public async Task A_job_of_an_agent_removed_from_the_view_is_neither_canceled_nor_resubmitted()
     {
         TestSite site = SiteWith($"test ! -e go || sh copy; {Running}");
         Write("sbatch", "echo x >> submissions; for script; do :; done; cp \"$script\" copy; echo 7");
         RunOrder order = Orders.Single(Job("echo 1 > x"));
         Task<ActivityOutcome> first = site.Start(order);
         while (!site.Seen.OfType<AgentInput.RunAdvanced>().Any(
-            told => told.Report.Note.Contains("as job 7", StringComparison.Ordinal)))
+            input => input.Report.Note.Contains("as job 7", StringComparison.Ordinal)))
         {
             await Task.Yield();
         }

@@ -9,7 +9,7 @@ public sealed class HTCondorFixture : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        if (RequiresToolAttribute.WhyNot("condor_master", "condor_submit") is null)
+        if (RequiresToolAttribute.GetSkipReason("condor_master", "condor_submit") is null)
         {
             Pool = await HTCondorPool.StartAsync();
         }

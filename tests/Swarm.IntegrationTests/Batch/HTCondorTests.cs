@@ -1,7 +1,7 @@
 using Swarm.Agent.Configuration;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -33,7 +33,7 @@ public sealed class HTCondorTests(HTCondorFixture fixture) : IClassFixture<HTCon
     public void Dispose() => _folder.Dispose();
 
     [RequiresTool("condor_master", "condor_submit")]
-    public async Task A_job_gets_what_it_asked_for_and_text_stays_text()
+    public async Task A_job_gets_its_requested_resources_and_special_characters_are_not_interpreted()
     {
         const string Text = "it's \"$(Process)\" $$(Name)\nqueue 5";
         RunOrder order = Orders.Single(Job(
@@ -61,7 +61,7 @@ public sealed class HTCondorTests(HTCondorFixture fixture) : IClassFixture<HTCon
     }
 
     [RequiresTool("condor_master", "condor_submit")]
-    public async Task Each_kind_of_end_has_its_code_and_leaves_no_job_waiting()
+    public async Task Each_kind_of_failure_has_its_error_code_and_leaves_no_job_queued()
     {
         Task<ActivityOutcome.Failed>[] ends =
         [
@@ -83,7 +83,7 @@ public sealed class HTCondorTests(HTCondorFixture fixture) : IClassFixture<HTCon
         Assert.Equal("exit code 7; stderr ends:\noh", failed[0].Message);
         Assert.Contains("Parse error", failed[2].Message, StringComparison.Ordinal);
         Assert.Contains("evicted", failed[5].Message, StringComparison.Ordinal);
-        Assert.Empty(await Pool.AskAsync("condor_q", "-constraint", "member(JobStatus, {1, 5})", "-af", "JobStatus"));
+        Assert.Empty(await Pool.RunAsync("condor_q", "-constraint", "member(JobStatus, {1, 5})", "-af", "JobStatus"));
     }
 
     [RequiresTool("condor_master", "condor_submit")]
@@ -113,7 +113,7 @@ public sealed class HTCondorTests(HTCondorFixture fixture) : IClassFixture<HTCon
             "the pilot runs");
 
         Assert.True(await host.EndPilotsAsync([id], TimeSpan.FromMinutes(1)));
-        Assert.Equal("3", await Pool.AskAsync("condor_q", id, "-af", "JobStatus"));
+        Assert.Equal("3", await Pool.RunAsync("condor_q", id, "-af", "JobStatus"));
         Assert.Contains("terminated", File.ReadAllLines(log));
     }
 
@@ -125,9 +125,9 @@ public sealed class HTCondorTests(HTCondorFixture fixture) : IClassFixture<HTCon
         string[] job = ["-constraint", $"JobBatchName == \"{command}\""];
         await Pool.HoldsAsync(
             async () => end.IsCompleted || (File.Exists(started)
-                && await Pool.AskAsync(["condor_q", .. job, "-af", "JobCurrentStartExecutingDate > 0"]) == "true"),
+                && await Pool.RunAsync(["condor_q", .. job, "-af", "JobCurrentStartExecutingDate > 0"]) == "true"),
             "the job runs");
-        await Pool.AskAsync([command, .. job]);
+        await Pool.RunAsync([command, .. job]);
         return await end;
     }
 

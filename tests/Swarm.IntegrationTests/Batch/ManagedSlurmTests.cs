@@ -1,5 +1,5 @@
 using Swarm.Core.Messages;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -8,13 +8,13 @@ namespace Swarm.IntegrationTests.Batch;
 
 /// <summary>Site policies: accounts, limits, GPUs, licences and preemption.</summary>
 public sealed class ManagedSlurmTests(ManagedSlurmFixture slurm)
-    : TestOnCluster(slurm), IClassFixture<ManagedSlurmFixture>
+    : SlurmTestBase(slurm), IClassFixture<ManagedSlurmFixture>
 {
     [RequiresTool("slurmctld", "slurmd", "slurmdbd", "mariadbd", AsRoot = true)]
-    public async Task A_job_has_what_it_asked_for_and_its_account_pays()
+    public async Task A_job_gets_its_requested_resources_and_is_charged_to_its_account()
     {
         await EarlierJobsAreGoneAsync();
-        await Cluster.AskAsync(
+        await Cluster.RunAsync(
             "scontrol", "create", "reservation=beamtime", "starttime=now", "duration=60", "nodes=v1",
             $"users={Environment.UserName}");
         RunOrder order = Orders.Single(Job(
@@ -33,7 +33,7 @@ public sealed class ManagedSlurmTests(ManagedSlurmFixture slurm)
             part => Assert.Contains(part, shown, StringComparison.Ordinal));
         string id = _site.Read($"{folder}/id").Trim();
         await Cluster.HoldsAsync(
-            async () => (await Cluster.AskAsync(
+            async () => (await Cluster.RunAsync(
                 "sacct", "-n", "-P", "-X", "-j", id, "-o", "account,qos,state,alloctres"))
                 is { } paid && paid.StartsWith("lab42|one-job|COMPLETED|", StringComparison.Ordinal)
                 && paid.Contains("gres/gpu=2", StringComparison.Ordinal),
@@ -41,7 +41,7 @@ public sealed class ManagedSlurmTests(ManagedSlurmFixture slurm)
     }
 
     [RequiresTool("slurmctld", "slurmd", "slurmdbd", "mariadbd", AsRoot = true)]
-    public async Task What_the_site_does_not_allow_is_refused_with_its_reason()
+    public async Task A_request_that_the_site_forbids_is_refused_with_its_reason()
     {
         ((string Option, string Value) Option, string Says)[] orders =
         [
@@ -64,7 +64,7 @@ public sealed class ManagedSlurmTests(ManagedSlurmFixture slurm)
     }
 
     [RequiresTool("slurmctld", "slurmd", "slurmdbd", "mariadbd", AsRoot = true)]
-    public async Task Who_may_have_one_job_only_waits_with_the_next() =>
+    public async Task A_second_job_waits_under_a_submit_limit_of_one() =>
         await WaitsFor("QOSMaxSubmitJobPerUserLimit", ("qos", "one-job"));
 
     [RequiresTool("slurmctld", "slurmd", "slurmdbd", "mariadbd", AsRoot = true)]
@@ -72,7 +72,7 @@ public sealed class ManagedSlurmTests(ManagedSlurmFixture slurm)
         await WaitsFor("Licenses", ("licenses", "beam"));
 
     [RequiresTool("slurmctld", "slurmd", "slurmdbd", "mariadbd", AsRoot = true)]
-    public async Task A_job_that_more_urgent_work_drives_out_is_tried_again()
+    public async Task A_preempted_job_is_retryable()
     {
         ActivityOutcome.Failed failed = await _site.Fail(Orders.Single(Job(
             "sbatch --partition=urgent --exclusive --nodelist=$SLURMD_NODENAME --output=/dev/null --wrap=true; "
@@ -84,7 +84,7 @@ public sealed class ManagedSlurmTests(ManagedSlurmFixture slurm)
     }
 
     [RequiresTool("slurmctld", "slurmd", "slurmdbd", "mariadbd", AsRoot = true)]
-    public async Task A_job_that_the_cluster_ends_for_its_time_or_memory_is_told_as_that()
+    public async Task Time_and_memory_limit_kills_get_their_own_error_codes()
     {
         // Slurm counts walltimes in minutes, but an administrator can shorten one.
         Task<ActivityOutcome.Failed> slow = _site.Fail(Orders.Single(Job(
@@ -96,11 +96,11 @@ public sealed class ManagedSlurmTests(ManagedSlurmFixture slurm)
         }));
 
         Assert.Equal(ErrorCode.OutOfMemory, (await greedy).Code);
-        if (SlurmCluster.WatchesMemory)
+        if (SlurmCluster.EnforcesMemory)
         {
             Assert.Contains(
                 "OUT_OF_MEMORY",
-                await Cluster.AskAsync("squeue", "-h", "--states=all", "-o", "%T"),
+                await Cluster.RunAsync("squeue", "-h", "--states=all", "-o", "%T"),
                 StringComparison.Ordinal);
         }
 
@@ -108,7 +108,7 @@ public sealed class ManagedSlurmTests(ManagedSlurmFixture slurm)
     }
 
     [RequiresTool("slurmctld", "slurmd", "slurmdbd", "mariadbd", AsRoot = true)]
-    public async Task What_the_site_offers_is_named()
+    public async Task The_plugin_report_lists_the_partitions()
     {
         PluginReport report = await _site.Plugin("slurm").ReportAsync(CancellationToken.None);
 

@@ -1,6 +1,6 @@
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -31,7 +31,7 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
     public void Dispose() => _tools.Dispose();
 
     [Fact]
-    public async Task Pbs_tells_of_a_job_that_it_was_not_asked_about_before()
+    public async Task Pbs_lists_a_job_submitted_after_the_previous_listing()
     {
         IPilotHost pbs = (IPilotHost)_net.Add("alpha").Plugin("pbs");
         PilotOrder order = new(
@@ -44,7 +44,7 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Pbs_without_a_history_leaves_the_end_to_the_marks_of_the_job()
+    public async Task Pbs_without_history_reads_the_result_from_the_marker_files()
     {
         _tools.Write("no-history", "");
 
@@ -54,7 +54,7 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_job_that_failed_without_an_exit_code_did_not_end_well()
+    public async Task A_job_that_failed_without_an_exit_code_is_lost()
     {
         const string KillScript = """
             p=$PPID; until grep -q 'job0/scrip[t]' /proc/$p/cmdline; do p=$(cut -d' ' -f4 /proc/$p/stat); done
@@ -70,7 +70,7 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
     [InlineData("lsf")]
     [InlineData("pbs")]
     [InlineData("flux")]
-    public async Task Elements_are_one_submission_and_the_one_that_failed_runs_again_alone(string plugin)
+    public async Task Elements_share_one_submission_and_a_retry_runs_only_the_failed_one(string plugin)
     {
         TestSite site = _net.Add("alpha");
         string line = $"echo $SWARM_ELEMENT >> {_tools.Below("ran")}; [ $SWARM_ELEMENT.$SWARM_ATTEMPT != 3.1 ]";
@@ -88,7 +88,7 @@ public sealed class ScriptedBatchTests : IAsyncLifetime, IDisposable
     [InlineData("lsf")]
     [InlineData("pbs")]
     [InlineData("flux")]
-    public async Task Jobs_end_as_their_programs_do_and_are_asked_about_together(string plugin)
+    public async Task Jobs_report_their_programs_results_and_are_polled_together(string plugin)
     {
         // Listings block until all jobs are submitted; otherwise their count would depend on disk speed.
         _tools.Write("awaited", "10");

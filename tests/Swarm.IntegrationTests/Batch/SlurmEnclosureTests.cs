@@ -1,7 +1,7 @@
 using Swarm.Agent.Configuration;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
 
@@ -24,7 +24,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     public async Task Each_element_is_in_a_sandbox_of_its_own()
     {
         // A compute node may lack folders that the agent's host has.
-        _net.Private.Add("/no-such-folder/keys");
+        _net.HiddenPaths.Add("/no-such-folder/keys");
         TestSite site = _net.Add("alpha");
         site.Write("secret", "beam time");
 
@@ -48,7 +48,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "bwrap")]
-    public async Task What_an_agent_is_told_to_hide_is_empty_in_a_sandbox()
+    public async Task Folders_configured_as_hidden_are_empty_in_a_sandbox()
     {
         TestSite site = _net.Add("alpha", new ExecutionOptions { SandboxHides = ["/usr/share"] });
         RunOrder order = Orders.Single(Job("ls -A /usr/share > seen.txt", ("sandbox", "yes")) with
@@ -61,7 +61,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "srun", "bwrap")]
-    public async Task What_a_launcher_starts_on_each_machine_is_in_a_sandbox_there()
+    public async Task A_launcher_starts_a_sandbox_on_each_node()
     {
         TestSite site = _net.Add("alpha", new ExecutionOptions { Sandbox = SandboxUse.Always });
         RunOrder order = Orders.Single(Job(
@@ -76,7 +76,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "bwrap")]
-    public async Task An_element_cannot_write_what_the_next_one_runs_outside()
+    public async Task An_element_cannot_modify_the_scripts_that_run_outside_the_sandbox()
     {
         TestSite site = _net.Add("alpha");
         string line = $"for script in job0/commands job0/script enclosure; do {Forge($"touch {site.Root}/escaped")}; "
@@ -92,7 +92,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
-    public async Task What_a_program_leaves_in_the_place_of_a_sandboxs_words_is_not_followed()
+    public async Task A_link_or_fifo_in_place_of_the_sandbox_error_file_is_not_read()
     {
         TestSite site = _net.Add("alpha");
         string key = site.WriteOutside("key", "CannotStart the agent's key");
@@ -104,7 +104,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "bwrap")]
-    public async Task An_agent_that_comes_back_goes_on_with_a_job_in_a_sandbox()
+    public async Task A_restarted_agent_reattaches_to_a_sandboxed_job()
     {
         await using TestSite first = new(_net, "alpha");
         RunOrder order = Orders.Single(Job(
@@ -133,7 +133,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "bwrap", "/usr/bin/time")]
-    public async Task A_program_that_is_asked_to_end_has_time_to_save_its_state()
+    public async Task A_canceled_program_has_time_to_save_its_state()
     {
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 1, graceSeconds: 30);
         _net.Variables["SLURM_CONF"] = cluster.Configuration;
@@ -146,7 +146,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
         Array.ForEach(orders, order => _ = site.Start(order));
         await cluster.HoldsAsync(() => Task.FromResult(orders.All(order => Said(order) == "begun\n")), "they run");
         Array.ForEach(orders, order => site.Runner.Cancel(order.Activity, order.Attempt, "test"));
-        await site.Quiet();
+        await site.WaitUntilIdleAsync();
 
         Assert.All(orders, order => Assert.Equal("begun\nsaved\n", Said(order)));
 
@@ -158,14 +158,14 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "podman", "runc")]
-    public async Task A_job_is_in_the_container_that_it_asks_for_and_leaves_none()
+    public async Task A_job_runs_in_its_podman_container_and_leaves_none_behind()
     {
         using TempFolder folder = new();
         await JobsAreInsideAsync(folder, PrivatePodman.OptionsIn(folder));
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "apptainer")]
-    public async Task A_job_is_in_a_container_by_apptainer_too()
+    public async Task A_job_runs_in_its_Apptainer_container()
     {
         using TempFolder folder = new();
         await JobsAreInsideAsync(folder, LocalApptainer.Options);
@@ -203,13 +203,13 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
         string begun = Path.Combine(site.Folders.Run(stubborn.Activity, stubborn.Attempt), "view", "job", "begun");
         await cluster.HoldsAsync(() => Task.FromResult(File.Exists(begun)), "it runs in its container");
         site.Runner.Cancel(stubborn.Activity, stubborn.Attempt, "test");
-        await site.Quiet();
+        await site.WaitUntilIdleAsync();
         Assert.Empty(await cluster.JobsAsync());
         Assert.DoesNotContain(Directory.GetDirectories("/proc"), IsLeft);
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
-    public async Task A_machine_without_containers_is_named()
+    public async Task A_node_without_a_container_runtime_is_named()
     {
         TestSite site = _net.Add("alpha", new ExecutionOptions { Containers = ["no-such-podman"] });
         site.Write("image.tar", "an image");
@@ -220,7 +220,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "/usr/bin/time")]
-    public async Task What_a_job_used_is_known_however_it_ended()
+    public async Task Resource_usage_is_reported_for_successful_and_failed_jobs()
     {
         const long Bytes = 60 << 20;
         TestSite site = _net.Add("alpha");
@@ -247,7 +247,7 @@ public sealed class SlurmEnclosureTests(SlurmFixture slurm) : IClassFixture<Slur
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch", "podman", "runc")]
-    public async Task What_ran_in_the_containers_of_a_job_is_measured()
+    public async Task Resource_usage_inside_the_containers_of_a_job_is_measured()
     {
         const long Bytes = 200 << 20;
         using TempFolder folder = new();

@@ -12,7 +12,7 @@ public class SlurmFixture : IAsyncLifetime
     public async Task InitializeAsync()
     {
         string[] tools = [.. SlurmCluster.Tools, .. IsManaged ? SlurmAccounting.Tools : []];
-        if (RequiresToolAttribute.WhyNot(tools) is null && (!IsManaged || Environment.IsPrivilegedProcess))
+        if (RequiresToolAttribute.GetSkipReason(tools) is null && (!IsManaged || Environment.IsPrivilegedProcess))
         {
             Cluster = await SlurmCluster.StartAsync(nodes: 2, isManaged: IsManaged);
         }

@@ -1,7 +1,7 @@
 using Swarm.Agent.Configuration;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -9,7 +9,7 @@ using Xunit;
 namespace Swarm.IntegrationTests.Batch;
 
 /// <summary>Attempts as jobs of a real cluster, through an agent's runner.</summary>
-public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClassFixture<SlurmFixture>
+public sealed class SlurmTests(SlurmFixture slurm) : SlurmTestBase(slurm), IClassFixture<SlurmFixture>
 {
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
     public async Task A_job_works_in_the_attempts_folder_and_its_outputs_are_kept()
@@ -30,7 +30,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
-    public async Task How_a_job_ended_is_told_as_what_it_was()
+    public async Task Each_kind_of_job_failure_has_its_error_code_and_message()
     {
         (string Line, (string, string)[] Options, ErrorCode Code, string Says)[] ends =
         [
@@ -83,7 +83,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
         }
 
         // The job is held: its user could not write a log into the cluster's folder.
-        await Cluster.AskAsync("scontrol", "create", "partitionname=secret", "nodes=ALL", "hidden=yes");
+        await Cluster.RunAsync("scontrol", "create", "partitionname=secret", "nodes=ALL", "hidden=yes");
         try
         {
             string script = Path.Combine(Path.GetDirectoryName(Cluster.Configuration)!, "hidden.sh");
@@ -95,15 +95,15 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
                 _ => { },
                 default);
 
-            Assert.Equal("", await Cluster.AskAsync(tools.Below("squeue"), "--me", "--noheader"));
+            Assert.Equal("", await Cluster.RunAsync(tools.Below("squeue"), "--me", "--noheader"));
             Assert.Equal([new PilotJob(id, "hidden", false, "JobHeldUser")], await host.PilotsAsync("hidden", default));
             Assert.True(await host.EndPilotsAsync([id], TimeSpan.FromMinutes(1)));
             Assert.DoesNotContain(id, await Cluster.JobsAsync());
         }
         finally
         {
-            await Cluster.AskAsync("scancel", "--partition=secret");
-            await Cluster.AskAsync("scontrol", "delete", "partitionname=secret");
+            await Cluster.RunAsync("scancel", "--partition=secret");
+            await Cluster.RunAsync("scontrol", "delete", "partitionname=secret");
         }
     }
 
@@ -121,7 +121,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
-    public async Task A_job_that_takes_too_much_memory_is_told_as_that()
+    public async Task A_job_that_exceeds_its_memory_fails_with_OutOfMemory()
     {
         ActivitySpec greedy = Job("head -c 300M /dev/zero | tail -c 299M | sleep 30") with
         {
@@ -154,7 +154,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
-    public async Task A_map_is_an_array_unchanged()
+    public async Task A_map_runs_as_an_array_with_its_values_unchanged()
     {
         const string Awkward = "it's ;; esac) $HOME `x` \\";
         RunOrder order = Orders.Single(Job("", ("each", $"word\nbeam\n{Awkward}")) with
@@ -171,7 +171,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
-    public async Task A_map_that_is_retried_runs_the_failed_elements_alone()
+    public async Task A_retried_map_runs_only_the_failed_elements()
     {
         string runs = _site.WriteOutside("count/runs", "");
         string line = "echo {n} >> $RUNS; test {n} != d || test $SWARM_ATTEMPT = 2 && echo {n} > {index}";
@@ -189,7 +189,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
-    public async Task A_map_that_went_on_without_its_agent_runs_the_failed_elements_alone_too()
+    public async Task A_reattached_map_retries_only_the_failed_elements()
     {
         string runs = _site.WriteOutside("count/runs", "");
         string line = "echo {index} >> $RUNS; test {index} != 1 || "
@@ -214,7 +214,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
-    public async Task A_log_is_cut_at_its_cap_while_the_job_writes_on()
+    public async Task A_log_is_truncated_at_its_limit_while_the_job_keeps_writing()
     {
         const int Cap = 1 << 20;
         TestSite site = _net.Add("beta", new ExecutionOptions { MaxLogBytes = Cap });
@@ -234,7 +234,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
         await Cluster.HoldsAsync(async () => (await Cluster.JobsAsync()).Length == 1, "it is submitted");
 
         _site.Runner.Cancel(order.Activity, order.Attempt, "test");
-        await _site.Quiet();
+        await _site.WaitUntilIdleAsync();
 
         Assert.Empty(await Cluster.JobsAsync());
         Assert.False(Directory.Exists(_site.Folders.Run(order.Activity, order.Attempt)));
@@ -244,7 +244,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
     public async Task A_controller_that_logs_much_still_answers()
     {
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 1);
-        await cluster.AskAsync("scontrol", "setdebug", "debug5");
+        await cluster.RunAsync("scontrol", "setdebug", "debug5");
 
         // More than an unread pipe can hold.
         await cluster.HoldsAsync(
@@ -254,7 +254,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
                 return cluster.LoggedBytes > 256 * 1024;
             },
             "it logged much");
-        Assert.Equal("v1", await cluster.AskAsync("sinfo", "-h", "-o", "%N"));
+        Assert.Equal("v1", await cluster.RunAsync("sinfo", "-h", "-o", "%N"));
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
@@ -282,7 +282,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
     }
 
     [RequiresTool("slurmctld", "slurmd", "munged", "sbatch")]
-    public async Task A_job_whose_node_is_lost_is_tried_elsewhere()
+    public async Task A_job_whose_node_fails_is_retryable()
     {
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(nodes: 1);
         _net.Variables["SLURM_CONF"] = cluster.Configuration;
@@ -292,7 +292,7 @@ public sealed class SlurmTests(SlurmFixture slurm) : TestOnCluster(slurm), IClas
         // Before the program starts, Slurm itself would requeue the job for another node.
         await cluster.HoldsAsync(() => Task.FromResult(site.Has("begun")), "its program has begun");
         await cluster.HoldsAsync(
-            async () => (await cluster.AskAsync("squeue", "-h", "-o", "%T %M")).Split(' ') is ["RUNNING", not "0:00"],
+            async () => (await cluster.RunAsync("squeue", "-h", "-o", "%T %M")).Split(' ') is ["RUNNING", not "0:00"],
             "it has run for a second");
         await cluster.LoseNodeAsync("v1");
         ActivityOutcome.Failed failed = await run;

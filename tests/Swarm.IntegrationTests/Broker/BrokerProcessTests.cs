@@ -24,7 +24,7 @@ public sealed class BrokerProcessTests
     private static string Subject => $"_R_.swarm.{StateFolder.Log}.log.owner.test";
 
     [RequiresTool("nats-server", "setsid")]
-    public async Task It_starts_durable_and_everything_it_stores_carries_the_attribute()
+    public async Task It_starts_durable_and_all_its_files_are_synchronous()
     {
         await using StateFolder state = new();
         BrokerProcess broker = await state.BrokerAsync();
@@ -58,7 +58,7 @@ public sealed class BrokerProcessTests
     }
 
     [RequiresTool("nats-server", "setsid")]
-    public async Task Many_who_come_at_once_are_let_in_by_telling_it_twice()
+    public async Task Concurrent_admissions_need_at_most_two_reloads()
     {
         await using StateFolder state = new();
         BrokerProcess broker = await state.BrokerAsync();
@@ -82,12 +82,12 @@ public sealed class BrokerProcessTests
             await using NatsConnection connection = await ConnectAsync(await state.AccessAsync(broker, name), name);
         }
 
-        string said = await File.ReadAllTextAsync(new BrokerFiles(state.Path).LogFile, None);
-        Assert.InRange(said.Split("Reloaded server configuration").Length - 1, 1, 2);
+        string log = await File.ReadAllTextAsync(new BrokerFiles(state.Path).LogFile, None);
+        Assert.InRange(log.Split("Reloaded server configuration").Length - 1, 1, 2);
     }
 
     [RequiresTool("nats-server", "setsid")]
-    public async Task What_it_makes_after_a_restart_when_a_block_is_full_and_when_limits_change_carries_the_attribute()
+    public async Task Files_created_after_a_restart_a_full_block_or_a_limit_change_are_synchronous()
     {
         await using StateFolder state = new();
         BrokerProcess broker = await state.BrokerAsync();
@@ -119,7 +119,7 @@ public sealed class BrokerProcessTests
     }
 
     [RequiresTool("nats-server", "setsid")]
-    public async Task A_busy_server_that_does_not_say_who_uses_it_is_not_taken_from_them()
+    public async Task An_unresponsive_server_with_unknown_clients_is_not_stopped()
     {
         await using StateFolder state = new();
         BrokerProcess broker = await state.BrokerAsync();
@@ -134,7 +134,7 @@ public sealed class BrokerProcessTests
     }
 
     [Fact]
-    public async Task A_server_that_does_not_say_its_version_is_named_and_not_waited_for()
+    public async Task A_hanging_version_check_times_out()
     {
         await using StateFolder state = new();
         string mute = Path.Combine(state.Path, "nats-server");
@@ -153,15 +153,15 @@ public sealed class BrokerProcessTests
     {
         string real = RequiresToolAttribute.Find("nats-server")!;
         await using StateFolder state = new();
-        string boaster = Path.Combine(state.Path, "nats-server");
+        string wrapper = Path.Combine(state.Path, "nats-server");
         await File.WriteAllTextAsync(
-            boaster,
+            wrapper,
             $"#!/bin/sh\n[ \"$1\" = --version ] && echo 'nats-server: v2.10.27' && exit\n"
             + $"sed -i /sync_interval/d \"$2\"\nexec {real} -c \"$2\"\n",
             None);
-        File.SetUnixFileMode(boaster, OwnerOnly | UnixFileMode.UserExecute);
+        File.SetUnixFileMode(wrapper, OwnerOnly | UnixFileMode.UserExecute);
 
-        BrokerProcess broker = await state.BrokerAsync(new BrokerOptions { Executable = boaster });
+        BrokerProcess broker = await state.BrokerAsync(new BrokerOptions { Executable = wrapper });
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => broker.StartAsync(None));
         string told = await File.ReadAllTextAsync(Path.Combine(state.Path, "broker", "nats.conf"), None);
 
@@ -190,7 +190,7 @@ public sealed class BrokerProcessTests
     }
 
     [RequiresTool("nats-server", "setsid")]
-    public async Task It_survives_its_agent_and_the_next_one_takes_it_over()
+    public async Task It_survives_its_agent_and_is_adopted_by_the_next()
     {
         await using StateFolder state = new();
         BrokerProcess first = await state.BrokerAsync();
@@ -207,7 +207,7 @@ public sealed class BrokerProcessTests
     }
 
     [RequiresTool("nats-server", "setsid")]
-    public async Task One_that_cannot_take_a_new_setting_while_it_runs_is_replaced_and_keeps_what_it_stored()
+    public async Task A_setting_that_cannot_be_reloaded_restarts_the_server_and_keeps_its_data()
     {
         await using StateFolder state = new();
         BrokerProcess first = await state.BrokerAsync();
@@ -227,7 +227,7 @@ public sealed class BrokerProcessTests
     }
 
     [RequiresTool("nats-server", "setsid")]
-    public async Task It_lies_in_a_session_of_its_own()
+    public async Task It_runs_in_its_own_session()
     {
         await using StateFolder state = new();
         BrokerProcess broker = await state.BrokerAsync();
@@ -240,7 +240,7 @@ public sealed class BrokerProcessTests
     }
 
     [RequiresTool("nats-server", "setsid")]
-    public async Task Killed_it_is_back_on_its_port_within_a_second_with_what_it_stored()
+    public async Task A_killed_server_restarts_on_its_port_with_its_data()
     {
         await using StateFolder state = new();
         BrokerProcess broker = await state.BrokerAsync();
@@ -264,7 +264,7 @@ public sealed class BrokerProcessTests
     }
 
     [RequiresTool("nats-server", "setsid")]
-    public async Task Frozen_it_is_replaced()
+    public async Task A_frozen_server_is_replaced()
     {
         await using StateFolder state = new();
         BrokerProcess broker = await state.BrokerAsync();
@@ -306,7 +306,7 @@ public sealed class BrokerProcessTests
     }
 
     [RequiresTool("nats-server", "setsid")]
-    public async Task On_a_file_system_in_memory_it_refuses_unless_loss_is_accepted()
+    public async Task It_refuses_tmpfs_unless_data_loss_is_accepted()
     {
         Assert.True(Directory.Exists("/dev/shm"));
         await using StateFolder state = new("/dev/shm");
@@ -336,15 +336,15 @@ public sealed class BrokerProcessTests
     }
 
     [RequiresTool("nats-server", "setsid")]
-    public async Task A_port_that_somebody_took_is_named()
+    public async Task A_port_in_use_is_named()
     {
         await using StateFolder state = new();
         BrokerProcess first = await state.BrokerAsync();
         await first.StartAsync(None);
         await first.StopAsync(evenIfUsed: true, None);
         string port = await File.ReadAllTextAsync(Path.Combine(state.Path, "broker", "port"), None);
-        using TcpListener thief = new(IPAddress.Loopback, int.Parse(port));
-        thief.Start();
+        using TcpListener occupant = new(IPAddress.Loopback, int.Parse(port));
+        occupant.Start();
 
         BrokerProcess broker = await state.BrokerAsync();
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => broker.StartAsync(None));
@@ -367,7 +367,7 @@ public sealed class BrokerProcessTests
 
     // Otherwise the owner would be locked out when its original certificate expires.
     [RequiresTool("nats-server", "setsid")]
-    public async Task Its_owner_stays_in_by_a_renewed_certificate()
+    public async Task Its_owner_keeps_access_after_a_certificate_renewal()
     {
         await using StateFolder state = new();
         AgentIdentity owner = await state.IdentityAsync(StateFolder.Owner.Text);

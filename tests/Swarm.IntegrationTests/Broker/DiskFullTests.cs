@@ -4,7 +4,7 @@ using Swarm.Agent.EventLog;
 using Swarm.Agent.EventLog.Broker;
 using Swarm.Agent.EventLog.Connection;
 using Swarm.Core.Messages;
-using Swarm.IntegrationTests.Pool;
+using Swarm.IntegrationTests.EventLog;
 using Swarm.Model;
 using Xunit;
 
@@ -20,7 +20,7 @@ public sealed class DiskFullTests
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
     [SkippableFact]
-    public async Task Before_the_disk_is_full_the_pool_refuses_and_takes_entries_again_when_space_returns()
+    public async Task The_log_refuses_entries_on_a_nearly_full_disk_and_resumes_when_space_is_freed()
     {
         await using LoopDisk disk = await NewDiskAsync();
         await using StateFolder state = new(disk.Path);
@@ -34,19 +34,19 @@ public sealed class DiskFullTests
 
         string filler = Fill(disk, leaveMiB: 4);
         AppendOutcome refused = await AppendUntilAsync(pool, outcome => outcome is AppendOutcome.Refused);
-        AppendOutcome campaign = await pool.SubmitAsync(PoolEntries.Campaign("large", 4_000), None);
+        AppendOutcome campaign = await pool.SubmitAsync(TestEntries.Campaign("large", 4_000), None);
         File.Delete(filler);
         AppendOutcome again = await AppendUntilAsync(pool, outcome => outcome is AppendOutcome.Stored);
 
-        SaysFull(refused);
-        SaysFull(campaign);
+        AssertFull(refused);
+        AssertFull(campaign);
         Assert.IsType<AppendOutcome.Stored>(again);
         Assert.Superset(new HashSet<ulong> { 1, 2, 3, 4, 5 }, await KeptAsync(pool));
         Assert.Equal(0, broker.Restarts);
     }
 
     [SkippableFact]
-    public async Task An_agent_that_does_not_run_the_broker_is_refused_as_clearly_and_goes_on_by_itself()
+    public async Task An_agent_that_does_not_run_the_broker_gets_the_same_refusal_and_recovers()
     {
         await using LoopDisk disk = await NewDiskAsync();
         await using StateFolder state = new(disk.Path);
@@ -57,22 +57,22 @@ public sealed class DiskFullTests
 
         string filler = Fill(disk, leaveMiB: 4);
         AppendOutcome refused = await AppendUntilAsync(guest, outcome => outcome is AppendOutcome.Refused);
-        AppendOutcome campaign = await guest.SubmitAsync(PoolEntries.Campaign("small", 1), None);
+        AppendOutcome campaign = await guest.SubmitAsync(TestEntries.Campaign("small", 1), None);
         SwarmException upload = await Assert.ThrowsAsync<SwarmException>(
             async () => await guest.PutAsync(Digest.Of(content), new MemoryStream(content), None));
         File.Delete(filler);
         AppendOutcome again = await AppendUntilAsync(guest, outcome => outcome is AppendOutcome.Stored);
         await guest.PutAsync(Digest.Of(content), new MemoryStream(content), None);
 
-        SaysFull(refused);
-        SaysFull(campaign);
+        AssertFull(refused);
+        AssertFull(campaign);
         Assert.Equal(ErrorCode.PoolFull, upload.Code);
         Assert.Matches("once space is freed|free space on the broker's disk", upload.Message);
         Assert.IsType<AppendOutcome.Stored>(again);
     }
 
     [SkippableFact]
-    public async Task A_server_that_holds_as_much_as_it_may_refuses_everybody()
+    public async Task A_server_at_its_store_limit_refuses_all_agents()
     {
         Skip.If(RequiresToolAttribute.Find("nats-server") is null, "nats-server is not installed");
         await using StateFolder state = new();
@@ -89,12 +89,12 @@ public sealed class DiskFullTests
         }
         while (refused is AppendOutcome.Stored && next < 100);
 
-        SaysFull(refused);
-        SaysFull(await AppendAsync(owner, 1_000));
+        AssertFull(refused);
+        AssertFull(await AppendAsync(owner, 1_000));
     }
 
     [SkippableFact]
-    public async Task A_disk_full_to_the_last_byte_hangs_the_server_and_a_new_process_of_it_goes_on()
+    public async Task A_server_that_hangs_on_a_full_disk_is_restarted_without_loss()
     {
         await using LoopDisk disk = await NewDiskAsync();
         await using StateFolder state = new(disk.Path);
@@ -121,11 +121,11 @@ public sealed class DiskFullTests
 
     private static async Task<LoopDisk> NewDiskAsync()
     {
-        Skip.If(LoopDisk.WhyNot() is not null, LoopDisk.WhyNot());
+        Skip.If(LoopDisk.GetSkipReason() is not null, LoopDisk.GetSkipReason());
         return await LoopDisk.CreateAsync(sizeMiB: 64);
     }
 
-    private static void SaysFull(AppendOutcome outcome)
+    private static void AssertFull(AppendOutcome outcome)
     {
         AppendOutcome.Refused refused = Assert.IsType<AppendOutcome.Refused>(outcome);
         Assert.Equal(ErrorCode.PoolFull, refused.Code);
@@ -167,7 +167,7 @@ public sealed class DiskFullTests
         long begun = TimeProvider.System.GetTimestamp();
         for (ulong number = 1_000_000; true; number++)
         {
-            AppendOutcome outcome = await pool.AppendAsync(PoolEntries.Numbered(number), None);
+            AppendOutcome outcome = await pool.AppendAsync(TestEntries.Numbered(number), None);
             if (enough(outcome) || TimeProvider.System.GetElapsedTime(begun) > Limit)
             {
                 return outcome;

@@ -6,7 +6,7 @@ using Swarm.Agent.EventLog.Broker;
 using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
-using Swarm.IntegrationTests.Pool;
+using Swarm.IntegrationTests.EventLog;
 using Swarm.IntegrationTests.Support;
 using Swarm.Model;
 using Xunit;
@@ -22,9 +22,9 @@ public sealed class PowerCutTests
     private static readonly CancellationToken None = CancellationToken.None;
 
     [SkippableFact]
-    public async Task Nothing_that_our_broker_acknowledged_is_lost()
+    public async Task No_acknowledged_entry_is_lost()
     {
-        Skip.If(LoopDisk.WhyNot() is not null, LoopDisk.WhyNot());
+        Skip.If(LoopDisk.GetSkipReason() is not null, LoopDisk.GetSkipReason());
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 200);
         await using StateFolder state = new(disk.Path);
         List<ulong> acknowledged = [];
@@ -46,7 +46,7 @@ public sealed class PowerCutTests
     [SkippableFact]
     public async Task Nothing_is_lost_while_the_limits_of_its_streams_change()
     {
-        Skip.If(LoopDisk.WhyNot() is not null, LoopDisk.WhyNot());
+        Skip.If(LoopDisk.GetSkipReason() is not null, LoopDisk.GetSkipReason());
         Skip.If(RequiresToolAttribute.Find("nats-server") is null, "nats-server is not installed");
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 200);
         await using StateFolder state = new(disk.Path);
@@ -64,9 +64,9 @@ public sealed class PowerCutTests
     }
 
     [SkippableFact]
-    public async Task The_harness_sees_loss_where_the_attribute_is_taken_away()
+    public async Task The_harness_detects_loss_without_the_synchronous_attribute()
     {
-        Skip.If(LoopDisk.WhyNot() is not null, LoopDisk.WhyNot());
+        Skip.If(LoopDisk.GetSkipReason() is not null, LoopDisk.GetSkipReason());
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 200);
         await using StateFolder state = new(disk.Path);
         await using (BrokerProcess probe = await state.BrokerAsync())
@@ -87,9 +87,9 @@ public sealed class PowerCutTests
 
     // A sandbox started by another test holds a copy of all mounts while it runs.
     [SkippableFact]
-    public async Task The_harness_brings_a_disk_back_that_a_sandbox_still_holds()
+    public async Task The_harness_remounts_a_disk_that_a_sandbox_still_holds()
     {
-        Skip.If(LoopDisk.WhyNot() is not null, LoopDisk.WhyNot());
+        Skip.If(LoopDisk.GetSkipReason() is not null, LoopDisk.GetSkipReason());
         await using LoopDisk disk = await LoopDisk.CreateAsync(sizeMiB: 16);
         string file = Path.Combine(disk.Path, "kept");
         await File.WriteAllTextAsync(file, "synced");
@@ -99,7 +99,7 @@ public sealed class PowerCutTests
         await Until.HoldsAsync(() => sandbox.Output.Count > 0, TimeSpan.FromSeconds(30), "the sandbox is made");
 
         disk.CutPower();
-        await disk.ComeBackAsync();
+        await disk.RestorePowerAsync();
 
         Assert.Equal("synced", await File.ReadAllTextAsync(file));
     }
@@ -131,7 +131,7 @@ public sealed class PowerCutTests
         Assert.Equal(0, Libc.Kill(pid, Libc.SignalKill));
         acknowledged.AddRange(await last);
         await Until.HoldsAsync(() => !Until.IsAlive(pid), TimeSpan.FromSeconds(10), "the broker is gone");
-        await disk.ComeBackAsync();
+        await disk.RestorePowerAsync();
         return acknowledged;
     }
 
@@ -149,7 +149,7 @@ public sealed class PowerCutTests
         await streams.SetWritableAsync(true, None);
         foreach (ulong number in Enumerable.Range(0, 100).Select(i => first + (ulong)i))
         {
-            Assert.IsType<AppendOutcome.Stored>(await pool.AppendAsync(PoolEntries.Numbered(number), None));
+            Assert.IsType<AppendOutcome.Stored>(await pool.AppendAsync(TestEntries.Numbered(number), None));
         }
 
         using CancellationTokenSource stop = new();
@@ -163,7 +163,7 @@ public sealed class PowerCutTests
         Assert.Equal(0, Libc.Kill(pid, Libc.SignalKill));
         await changing;
         await Until.HoldsAsync(() => !Until.IsAlive(pid), TimeSpan.FromSeconds(10), "the broker is gone");
-        await disk.ComeBackAsync();
+        await disk.RestorePowerAsync();
     }
 
     // Ends with the log writable, read-only, or in the middle of an update.
@@ -186,7 +186,7 @@ public sealed class PowerCutTests
         IEnumerable<ulong> numbers = Enumerable.Range(0, 32).Select(i => first + (ulong)i);
         List<ulong> acknowledged = [];
         foreach ((ulong number, Task<AppendOutcome> append) in numbers
-            .Select(number => (number, pool.AppendAsync(PoolEntries.Numbered(number), None).AsTask())).ToArray())
+            .Select(number => (number, pool.AppendAsync(TestEntries.Numbered(number), None).AsTask())).ToArray())
         {
             if (await append is AppendOutcome.Stored)
             {
@@ -213,7 +213,7 @@ public sealed class PowerCutTests
                     break;
                 }
 
-                kept.Add(PoolEntries.NumberOf(input));
+                kept.Add(TestEntries.NumberOf(input));
             }
         }
         catch (SwarmException e) when (e.Code == ErrorCode.BrokerRefused)

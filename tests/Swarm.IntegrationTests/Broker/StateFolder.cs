@@ -5,7 +5,7 @@ using Swarm.Agent.EventLog.Broker;
 using Swarm.Agent.EventLog.Connection;
 using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Security.Tls;
-using Swarm.IntegrationTests.Identity;
+using Swarm.IntegrationTests.Security;
 using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Broker;
@@ -15,7 +15,7 @@ public sealed class StateFolder : IAsyncDisposable
 {
     private readonly List<BrokerProcess> _brokers = [];
     private readonly Dictionary<string, AgentIdentity> _identities = [];
-    private readonly TestAuthority _swarm = new();
+    private readonly TestAuthority _authority = new();
     private readonly string _owner;
 
     public StateFolder(string? under = null, string owner = "owner")
@@ -33,19 +33,19 @@ public sealed class StateFolder : IAsyncDisposable
     /// <summary>The log's short name in subjects, for which the broker gives permissions.</summary>
     public static string Log => "s1";
 
-    internal TestAuthority Swarm => _swarm;
+    internal TestAuthority Swarm => _authority;
 
     internal async Task<BrokerProcess> BrokerAsync(BrokerOptions? options = null)
     {
-        BrokerEndpoint door = new(await IdentityAsync(_owner), IPAddress.Loopback, "127.0.0.1", Log);
+        BrokerEndpoint endpoint = new(await IdentityAsync(_owner), IPAddress.Loopback, "127.0.0.1", Log);
         BrokerProcess broker = new(
-            options ?? new BrokerOptions(), Path, door, NullLogger<BrokerProcess>.Instance, TimeProvider.System);
+            options ?? new BrokerOptions(), Path, endpoint, NullLogger<BrokerProcess>.Instance, TimeProvider.System);
         _brokers.Add(broker);
         return broker;
     }
 
     /// <summary>Authorizes an agent at a broker and returns its connection settings.</summary>
-    internal async Task<BrokerAccess> LetInAsync(BrokerProcess broker, string agent)
+    internal async Task<BrokerAccess> AdmitAsync(BrokerProcess broker, string agent)
     {
         AgentIdentity identity = await IdentityAsync(agent);
         await broker.AdmitAsync(identity.Verdict, CancellationToken.None);
@@ -67,7 +67,7 @@ public sealed class StateFolder : IAsyncDisposable
     {
         if (!_identities.TryGetValue(agent, out AgentIdentity? identity))
         {
-            identity = await _swarm.EnrolAsync(agent);
+            identity = await _authority.EnrolAsync(agent);
             _identities[agent] = identity;
         }
 
@@ -83,7 +83,7 @@ public sealed class StateFolder : IAsyncDisposable
         }
 
         await EndLeftoverAsync();
-        _swarm.Dispose();
+        _authority.Dispose();
         Directory.Delete(Path, recursive: true);
     }
 

@@ -7,7 +7,7 @@ namespace Swarm.IntegrationTests.Broker;
 internal static class Until
 {
     private const int SigStop = 19;
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Returns once a condition holds.</summary>
     /// <exception cref="TimeoutException">The timeout expired.</exception>
@@ -17,7 +17,7 @@ internal static class Until
     /// <summary>Returns once an asynchronous condition holds.</summary>
     public static async Task HoldsAsync(Func<Task<bool>> condition, TimeSpan limit, string what)
     {
-        using PeriodicTimer timer = new(Look);
+        using PeriodicTimer timer = new(PollInterval);
         long begun = TimeProvider.System.GetTimestamp();
         while (!await condition())
         {

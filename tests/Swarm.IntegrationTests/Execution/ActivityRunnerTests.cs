@@ -3,7 +3,7 @@ using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Execution.PluginCalls;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -27,7 +27,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     public async Task DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
-    public async Task Outputs_are_seen_only_when_the_log_accepted_the_result()
+    public async Task Outputs_are_published_only_after_the_log_accepts_the_result()
     {
         RunOrder order = Orders.Single(Orders.Sh(
             "make",
@@ -43,7 +43,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         Assert.Equal(["d/x", "y", "z.txt"], done.Outputs.Files!.Select(file => file.Path));
 
         _site.Runner.Publish(order.Activity, order.Attempt);
-        await _site.Quiet();
+        await _site.WaitUntilIdleAsync();
 
         Assert.Equal("1\n", _site.Read($"{campaign}/make/d/x"));
         Assert.Equal("2\n", _site.Read($"{campaign}/deep/y"));
@@ -59,14 +59,14 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         Assert.IsType<ActivityOutcome.Succeeded>(await _site.Start(order));
 
         _site.Runner.Discard(order.Activity, order.Attempt);
-        await _site.Quiet();
+        await _site.WaitUntilIdleAsync();
 
         Assert.False(_site.Has($"campaigns/{order.Activity.Campaign}"));
         Assert.False(Directory.Exists(_site.Folders.Run(order.Activity, order.Attempt)));
     }
 
     [Fact]
-    public async Task What_is_published_a_second_time_replaces_the_first_and_the_same_is_left_alone()
+    public async Task Publishing_replaces_a_changed_file_and_keeps_an_identical_one()
     {
         await _site.Succeed(Orders.Single(Writing("first")));
         ulong first = FileCalls.Stat(Path.Combine(_site.Root, "shelf/x"), false)!.Value.Inode;
@@ -102,7 +102,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Programs_see_their_folders_their_names_and_little_else()
+    public async Task A_program_gets_its_folders_and_a_minimal_environment()
     {
         RunOrder order = Orders.Single(Orders.Sh("make it", "env > e; pwd > p", "e", "p") with
         {
@@ -128,7 +128,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_log_of_a_run_stays_when_its_folder_goes()
+    public async Task The_log_of_a_run_outlives_its_workspace()
     {
         RunOrder order = Orders.Single(Orders.Sh("talk", "echo said; echo cried >&2"));
         await _site.Succeed(order);
@@ -145,7 +145,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     [InlineData("exit 3", ErrorCode.ExitCode, "exit code 3")]
     [InlineData("printf '\\033[31mred\\n' >&2; exit 1", ErrorCode.ExitCode, "exit code 1; stderr ends:\n\\x1b[31mred")]
     [InlineData("kill -9 $$", ErrorCode.Signal, "ended by signal 9 (SIGKILL)")]
-    public async Task A_failed_program_is_told_in_one_line(string line, ErrorCode code, string message)
+    public async Task A_failure_reports_the_exit_status_and_the_tail_of_the_output(string line, ErrorCode code, string message)
     {
         ActivityOutcome.Failed failed = await _site.Fail(Orders.Single(Orders.Sh("fail", line)));
 
@@ -154,7 +154,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_very_talkative_failure_is_cut_to_two_kibibytes()
+    public async Task A_long_failure_message_is_truncated_to_two_kibibytes()
     {
         ActivityOutcome.Failed failed = await _site.Fail(
             Orders.Single(Orders.Sh("fail", "head -c 100000 /dev/zero | tr '\\0' x >&2; exit 1")));
@@ -174,7 +174,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     [Theory]
     [InlineData("noop")]
     [InlineData("hanging")]
-    public async Task A_time_limit_ends_what_is_no_program_too(string plugin)
+    public async Task A_time_limit_also_ends_in_process_plugins(string plugin)
     {
         ActivityOutcome.Failed failed = await _site.Fail(Orders.Single(new ActivitySpec
         {
@@ -189,7 +189,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Two_results_for_one_new_folder_are_both_seen()
+    public async Task Concurrent_results_for_one_new_folder_are_all_published()
     {
         RunOrder[] orders =
         [
@@ -200,7 +200,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
             await Task.WhenAll(orders.Select(_site.Start)),
             outcome => Assert.IsType<ActivityOutcome.Succeeded>(outcome));
         Array.ForEach(orders, order => _site.Runner.Publish(order.Activity, order.Attempt));
-        await _site.Quiet();
+        await _site.WaitUntilIdleAsync();
 
         Assert.Equal(
             ["0", "1", "2", "3", "4", "5"],
@@ -247,7 +247,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     [Theory]
     [InlineData(4, 40)]
     [InlineData(5, 1)]
-    public async Task An_output_whose_path_nobody_would_take_is_refused(int folders, int lastName)
+    public async Task An_output_with_an_overlong_path_is_refused(int folders, int lastName)
     {
         // The first path is too long only at its destination, the second by itself.
         string path = string.Join('/', Enumerable.Repeat(new string('n', 240), folders));
@@ -271,7 +271,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Links_that_stay_inside_become_what_they_lead_to()
+    public async Task Links_inside_the_workspace_are_replaced_by_their_targets()
     {
         OutputManifest made = await _site.Succeed(Orders.Single(Orders.Sh(
             "make",
@@ -323,7 +323,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_shell_line_goes_whole_to_the_shell_that_was_asked_for()
+    public async Task A_command_line_is_passed_whole_to_the_requested_shell()
     {
         RunOrder order = Orders.Single(new ActivitySpec
         {
@@ -398,7 +398,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_canceled_run_ends_without_an_answer_and_leaves_nothing()
+    public async Task A_canceled_run_reports_no_result_and_leaves_no_workspace()
     {
         RunOrder order = Orders.Single(Orders.Sh("slow", "echo begun; sleep 300"));
         Task<ActivityOutcome> end = _site.Start(order);
@@ -408,7 +408,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
         }
 
         _site.Runner.Cancel(order.Activity, order.Attempt, "no longer wanted");
-        await _site.Quiet();
+        await _site.WaitUntilIdleAsync();
 
         Assert.False(end.IsCompleted);
         Assert.DoesNotContain(_site.Seen, input => input is AgentInput.RunEnded);
@@ -416,7 +416,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_stopped_agent_hands_its_runs_back_and_leaves_no_program()
+    public async Task A_stopped_agent_releases_its_runs_and_leaves_no_process()
     {
         RunOrder order = Orders.Single(Orders.Sh("slow", "echo $$; exec sleep 300"));
         Task<ActivityOutcome> end = _site.Start(order);
@@ -446,7 +446,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     [Theory]
     [InlineData("nothing", "has no plugin 'nothing'")]
     [InlineData("shell", "it names no program")]
-    public async Task What_no_plugin_takes_is_refused(string plugin, string why)
+    public async Task An_activity_that_no_plugin_accepts_is_refused(string plugin, string why)
     {
         ActivityOutcome.Failed failed =
             await _site.Fail(Orders.Single(new ActivitySpec { Name = "odd", Plugin = plugin }));
@@ -456,7 +456,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_activity_of_our_own_process_costs_no_folder()
+    public async Task An_in_process_activity_creates_no_folder()
     {
         RunOrder order = Orders.Single(new ActivitySpec { Name = "nothing", Plugin = "noop" });
         await _site.Succeed(order);
@@ -498,7 +498,7 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_folder_that_its_program_closed_is_removed_all_the_same()
+    public async Task A_workspace_with_unreadable_folders_is_removed()
     {
         RunOrder order =
             Orders.Single(Orders.Sh("lock", "mkdir -p a/b; echo 1 > a/b/c; chmod 0 a/b a; echo 1 > x", "x"));

@@ -1,10 +1,10 @@
 using Swarm.Agent.Configuration;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Batch;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
-using static Swarm.IntegrationTests.Fabric.Orders;
+using static Swarm.IntegrationTests.Staging.Orders;
 
 namespace Swarm.IntegrationTests.Execution;
 
@@ -86,7 +86,7 @@ public sealed class ContainerRuntimeTests : IAsyncLifetime, IDisposable
     [InlineData("podman", "/dev/kfd", 1, "--init", "/dev/kfd /dev/dri")]
     public async Task A_job_gets_the_GPUs_of_its_node(string runtime, string files, int gpus, string own, string passed)
     {
-        Skip.If(RequiresToolAttribute.WhyNot("bwrap") is not null, RequiresToolAttribute.WhyNot("bwrap"));
+        Skip.If(RequiresToolAttribute.GetSkipReason("bwrap") is not null, RequiresToolAttribute.GetSkipReason("bwrap"));
         string devices = string.Join(' ', files.Split(' ').Select(file => $"--ro-bind /dev/null {file}"));
         OnNode($"bwrap --bind / / --dev /dev --tmpfs /run {devices}");
         string record = _folder.Below("arguments");

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using Swarm.Agent.Configuration;
 using Swarm.Core.Messages;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -20,29 +20,29 @@ public sealed class EnclosureTests : IAsyncLifetime
     public async Task DisposeAsync() => await _net.DisposeAsync();
 
     [RequiresTool("bwrap")]
-    public async Task A_sandbox_shows_the_system_and_lets_nobody_write_but_in_the_attempt()
+    public async Task A_sandbox_shows_the_system_read_only_and_allows_writes_only_in_the_workspace()
     {
         TestSite site = _net.Add("alpha");
         site.Write("secret", "beam time");
         string line = $"""
             cat {site.Root}/secret 2>&1; ls -A "$HOME"; touch /usr/x 2>&1; echo 1 > /tmp/x && echo 2 > x
             """;
-        RunOrder order = Orders.Single(Asking(CommonOptions.Sandbox, "yes", line));
+        RunOrder order = Orders.Single(SpecWith(CommonOptions.Sandbox, "yes", line));
         await site.Succeed(order);
-        string said = await File.ReadAllTextAsync(site.Folders.OutputLog(order.Activity, order.Attempt));
+        string output = await File.ReadAllTextAsync(site.Folders.OutputLog(order.Activity, order.Attempt));
 
         Assert.Equal("2\n", site.Read($"campaigns/{order.Activity.Campaign}/make/x"));
-        Assert.DoesNotContain("beam time", said, StringComparison.Ordinal);
-        Assert.Contains("Read-only file system", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("beam time", output, StringComparison.Ordinal);
+        Assert.Contains("Read-only file system", output, StringComparison.Ordinal);
     }
 
     // After a restart the agent cancels jobs and publishes files according to these records, so a program that could
     // write them would control the agent.
     [RequiresTool("bwrap")]
-    public async Task A_program_in_a_sandbox_cannot_write_the_agents_notes()
+    public async Task A_sandboxed_program_cannot_write_the_agents_records()
     {
         TestSite site = _net.Add("alpha");
-        RunOrder order = Orders.Single(Asking(
+        RunOrder order = Orders.Single(SpecWith(
             CommonOptions.Sandbox, "yes", $"echo kept > x; {Forge} && echo forged > x; true"));
         await site.Succeed(order);
 
@@ -54,7 +54,7 @@ public sealed class EnclosureTests : IAsyncLifetime
     {
         TestSite site = _net.Add("alpha", new ExecutionOptions { KillGrace = TimeSpan.FromSeconds(60) });
         const string Saving = "trap 'sleep 0.3; echo saved; exit' TERM; echo ready; while :; do sleep 1; done";
-        RunOrder order = Orders.Single(Asking(CommonOptions.Sandbox, "yes", Saving));
+        RunOrder order = Orders.Single(SpecWith(CommonOptions.Sandbox, "yes", Saving));
         Task<ActivityOutcome> end = site.Start(order);
         string log = site.Folders.OutputLog(order.Activity, order.Attempt);
         while (!File.Exists(log))
@@ -63,7 +63,7 @@ public sealed class EnclosureTests : IAsyncLifetime
         }
 
         site.Runner.Cancel(order.Activity, order.Attempt, "no longer wanted");
-        await site.Quiet();
+        await site.WaitUntilIdleAsync();
 
         Assert.False(end.IsCompleted);
         Assert.Equal("ready\nsaved\n", await File.ReadAllTextAsync(log));
@@ -78,7 +78,7 @@ public sealed class EnclosureTests : IAsyncLifetime
         try
         {
             TestSite site = _net.Add("alpha");
-            RunOrder order = Orders.Single(Asking(CommonOptions.Sandbox, "yes", $"cat {key} > x || echo none > x") with
+            RunOrder order = Orders.Single(SpecWith(CommonOptions.Sandbox, "yes", $"cat {key} > x || echo none > x") with
             {
                 Environment = new Dictionary<string, string> { ["HOME"] = "/nowhere" },
             });
@@ -94,18 +94,18 @@ public sealed class EnclosureTests : IAsyncLifetime
 
     // The agent's socket and the sockets of the user's session would each allow an escape.
     [RequiresTool("bwrap", "python3")]
-    public async Task A_sandbox_leaves_nobody_to_talk_to()
+    public async Task A_sandbox_hides_unix_sockets()
     {
         string path = Path.Combine("/var/tmp", $"swarm-test-{Guid.NewGuid():n}");
         using Socket agent = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         agent.Bind(new UnixDomainSocketEndPoint(path));
         agent.Listen();
-        _net.Private.Add(path);
+        _net.HiddenPaths.Add(path);
         try
         {
             TestSite site = _net.Add("alpha");
             string call = $"import socket; socket.socket(socket.AF_UNIX).connect('{path}')";
-            RunOrder order = Orders.Single(Asking(
+            RunOrder order = Orders.Single(SpecWith(
                 CommonOptions.Sandbox, "yes", $"(python3 -c \"{call}\" && echo open || echo shut; ls -A /run) > x"));
             await site.Succeed(order);
 
@@ -118,12 +118,12 @@ public sealed class EnclosureTests : IAsyncLifetime
     }
 
     [RequiresTool("bwrap")]
-    public async Task What_an_activity_says_of_its_environment_counts_inside_of_the_sandbox_alone()
+    public async Task An_activitys_environment_applies_only_inside_the_sandbox()
     {
         TestSite site = _net.Add("alpha");
         string outside = Directory.CreateDirectory(Path.Combine(site.Root, "outside")).FullName;
         site.Write("bin/bwrap", $"#!/bin/sh\ntouch {outside}/ran\n", executable: true);
-        RunOrder order = Orders.Single(Asking(CommonOptions.Sandbox, "yes", "echo $LD_DEBUG $PATH > x") with
+        RunOrder order = Orders.Single(SpecWith(CommonOptions.Sandbox, "yes", "echo $LD_DEBUG $PATH > x") with
         {
             Environment = new Dictionary<string, string>
             {
@@ -140,11 +140,11 @@ public sealed class EnclosureTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_agent_without_sandboxes_refuses_who_asks_for_one()
+    public async Task An_agent_without_sandboxes_refuses_an_activity_that_requests_one()
     {
         TestSite site = _net.Add("alpha", new ExecutionOptions { Sandbox = SandboxUse.Never });
         ActivityOutcome.Failed failed = await site.Fail(
-            Orders.Single(Asking(CommonOptions.Sandbox, "yes", "echo > x")));
+            Orders.Single(SpecWith(CommonOptions.Sandbox, "yes", "echo > x")));
 
         Assert.Equal(ErrorCode.CannotStart, failed.Code);
         Assert.Contains("execution.sandbox: never", failed.Message, StringComparison.Ordinal);
@@ -153,11 +153,11 @@ public sealed class EnclosureTests : IAsyncLifetime
     [Theory]
     [InlineData(CommonOptions.Sandbox)]
     [InlineData(CommonOptions.Container)]
-    public async Task Who_works_elsewhere_and_encloses_nothing_there_is_not_given_what_asks_for_that(string option)
+    public async Task A_remote_plugin_without_isolation_refuses_sandboxes_and_containers(string option)
     {
-        _net.Plugins.Add(new ElsewherePlugin());
+        _net.Plugins.Add(new RemotePlugin());
         ActivityOutcome.Failed failed = await _net.Add("alpha").Fail(
-            Orders.Single(Asking(option, "yes", "echo > x") with { Plugin = "elsewhere" }));
+            Orders.Single(SpecWith(option, "yes", "echo > x") with { Plugin = "elsewhere" }));
 
         Assert.Equal(ErrorCode.PluginRefused, failed.Code);
         Assert.Contains("supports neither sandboxes nor containers", failed.Message, StringComparison.Ordinal);
@@ -175,21 +175,21 @@ public sealed class EnclosureTests : IAsyncLifetime
     }
 
     [RequiresTool("podman", "runc")]
-    public async Task A_container_has_its_image_its_folder_its_limit_and_leaves_nothing()
+    public async Task A_podman_container_has_its_image_workspace_and_limits_and_leaves_nothing()
     {
         using TempFolder folder = new();
         await EnclosesAsync(folder, PrivatePodman.OptionsIn(folder));
     }
 
     [RequiresTool("apptainer")]
-    public async Task A_container_by_apptainer_is_the_same()
+    public async Task An_Apptainer_container_has_its_image_workspace_and_limits_and_leaves_nothing()
     {
         using TempFolder folder = new();
         await EnclosesAsync(folder, LocalApptainer.Options);
     }
 
     [RequiresTool("podman", "runc")]
-    public async Task What_ran_in_a_container_of_podman_is_measured_however_it_ended()
+    public async Task Usage_in_a_podman_container_is_measured_for_every_kind_of_failure()
     {
         using TempFolder folder = new();
         TestSite site = _net.Add("alpha", PrivatePodman.OptionsIn(folder));
@@ -232,7 +232,7 @@ public sealed class EnclosureTests : IAsyncLifetime
 
     // An image that could claim one of the agent's tags would replace another user's image.
     [RequiresTool("podman", "runc")]
-    public async Task An_image_cannot_call_itself_what_only_agents_call_images()
+    public async Task An_image_cannot_use_the_tags_reserved_for_agents()
     {
         using TempFolder folder = new();
         ExecutionOptions options = PrivatePodman.OptionsIn(folder);
@@ -247,7 +247,7 @@ public sealed class EnclosureTests : IAsyncLifetime
     }
 
     [RequiresTool("apptainer", "podman", "runc")]
-    public async Task Apptainer_takes_what_podman_saves_once_and_says_what_it_does_not_take()
+    public async Task Apptainer_unpacks_a_podman_archive_once_and_refuses_other_files()
     {
         using TempFolder folder = new();
         TestSite site = _net.Add("alpha", LocalApptainer.Options);
@@ -307,7 +307,7 @@ public sealed class EnclosureTests : IAsyncLifetime
 
     private static RunOrder InImage(string image, string line, Func<ActivitySpec, ActivitySpec>? more = null)
     {
-        ActivitySpec spec = Asking(CommonOptions.Container, image, line).Reads(image);
+        ActivitySpec spec = SpecWith(CommonOptions.Container, image, line).Reads(image);
         return Orders.Single(more?.Invoke(spec) ?? spec);
     }
 
@@ -342,7 +342,7 @@ public sealed class EnclosureTests : IAsyncLifetime
         return $"alpha://{file}";
     }
 
-    private static ActivitySpec Asking(string option, string value, string line) => new()
+    private static ActivitySpec SpecWith(string option, string value, string line) => new()
     {
         Name = "make",
         Plugin = "shell",
@@ -352,7 +352,7 @@ public sealed class EnclosureTests : IAsyncLifetime
     };
 
     /// <summary>A site plugin that runs work on other machines.</summary>
-    private sealed class ElsewherePlugin : IActivityPlugin
+    private sealed class RemotePlugin : IActivityPlugin
     {
         public string Name => "elsewhere";
 

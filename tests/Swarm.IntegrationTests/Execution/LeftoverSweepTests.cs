@@ -19,7 +19,7 @@ public sealed class LeftoverSweepTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_group_that_an_earlier_process_left_is_ended()
+    public async Task A_process_group_left_by_a_previous_agent_process_is_killed()
     {
         ProcessStartInfo start =
             new("setsid", ["sh", "-c", "sleep 300 & echo ready; wait"]) { RedirectStandardOutput = true };
@@ -40,12 +40,12 @@ public sealed class LeftoverSweepTests : IDisposable
     }
 
     [Fact]
-    public async Task A_stranger_who_got_the_same_number_is_left_alone()
+    public async Task An_unrelated_process_with_a_reused_pid_is_not_killed()
     {
-        using Process stranger = Process.Start("setsid", ["sleep", "300"]);
+        using Process unrelated = Process.Start("setsid", ["sleep", "300"]);
         using (PidRegistry earlier = new(_folders))
         {
-            earlier.Set(earlier.Reserve(), stranger.Id);
+            earlier.Set(earlier.Reserve(), unrelated.Id);
         }
 
         string file = _folders.RunRecords;
@@ -57,12 +57,12 @@ public sealed class LeftoverSweepTests : IDisposable
         int ended = await Sweep(records);
 
         Assert.Equal(0, ended);
-        Assert.False(stranger.HasExited);
-        stranger.Kill();
+        Assert.False(unrelated.HasExited);
+        unrelated.Kill();
     }
 
     [Fact]
-    public async Task Who_left_the_group_is_known_by_the_root_in_its_environment()
+    public async Task A_process_that_left_its_group_is_found_by_its_environment()
     {
         // A process counts as started slightly before the kernel exposes its environment.
         ProcessStartInfo start =
@@ -80,7 +80,7 @@ public sealed class LeftoverSweepTests : IDisposable
     }
 
     [Fact]
-    public async Task What_a_job_that_outlives_its_agent_starts_meanwhile_is_left_alone()
+    public async Task Processes_of_a_job_that_outlives_its_agent_are_not_killed()
     {
         const int Sweeps = 20;
         using PidRegistry records = new(_folders);
@@ -101,7 +101,7 @@ public sealed class LeftoverSweepTests : IDisposable
         new LeftoverSweep(_folders, records, TimeProvider.System, NullLogger.Instance).RunAsync(CancellationToken.None);
 
     [Fact]
-    public void Two_processes_never_work_below_one_root()
+    public void Two_agent_processes_cannot_share_a_root()
     {
         using PidRegistry first = new(_folders);
 

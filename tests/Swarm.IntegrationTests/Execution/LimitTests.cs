@@ -4,7 +4,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Execution.Cgroups;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
 
@@ -31,7 +31,7 @@ public sealed class LimitTests : IAsyncLifetime
     [Theory]
     [InlineData(MemoryLimits.Auto)]
     [InlineData(MemoryLimits.Watch)]
-    public async Task Who_holds_more_than_was_asked_for_is_killed_and_told_so(MemoryLimits limits)
+    public async Task A_program_over_its_memory_request_is_killed_with_a_hint(MemoryLimits limits)
     {
         TestSite site = _net.Add("alpha", new ExecutionOptions { MemoryLimits = limits });
         ActivityOutcome.Failed failed = await site.Fail(Orders.Single(
@@ -42,7 +42,7 @@ public sealed class LimitTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_processes_share_since_a_fork_counts_once()
+    public async Task Memory_shared_after_a_fork_counts_once()
     {
         TestSite site = _net.Add("alpha", new ExecutionOptions { MemoryLimits = MemoryLimits.Watch });
         const string Line =
@@ -52,7 +52,7 @@ public sealed class LimitTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Who_stays_within_the_limit_is_left_alone_also_after_others_were_not()
+    public async Task A_program_within_its_limit_succeeds_after_another_was_killed()
     {
         TestSite site = _net.Add("alpha");
         string line = "head -c 200M /dev/zero | tail -c 200M | wc -c > n";
@@ -64,7 +64,7 @@ public sealed class LimitTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_programs_used_is_recorded_also_when_they_fail()
+    public async Task Resource_usage_is_recorded_for_failed_programs()
     {
         TickedTime time = new();
         _net.ProgramTime = time;
@@ -76,7 +76,7 @@ public sealed class LimitTests : IAsyncLifetime
                 + "cat) > /dev/null; head -c 10M /dev/zero > x; exit 3")));
 
         // Memory is sampled, so tail holds it until a sample has been taken.
-        await TempFolder.Appears(held);
+        await TempFolder.WaitForFileAsync(held);
         time.Tick();
         File.Delete(held);
 
@@ -89,7 +89,7 @@ public sealed class LimitTests : IAsyncLifetime
 
     // Every attempt that ends reaps zombies, and conmon may exit before its own attempt waits for it.
     [Fact]
-    public async Task What_the_keeper_of_a_container_used_is_known_although_others_bury_the_dead()
+    public async Task The_usage_of_conmon_is_known_although_another_attempt_reaps_it()
     {
         TestSite site = _net.Add("alpha");
         string file = Path.Combine(site.Root, "keeper");
@@ -134,7 +134,7 @@ public sealed class LimitTests : IAsyncLifetime
     [Theory]
     [InlineData(AwaitLimit + "head -c 20M /dev/zero > x", ErrorCode.Signal, "SIGXFSZ")]
     [InlineData("head -c 6M /dev/zero > x; cp x y", ErrorCode.OutputRejected, "it produced 12582912 bytes")]
-    public async Task Nobody_leaves_more_than_the_agent_keeps(string line, ErrorCode code, string why)
+    public async Task Outputs_above_the_size_limit_fail_the_attempt(string line, ErrorCode code, string why)
     {
         TestSite site = _net.Add("alpha", new ExecutionOptions { MaxOutputBytes = 10 * MebiByte });
         ActivityOutcome.Failed failed = await site.Fail(Orders.Single(new ActivitySpec
@@ -151,7 +151,7 @@ public sealed class LimitTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Programs_bound_to_their_cores_count_no_others()
+    public async Task A_pinned_program_sees_only_its_own_cores()
     {
         TestSite site = _net.Add("alpha", new ExecutionOptions { PinCores = true });
         RunOrder order = Orders.Single(Orders.Sh("count", "nproc > n", "n"));
@@ -161,7 +161,7 @@ public sealed class LimitTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_flood_on_standard_output_is_cut_and_the_program_goes_on()
+    public async Task A_flood_on_standard_output_is_truncated_and_the_program_continues()
     {
         TestSite site = _net.Add("alpha", new ExecutionOptions { MaxLogBytes = MebiByte });
         RunOrder order = Orders.Single(Orders.Sh("flood", "head -c 5GB /dev/zero; echo > done", "done"));

@@ -1,6 +1,6 @@
 using System.Reflection;
 using Swarm.Agent.Execution.PluginCalls;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;

@@ -11,7 +11,7 @@ namespace Swarm.IntegrationTests.Execution;
 
 public sealed class ProcessRunnerTests : IDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
 
     private readonly TempFolder _folder = new();
     private readonly PidRegistry _records;
@@ -31,7 +31,7 @@ public sealed class ProcessRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_program_that_ends_well_says_what_it_said()
+    public async Task A_successful_program_returns_its_output()
     {
         ProcessResult result = await Run("sh", "-c", "echo to out; echo to err >&2");
 
@@ -50,7 +50,7 @@ public sealed class ProcessRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_program_whose_log_cannot_be_written_goes_on()
+    public async Task A_program_continues_if_its_log_cannot_be_written()
     {
         Directory.CreateDirectory(_folder.Below("out"));
 
@@ -66,7 +66,7 @@ public sealed class ProcessRunnerTests : IDisposable
     [InlineData("kill -9 $$", ProcessEnd.Signaled, 9)]
     [InlineData("kill -SEGV $$", ProcessEnd.Signaled, 11)]
     [InlineData("kill -TERM $$", ProcessEnd.Signaled, 15)]
-    public async Task The_end_of_a_program_is_told_as_it_was(string line, ProcessEnd end, int code)
+    public async Task The_exit_code_or_signal_is_reported(string line, ProcessEnd end, int code)
     {
         ProcessResult result = await Run("sh", "-c", line);
 
@@ -74,7 +74,7 @@ public sealed class ProcessRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task Arguments_go_through_as_they_are()
+    public async Task Arguments_are_passed_unchanged()
     {
         ProcessResult result = await Run("printf", "[%s]", "", "a b", "$HOME", "*", "ü\n\"'\\");
 
@@ -93,7 +93,7 @@ public sealed class ProcessRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task Standard_input_is_at_its_end_and_nothing_of_ours_is_inherited()
+    public async Task Standard_input_is_empty_and_no_descriptors_or_ignored_signals_are_inherited()
     {
         ProcessResult result =
             await Run("sh", "-c", "cat; ls /proc/self/fd | wc -l; grep SigIgn /proc/self/status; pwd");
@@ -112,10 +112,10 @@ public sealed class ProcessRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_program_that_heeds_SIGTERM_ends_at_its_time_limit()
+    public async Task A_program_that_handles_SIGTERM_exits_at_its_time_limit()
     {
         ProcessResult result = await RunOutOfTimeAsync(
-            "trap 'echo saved; exit 0' TERM; (: > ready; exec sleep 300) & wait", grace: s_patience / 2);
+            "trap 'echo saved; exit 0' TERM; (: > ready; exec sleep 300) & wait", grace: s_timeout / 2);
 
         Assert.Equal(ProcessEnd.TimedOut, result.End);
         Assert.Equal("saved\n", result.OutputTail);
@@ -124,16 +124,16 @@ public sealed class ProcessRunnerTests : IDisposable
     [Fact]
     public async Task A_program_behind_a_shell_has_the_grace_to_save_its_state()
     {
-        using ProcessRunner patient = Runner(new ExecutionOptions { KillGrace = s_patience });
+        using ProcessRunner patient = Runner(new ExecutionOptions { KillGrace = s_timeout });
         using CancellationTokenSource cancel = new();
         const string Saving = "trap 'sleep 0.3; echo saved > state; exit' TERM; touch ready; while :; do sleep 1; done";
         Task<ProcessResult> run =
             patient.RunAsync(Spec("sh", "-c", $"sh -c \"{Saving}\"; echo after"), cancel.Token).AsTask();
-        await TempFolder.Appears(_folder.Below("ready"));
+        await TempFolder.WaitForFileAsync(_folder.Below("ready"));
 
         await cancel.CancelAsync();
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run.WaitAsync(s_patience));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run.WaitAsync(s_timeout));
         Assert.Equal("saved\n", await File.ReadAllTextAsync(_folder.Below("state")));
         Assert.False(File.Exists(_folder.Below("out")));
     }
@@ -158,23 +158,23 @@ public sealed class ProcessRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task Cancellation_leaves_nobody_of_the_group_behind()
+    public async Task Cancellation_kills_the_whole_process_group()
     {
         string pidFile = _folder.Below("pid");
         using CancellationTokenSource cancel = new();
         Task<ProcessResult> run = _runner.RunAsync(
             Spec("sh", "-c", $"sleep 300 & echo $! > {pidFile}.new; mv {pidFile}.new {pidFile}; wait"),
             cancel.Token).AsTask();
-        await TempFolder.Appears(pidFile);
+        await TempFolder.WaitForFileAsync(pidFile);
 
         await cancel.CancelAsync();
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run.WaitAsync(s_patience));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run.WaitAsync(s_timeout));
         AssertGone(await File.ReadAllTextAsync(pidFile));
     }
 
     [Fact]
-    public async Task What_a_program_leaves_in_the_background_ends_with_it()
+    public async Task Background_processes_are_killed_when_the_program_exits()
     {
         ProcessResult result = await Run("sh", "-c", "sleep 300 & echo $!");
 
@@ -183,7 +183,7 @@ public sealed class ProcessRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_grandchild_that_left_the_group_with_our_pipes_holds_nobody_up()
+    public async Task A_detached_grandchild_that_holds_the_pipes_does_not_block_the_result()
     {
         ProcessResult result = await Run(
             "sh", "-c", "mkfifo left; setsid sh -c 'echo $$; echo > left; exec sleep 20' & read x < left; echo done");
@@ -236,7 +236,7 @@ public sealed class ProcessRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task Arguments_too_long_for_the_kernel_are_told_as_such()
+    public async Task Arguments_too_long_for_the_kernel_are_reported()
     {
         string[] many = [.. Enumerable.Repeat(new string('x', 100_000), 60)];
         ProcessResult result = await Run("true", many);
@@ -246,7 +246,7 @@ public sealed class ProcessRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_working_directory_that_does_not_exist_is_told_as_such()
+    public async Task A_missing_working_directory_is_reported()
     {
         ProcessResult result = await RunAsync(Spec("true") with { WorkingDirectory = _folder.Below("nowhere") });
 
@@ -254,7 +254,7 @@ public sealed class ProcessRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_talkative_program_is_cut_in_the_file_and_its_last_words_stay()
+    public async Task A_long_log_is_truncated_and_its_tail_is_kept()
     {
         using ProcessRunner capped = Runner(new ExecutionOptions { MaxLogBytes = 10_000 });
         ProcessResult result = await capped.RunAsync(
@@ -268,7 +268,7 @@ public sealed class ProcessRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task Many_programs_run_beside_those_of_the_runtime_and_none_is_lost()
+    public async Task Many_programs_run_alongside_the_runtimes_children_and_no_exit_code_is_lost()
     {
         Task<int>[] ours = [.. Enumerable.Range(0, 200).Select(async i =>
             (await Run("sh", "-c", $"exit {i % 250}")).ExitCode)];
@@ -279,8 +279,8 @@ public sealed class ProcessRunnerTests : IDisposable
             return process.ExitCode;
         })];
 
-        Assert.Equal(Enumerable.Range(0, 200).Select(i => i % 250), await Task.WhenAll(ours).WaitAsync(s_patience));
-        Assert.Equal(Enumerable.Range(0, 50), await Task.WhenAll(theirs).WaitAsync(s_patience));
+        Assert.Equal(Enumerable.Range(0, 200).Select(i => i % 250), await Task.WhenAll(ours).WaitAsync(s_timeout));
+        Assert.Equal(Enumerable.Range(0, 50), await Task.WhenAll(theirs).WaitAsync(s_timeout));
     }
 
     private static void AssertGone(string pid)
@@ -292,13 +292,13 @@ public sealed class ProcessRunnerTests : IDisposable
     // The time limit fires once the program has created the file 'ready'.
     private async Task<ProcessResult> RunOutOfTimeAsync(string line, TimeSpan grace)
     {
-        HeldTime time = new();
+        HeldTimeProvider time = new();
         using ProcessRunner runner = new(new ExecutionOptions { KillGrace = grace }, _records, time);
         Task<ProcessResult> run = runner.RunAsync(
             Spec("sh", "-c", line) with { TimeLimit = TimeSpan.FromHours(1) }, CancellationToken.None).AsTask();
-        await TempFolder.Appears(_folder.Below("ready"));
-        Assert.True(time.RunOut());
-        return await run.WaitAsync(s_patience);
+        await TempFolder.WaitForFileAsync(_folder.Below("ready"));
+        Assert.True(time.FireOne());
+        return await run.WaitAsync(s_timeout);
     }
 
     private ProcessRunner Runner(ExecutionOptions options) => new(options, _records, TimeProvider.System);
@@ -316,5 +316,5 @@ public sealed class ProcessRunnerTests : IDisposable
     private Task<ProcessResult> Run(string program, params string[] arguments) => RunAsync(Spec(program, arguments));
 
     private Task<ProcessResult> RunAsync(ProcessSpec process) =>
-        _runner.RunAsync(process, CancellationToken.None).AsTask().WaitAsync(s_patience);
+        _runner.RunAsync(process, CancellationToken.None).AsTask().WaitAsync(s_timeout);
 }

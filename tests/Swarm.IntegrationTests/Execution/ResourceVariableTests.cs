@@ -1,7 +1,7 @@
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Programs;
 using Swarm.Core.Messages;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using Swarm.Agent.Configuration;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -21,7 +21,7 @@ public sealed class RunTimeTests
         string line = $"trap 'touch {marks}/terminated; exit' TERM; touch {marks}/ready; while :; do sleep 0.1; done";
         Task<ActivityOutcome.Failed> end = site.Fail(Orders.Single(
             Orders.Spec("map", ["sh", "-c", line], null, ("count", "2")) with { TimeLimit = TimeSpan.FromSeconds(2) }));
-        await TempFolder.Appears($"{marks}/ready");
+        await TempFolder.WaitForFileAsync($"{marks}/ready");
 
         _time.Advance(TimeSpan.FromSeconds(2));
 

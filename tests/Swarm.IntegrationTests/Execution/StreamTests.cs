@@ -1,10 +1,10 @@
 using Swarm.Agent.Configuration;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Batch;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
-using static Swarm.IntegrationTests.Fabric.Orders;
+using static Swarm.IntegrationTests.Staging.Orders;
 
 namespace Swarm.IntegrationTests.Execution;
 
@@ -116,7 +116,7 @@ public sealed class StreamTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_folder_is_no_standard_input()
+    public async Task A_folder_is_refused_as_standard_input()
     {
         _site.Write("folder/f", "");
 

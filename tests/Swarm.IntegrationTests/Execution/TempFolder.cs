@@ -5,7 +5,7 @@ namespace Swarm.IntegrationTests.Execution;
 /// <summary>A temporary folder that is deleted after the test.</summary>
 internal sealed class TempFolder : IDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(60);
 
     internal string Path { get; } = Directory.CreateTempSubdirectory("swarm-test-").FullName;
 
@@ -30,7 +30,7 @@ internal sealed class TempFolder : IDisposable
     }
 
     /// <summary>Waits until a file exists.</summary>
-    internal static async Task Appears(string path)
+    internal static async Task WaitForFileAsync(string path)
     {
         TaskCompletionSource seen = new();
         using FileSystemWatcher watcher = new(System.IO.Path.GetDirectoryName(path)!);
@@ -39,7 +39,7 @@ internal sealed class TempFolder : IDisposable
         watcher.EnableRaisingEvents = true;
         while (!File.Exists(path))
         {
-            await seen.Task.WaitAsync(s_patience);
+            await seen.Task.WaitAsync(s_timeout);
             seen = new TaskCompletionSource();
         }
     }

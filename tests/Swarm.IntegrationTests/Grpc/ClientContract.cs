@@ -28,27 +28,27 @@ public abstract class ClientContract : IDisposable
     public async Task Unary_gives_the_response()
     {
         Ready();
-        Echo said = new() { Text = "hi ☃", Count = -7 };
-        Assert.Equal(said, await Channel.UnaryAsync(EchoMethods.Say, said, Plain, Patience.Seconds));
-        Assert.Equal(new Echo(), await Channel.UnaryAsync(EchoMethods.Say, new Echo(), Plain, Patience.Seconds));
+        Echo sent = new() { Text = "hi ☃", Count = -7 };
+        Assert.Equal(sent, await Channel.UnaryAsync(EchoMethods.Say, sent, Plain, TestTimeout.Seconds));
+        Assert.Equal(new Echo(), await Channel.UnaryAsync(EchoMethods.Say, new Echo(), Plain, TestTimeout.Seconds));
     }
 
     [SkippableFact]
     public async Task Unary_carries_three_mebibytes_both_ways()
     {
         Ready();
-        Echo said = new() { Payload = Bytes(3 << 20) };
-        Assert.Equal(said, await Channel.UnaryAsync(EchoMethods.Say, said, Plain, Patience.Seconds));
+        Echo sent = new() { Payload = Bytes(3 << 20) };
+        Assert.Equal(sent, await Channel.UnaryAsync(EchoMethods.Say, sent, Plain, TestTimeout.Seconds));
     }
 
     [SkippableFact]
     public async Task Many_calls_share_the_channel()
     {
         Ready();
-        Echo[] said = [.. Enumerable.Range(0, 300).Select(i => new Echo { Count = i })];
-        CancellationToken patience = Patience.Seconds;
-        Echo[] heard = await Task.WhenAll(said.Select(e => Channel.UnaryAsync(EchoMethods.Say, e, Plain, patience)));
-        Assert.Equal(said, heard);
+        Echo[] sent = [.. Enumerable.Range(0, 300).Select(i => new Echo { Count = i })];
+        CancellationToken timeout = TestTimeout.Seconds;
+        Echo[] received = await Task.WhenAll(sent.Select(e => Channel.UnaryAsync(EchoMethods.Say, e, Plain, timeout)));
+        Assert.Equal(sent, received);
     }
 
     [SkippableFact]
@@ -56,26 +56,26 @@ public abstract class ClientContract : IDisposable
     {
         Ready();
         Echo request = new() { Count = 2000, Payload = Bytes(100) };
-        List<int> heard = [];
-        await foreach (Echo message in Channel.ServerStreaming(EchoMethods.Repeat, request, Plain, Patience.Seconds))
+        List<int> received = [];
+        await foreach (Echo message in Channel.ServerStreaming(EchoMethods.Repeat, request, Plain, TestTimeout.Seconds))
         {
-            heard.Add(message.Count);
+            received.Add(message.Count);
         }
 
-        Assert.Equal(Enumerable.Range(0, 2000), heard);
+        Assert.Equal(Enumerable.Range(0, 2000), received);
     }
 
     [SkippableFact]
     public async Task Client_stream_gives_the_one_response()
     {
         Ready();
-        await using DuplexCall<Echo, Echo> call = Channel.Duplex(EchoMethods.Join, Plain, Patience.Seconds);
+        await using DuplexCall<Echo, Echo> call = Channel.Duplex(EchoMethods.Join, Plain, TestTimeout.Seconds);
         for (int i = 0; i < 500; i++)
         {
-            await call.WriteAsync(new Echo { Text = $"{i}" }, flush: i % 2 == 0, Patience.Seconds);
+            await call.WriteAsync(new Echo { Text = $"{i}" }, flush: i % 2 == 0, TestTimeout.Seconds);
         }
 
-        Echo answer = await call.CompleteAndReadAsync(Patience.Seconds);
+        Echo answer = await call.CompleteAndReadAsync(TestTimeout.Seconds);
         Assert.Equal(500, answer.Count);
         Assert.Equal(string.Join(' ', Enumerable.Range(0, 500)), answer.Text);
     }
@@ -84,32 +84,32 @@ public abstract class ClientContract : IDisposable
     public async Task Duplex_answers_while_the_client_still_sends()
     {
         Ready();
-        await using DuplexCall<Echo, Echo> call = Channel.Duplex(EchoMethods.Chat, Plain, Patience.Seconds);
+        await using DuplexCall<Echo, Echo> call = Channel.Duplex(EchoMethods.Chat, Plain, TestTimeout.Seconds);
         for (int i = 0; i < 100; i++)
         {
-            await call.WriteAsync(new Echo { Count = i }, flush: true, Patience.Seconds);
-            Assert.Equal(i, (await call.ReadAsync(Patience.Seconds))!.Count);
+            await call.WriteAsync(new Echo { Count = i }, flush: true, TestTimeout.Seconds);
+            Assert.Equal(i, (await call.ReadAsync(TestTimeout.Seconds))!.Count);
         }
 
-        await call.CompleteAsync(Patience.Seconds);
-        Assert.Null(await call.ReadAsync(Patience.Seconds));
-        Assert.Null(await call.ReadAsync(Patience.Seconds));
+        await call.CompleteAsync(TestTimeout.Seconds);
+        Assert.Null(await call.ReadAsync(TestTimeout.Seconds));
+        Assert.Null(await call.ReadAsync(TestTimeout.Seconds));
     }
 
     [SkippableFact]
     public async Task Duplex_sends_a_batch_with_one_flush()
     {
         Ready();
-        await using DuplexCall<Echo, Echo> call = Channel.Duplex(EchoMethods.Chat, Plain, Patience.Seconds);
+        await using DuplexCall<Echo, Echo> call = Channel.Duplex(EchoMethods.Chat, Plain, TestTimeout.Seconds);
         Task writing = WriteBatchAsync(call, 5000);
-        List<int> heard = [];
-        await foreach (Echo message in call.ReadAllAsync(Patience.Seconds))
+        List<int> received = [];
+        await foreach (Echo message in call.ReadAllAsync(TestTimeout.Seconds))
         {
-            heard.Add(message.Count);
+            received.Add(message.Count);
         }
 
         await writing;
-        Assert.Equal(Enumerable.Range(0, 5000), heard);
+        Assert.Equal(Enumerable.Range(0, 5000), received);
     }
 
     [SkippableFact]
@@ -118,7 +118,7 @@ public abstract class ClientContract : IDisposable
         Ready();
         GrpcException error = await FailsAsync(
             GrpcStatusCode.NotFound,
-            () => Channel.UnaryAsync(EchoMethods.Say, new Echo { Text = "fail" }, Plain, Patience.Seconds));
+            () => Channel.UnaryAsync(EchoMethods.Say, new Echo { Text = "fail" }, Plain, TestTimeout.Seconds));
         Assert.Equal(EchoMethods.HardMessage, error.Status.Detail);
         Assert.Equal("because", error.Trailers.GetText("why"));
         Assert.Equal("0001FF", Convert.ToHexString(error.Trailers.GetBytes("why-bin")!));
@@ -128,16 +128,16 @@ public abstract class ClientContract : IDisposable
     public async Task An_error_comes_after_the_messages_before_it()
     {
         Ready();
-        List<int> heard = [];
+        List<int> received = [];
         GrpcException error = await FailsAsync(GrpcStatusCode.Aborted, async () =>
         {
             Echo request = new() { Text = "fail", Count = 3 };
-            await foreach (Echo e in Channel.ServerStreaming(EchoMethods.Repeat, request, Plain, Patience.Seconds))
+            await foreach (Echo e in Channel.ServerStreaming(EchoMethods.Repeat, request, Plain, TestTimeout.Seconds))
             {
-                heard.Add(e.Count);
+                received.Add(e.Count);
             }
         });
-        Assert.Equal(Enumerable.Range(0, 3), heard);
+        Assert.Equal(Enumerable.Range(0, 3), received);
         Assert.Equal("enough", error.Status.Detail);
     }
 
@@ -145,9 +145,9 @@ public abstract class ClientContract : IDisposable
     public async Task A_duplex_error_reaches_the_reader()
     {
         Ready();
-        await using DuplexCall<Echo, Echo> call = Channel.Duplex(EchoMethods.Chat, Plain, Patience.Seconds);
-        await call.WriteAsync(new Echo { Text = "fail" }, flush: true, Patience.Seconds);
-        await FailsAsync(GrpcStatusCode.Aborted, async () => await call.ReadAsync(Patience.Seconds));
+        await using DuplexCall<Echo, Echo> call = Channel.Duplex(EchoMethods.Chat, Plain, TestTimeout.Seconds);
+        await call.WriteAsync(new Echo { Text = "fail" }, flush: true, TestTimeout.Seconds);
+        await FailsAsync(GrpcStatusCode.Aborted, async () => await call.ReadAsync(TestTimeout.Seconds));
     }
 
     [SkippableFact]
@@ -156,7 +156,7 @@ public abstract class ClientContract : IDisposable
         Ready();
         GrpcCallOptions options = new() { Metadata = new GrpcMetadata { { "x", "y z" }, { "x-bin", [0, 254] } } };
         GrpcReply<Echo> reply = await Channel.UnaryReplyAsync(
-            EchoMethods.Say, new Echo { Text = "headers" }, options, Patience.Seconds);
+            EchoMethods.Say, new Echo { Text = "headers" }, options, TestTimeout.Seconds);
         Assert.Equal("y z", reply.Headers.GetText("echo-x"));
         Assert.Equal("00FE", Convert.ToHexString(reply.Headers.GetBytes("echo-x-bin")!));
         Assert.Equal("done", reply.Trailers.GetText("after"));
@@ -170,12 +170,12 @@ public abstract class ClientContract : IDisposable
         Echo hang = new() { Text = "hang", Count = 2 };
         await FailsAsync(
             GrpcStatusCode.DeadlineExceeded,
-            () => Channel.UnaryAsync(EchoMethods.Say, hang, hurried, Patience.Seconds));
+            () => Channel.UnaryAsync(EchoMethods.Say, hang, hurried, TestTimeout.Seconds));
         await FailsAsync(
             GrpcStatusCode.DeadlineExceeded,
-            () => DrainAsync(Channel.ServerStreaming(EchoMethods.Repeat, hang, hurried, Patience.Seconds)));
-        await using DuplexCall<Echo, Echo> call = Channel.Duplex(EchoMethods.Chat, hurried, Patience.Seconds);
-        await FailsAsync(GrpcStatusCode.DeadlineExceeded, () => DrainAsync(call.ReadAllAsync(Patience.Seconds)));
+            () => DrainAsync(Channel.ServerStreaming(EchoMethods.Repeat, hang, hurried, TestTimeout.Seconds)));
+        await using DuplexCall<Echo, Echo> call = Channel.Duplex(EchoMethods.Chat, hurried, TestTimeout.Seconds);
+        await FailsAsync(GrpcStatusCode.DeadlineExceeded, () => DrainAsync(call.ReadAllAsync(TestTimeout.Seconds)));
     }
 
     [SkippableFact]
@@ -203,7 +203,7 @@ public abstract class ClientContract : IDisposable
         Ready();
         await FailsAsync(
             GrpcStatusCode.Unimplemented,
-            () => Channel.UnaryAsync(EchoMethods.Missing, new Echo(), Plain, Patience.Seconds));
+            () => Channel.UnaryAsync(EchoMethods.Missing, new Echo(), Plain, TestTimeout.Seconds));
     }
 
     [SkippableFact]
@@ -214,7 +214,7 @@ public abstract class ClientContract : IDisposable
         Echo large = new() { Payload = Bytes(5 << 20) };
         await FailsAsync(
             GrpcStatusCode.ResourceExhausted,
-            () => Channel.UnaryAsync(EchoMethods.Say, large, generous, Patience.Seconds));
+            () => Channel.UnaryAsync(EchoMethods.Say, large, generous, TestTimeout.Seconds));
         await Unary_gives_the_response();
     }
 
@@ -225,11 +225,11 @@ public abstract class ClientContract : IDisposable
         GrpcCallOptions narrow = new() { Limits = new GrpcLimits(1000, 1000) };
         await FailsAsync(
             GrpcStatusCode.ResourceExhausted,
-            () => Channel.UnaryAsync(EchoMethods.Say, new Echo { Payload = Bytes(1001) }, narrow, Patience.Seconds));
+            () => Channel.UnaryAsync(EchoMethods.Say, new Echo { Payload = Bytes(1001) }, narrow, TestTimeout.Seconds));
         await FailsAsync(
             GrpcStatusCode.ResourceExhausted,
             () => Channel.UnaryAsync(
-                EchoMethods.Say, new Echo { Text = "big", Count = 1001 }, narrow, Patience.Seconds));
+                EchoMethods.Say, new Echo { Text = "big", Count = 1001 }, narrow, TestTimeout.Seconds));
         await Unary_gives_the_response();
     }
 
@@ -254,10 +254,10 @@ public abstract class ClientContract : IDisposable
     {
         for (int i = 0; i < count; i++)
         {
-            await call.WriteAsync(new Echo { Count = i }, flush: false, Patience.Seconds);
+            await call.WriteAsync(new Echo { Count = i }, flush: false, TestTimeout.Seconds);
         }
 
-        await call.CompleteAsync(Patience.Seconds);
+        await call.CompleteAsync(TestTimeout.Seconds);
     }
 
     private void Ready() => Skip.If(_server.Missing is not null, _server.Missing);

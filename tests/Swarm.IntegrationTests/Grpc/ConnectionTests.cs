@@ -21,10 +21,10 @@ public sealed class ConnectionTests(OwnTcpServer tcp, OwnTlsServer tls, OwnUnixS
         Assert.Contains(channel.Address.ToString(), unary.Status.Detail, StringComparison.Ordinal);
         Assert.Contains("Is the server running", unary.Status.Detail, StringComparison.Ordinal);
 
-        await using DuplexCall<Echo, Echo> call = channel.Duplex(EchoMethods.Chat, Plain, Patience.Seconds);
+        await using DuplexCall<Echo, Echo> call = channel.Duplex(EchoMethods.Chat, Plain, TestTimeout.Seconds);
         await FailsAsync(
-            GrpcStatusCode.Unavailable, async () => await call.WriteAsync(new Echo(), true, Patience.Seconds));
-        await FailsAsync(GrpcStatusCode.Unavailable, async () => await call.ReadAsync(Patience.Seconds));
+            GrpcStatusCode.Unavailable, async () => await call.WriteAsync(new Echo(), true, TestTimeout.Seconds));
+        await FailsAsync(GrpcStatusCode.Unavailable, async () => await call.ReadAsync(TestTimeout.Seconds));
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class ConnectionTests(OwnTcpServer tcp, OwnTlsServer tls, OwnUnixS
     [Theory]
     [InlineData("ftp://localhost")]
     [InlineData("unix:relative/path")]
-    public void An_address_that_is_none_is_refused(string address) =>
+    public void An_invalid_address_is_refused(string address) =>
         Assert.Throws<ArgumentException>(() => GrpcChannel.ForAddress(new Uri(address)));
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class ConnectionTests(OwnTcpServer tcp, OwnTlsServer tls, OwnUnixS
     }
 
     [Fact]
-    public async Task Tls_shows_the_server_who_calls()
+    public async Task Tls_presents_the_client_certificate()
     {
         using GrpcChannel channel = tls.Connect();
         Assert.EndsWith("CN=client", (await SayAsync(channel)).Text, StringComparison.Ordinal);
@@ -72,7 +72,7 @@ public sealed class ConnectionTests(OwnTcpServer tcp, OwnTlsServer tls, OwnUnixS
     }
 
     [Fact]
-    public async Task Tls_refuses_a_server_nobody_vouches_for()
+    public async Task Tls_refuses_an_untrusted_server()
     {
         using GrpcChannel channel = GrpcChannel.ForAddress(
             tls.Address, new GrpcChannelOptions { ClientCertificate = tls.Pki.Client });
@@ -93,7 +93,7 @@ public sealed class ConnectionTests(OwnTcpServer tcp, OwnTlsServer tls, OwnUnixS
     }
 
     [Fact]
-    public async Task A_caller_may_ask_for_its_own_cancellation_as_such()
+    public async Task Cancellation_can_throw_OperationCanceledException()
     {
         using GrpcChannel channel = tcp.Connect(
             new GrpcChannelOptions { ThrowOperationCanceledOnCancellation = true });
@@ -102,7 +102,7 @@ public sealed class ConnectionTests(OwnTcpServer tcp, OwnTlsServer tls, OwnUnixS
     }
 
     [Fact]
-    public async Task A_host_that_fell_silent_is_noticed_by_pings()
+    public async Task Pings_detect_an_unresponsive_host()
     {
         await using FreezableProxy proxy = new(tcp.Address);
         using GrpcChannel channel = GrpcChannel.ForAddress(proxy.Address, new GrpcChannelOptions
@@ -110,27 +110,27 @@ public sealed class ConnectionTests(OwnTcpServer tcp, OwnTlsServer tls, OwnUnixS
             KeepAlivePingDelay = TimeSpan.FromSeconds(1),
             KeepAlivePingTimeout = TimeSpan.FromSeconds(1),
         });
-        await using DuplexCall<Echo, Echo> call = channel.Duplex(EchoMethods.Chat, Plain, Patience.Seconds);
-        await call.WriteAsync(new Echo(), flush: true, Patience.Seconds);
-        await call.ReadAsync(Patience.Seconds);
+        await using DuplexCall<Echo, Echo> call = channel.Duplex(EchoMethods.Chat, Plain, TestTimeout.Seconds);
+        await call.WriteAsync(new Echo(), flush: true, TestTimeout.Seconds);
+        await call.ReadAsync(TestTimeout.Seconds);
         proxy.Freeze();
-        await FailsAsync(GrpcStatusCode.Unavailable, async () => await call.ReadAsync(Patience.Seconds));
+        await FailsAsync(GrpcStatusCode.Unavailable, async () => await call.ReadAsync(TestTimeout.Seconds));
     }
 
     [Fact]
-    public async Task A_batch_travels_in_few_pieces()
+    public async Task A_batch_is_sent_in_few_writes()
     {
         await using FreezableProxy proxy = new(tcp.Address);
         using GrpcChannel channel = GrpcChannel.ForAddress(proxy.Address);
-        await using DuplexCall<Echo, Echo> call = channel.Duplex(EchoMethods.Join, Plain, Patience.Seconds);
-        await call.WriteAsync(new Echo(), flush: true, Patience.Seconds);
+        await using DuplexCall<Echo, Echo> call = channel.Duplex(EchoMethods.Join, Plain, TestTimeout.Seconds);
+        await call.WriteAsync(new Echo(), flush: true, TestTimeout.Seconds);
         int before = proxy.Forwards;
         for (int i = 0; i < 1000; i++)
         {
-            await call.WriteAsync(new Echo { Count = i }, flush: false, Patience.Seconds);
+            await call.WriteAsync(new Echo { Count = i }, flush: false, TestTimeout.Seconds);
         }
 
-        Assert.Equal(1001, (await call.CompleteAndReadAsync(Patience.Seconds)).Count);
+        Assert.Equal(1001, (await call.CompleteAndReadAsync(TestTimeout.Seconds)).Count);
         Assert.InRange(proxy.Forwards - before, 1, 20);
     }
 
@@ -139,19 +139,19 @@ public sealed class ConnectionTests(OwnTcpServer tcp, OwnTlsServer tls, OwnUnixS
     {
         using GrpcChannel channel = tcp.Connect();
         GrpcCallOptions refused = new() { Metadata = new GrpcMetadata { { "refuse", "not you" } } };
-        await using DuplexCall<Echo, Echo> call = channel.Duplex(EchoMethods.Chat, refused, Patience.Seconds);
-        await FailsAsync(GrpcStatusCode.PermissionDenied, async () => await call.ReadAsync(Patience.Seconds));
+        await using DuplexCall<Echo, Echo> call = channel.Duplex(EchoMethods.Chat, refused, TestTimeout.Seconds);
+        await FailsAsync(GrpcStatusCode.PermissionDenied, async () => await call.ReadAsync(TestTimeout.Seconds));
         await FailsAsync(GrpcStatusCode.PermissionDenied, async () =>
         {
             while (true)
             {
-                await call.WriteAsync(new Echo(), flush: true, Patience.Seconds);
+                await call.WriteAsync(new Echo(), flush: true, TestTimeout.Seconds);
             }
         });
     }
 
     private static Task<Echo> SayAsync(GrpcChannel channel) =>
-        channel.UnaryAsync(EchoMethods.Say, new Echo { Text = "who" }, Plain, Patience.Seconds);
+        channel.UnaryAsync(EchoMethods.Say, new Echo { Text = "who" }, Plain, TestTimeout.Seconds);
 
     private static async Task<GrpcException> FailsAsync(GrpcStatusCode code, Func<Task> action)
     {
@@ -169,8 +169,8 @@ public sealed class ConnectionTests(OwnTcpServer tcp, OwnTlsServer tls, OwnUnixS
 
     private static async Task AnswerHttp1Async(Socket listener)
     {
-        using Socket client = await listener.AcceptAsync(Patience.Seconds);
-        await client.ReceiveAsync(new byte[1024], Patience.Seconds);
-        await client.SendAsync("HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n"u8.ToArray(), Patience.Seconds);
+        using Socket client = await listener.AcceptAsync(TestTimeout.Seconds);
+        await client.ReceiveAsync(new byte[1024], TestTimeout.Seconds);
+        await client.SendAsync("HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n"u8.ToArray(), TestTimeout.Seconds);
     }
 }

@@ -24,9 +24,9 @@ public abstract class ForeignClientTests(OwnServer server, string wire)
         Assert.Null(ForeignProgram.Missing(language));
         string address = wire == "unix" ? server.Address.ToString() : $"localhost:{server.Address.Port}";
         using Process client = await ForeignProgram.StartAsync(language, "client", wire, address, server.Folder);
-        Task<string> output = client.StandardOutput.ReadToEndAsync(Patience.Minutes);
-        string errors = await client.StandardError.ReadToEndAsync(Patience.Minutes);
-        await client.WaitForExitAsync(Patience.Minutes);
+        Task<string> output = client.StandardOutput.ReadToEndAsync(TestTimeout.Minutes);
+        string errors = await client.StandardError.ReadToEndAsync(TestTimeout.Minutes);
+        await client.WaitForExitAsync(TestTimeout.Minutes);
         string[] lines = (await output).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.True(lines.SequenceEqual(Checks.Select(name => $"ok {name}")), string.Join('\n', [.. lines, errors]));
     }

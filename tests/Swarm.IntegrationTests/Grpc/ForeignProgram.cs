@@ -53,9 +53,9 @@ internal static class ForeignProgram
             RedirectStandardError = true,
             WorkingDirectory = folder,
         })!;
-        Task<string> output = npm.StandardOutput.ReadToEndAsync(Patience.Minutes);
-        string errors = await npm.StandardError.ReadToEndAsync(Patience.Minutes);
-        await npm.WaitForExitAsync(Patience.Minutes);
+        Task<string> output = npm.StandardOutput.ReadToEndAsync(TestTimeout.Minutes);
+        string errors = await npm.StandardError.ReadToEndAsync(TestTimeout.Minutes);
+        await npm.WaitForExitAsync(TestTimeout.Minutes);
         Assert.True(npm.ExitCode == 0, $"npm install failed: {await output}{errors}");
         return modules;
     }

@@ -12,8 +12,8 @@ public abstract class ForeignServer(string language, string wire) : EchoTarget
     protected override async Task<string> StartAsync()
     {
         _process = await ForeignProgram.StartAsync(language, "server", wire, Folder);
-        return await _process.StandardOutput.ReadLineAsync(Patience.Seconds)
-            ?? throw new InvalidOperationException(await _process.StandardError.ReadToEndAsync(Patience.Seconds));
+        return await _process.StandardOutput.ReadLineAsync(TestTimeout.Seconds)
+            ?? throw new InvalidOperationException(await _process.StandardError.ReadToEndAsync(TestTimeout.Seconds));
     }
 
     protected override async Task StopAsync()
@@ -21,7 +21,7 @@ public abstract class ForeignServer(string language, string wire) : EchoTarget
         if (_process is not null)
         {
             _process.StandardInput.Close();
-            await _process.WaitForExitAsync(Patience.Seconds);
+            await _process.WaitForExitAsync(TestTimeout.Seconds);
             _process.Dispose();
         }
     }

@@ -54,29 +54,29 @@ public sealed class LifecycleTests : IAsyncLifetime
     {
         using CancellationTokenSource cancel = new();
         Task<Echo> call = _channel.UnaryAsync(EchoMethods.Say, new Echo(), Plain, cancel.Token);
-        await _entered.Task.WaitAsync(Patience.Seconds);
+        await _entered.Task.WaitAsync(TestTimeout.Seconds);
         await cancel.CancelAsync();
         await Assert.ThrowsAsync<GrpcException>(() => call);
-        await _left.Task.WaitAsync(Patience.Seconds);
+        await _left.Task.WaitAsync(TestTimeout.Seconds);
     }
 
     [Fact]
     public async Task A_method_sees_that_its_client_disposed_the_call()
     {
-        DuplexCall<Echo, Echo> call = _channel.Duplex(EchoMethods.Chat, Plain, Patience.Seconds);
-        await _entered.Task.WaitAsync(Patience.Seconds);
+        DuplexCall<Echo, Echo> call = _channel.Duplex(EchoMethods.Chat, Plain, TestTimeout.Seconds);
+        await _entered.Task.WaitAsync(TestTimeout.Seconds);
         await call.DisposeAsync();
-        await _left.Task.WaitAsync(Patience.Seconds);
+        await _left.Task.WaitAsync(TestTimeout.Seconds);
     }
 
     [Fact]
     public async Task Disposing_the_channel_ends_its_calls_on_both_sides()
     {
-        await using DuplexCall<Echo, Echo> call = _channel.Duplex(EchoMethods.Chat, Plain, Patience.Seconds);
-        await _entered.Task.WaitAsync(Patience.Seconds);
+        await using DuplexCall<Echo, Echo> call = _channel.Duplex(EchoMethods.Chat, Plain, TestTimeout.Seconds);
+        await _entered.Task.WaitAsync(TestTimeout.Seconds);
         _channel.Dispose();
         await FailsAsync(GrpcStatusCode.Cancelled, call);
-        await _left.Task.WaitAsync(Patience.Seconds);
+        await _left.Task.WaitAsync(TestTimeout.Seconds);
     }
 
     [Fact]
@@ -84,25 +84,25 @@ public sealed class LifecycleTests : IAsyncLifetime
     {
         FreezableProxy proxy = new(new Uri(_app.Urls.Single()));
         using GrpcChannel channel = GrpcChannel.ForAddress(proxy.Address);
-        await using DuplexCall<Echo, Echo> call = channel.Duplex(EchoMethods.Chat, Plain, Patience.Seconds);
-        await _entered.Task.WaitAsync(Patience.Seconds);
+        await using DuplexCall<Echo, Echo> call = channel.Duplex(EchoMethods.Chat, Plain, TestTimeout.Seconds);
+        await _entered.Task.WaitAsync(TestTimeout.Seconds);
         await proxy.DisposeAsync();
         await FailsAsync(GrpcStatusCode.Unavailable, call);
-        await _left.Task.WaitAsync(Patience.Seconds);
+        await _left.Task.WaitAsync(TestTimeout.Seconds);
     }
 
     [Fact]
     public async Task Headers_can_come_before_the_first_response()
     {
-        await using DuplexCall<Echo, Echo> call = _channel.Duplex(EchoMethods.Chat, Plain, Patience.Seconds);
-        Assert.Equal("yes", (await call.ReadHeadersAsync(Patience.Seconds)).GetText("heard"));
+        await using DuplexCall<Echo, Echo> call = _channel.Duplex(EchoMethods.Chat, Plain, TestTimeout.Seconds);
+        Assert.Equal("yes", (await call.ReadHeadersAsync(TestTimeout.Seconds)).GetText("heard"));
     }
 
     [Fact]
     public async Task A_server_that_stops_makes_its_calls_unavailable()
     {
-        await using DuplexCall<Echo, Echo> call = _channel.Duplex(EchoMethods.Chat, Plain, Patience.Seconds);
-        await call.ReadHeadersAsync(Patience.Seconds);
+        await using DuplexCall<Echo, Echo> call = _channel.Duplex(EchoMethods.Chat, Plain, TestTimeout.Seconds);
+        await call.ReadHeadersAsync(TestTimeout.Seconds);
         await _app.StopAsync(new CancellationToken(canceled: true));
         await FailsAsync(GrpcStatusCode.Unavailable, call);
     }
@@ -110,16 +110,16 @@ public sealed class LifecycleTests : IAsyncLifetime
     [Fact]
     public async Task A_method_may_answer_without_reading_its_requests()
     {
-        await using DuplexCall<Echo, Echo> call = _channel.Duplex(EchoMethods.Join, Plain, Patience.Seconds);
-        Echo answer = (await call.ReadAsync(Patience.Seconds))!;
+        await using DuplexCall<Echo, Echo> call = _channel.Duplex(EchoMethods.Join, Plain, TestTimeout.Seconds);
+        Echo answer = (await call.ReadAsync(TestTimeout.Seconds))!;
         Assert.Equal("read nothing", answer.Text);
-        Assert.Null(await call.ReadAsync(Patience.Seconds));
+        Assert.Null(await call.ReadAsync(TestTimeout.Seconds));
     }
 
     private static async Task FailsAsync(GrpcStatusCode code, DuplexCall<Echo, Echo> call)
     {
         GrpcException error = await Assert.ThrowsAsync<GrpcException>(
-            async () => await call.ReadAsync(Patience.Seconds));
+            async () => await call.ReadAsync(TestTimeout.Seconds));
         Assert.True(error.Code == code, error.ToString());
     }
 

@@ -20,7 +20,7 @@ public abstract class OwnServer(string wire) : EchoTarget
         builder.WebHost.UseKestrelHttpsConfiguration();
         builder.WebHost.ConfigureKestrel(Listen);
         _app = builder.Build();
-        _app.MapGrpcService(EchoAnswers.Configure);
+        _app.MapGrpcService(EchoHandlers.Configure);
         await _app.StartAsync();
         return wire switch
         {

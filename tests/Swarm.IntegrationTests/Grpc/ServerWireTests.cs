@@ -23,13 +23,13 @@ public sealed class ServerWireTests(OwnTcpServer server) : IClassFixture<OwnTcpS
     [Theory]
     [InlineData("application/grpc+proto")]
     [InlineData("application/grpc; charset=x")]
-    public async Task Content_types_of_grpc_are_taken(string type) =>
+    public async Task Grpc_content_types_are_accepted(string type) =>
         Assert.Equal("0", (await PostAsync("Say", Hello, type)).Status);
 
     [Theory]
     [InlineData("application/json")]
     [InlineData("application/grpc-web")]
-    public async Task Other_content_types_are_not(string type) =>
+    public async Task Other_content_types_are_refused(string type) =>
         Assert.Equal(HttpStatusCode.UnsupportedMediaType, (await PostAsync("Say", Hello, type)).Http);
 
     [Fact]
@@ -42,7 +42,7 @@ public sealed class ServerWireTests(OwnTcpServer server) : IClassFixture<OwnTcpS
     [InlineData(new byte[] { 0, 0, 0, 0, 9, 1, 2 })]
     [InlineData(new byte[] { 7, 0, 0, 0, 0 })]
     [InlineData(new byte[] { 0, 0, 0, 0, 2, 255, 255 })]
-    public async Task A_missing_truncated_or_spoilt_message_is_internal(byte[] body) =>
+    public async Task A_missing_truncated_or_corrupt_message_is_internal(byte[] body) =>
         Assert.Equal("13", (await PostAsync("Say", body)).Status);
 
     [Fact]
@@ -77,12 +77,12 @@ public sealed class ServerWireTests(OwnTcpServer server) : IClassFixture<OwnTcpS
     }
 
     [Fact]
-    public async Task A_message_for_people_escapes_only_what_it_must() => Assert.Equal(
+    public async Task The_status_message_is_minimally_percent_encoded() => Assert.Equal(
         "100%25 na%C3%AFve:%0A%E2%98%83 %F0%9D%84%9E ~%7F",
         (await PostAsync("Say", Frame(new Echo { Text = "fail" }))).Message);
 
     [Fact]
-    public async Task A_crash_is_internal_and_keeps_its_secret()
+    public async Task A_crash_is_internal_and_does_not_leak_the_exception()
     {
         Answer answer = await PostAsync("Say", Frame(new Echo { Text = "crash" }));
         Assert.Equal("13", answer.Status);
@@ -102,7 +102,7 @@ public sealed class ServerWireTests(OwnTcpServer server) : IClassFixture<OwnTcpS
     {
         using GrpcChannel channel = server.Connect();
         Echo who = await channel.UnaryAsync(
-            EchoMethods.Say, new Echo { Text = "who" }, GrpcCallOptions.Default, Patience.Seconds);
+            EchoMethods.Say, new Echo { Text = "who" }, GrpcCallOptions.Default, TestTimeout.Seconds);
         Assert.StartsWith("ipv4:127.0.0.1:", who.Text, StringComparison.Ordinal);
     }
 
@@ -135,8 +135,8 @@ public sealed class ServerWireTests(OwnTcpServer server) : IClassFixture<OwnTcpS
             request.Headers.Add(name, value);
         }
 
-        using HttpResponseMessage response = await http.SendAsync(request, Patience.Seconds);
-        byte[] bytes = await response.Content.ReadAsByteArrayAsync(Patience.Seconds);
+        using HttpResponseMessage response = await http.SendAsync(request, TestTimeout.Seconds);
+        byte[] bytes = await response.Content.ReadAsByteArrayAsync(TestTimeout.Seconds);
         return new Answer(response.StatusCode, First(response, "grpc-status"), First(response, "grpc-message"), bytes);
     }
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -44,13 +44,13 @@ public sealed class BadAnswerTests : TestWithPrograms
     }
 
     [Fact]
-    public async Task No_member_of_a_mover_ends_the_agent_or_shows_a_query()
+    public async Task A_throwing_mover_neither_crashes_the_agent_nor_leaks_a_query_string()
     {
         string[] members = ["Name", "Description", "Schemes", "CanSend", "CostOf", "ForOwner", "ReportAsync"];
         foreach (string member in (string[])[.. members, "ListAsync", "FetchAsync", "SendAsync"])
         {
             await using TestNet net = new();
-            net.OwnMovers.Add(new BrokenMover(member));
+            net.ExtraMovers.Add(new BrokenMover(member));
             TestSite site = net.Add("alpha");
 
             ActivityOutcome outcome = await site.Start(Orders.Single(

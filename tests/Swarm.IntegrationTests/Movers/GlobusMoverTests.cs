@@ -1,5 +1,5 @@
 using Swarm.Core.Messages;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -30,7 +30,7 @@ public sealed class GlobusMoverTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_folder_comes_and_an_output_goes_in_one_task_each()
+    public async Task A_folder_download_and_an_upload_take_one_task_each()
     {
         await _site.Succeed(Orders.Single(
             Orders.Sh("use", "cat in/1 in/deep/2 > got", Ref("out/got")).Reads(Ref("in"))));
@@ -40,7 +40,7 @@ public sealed class GlobusMoverTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_output_beside_another_stays_what_it_is_whatever_its_name()
+    public async Task An_output_named_like_a_temporary_file_is_not_overwritten()
     {
         await _site.Succeed(Orders.Single(Orders.Sh(
             "make", "echo 1 > got; echo mine > got.globus", Ref("out/got"), Ref("out/got.globus"))));
@@ -50,7 +50,7 @@ public sealed class GlobusMoverTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_ended_token_is_renewed_and_a_lost_answer_makes_no_second_transfer()
+    public async Task An_expired_token_is_renewed_and_a_lost_reply_causes_no_second_transfer()
     {
         _globus.ExpiredTokens = 1;
         _globus.LostAnswers = 1;
@@ -61,9 +61,9 @@ public sealed class GlobusMoverTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_consent_is_asked_for_and_where_a_person_must_give_it_the_message_says_which()
+    public async Task A_consent_is_requested_and_named_if_it_needs_manual_action()
     {
-        _globus.WantedConsent = "data_access";
+        _globus.RequiredConsent = "data_access";
         await _site.Succeed(Use());
 
         _globus.GivesConsent = false;
@@ -100,7 +100,7 @@ public sealed class GlobusMoverTests : IAsyncLifetime
         RunOrder order = Orders.Single(Orders.Sh("make", "echo 1 > got", Ref("out/got")));
         TaskCompletionSource reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
         _globus.Status = "ACTIVE";
-        _globus.Heard = call =>
+        _globus.OnCall = call =>
         {
             if (call.StartsWith(moment, StringComparison.Ordinal) && reached.TrySetResult())
             {
@@ -109,7 +109,7 @@ public sealed class GlobusMoverTests : IAsyncLifetime
         };
         _ = _site.Start(order);
         await reached.Task.WaitAsync(TimeSpan.FromSeconds(30));
-        await _site.Quiet();
+        await _site.WaitUntilIdleAsync();
 
         Assert.Equal(["task-0"], _globus.Canceled);
     }

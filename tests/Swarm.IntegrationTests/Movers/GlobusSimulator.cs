@@ -37,7 +37,7 @@ internal sealed class GlobusSimulator : IAsyncDisposable
     internal int LostAnswers { get; set; }
 
     /// <summary>A scope that every call requires, or null.</summary>
-    internal string? WantedConsent { get; set; }
+    internal string? RequiredConsent { get; set; }
 
     /// <summary>Whether that consent is granted without manual action.</summary>
     internal bool GivesConsent { get; set; } = true;
@@ -46,7 +46,7 @@ internal sealed class GlobusSimulator : IAsyncDisposable
     internal string Status { get; set; } = "SUCCEEDED";
 
     /// <summary>Called before each Transfer API call is answered.</summary>
-    internal Action<string> Heard { get; set; } = _ => { };
+    internal Action<string> OnCall { get; set; } = _ => { };
 
     /// <summary>The status and body that replace the answer to a path and query; null for the usual answer.</summary>
     internal Func<string, (int Status, string Body)?> Override { get; set; } = _ => null;
@@ -88,7 +88,7 @@ internal sealed class GlobusSimulator : IAsyncDisposable
 
         (int status, JsonObject body) = path.StartsWith("/auth", StringComparison.Ordinal)
             ? await GiveTokenAsync(context)
-            : WhyNot(context) ?? await DoAsync(path["/v0.10/".Length..], context);
+            : Authorize(context) ?? await DoAsync(path["/v0.10/".Length..], context);
         context.Response.StatusCode = status;
         await context.Response.WriteAsJsonAsync(body);
     }
@@ -106,14 +106,14 @@ internal sealed class GlobusSimulator : IAsyncDisposable
         return (200, new JsonObject { ["access_token"] = _token, ["expires_in"] = 172_800 });
     }
 
-    private (int, JsonObject)? WhyNot(HttpContext context)
+    private (int, JsonObject)? Authorize(HttpContext context)
     {
         if (context.Request.Headers.Authorization != $"Bearer {_token}" || ExpiredTokens-- > 0)
         {
             return (401, Error("AuthenticationFailed", "Token is not active"));
         }
 
-        if (WantedConsent is { } scope && !_token.Contains(scope, StringComparison.Ordinal))
+        if (RequiredConsent is { } scope && !_token.Contains(scope, StringComparison.Ordinal))
         {
             JsonObject error = Error("ConsentRequired", "Missing required data_access consent");
             error["required_scopes"] = new JsonArray(scope);
@@ -125,24 +125,24 @@ internal sealed class GlobusSimulator : IAsyncDisposable
 
     private async Task<(int, JsonObject)> DoAsync(string call, HttpContext context)
     {
-        Heard(call);
-        string[] words = call.Split('/');
+        OnCall(call);
+        string[] segments = call.Split('/');
         string path = context.Request.Query["path"].ToString();
-        switch (words[0], words[^1])
+        switch (segments[0], segments[^1])
         {
             case ("submission_id", _):
                 return (200, new JsonObject { ["value"] = Guid.NewGuid().ToString() });
             case ("transfer", _):
                 return Submit((await JsonNode.ParseAsync(context.Request.Body))!);
             case ("operation", "stat"):
-                return Path.Exists(PlaceOf(words[2], path))
-                    ? (200, Describe(PlaceOf(words[2], path)))
+                return Path.Exists(PlaceOf(segments[2], path))
+                    ? (200, Describe(PlaceOf(segments[2], path)))
                     : (404, Error("ClientError.NotFound", "File not found"));
             case ("operation", "ls"):
-                IEnumerable<string> entries = Directory.EnumerateFileSystemEntries(PlaceOf(words[2], path));
+                IEnumerable<string> entries = Directory.EnumerateFileSystemEntries(PlaceOf(segments[2], path));
                 return (200, new JsonObject { ["DATA"] = new JsonArray([.. entries.Select(Describe)]) });
             case ("task", "cancel"):
-                Canceled.Enqueue(words[1]);
+                Canceled.Enqueue(segments[1]);
                 return (200, new JsonObject { ["code"] = "Canceled" });
             case ("task", "event_list"):
                 return (200, new JsonObject

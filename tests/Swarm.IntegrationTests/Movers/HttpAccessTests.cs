@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 using Swarm.Core.Messages;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;

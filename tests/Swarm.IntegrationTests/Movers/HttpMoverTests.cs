@@ -5,7 +5,7 @@ using Microsoft.Net.Http.Headers;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -21,16 +21,16 @@ public sealed class HttpMoverTests
     private static readonly Digest s_digest = Digest.Of(s_content);
 
     [Fact]
-    public async Task A_cut_transfer_goes_on_by_a_range_and_the_next_use_travels_nothing()
+    public async Task An_interrupted_download_resumes_with_a_range_and_is_then_cached()
     {
         await using WebHost web = await WebHost.StartAsync(context => Serve(context, tag: "\"v1\""));
-        await using HarmfulProxy proxy = new(web.Port);
+        await using FaultyProxy proxy = new(web.Port);
         await using TestNet net = new() { Movers = new MoverOptions() };
         TestSite site = net.Add("alpha");
         proxy.CutAfter(SizeBytes * 6 / 10);
 
         await site.Succeed(Use($"http://127.0.0.1:{proxy.Port}/big"));
-        Assert.Equal(1, proxy.Harms);
+        Assert.Equal(1, proxy.Faults);
         Assert.InRange(proxy.Passed, SizeBytes, SizeBytes + 100_000);
 
         await site.Succeed(Use($"http://127.0.0.1:{proxy.Port}/big"));
@@ -39,10 +39,10 @@ public sealed class HttpMoverTests
     }
 
     [Fact]
-    public async Task A_server_without_versions_is_asked_for_the_whole_again()
+    public async Task A_download_without_an_ETag_restarts_from_the_beginning()
     {
         await using WebHost web = await WebHost.StartAsync(context => Serve(context, tag: null));
-        await using HarmfulProxy proxy = new(web.Port);
+        await using FaultyProxy proxy = new(web.Port);
         await using TestNet net = new() { Movers = new MoverOptions() };
         proxy.CutAfter(SizeBytes / 2);
 
@@ -52,7 +52,7 @@ public sealed class HttpMoverTests
     }
 
     [Fact]
-    public async Task A_file_that_came_whole_and_found_no_room_can_be_gone_on_from()
+    public async Task A_complete_download_that_did_not_fit_in_the_store_stays_resumable()
     {
         await using WebHost web = await WebHost.StartAsync(context =>
             HttpMethods.IsHead(context.Request.Method)
@@ -70,7 +70,7 @@ public sealed class HttpMoverTests
     }
 
     [Fact]
-    public async Task What_came_before_and_is_read_only_is_not_written_to()
+    public async Task A_read_only_partial_file_is_not_written_to()
     {
         bool isBroken = true;
         await using WebHost web = await WebHost.StartAsync(async context =>
@@ -105,26 +105,26 @@ public sealed class HttpMoverTests
     }
 
     [Fact]
-    public async Task A_flipped_bit_is_seen_by_the_digest_that_the_server_tells()
+    public async Task A_flipped_bit_is_detected_by_the_servers_digest()
     {
         await using WebHost web = await WebHost.StartAsync(context =>
         {
             context.Response.Headers["Repr-Digest"] = $"sha-256=:{Convert.ToBase64String(s_digest.ToArray())}:";
             return Serve(context, tag: "\"v1\"");
         });
-        await using HarmfulProxy proxy = new(web.Port);
+        await using FaultyProxy proxy = new(web.Port);
         await using TestNet net = new() { Movers = new MoverOptions() };
         TestSite site = net.Add("alpha");
         proxy.FlipAt(SizeBytes / 2);
 
         await site.Succeed(Use($"http://127.0.0.1:{proxy.Port}/big"));
 
-        Assert.Equal(1, proxy.Harms);
+        Assert.Equal(1, proxy.Faults);
         Assert.Equal(SizeBytes, site.Store.SizeOf(s_digest));
     }
 
     [Fact]
-    public async Task A_digest_in_the_reference_is_checked_and_spares_the_way_to_the_server()
+    public async Task A_digest_in_the_reference_lets_a_peer_replace_the_server()
     {
         await using WebHost web = await WebHost.StartAsync(context => Serve(context, tag: null));
         await using TestNet net = new() { Movers = new MoverOptions() };
@@ -139,7 +139,7 @@ public sealed class HttpMoverTests
     }
 
     [Fact]
-    public async Task Another_content_than_the_reference_says_fails_the_activity()
+    public async Task Content_that_does_not_match_the_reference_fails_the_activity()
     {
         await using WebHost web = await WebHost.StartAsync(context => Serve(context, tag: null));
         await using TestNet net = new() { Movers = new MoverOptions() };
@@ -178,7 +178,7 @@ public sealed class HttpMoverTests
     [InlineData(404, ErrorCode.InputMissing)]
     [InlineData(403, ErrorCode.NotAllowed)]
     [InlineData(503, ErrorCode.TransferFailed)]
-    public async Task What_a_server_refuses_with_decides_what_follows(int status, ErrorCode code)
+    public async Task The_HTTP_status_determines_the_error_code(int status, ErrorCode code)
     {
         await using WebHost web = await WebHost.StartAsync(context =>
         {

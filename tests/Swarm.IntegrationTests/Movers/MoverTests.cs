@@ -4,7 +4,7 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Staging.Transfers;
 using Swarm.Core.Messages;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -41,7 +41,7 @@ public sealed class MoverTests
     }
 
     [RequiresTool("rsync")]
-    public async Task An_output_beside_a_folder_stays_what_it_is_whatever_its_name()
+    public async Task An_output_named_like_a_temporary_file_is_not_overwritten()
     {
         await using RsyncHost host = await RsyncHost.StartAsync();
         await using TestNet net = NetFor(host);
@@ -74,7 +74,7 @@ public sealed class MoverTests
     }
 
     [RequiresTool("rsync", "sshd", "ssh")]
-    public async Task A_folder_whose_list_could_not_be_kept_whole_is_not_taken_for_what_is_left_of_it()
+    public async Task A_truncated_folder_listing_is_refused()
     {
         foreach (bool hasRsync in new[] { true, false })
         {
@@ -88,7 +88,7 @@ public sealed class MoverTests
     }
 
     [RequiresTool("rsync")]
-    public async Task An_output_that_goes_outside_keeps_to_what_its_link_may_carry_and_is_counted()
+    public async Task An_upload_obeys_its_links_rate_limit_and_is_counted()
     {
         await using RsyncHost host = await RsyncHost.StartAsync();
         await using TestNet net = NetFor(host);
@@ -109,7 +109,7 @@ public sealed class MoverTests
     }
 
     [RequiresTool("rsync")]
-    public async Task A_transfer_by_an_rsync_daemon_that_is_cut_goes_on_and_a_flipped_bit_is_mended()
+    public async Task An_rsync_transfer_recovers_from_a_cut_and_from_a_flipped_bit()
     {
         await using RsyncHost host = await RsyncHost.StartAsync();
         // Archives keep files read-only, and rsync copies the mode of the source.
@@ -119,7 +119,7 @@ public sealed class MoverTests
     }
 
     [RequiresTool("rsync", "sshd", "ssh")]
-    public async Task A_transfer_over_ssh_that_is_cut_goes_on_with_rsync_and_without()
+    public async Task An_interrupted_ssh_transfer_resumes_with_and_without_rsync()
     {
         foreach (bool hasRsync in new[] { true, false })
         {
@@ -137,7 +137,7 @@ public sealed class MoverTests
     }
 
     [RequiresTool("sshd", "ssh")]
-    public async Task A_host_that_refuses_us_or_shows_another_key_a_closed_port_and_one_that_hangs_are_told_apart()
+    public async Task A_rejected_key_a_changed_host_key_a_closed_port_and_a_timeout_have_distinct_errors()
     {
         await using SshHost host = await SshHost.StartAsync();
         SshOptions hasty = host.Options with { ConnectTimeout = TimeSpan.FromSeconds(1) };
@@ -170,7 +170,7 @@ public sealed class MoverTests
     }
 
     [RequiresTool("rsync", AsRoot = true)]
-    public async Task A_disk_that_is_full_when_data_comes_is_told_as_that_and_given_back()
+    public async Task A_full_local_disk_is_reported_and_the_partial_file_is_removed()
     {
         await using RsyncHost host = await RsyncHost.StartAsync();
         host.Write("big", s_content);
@@ -188,7 +188,7 @@ public sealed class MoverTests
     }
 
     [RequiresTool("rsync", "sshd", "ssh", AsRoot = true)]
-    public async Task A_disk_that_is_full_where_an_output_goes_is_told_and_shows_no_half_of_it()
+    public async Task A_full_remote_disk_is_reported_and_no_partial_output_is_visible()
     {
         await using RsyncHost daemon = await RsyncHost.StartAsync();
         await FillAndCheck(NetFor(daemon), daemon.Data, daemon.Ref("small/out/big"));
@@ -205,14 +205,14 @@ public sealed class MoverTests
 
     private static async Task CutAndCheck(TestNet net, int port, Func<int, string> refAt)
     {
-        await using HarmfulProxy proxy = new(port);
+        await using FaultyProxy proxy = new(port);
         await using (net)
         {
             TestSite site = net.Add("alpha");
             proxy.CutAfter(SizeBytes * 6 / 10);
             await site.Succeed(Orders.Single(Orders.Sh("use", "true").Reads(refAt(proxy.Port))));
 
-            Assert.Equal(1, proxy.Harms);
+            Assert.Equal(1, proxy.Faults);
             Assert.Equal(SizeBytes, site.Store.SizeOf(Digest.Of(s_content)));
             Assert.InRange(proxy.Passed, SizeBytes, SizeBytes * 13 / 10);
         }
@@ -220,14 +220,14 @@ public sealed class MoverTests
 
     private static async Task FlipAndCheck(TestNet net, int port, Func<int, string> refAt)
     {
-        await using HarmfulProxy proxy = new(port);
+        await using FaultyProxy proxy = new(port);
         await using (net)
         {
             TestSite site = net.Add("alpha");
             proxy.FlipAt(SizeBytes / 2);
             await site.Succeed(Orders.Single(Orders.Sh("use", "true").Reads(refAt(proxy.Port))));
 
-            Assert.Equal(1, proxy.Harms);
+            Assert.Equal(1, proxy.Faults);
             Assert.Equal(SizeBytes, site.Store.SizeOf(Digest.Of(s_content)));
         }
     }

@@ -34,11 +34,11 @@ public sealed class ProgramMoverTests : IDisposable
     }
 
     [Fact]
-    public async Task The_example_of_the_page_brings_a_folder_and_a_file()
+    public async Task The_documented_example_fetches_a_folder_and_a_file()
     {
         _files.Write("s3/bucket/run/a", "one\n");
         _files.Write("s3/bucket/run/deep/b", "two\n");
-        IDataMover mover = await LoadAsync(PageExample.Of("s3").Replace("/mnt", _files.Path));
+        IDataMover mover = await LoadAsync(DocExample.Of("s3").Replace("/mnt", _files.Path));
 
         Assert.Equal(("s3", "s3", false), (mover.Name, Assert.Single(mover.Schemes), mover.CanSend));
         Assert.Equal(TimeSpan.FromSeconds(0.1), mover.CostOf(1));
@@ -56,7 +56,7 @@ public sealed class ProgramMoverTests : IDisposable
     }
 
     [Fact]
-    public async Task One_that_does_not_work_here_stands_in_nobodys_way()
+    public async Task An_unusable_mover_offers_no_schemes()
     {
         IDataMover mover = await LoadAsync("""
             #!/bin/sh
@@ -73,9 +73,9 @@ public sealed class ProgramMoverTests : IDisposable
     [InlineData("yes beam | head -c 300000", ErrorCode.TransferFailed, "did not report that 'list' finished")]
     [InlineData("echo '{\"file\":\"a\"}'; kill -9 $$", ErrorCode.TransferFailed, "signal 9")]
     [InlineData("trap '' TERM; while :; do sleep 1; done", ErrorCode.TransferFailed, "no progress for 1 s")]
-    public async Task What_a_program_does_wrong_is_the_failure_of_its_transfer(string line, ErrorCode code, string says)
+    public async Task A_misbehaving_program_fails_its_transfer(string line, ErrorCode code, string expected)
     {
-        if (says == "no progress for 1 s")
+        if (expected == "no progress for 1 s")
         {
             _stallTimeout = TimeSpan.FromSeconds(1);
         }
@@ -86,11 +86,11 @@ public sealed class ProgramMoverTests : IDisposable
             async () => await mover.ListAsync(s_place, CancellationToken.None));
 
         Assert.Equal(code, failure.Code);
-        Assert.Contains(says, failure.Message, StringComparison.Ordinal);
+        Assert.Contains(expected, failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task A_list_that_could_not_be_kept_whole_is_none()
+    public async Task A_truncated_listing_fails()
     {
         // Half of the 15-byte lines are kept, and the last one kept is complete.
         using ProcessRunner capped = new(new ExecutionOptions { MaxLogBytes = 3000 }, _records, TimeProvider.System);
@@ -110,7 +110,7 @@ public sealed class ProgramMoverTests : IDisposable
     }
 
     [Fact]
-    public async Task A_program_that_does_not_say_what_it_moves_is_asked_for_nothing()
+    public async Task A_program_that_fails_to_describe_itself_is_unusable()
     {
         IDataMover mover = await LoadAsync("#!/bin/bash\necho no bucket >&2; exit 3\n");
         PluginReport report = await mover.ReportAsync(CancellationToken.None);
@@ -121,7 +121,7 @@ public sealed class ProgramMoverTests : IDisposable
     }
 
     [Fact]
-    public async Task One_in_an_assembly_moves_as_a_program_does()
+    public async Task A_mover_in_an_assembly_works_like_a_program()
     {
         IDataMover mover = await OfferAsync(typeof(ShelfMover).Assembly.Location, _runner);
         DataRef.Uri place = new("cas", "top/left");

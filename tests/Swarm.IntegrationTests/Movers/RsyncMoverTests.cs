@@ -25,7 +25,7 @@ public sealed class RsyncMoverTests : TestWithPrograms
         """;
 
     [RequiresTool("rsync")]
-    public async Task An_old_rsync_fetches_and_where_it_cannot_send_another_mover_may()
+    public async Task An_old_rsync_can_fetch_and_leaves_sending_to_another_mover()
     {
         await using RsyncHost host = await RsyncHost.StartAsync();
         host.Write("in/one file", [.. "one"u8]);
@@ -36,18 +36,18 @@ public sealed class RsyncMoverTests : TestWithPrograms
                 TimeSpan.FromSeconds(20),
                 TimeProvider.System)).Single(one => one.Name == "rsync");
 
-        MoveRequest come = Request(host.Ref("in"), _files.Below("here"), await mover.ListAsync(
+        MoveRequest download = Request(host.Ref("in"), _files.Below("here"), await mover.ListAsync(
             Assert.IsType<DataRef.Uri>(DataRef.Parse(host.Ref("in"))), CancellationToken.None));
-        Directory.CreateDirectory(come.LocalPath);
-        await mover.FetchAsync(come, CancellationToken.None);
+        Directory.CreateDirectory(download.LocalPath);
+        await mover.FetchAsync(download, CancellationToken.None);
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(
-            () => mover.SendAsync(Request(host.Ref("out"), come.LocalPath, come.Files), CancellationToken.None)
+            () => mover.SendAsync(Request(host.Ref("out"), download.LocalPath, download.Files), CancellationToken.None)
                 .AsTask());
 
         PluginReport report = await mover.ReportAsync(CancellationToken.None);
 
         Assert.Contains("can only fetch", Assert.Single(report.Findings), StringComparison.Ordinal);
-        Assert.Equal("one", await File.ReadAllTextAsync(Path.Combine(come.LocalPath, "one file")));
+        Assert.Equal("one", await File.ReadAllTextAsync(Path.Combine(download.LocalPath, "one file")));
         Assert.True(refused.Code == ErrorCode.CannotStart, refused.ToString());
     }
 

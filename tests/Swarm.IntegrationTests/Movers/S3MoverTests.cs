@@ -4,7 +4,7 @@ using Amazon.Runtime;
 using Amazon.S3;
 using Microsoft.AspNetCore.Http;
 using Swarm.Core.Messages;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -45,13 +45,13 @@ public sealed class S3MoverTests : TestWithPrograms
             "s3://data/set", _files.Below("out"), new("a b+é?.txt", -1), new("empty", -1), new("deep/big", -1)));
 
         // A download that is cut continues by a range.
-        await using HarmfulProxy proxy = new(port);
+        await using FaultyProxy proxy = new(port);
         await using TestNet net = TestNet.Create(OptionsAt(proxy.Port));
         TestSite site = net.Add("alpha");
         await site.Succeed(Orders.Single(Orders.Sh("make", "touch set2", "s3://data/set2")).By("ann"));
         proxy.CutAfter(big.Length * 6 / 10);
         await site.Succeed(Use("s3://data/set/deep/big", "true").By("ann"));
-        Assert.Equal((1, big.Length), (proxy.Harms, site.Store.SizeOf(Digest.Of(big))));
+        Assert.Equal((1, big.Length), (proxy.Faults, site.Store.SizeOf(Digest.Of(big))));
         Assert.InRange(proxy.Passed, big.Length, big.Length * 15L / 10);
         await site.Succeed(Use("s3://data/set", $"diff -r set '{_files.Below("out")}'").By("ann"));
         await site.Succeed(Use("s3://data/set2", "test -f set2").By("ann"));
@@ -84,7 +84,7 @@ public sealed class S3MoverTests : TestWithPrograms
     }
 
     [Fact]
-    public async Task An_upload_that_broke_off_continues_with_its_next_part()
+    public async Task An_interrupted_upload_resumes_with_its_next_part()
     {
         List<string> stored = [];
         bool isDown = true;

@@ -9,7 +9,7 @@ namespace Swarm.IntegrationTests.Movers;
 public sealed class SftpMoverTests : TestWithPrograms
 {
     [RequiresTool("sshd", "ssh")]
-    public async Task A_link_that_leads_elsewhere_since_its_beginning_came_is_fetched_whole()
+    public async Task A_symbolic_link_is_fetched_whole_because_its_target_may_have_changed()
     {
         await using SshHost host = await SshHost.StartAsync(hasRsync: false);
         host.Write("in/b.dat", [.. "the whole of b"u8]);
@@ -35,7 +35,7 @@ public sealed class SftpMoverTests : TestWithPrograms
     }
 
     [RequiresTool("sshd", "ssh")]
-    public async Task What_an_upload_left_that_broke_off_is_not_written_to()
+    public async Task The_partial_file_of_an_interrupted_upload_is_replaced_and_not_written_to()
     {
         await using SshHost host = await SshHost.StartAsync(hasRsync: false);
         string left = host.Write("out/x.swarm-partial", [.. "half"u8]);

@@ -18,11 +18,11 @@ internal sealed class ToolDaemon : IAsyncDisposable
     {
         Process process = Process.Start(new ProcessStartInfo(RequiresToolAttribute.Find(program)!, arguments))!;
         using CancellationTokenSource limit = new(s_startLimit);
-        using PeriodicTimer look = new(TimeSpan.FromMilliseconds(20));
-        while (!await AnswersAsync(port, limit.Token))
+        using PeriodicTimer poll = new(TimeSpan.FromMilliseconds(20));
+        while (!await AcceptsAsync(port, limit.Token))
         {
             Xunit.Assert.False(process.HasExited, $"{program} ended at once");
-            await look.WaitForNextTickAsync(limit.Token);
+            await poll.WaitForNextTickAsync(limit.Token);
         }
 
         return new ToolDaemon(process);
@@ -47,7 +47,7 @@ internal sealed class ToolDaemon : IAsyncDisposable
         _process.Dispose();
     }
 
-    private static async Task<bool> AnswersAsync(int port, CancellationToken cancellationToken)
+    private static async Task<bool> AcceptsAsync(int port, CancellationToken cancellationToken)
     {
         using Socket probe = new(SocketType.Stream, ProtocolType.Tcp);
         try

@@ -22,22 +22,22 @@ internal sealed class WebHost : IAsyncDisposable
             .Port;
 
     /// <summary>Starts the server.</summary>
-    /// <param name="answer">The request handler.</param>
+    /// <param name="handler">The request handler.</param>
     /// <param name="certificate">The server certificate, for HTTPS.</param>
-    internal static async Task<WebHost> StartAsync(RequestDelegate answer, X509Certificate2? certificate = null)
+    internal static async Task<WebHost> StartAsync(RequestDelegate handler, X509Certificate2? certificate = null)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.UseKestrelHttpsConfiguration();
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, door =>
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen =>
         {
             if (certificate is not null)
             {
-                door.UseHttps(certificate);
+                listen.UseHttps(certificate);
             }
         }));
         WebApplication app = builder.Build();
-        app.Run(answer);
+        app.Run(handler);
         await app.StartAsync();
         return new WebHost(app);
     }

@@ -33,7 +33,7 @@ public sealed class ConsumerTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_fetch_without_waiting_takes_what_is_there()
+    public async Task A_fetch_without_waiting_returns_the_available_messages()
     {
         (NatsJSContext js, NatsJSStream stream) = await StreamAsync("S", "s.>");
         await FillAsync(js, 3);
@@ -45,7 +45,7 @@ public sealed class ConsumerTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_refused_message_comes_again_after_its_delay()
+    public async Task A_nak_redelivers_the_message_after_its_delay()
     {
         NatsJSConsumer consumer = await OneMessageAsync(TimeSpan.FromSeconds(30));
         NatsJSMsg<string> first = await RequireNextAsync(consumer);
@@ -58,7 +58,7 @@ public sealed class ConsumerTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_terminated_message_never_comes_again()
+    public async Task A_terminated_message_is_not_redelivered()
     {
         NatsJSConsumer consumer = await OneMessageAsync(TimeSpan.FromMilliseconds(100));
         await (await RequireNextAsync(consumer)).AckTerminateAsync(Ct);
@@ -76,7 +76,7 @@ public sealed class ConsumerTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_message_in_progress_is_not_given_to_others()
+    public async Task A_message_in_progress_is_not_redelivered()
     {
         NatsJSConsumer consumer = await OneMessageAsync(TimeSpan.FromSeconds(3));
         NatsJSMsg<string> msg = await RequireNextAsync(consumer);
@@ -91,7 +91,7 @@ public sealed class ConsumerTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task Consume_flows_on_across_a_restart_of_the_server()
+    public async Task Consume_continues_across_a_server_restart()
     {
         (NatsJSContext js, NatsJSStream stream) = await StreamAsync("S", "s.>");
         await FillAsync(js, 3_000);

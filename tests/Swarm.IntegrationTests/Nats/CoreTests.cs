@@ -65,7 +65,7 @@ public sealed class CoreTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task Many_requests_at_once_get_each_its_own_answer()
+    public async Task Concurrent_requests_each_get_their_own_reply()
     {
         NatsConnection nats = await ConnectAsync();
         await using NatsSub<string> service = await nats.SubscribeCoreAsync<string>("echo", null, Ct);
@@ -78,7 +78,7 @@ public sealed class CoreTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_request_nobody_serves_fails_at_once()
+    public async Task A_request_without_responders_fails_at_once()
     {
         NatsConnection nats = await ConnectAsync();
         await Assert.ThrowsAsync<NatsNoRespondersException>(
@@ -86,7 +86,7 @@ public sealed class CoreTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_request_nobody_answers_ends_with_its_time_limit()
+    public async Task An_unanswered_request_times_out()
     {
         NatsConnection nats = await ConnectAsync();
         await using NatsSub<string> silent = await nats.SubscribeCoreAsync<string>("silent", null, Ct);
@@ -150,7 +150,7 @@ public sealed class CoreTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task What_cannot_be_sent_is_refused_before_it_harms_the_connection()
+    public async Task An_invalid_message_is_refused_without_closing_the_connection()
     {
         NatsConnection nats = await ConnectAsync();
         await Assert.ThrowsAsync<NatsPayloadTooLargeException>(
@@ -168,7 +168,7 @@ public sealed class CoreTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task Headers_that_make_no_sense_do_not_cost_us_the_connection()
+    public async Task Malformed_headers_do_not_close_the_connection()
     {
         NatsConnection nats = await ConnectAsync();
         await using NatsSub<string> sub = await nats.SubscribeCoreAsync<string>("odd", null, Ct);
@@ -192,7 +192,7 @@ public sealed class CoreTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task What_was_published_before_closing_arrives()
+    public async Task Messages_published_before_closing_are_delivered()
     {
         NatsConnection reader = await ConnectAsync();
         await using NatsSub<string> sub = await reader.SubscribeCoreAsync<string>("last.words", null, Ct);
@@ -219,7 +219,7 @@ public sealed class CoreTests : NatsServerTest
     }
 
     [Fact]
-    public async Task A_broker_that_is_not_there_is_named()
+    public async Task An_unreachable_broker_is_named_without_its_password()
     {
         var nats = new NatsConnection(NatsOpts.Default with { Url = "nats://user:secret@127.0.0.1:1" });
         NatsException e = await Assert.ThrowsAsync<NatsException>(async () => await nats.ConnectAsync(Ct));

@@ -7,7 +7,7 @@ namespace Swarm.IntegrationTests.Nats;
 public sealed class JetStreamTests : NatsServerTest
 {
     [RequiresTool("nats-server")]
-    public async Task A_stream_is_made_changed_found_and_deleted()
+    public async Task A_stream_is_created_updated_listed_and_deleted()
     {
         var js = new NatsJSContext(await ConnectAsync());
         var config = new StreamConfig
@@ -37,7 +37,7 @@ public sealed class JetStreamTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_server_that_drops_what_it_does_not_know_is_refused()
+    public async Task A_server_that_drops_unknown_settings_is_refused()
     {
         (NatsJSContext js, NatsJSStream stream) = await StreamAsync("S", "s.>");
         if (!js.Connection.ServerInfo!.Version.StartsWith("2.9.", StringComparison.Ordinal))
@@ -106,14 +106,14 @@ public sealed class JetStreamTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_publish_no_stream_takes_says_so()
+    public async Task A_publish_without_a_stream_fails_with_no_responders()
     {
         var js = new NatsJSContext(await ConnectAsync());
         Assert.IsType<NatsNoRespondersException>((await js.TryPublishAsync("nowhere", "x", Ct)).Error);
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_reply_that_is_no_acknowledgement_is_unknown_and_not_a_refusal()
+    public async Task A_reply_that_is_not_an_acknowledgement_is_unknown_and_not_a_refusal()
     {
         var js = new NatsJSContext(await ConnectAsync());
         await using NatsSub<string> other = await js.Connection.SubscribeCoreAsync<string>("plain", null, Ct);
@@ -146,7 +146,7 @@ public sealed class JetStreamTests : NatsServerTest
 
     // A server drops cross-account messages like this while it reloads its configuration.
     [RequiresTool("nats-server")]
-    public async Task A_question_that_is_lost_is_asked_again()
+    public async Task A_lost_API_request_is_repeated()
     {
         (NatsJSContext found, _) = await StreamAsync("S", "s.>");
         NatsConnection nats = found.Connection;
@@ -194,7 +194,7 @@ public sealed class JetStreamTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task Messages_are_got_by_sequence_and_as_the_last_of_a_subject()
+    public async Task Messages_are_read_by_sequence_and_as_the_last_of_a_subject()
     {
         (NatsJSContext js, NatsJSStream stream) = await StreamAsync("S", "s.>");
         await js.PublishAsync("s.a", "1", opts: null, new NatsHeaders { { "H", "v" } }, Ct);
@@ -217,7 +217,7 @@ public sealed class JetStreamTests : NatsServerTest
 
     // The server answers in base64, which is a third longer.
     [RequiresTool("nats-server")]
-    public async Task A_message_as_large_as_the_server_takes_is_got()
+    public async Task A_message_of_the_maximum_size_is_read()
     {
         (NatsJSContext js, NatsJSStream stream) = await StreamAsync("S", "s.>");
         byte[] large = new byte[js.Connection.ServerInfo!.MaxPayload];

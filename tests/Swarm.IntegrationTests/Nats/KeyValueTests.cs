@@ -24,7 +24,7 @@ public sealed class KeyValueTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task Of_many_who_create_a_key_one_succeeds()
+    public async Task Only_one_of_many_concurrent_creates_succeeds()
     {
         NatsKVStore store = await StoreAsync(new NatsKVConfig { Bucket = "B" });
         NatsResult<ulong>[] answers = await Task.WhenAll(
@@ -84,7 +84,7 @@ public sealed class KeyValueTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_value_ends_with_the_age_of_its_bucket()
+    public async Task A_value_expires_with_the_max_age_of_its_bucket()
     {
         NatsKVStore store = await StoreAsync(
             new NatsKVConfig { Bucket = "B", MaxAge = TimeSpan.FromMilliseconds(300) });

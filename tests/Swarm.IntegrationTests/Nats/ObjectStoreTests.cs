@@ -7,7 +7,7 @@ namespace Swarm.IntegrationTests.Nats;
 public sealed class ObjectStoreTests : NatsServerTest
 {
     [RequiresTool("nats-server")]
-    public async Task Objects_of_every_size_come_back_as_they_went()
+    public async Task Objects_of_every_size_round_trip()
     {
         NatsObjStore store = await StoreAsync();
         foreach (int sizeBytes in new[] { 0, 1, 131_071, 131_072, 131_073, 5_000_000 })
@@ -34,7 +34,7 @@ public sealed class ObjectStoreTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_damaged_object_is_not_handed_out_as_whole()
+    public async Task A_damaged_object_is_refused()
     {
         (NatsJSContext js, NatsObjStore store) = await BothAsync();
         ObjectMetadata put = await store.PutAsync("a", new MemoryStream(Random(300_000)), Ct);
@@ -48,7 +48,7 @@ public sealed class ObjectStoreTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_put_that_fails_leaves_what_was_there()
+    public async Task A_failed_put_keeps_the_previous_object()
     {
         NatsObjStore store = await StoreAsync();
         byte[] good = Random(1000);
@@ -60,7 +60,7 @@ public sealed class ObjectStoreTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task Metadata_that_nobody_can_read_is_an_error_of_that_object_and_can_be_replaced()
+    public async Task Malformed_metadata_fails_only_that_object_and_can_be_replaced()
     {
         (NatsJSContext js, NatsObjStore store) = await BothAsync();
         foreach (string garbage in (string[])["x", "null", "{}"])

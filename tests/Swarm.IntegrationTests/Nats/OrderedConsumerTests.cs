@@ -8,7 +8,7 @@ namespace Swarm.IntegrationTests.Nats;
 public sealed class OrderedConsumerTests : NatsServerTest
 {
     [RequiresTool("nats-server")]
-    public async Task Every_message_comes_once_in_order_with_its_place_time_and_subject()
+    public async Task Every_message_arrives_once_in_order_with_its_sequence_time_and_subject()
     {
         (NatsJSContext js, _) = await StreamAsync("S", "s.>");
         await FillAsync(js, 5_000, 100);
@@ -21,7 +21,7 @@ public sealed class OrderedConsumerTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task It_starts_where_it_is_told_and_sees_only_its_filter()
+    public async Task It_starts_at_the_given_sequence_and_applies_its_filter()
     {
         (NatsJSContext js, _) = await StreamAsync("S", "s.>");
         await FillAsync(js, 100, 10);
@@ -53,7 +53,7 @@ public sealed class OrderedConsumerTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task The_bound_is_one_of_bytes_too()
+    public async Task The_prefetch_is_also_bounded_in_bytes()
     {
         (NatsJSContext js, NatsJSStream stream) = await StreamAsync("S", "s.>");
         await FillAsync(js, 60, 500_000);
@@ -71,7 +71,7 @@ public sealed class OrderedConsumerTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task It_asks_for_more_as_soon_as_it_has_the_last_of_what_it_asked_for()
+    public async Task It_pulls_again_as_soon_as_a_pull_is_complete()
     {
         (NatsJSContext js, _) = await StreamAsync("S", "s.>");
 
@@ -92,7 +92,7 @@ public sealed class OrderedConsumerTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task It_makes_its_consumer_anew_when_somebody_deletes_it()
+    public async Task It_recreates_a_deleted_consumer()
     {
         (NatsJSContext js, NatsJSStream stream) = await StreamAsync("S", "s.>");
         await FillAsync(js, 10, 10);
@@ -111,7 +111,7 @@ public sealed class OrderedConsumerTests : NatsServerTest
 
     // When a server dies, a stream has no leader for some seconds, and requests sent in that time get no reply.
     [RequiresTool("nats-server")]
-    public async Task It_asks_again_soon_when_nobody_answers_after_its_consumer_was_lost()
+    public async Task It_retries_soon_if_recreating_its_consumer_gets_no_reply()
     {
         (NatsJSContext js, NatsJSStream stream) = await StreamAsync("S", "s.>");
         await FillAsync(js, 1, 10);
@@ -152,7 +152,7 @@ public sealed class OrderedConsumerTests : NatsServerTest
 
     // The server forwards headers unchanged. These look like its heartbeat and like the end of a pull.
     [RequiresTool("nats-server")]
-    public async Task A_publisher_cannot_pass_a_message_off_as_a_word_of_the_server()
+    public async Task A_publisher_cannot_forge_a_server_status_message()
     {
         (NatsJSContext js, _) = await StreamAsync("S", "s.>");
         using TcpClient bob = new("127.0.0.1", Server.Port);
@@ -203,7 +203,7 @@ public sealed class OrderedConsumerTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_stream_that_is_not_there_is_an_error_at_once()
+    public async Task A_missing_stream_fails_at_once()
     {
         var js = new NatsJSContext(await ConnectAsync());
         await Assert.ThrowsAsync<NatsJSApiException>(() => TakeAsync(Reader(js).ConsumeAsync<string>(Ct), 1));

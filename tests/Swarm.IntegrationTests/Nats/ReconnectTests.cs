@@ -25,7 +25,7 @@ public sealed class ReconnectTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task The_socket_of_each_connection_is_configured_anew()
+    public async Task The_socket_of_each_new_connection_is_configured()
     {
         ConcurrentQueue<Socket> sockets = [];
         NatsConnection nats = await ConnectAsync(Opts with { ConfigureSocket = sockets.Enqueue });
@@ -41,7 +41,7 @@ public sealed class ReconnectTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task What_is_published_while_the_server_is_down_waits_for_it()
+    public async Task Messages_published_while_the_server_is_down_are_buffered()
     {
         NatsConnection nats = await ConnectAsync();
         await using NatsSub<string> sub = await nats.SubscribeCoreAsync<string>("news", null, Ct);
@@ -94,7 +94,7 @@ public sealed class ReconnectTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_frozen_server_is_noticed_by_its_silence()
+    public async Task Unanswered_pings_detect_a_frozen_server()
     {
         NatsConnection nats = await ConnectAsync(Opts with { PingInterval = TimeSpan.FromMilliseconds(50) });
         await EventAsync<NatsEvent.Connected>(nats);

@@ -22,7 +22,7 @@ public sealed class TlsTests : NatsServerTest
         """;
 
     [RequiresTool("nats-server")]
-    public async Task Our_certificate_is_our_user()
+    public async Task The_client_certificate_maps_to_a_user()
     {
         NatsConnection nats = await ConnectAsync(Secure(Issue("CN=agent-7,O=site-a", server: false)));
         await using NatsSub<string> sub = await nats.SubscribeCoreAsync<string>("swarm.a", null, Ct);
@@ -45,7 +45,7 @@ public sealed class TlsTests : NatsServerTest
     }
 
     [RequiresTool("nats-server")]
-    public async Task A_stranger_is_refused_on_either_side()
+    public async Task An_untrusted_client_or_server_is_refused()
     {
         await Assert.ThrowsAnyAsync<NatsException>(() => ConnectAsync(Secure(null)));
         await Assert.ThrowsAnyAsync<NatsException>(

@@ -8,7 +8,7 @@ public sealed class TokenTests : NatsServerTest
     protected override string ExtraConfig => "authorization { token: \"s3cret\" }";
 
     [RequiresTool("nats-server")]
-    public async Task The_token_lets_us_in_and_nothing_else_does()
+    public async Task Only_the_right_token_is_accepted()
     {
         NatsConnection byOption = await ConnectAsync(Opts with { AuthOpts = new NatsAuthOpts { Token = "s3cret" } });
         await byOption.PingAsync(Ct);

@@ -16,7 +16,7 @@ public sealed class UserTests : NatsServerTest
         """;
 
     [RequiresTool("nats-server")]
-    public async Task User_and_password_let_us_in()
+    public async Task Only_the_right_user_and_password_are_accepted()
     {
         NatsConnection nats = await ConnectAsync(
             Opts with { AuthOpts = new NatsAuthOpts { Username = "agent", Password = "p@ss" } });

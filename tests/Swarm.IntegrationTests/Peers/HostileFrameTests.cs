@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Security.Tls;
-using Swarm.IntegrationTests.Identity;
+using Swarm.IntegrationTests.Security;
 using Swarm.Model;
 using Xunit;
 
@@ -18,7 +18,7 @@ namespace Swarm.IntegrationTests.Peers;
 /// A few bytes with false lengths make the protobuf library allocate 2 GiB, so neither server nor client may parse
 /// them.
 /// </summary>
-public sealed class HostileFrameTests : TestOverTls
+public sealed class HostileFrameTests : TlsTestBase
 {
     // Field 2 is a message in PeerFrame and EnterReply. It claims almost 2 GiB, and so does an unknown field in it.
     private static readonly byte[] s_hostile = Convert.FromHexString("000000000c12fdffffff077ab0ffffff07");
@@ -31,7 +31,7 @@ public sealed class HostileFrameTests : TestOverTls
         using HostileLink eve = new(alice.Endpoint, (await _swarm.PeerAsync("eve")).Credentials.Context);
 
         // A link frame has the gRPC prefix without its flag byte.
-        string answer = await eve.SpoilAsync(s_hostile.AsSpan(1), Ct);
+        string answer = await eve.SendCorruptAsync(s_hostile.AsSpan(1), Ct);
 
         Assert.Contains("a length in them is wrong", answer, StringComparison.Ordinal);
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
@@ -43,7 +43,7 @@ public sealed class HostileFrameTests : TestOverTls
     [InlineData("Enter")]
     [InlineData("Enrol")]
     [InlineData("Trust")]
-    public async Task A_hostile_introduction_is_refused(string method)
+    public async Task A_hostile_handshake_request_is_refused(string method)
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
 
@@ -53,7 +53,7 @@ public sealed class HostileFrameTests : TestOverTls
     }
 
     [Fact]
-    public async Task A_hostile_answer_is_refused_by_who_asked()
+    public async Task A_hostile_reply_is_refused_by_the_caller()
     {
         await using WebApplication evil = await StartEvilAsync();
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
@@ -85,10 +85,10 @@ public sealed class HostileFrameTests : TestOverTls
         request.Content.Headers.ContentType = MediaTypeHeaderValue.Parse("application/grpc");
         using HttpResponseMessage response = await http.SendAsync(request, Ct);
         await response.Content.ReadAsByteArrayAsync(Ct);
-        IEnumerable<string>? words = null;
-        return response.TrailingHeaders.TryGetValues("grpc-message", out words)
-            || response.Headers.TryGetValues("grpc-message", out words)
-                ? words.Single() : "";
+        IEnumerable<string>? values = null;
+        return response.TrailingHeaders.TryGetValues("grpc-message", out values)
+            || response.Headers.TryGetValues("grpc-message", out values)
+                ? values.Single() : "";
     }
 
     // A Byzantine member with a valid certificate.

@@ -12,7 +12,7 @@ namespace Swarm.IntegrationTests.Peers;
 /// <summary>The datagrams of a link: only the peer's are accepted, and each only once.</summary>
 public sealed class LinkDatagramsTests : IDisposable
 {
-    private static readonly IPEndPoint s_here = new(IPAddress.Loopback, 0);
+    private static readonly IPEndPoint s_loopback = new(IPAddress.Loopback, 0);
 
     private readonly CancellationTokenSource _limit = new(TimeSpan.FromSeconds(30));
     private readonly byte[] _key = RandomNumberGenerator.GetBytes(DatagramCipher.KeyBytes);
@@ -20,11 +20,11 @@ public sealed class LinkDatagramsTests : IDisposable
     public void Dispose() => _limit.Dispose();
 
     [Fact]
-    public async Task Each_of_two_links_to_one_port_hears_its_own_peer_alone()
+    public async Task Each_of_two_links_on_one_port_receives_only_from_its_own_peer()
     {
-        using LinkDatagrams bob = Open(s_here);
-        using LinkDatagrams carol = Open(s_here);
-        using LinkDatagrams forBob = Open(s_here);
+        using LinkDatagrams bob = Open(s_loopback);
+        using LinkDatagrams carol = Open(s_loopback);
+        using LinkDatagrams forBob = Open(s_loopback);
         using LinkDatagrams forCarol = Open(new IPEndPoint(IPAddress.Loopback, forBob.Port));
         forBob.Connect(IPAddress.Loopback, bob.Port);
         forCarol.Connect(IPAddress.Loopback, carol.Port);
@@ -39,65 +39,65 @@ public sealed class LinkDatagramsTests : IDisposable
     }
 
     [Fact]
-    public async Task What_is_forged_or_said_again_is_no_word_and_what_comes_from_elsewhere_does_not_come_at_all()
+    public async Task Forged_and_replayed_datagrams_are_rejected_and_other_senders_are_filtered()
     {
-        using LinkDatagrams hears = Open(s_here);
+        using LinkDatagrams receiver = Open(s_loopback);
         using Socket peer = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         using Socket stranger = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-        peer.Bind(s_here);
-        hears.Connect(IPAddress.Loopback, ((IPEndPoint)peer.LocalEndPoint!).Port);
-        IPEndPoint there = new(IPAddress.Loopback, hears.Port);
-        using DatagramCipher seal = new(_key);
-        byte[] word = seal.Seal([8, 9]);
+        peer.Bind(s_loopback);
+        receiver.Connect(IPAddress.Loopback, ((IPEndPoint)peer.LocalEndPoint!).Port);
+        IPEndPoint there = new(IPAddress.Loopback, receiver.Port);
+        using DatagramCipher cipher = new(_key);
+        byte[] datagram = cipher.Seal([8, 9]);
 
-        await stranger.SendToAsync(word, there, _limit.Token);
+        await stranger.SendToAsync(datagram, there, _limit.Token);
         await peer.SendToAsync(new byte[40], there, _limit.Token);
-        await peer.SendToAsync(word, there, _limit.Token);
-        await peer.SendToAsync(word, there, _limit.Token);
+        await peer.SendToAsync(datagram, there, _limit.Token);
+        await peer.SendToAsync(datagram, there, _limit.Token);
 
-        Assert.Null(await NextAsync(hears));
-        Assert.Equal(9UL, (await NextAsync(hears))?.Incarnation);
-        Assert.Null(await NextAsync(hears));
+        Assert.Null(await NextAsync(receiver));
+        Assert.Equal(9UL, (await NextAsync(receiver))?.Incarnation);
+        Assert.Null(await NextAsync(receiver));
     }
 
     [Fact]
-    public async Task What_the_way_loses_was_never_heard()
+    public async Task A_datagram_dropped_by_the_path_is_not_counted_as_received()
     {
-        using LinkDatagrams says = Open(s_here);
-        using LinkDatagrams hears = Open(s_here);
-        says.Connect(IPAddress.Loopback, hears.Port);
-        hears.Connect(IPAddress.Loopback, says.Port);
-        List<long> heard = [];
+        using LinkDatagrams sender = Open(s_loopback);
+        using LinkDatagrams receiver = Open(s_loopback);
+        sender.Connect(IPAddress.Loopback, receiver.Port);
+        receiver.Connect(IPAddress.Loopback, sender.Port);
+        List<long> received = [];
         double LoseTwo()
         {
-            heard.Add(hears.Number);
-            return heard.Count <= 2 ? 1 : 0;
+            received.Add(receiver.Number);
+            return received.Count <= 2 ? 1 : 0;
         }
 
-        hears.Filter = new EmulatedPath(TimeSpan.Zero, 0, LoseTwo, TimeProvider.System).ForwardAsync;
-        foreach (ulong word in (ulong[])[1, 2, 3])
+        receiver.Filter = new EmulatedPath(TimeSpan.Zero, 0, LoseTwo, TimeProvider.System).ForwardAsync;
+        foreach (ulong datagram in (ulong[])[1, 2, 3])
         {
-            says.Send(new PeerFrame { Incarnation = word });
+            sender.Send(new PeerFrame { Incarnation = datagram });
         }
 
-        Assert.Equal(3UL, (await NextAsync(hears))?.Incarnation);
-        Assert.Equal([0L, 0, 0], heard);
-        Assert.Equal(3, hears.Number);
+        Assert.Equal(3UL, (await NextAsync(receiver))?.Incarnation);
+        Assert.Equal([0L, 0, 0], received);
+        Assert.Equal(3, receiver.Number);
     }
 
     [Fact]
-    public async Task What_does_not_fit_into_a_datagram_is_not_sent()
+    public async Task A_frame_that_exceeds_a_datagram_is_not_sent()
     {
-        using LinkDatagrams says = Open(s_here);
-        using LinkDatagrams hears = Open(s_here);
-        says.Connect(IPAddress.Loopback, hears.Port);
-        hears.Connect(IPAddress.Loopback, says.Port);
+        using LinkDatagrams sender = Open(s_loopback);
+        using LinkDatagrams receiver = Open(s_loopback);
+        sender.Connect(IPAddress.Loopback, receiver.Port);
+        receiver.Connect(IPAddress.Loopback, sender.Port);
 
         // Each empty message takes two bytes.
-        says.Send(new PeerFrame { Messages = { Enumerable.Repeat(new PeerEnvelope(), 589) } });
-        says.Send(new PeerFrame { Messages = { Enumerable.Repeat(new PeerEnvelope(), 588) } });
+        sender.Send(new PeerFrame { Messages = { Enumerable.Repeat(new PeerEnvelope(), 589) } });
+        sender.Send(new PeerFrame { Messages = { Enumerable.Repeat(new PeerEnvelope(), 588) } });
 
-        Assert.Equal(588, (await NextAsync(hears))?.Messages.Count);
+        Assert.Equal(588, (await NextAsync(receiver))?.Messages.Count);
     }
 
     private LinkDatagrams Open(IPEndPoint at) =>

@@ -15,7 +15,7 @@ public sealed class NoDescriptorsTests
     private const int OpenFiles = 7;
 
     [Fact]
-    public void Where_the_system_gives_no_socket_a_link_carries_everything()
+    public void Opening_the_datagram_socket_returns_null_without_descriptors()
     {
         byte[] key = RandomNumberGenerator.GetBytes(DatagramCipher.KeyBytes);
 

@@ -16,7 +16,7 @@ using Swarm.Agent.Security.Tls;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Views;
-using Swarm.IntegrationTests.Identity;
+using Swarm.IntegrationTests.Security;
 using Swarm.Model;
 
 namespace Swarm.IntegrationTests.Peers;
@@ -69,7 +69,7 @@ internal sealed class PeerNode : IAsyncDisposable
         PeerIdentity identity,
         int port = 0,
         Func<PeerHandlers, PeerHandlers>? change = null,
-        Said? log = null,
+        RecordedLog? log = null,
         PeerOptions? options = null,
         params RelayedAgent[] relayed)
     {

@@ -16,7 +16,7 @@ using Swarm.Agent.Peers.Links;
 using Swarm.Agent.Security.Tls;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
-using Swarm.IntegrationTests.Identity;
+using Swarm.IntegrationTests.Security;
 using Swarm.Model;
 using Swarm.Protocol.V1;
 using Xunit;
@@ -26,10 +26,10 @@ using ErrorCode = Swarm.Model.ErrorCode;
 namespace Swarm.IntegrationTests.Peers;
 
 /// <summary>The peer service: handshakes, blobs, logs and replicas.</summary>
-public sealed class PeerServiceTests : TestOverTls
+public sealed class PeerServiceTests : TlsTestBase
 {
     [Fact]
-    public async Task Who_shows_a_certificate_is_told_where_everything_is()
+    public async Task A_peer_with_a_certificate_gets_the_broker_address_and_the_members()
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm, change: serving => serving with
         {
@@ -58,11 +58,11 @@ public sealed class PeerServiceTests : TestOverTls
     public async Task An_old_caller_is_refused_with_both_versions_named()
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
-        using PeerConnection door = await DoorAsync("bob", alice);
+        using PeerConnection connection = await ConnectAsync("bob", alice);
         EnterRequest old = new() { Protocol = 0, Version = "0.0.9" };
 
         RpcException refused = await Assert.ThrowsAsync<RpcException>(
-            async () => await door.Client.EnterAsync(old, cancellationToken: Ct));
+            async () => await connection.Client.EnterAsync(old, cancellationToken: Ct));
 
         Assert.Equal(StatusCode.FailedPrecondition, refused.StatusCode);
         Assert.Contains("0.0.9", refused.Status.Detail, StringComparison.Ordinal);
@@ -86,7 +86,7 @@ public sealed class PeerServiceTests : TestOverTls
     }
 
     [Fact]
-    public async Task Nobody_at_the_address_is_said_with_the_remedy()
+    public async Task An_unreachable_address_is_reported_with_the_remedy()
     {
         PeerNode gone = await PeerNode.StartAsync("gone", _swarm);
         string endpoint = gone.Endpoint;
@@ -107,7 +107,7 @@ public sealed class PeerServiceTests : TestOverTls
     [InlineData("host:7411/path")]
     [InlineData("user@host:7411")]
     [InlineData("")]
-    public async Task A_text_that_is_no_address_is_refused(string endpoint)
+    public async Task An_invalid_address_is_refused(string endpoint)
     {
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
 
@@ -118,7 +118,7 @@ public sealed class PeerServiceTests : TestOverTls
     }
 
     [Fact]
-    public async Task An_agent_that_is_not_in_a_swarm_yet_says_so_and_a_namesake_is_refused()
+    public async Task An_agent_without_a_swarm_is_not_ready_and_a_duplicate_name_is_refused()
     {
         await using PeerNode alice = await PeerNode.StartAsync(
             "alice", _swarm, change: serving => serving with { Welcome = () => null });
@@ -135,50 +135,50 @@ public sealed class PeerServiceTests : TestOverTls
     }
 
     [Fact]
-    public async Task A_message_that_cannot_be_read_is_counted_and_skipped_and_bytes_that_are_none_end_the_link()
+    public async Task A_malformed_message_is_counted_and_skipped_and_a_malformed_frame_closes_the_link()
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
-        using PeerConnection door = await DoorAsync("mallory", alice);
-        await using LinkConnection link = await door.LinkAsync(Ct);
+        using PeerConnection connection = await ConnectAsync("mallory", alice);
+        await using LinkConnection link = await connection.LinkAsync(Ct);
         PeerFrame frame = new() { Incarnation = 5, Asks = true };
         frame.Messages.Add(new PeerEnvelope());
         frame.Messages.Add(new PeerEnvelope { Heartbeat = new() { Number = -1 } });
         frame.Messages.Add(new PeerEnvelope { Heartbeat = new() { Number = 2 } });
 
         await link.WriteAsync(frame, Ct);
-        AgentInput.Peer said = await alice.NextAsync(Ct);
+        AgentInput.Peer received = await alice.NextAsync(Ct);
         LinkReply answer = await link.ReadAsync(Ct);
         await link.WriteAsync(new EnterReply { Swarm = new() { Sha256 = ByteString.CopyFrom(0xff) } }, Ct);
         RpcException ended = await Assert.ThrowsAsync<RpcException>(async () => await link.ReadAsync(Ct));
 
-        Assert.Equal(new PeerMessage.Heartbeat(2, 0, 0), said.Message);
-        Assert.Equal("mallory@5", said.From.ToString());
+        Assert.Equal(new PeerMessage.Heartbeat(2, 0, 0), received.Message);
+        Assert.Equal("mallory@5", received.From.ToString());
         Assert.Equal(2, alice.Service.Malformed);
         Assert.Equal(new LinkReply(), answer);
         Assert.Contains("not a PeerFrame", ended.Status.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Signs_of_life_travel_beside_a_link_and_who_sends_them_learns_that_they_arrive()
+    public async Task Heartbeats_are_sent_as_datagrams_and_acknowledged_on_the_link()
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
-        using PeerConnection door = await DoorAsync("bob", alice);
-        await using LinkConnection link = await door.LinkAsync(Ct);
+        using PeerConnection connection = await ConnectAsync("bob", alice);
+        await using LinkConnection link = await connection.LinkAsync(Ct);
         PeerEnvelope seventh = new() { Heartbeat = new() { Number = 7 } };
         PeerFrame beat = new() { Incarnation = 5, Messages = { seventh } };
 
         link.SendDatagram(beat);
-        AgentInput.Peer said = await alice.NextAsync(Ct);
+        AgentInput.Peer received = await alice.NextAsync(Ct);
         await link.WriteAsync(new PeerFrame { Asks = true }, Ct);
         LinkReply answer = await link.ReadAsync(Ct);
 
-        Assert.Equal(("bob@5", new PeerMessage.Heartbeat(7, 0, 0)), (said.From.ToString(), said.Message));
+        Assert.Equal(("bob@5", new PeerMessage.Heartbeat(7, 0, 0)), (received.From.ToString(), received.Message));
         Assert.True(link.IsNewDatagramAcknowledged(answer));
         Assert.False(link.IsNewDatagramAcknowledged(answer));
     }
 
     [Fact]
-    public async Task Content_comes_whole_or_from_where_an_earlier_transfer_broke()
+    public async Task A_blob_is_served_whole_or_by_range()
     {
         byte[] content = RandomNumberGenerator.GetBytes(1_000_003);
         Digest digest = Digest.Of(content);
@@ -197,7 +197,7 @@ public sealed class PeerServiceTests : TestOverTls
     }
 
     [Fact]
-    public async Task A_holder_that_was_restarted_gives_content_without_a_word_of_it()
+    public async Task Blobs_are_fetched_transparently_from_a_restarted_holder()
     {
         byte[] content = RandomNumberGenerator.GetBytes(1_000);
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
@@ -228,7 +228,7 @@ public sealed class PeerServiceTests : TestOverTls
     }
 
     [Fact]
-    public async Task A_transfer_that_is_given_up_lets_the_holder_go_on()
+    public async Task An_abandoned_transfer_closes_the_holders_stream()
     {
         byte[] content = RandomNumberGenerator.GetBytes(8 << 20);
         TaskCompletionSource closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -247,7 +247,7 @@ public sealed class PeerServiceTests : TestOverTls
     }
 
     [Fact]
-    public async Task What_a_program_said_comes_as_it_was_said()
+    public async Task Task_output_is_streamed_unchanged()
     {
         PeerLogQuery? asked = null;
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm, change: serving => serving with
@@ -257,10 +257,10 @@ public sealed class PeerServiceTests : TestOverTls
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
         PeerLogQuery query = new(new ActivityId(CampaignId.Parse("c"), 4), new Attempt(2), Follow: true, TailLines: 9);
 
-        List<string> said = [];
+        List<string> received = [];
         await foreach (TaskOutputChunk piece in bob.Transport.LogsAsync(alice.Name, alice.Endpoint, query, Ct))
         {
-            said.Add($"{piece.IsError}:{System.Text.Encoding.UTF8.GetString(piece.Content.Span)}");
+            received.Add($"{piece.IsError}:{System.Text.Encoding.UTF8.GetString(piece.Content.Span)}");
         }
 
         PeerLogQuery unknown = query with { Activity = query.Activity with { Index = 5 } };
@@ -271,13 +271,13 @@ public sealed class PeerServiceTests : TestOverTls
             }
         });
 
-        Assert.Equal(["False:one", "True:two"], said);
+        Assert.Equal(["False:one", "True:two"], received);
         Assert.Equal(unknown, asked);
         Assert.Equal(ErrorCode.UnknownActivity, refused.Code);
     }
 
     [Fact]
-    public async Task A_copy_is_asked_for_and_what_speaks_against_it_is_told()
+    public async Task A_replica_request_is_delivered_and_its_refusal_is_returned()
     {
         List<(Digest, long)> asked = [];
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm, change: serving => serving with
@@ -303,7 +303,7 @@ public sealed class PeerServiceTests : TestOverTls
     }
 
     [Fact]
-    public async Task A_copy_is_asked_of_who_was_restarted_and_of_nobody_else()
+    public async Task A_replica_request_reaches_a_restarted_agent_but_not_another_at_its_address()
     {
         PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
@@ -319,7 +319,7 @@ public sealed class PeerServiceTests : TestOverTls
         Assert.Contains("not carol", other.Message, StringComparison.Ordinal);
     }
 
-    private async Task<PeerConnection> DoorAsync(string from, PeerNode to) =>
+    private async Task<PeerConnection> ConnectAsync(string from, PeerNode to) =>
         new(to.Endpoint, to.Name, await _swarm.PeerAsync(from), new PeerOptions(), TimeProvider.System);
 
     private static Func<PeerHandlers, PeerHandlers> Serve(byte[] content) => serving => serving with

@@ -8,14 +8,14 @@ using Swarm.Core.Primitives;
 using Swarm.Core.Views;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Grpc;
-using Swarm.IntegrationTests.Identity;
+using Swarm.IntegrationTests.Security;
 using Swarm.Model;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Peers;
 
 /// <summary>Links between agents deliver messages in order, with the authenticated sender, across reconnects.</summary>
-public sealed class PeerTransportTests : TestOverTls
+public sealed class PeerTransportTests : TlsTestBase
 {
     [Fact]
     public async Task Two_agents_exchange_ten_thousand_messages_each_way_in_order()
@@ -33,7 +33,7 @@ public sealed class PeerTransportTests : TestOverTls
     }
 
     [Fact]
-    public async Task A_link_to_nobody_keeps_the_newest_and_counts_the_rest()
+    public async Task A_link_to_an_unreachable_peer_keeps_the_newest_messages_and_counts_the_dropped()
     {
         PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
         Member gone = bob.AsMember;
@@ -55,7 +55,7 @@ public sealed class PeerTransportTests : TestOverTls
     }
 
     [Fact]
-    public async Task A_peer_that_is_restarted_is_linked_again_and_introduced_anew()
+    public async Task A_link_reconnects_to_a_restarted_peer()
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
         PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
@@ -64,14 +64,14 @@ public sealed class PeerTransportTests : TestOverTls
         await SendAllAsync(alice, bob, 10);
 
         await bob.DisposeAsync();
-        await Until.HoldsAsync(() => !alice.Transport.IsLinked(bob.Name), s_limit, "the break is noticed");
+        await Until.HoldsAsync(() => !alice.Transport.IsLinked(bob.Name), s_timeout, "the break is noticed");
         await using PeerNode again = await PeerNode.StartAsync("bob", _swarm, port);
 
         await SendAllAsync(alice, again, 10);
     }
 
     [Fact]
-    public async Task A_peer_that_is_silent_as_if_dead_is_noticed_by_pings()
+    public async Task Pings_detect_an_unresponsive_peer()
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
@@ -83,7 +83,7 @@ public sealed class PeerTransportTests : TestOverTls
 
         proxy.Freeze();
         long frozen = TimeProvider.System.GetTimestamp();
-        await Until.HoldsAsync(() => !alice.Transport.IsLinked(bob.Name), s_limit, "the silence is noticed");
+        await Until.HoldsAsync(() => !alice.Transport.IsLinked(bob.Name), s_timeout, "the silence is noticed");
 
         Assert.True(TimeProvider.System.GetElapsedTime(frozen) < TimeSpan.FromSeconds(10));
     }
@@ -110,11 +110,11 @@ public sealed class PeerTransportTests : TestOverTls
             Assert.Equal(new PeerMessage.Heartbeat(number, 0, 0), (await bob.NextAsync(Ct)).Message);
         }
 
-        await Until.HoldsAsync(() => Volatile.Read(ref lost) > 0, s_limit, "datagrams were sent and lost");
+        await Until.HoldsAsync(() => Volatile.Read(ref lost) > 0, s_timeout, "datagrams were sent and lost");
     }
 
     [RequiresTool("iptables", "ss", AsRoot = true)]
-    public async Task Bids_come_once_over_a_good_line_and_beside_the_link_too_over_a_lossy_one()
+    public async Task Bids_are_sent_once_on_a_good_path_and_also_as_datagrams_on_a_lossy_one()
     {
         // A reopened link would be loss-free.
         PeerOptions patient = new() { PingLimit = TimeSpan.FromSeconds(20) };
@@ -123,20 +123,20 @@ public sealed class PeerTransportTests : TestOverTls
         Join(alice, bob);
         long said = 0;
         void Bid() => alice.Transport.Send(bob.Name, new PeerMessage.BidSubmitted(new Bid(1, 0, ++said, 0, 0, [], [])));
-        async Task<long> HearAsync() => ((PeerMessage.BidSubmitted)(await bob.NextAsync(Ct)).Message).Bid.Number;
+        async Task<long> ReceiveAsync() => ((PeerMessage.BidSubmitted)(await bob.NextAsync(Ct)).Message).Bid.Number;
         while (said < 20)
         {
             Bid();
-            Assert.Equal(said, await HearAsync());
+            Assert.Equal(said, await ReceiveAsync());
         }
 
-        await using Deafness lost = await Deafness.TotalAsync(Environment.ProcessId, bob.Port);
-        HashSet<long> heard = [];
+        await using InboundPacketDrop lost = await InboundPacketDrop.DropAllAsync(Environment.ProcessId, bob.Port);
+        HashSet<long> seen = [];
         await Until.HoldsAsync(
             async () =>
             {
                 Bid();
-                return bob.Mailbox.Depth > 0 && !heard.Add(await HearAsync());
+                return bob.Mailbox.Depth > 0 && !seen.Add(await ReceiveAsync());
             },
             TimeSpan.FromSeconds(30),
             "a bid comes twice");
@@ -174,7 +174,7 @@ public sealed class PeerTransportTests : TestOverTls
     }
 
     [Fact]
-    public async Task Links_follow_the_members_and_never_lead_to_oneself()
+    public async Task Links_follow_the_view_and_exclude_the_agent_itself()
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
@@ -192,7 +192,7 @@ public sealed class PeerTransportTests : TestOverTls
     }
 
     [Fact]
-    public async Task Another_agent_at_a_peers_address_is_told_nothing()
+    public async Task Another_agent_at_a_peers_address_receives_nothing()
     {
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
         await using PeerNode eve = await PeerNode.StartAsync("eve", _swarm);

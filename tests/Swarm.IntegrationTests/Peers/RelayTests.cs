@@ -4,25 +4,25 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Peers.Relay;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Broker;
-using Swarm.IntegrationTests.Identity;
+using Swarm.IntegrationTests.Security;
 using Swarm.Model;
 using Xunit;
 
 namespace Swarm.IntegrationTests.Peers;
 
 /// <summary>Agents that can only make outgoing connections are reached through a relay.</summary>
-public sealed class RelayTests : TestOverTls
+public sealed class RelayTests : TlsTestBase
 {
     private const int NotRelayed = 1311;
     private const int RelaySilent = 1312;
 
-    private readonly Said _log = new();
+    private readonly RecordedLog _log = new();
     private readonly int _port = LoopbackPort.Reserve();
 
-    private string Kept => $"127.0.0.1:{_port}";
+    private string RelayedEndpoint => $"127.0.0.1:{_port}";
 
     [Fact]
-    public async Task Messages_and_content_come_through_the_relay_to_and_from_the_agent_that_is_meant()
+    public async Task Messages_and_blobs_reach_the_intended_agent_through_the_relay()
     {
         byte[] content = RandomNumberGenerator.GetBytes(3_000_001);
         await using PeerNode hub = await HubAsync("alice");
@@ -31,15 +31,15 @@ public sealed class RelayTests : TestOverTls
             OpenBlob = (_, offset) => new MemoryStream(content, writable: false) { Position = offset },
         });
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
-        await using RelayClient lines = Lines(alice, hub);
+        await using RelayClient tunnels = Tunnels(alice, hub);
         bob.Transport.SetIncarnation(bob.Key);
-        bob.Transport.Link([alice.AsMember with { Endpoint = Kept }]);
+        bob.Transport.Link([alice.AsMember with { Endpoint = RelayedEndpoint }]);
         bob.Transport.Send(alice.Name, new PeerMessage.Heartbeat(7, 0, 0));
 
-        byte[][] came = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => ReadAsync(bob, alice.Name)));
+        byte[][] received = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => ReadAsync(bob, alice.Name)));
         SwarmException other = await Assert.ThrowsAsync<SwarmException>(() => ReadAsync(bob, AgentId.Parse("carol")));
 
-        Assert.All(came, one => Assert.Equal(content, one));
+        Assert.All(received, one => Assert.Equal(content, one));
         Assert.Contains("agent alice answers, not carol", other.Message, StringComparison.Ordinal);
         Assert.Equal(
             (bob.Key, new PeerMessage.Heartbeat(7, 0, 0)),
@@ -53,24 +53,24 @@ public sealed class RelayTests : TestOverTls
         int port = hub.Port;
         await using PeerNode alice = await PeerNode.StartAsync("alice", _swarm);
         await using PeerNode bob = await PeerNode.StartAsync("bob", _swarm);
-        await using RelayClient lines = Lines(alice, hub);
-        Assert.Equal(alice.Name, (await bob.Transport.JoinAsync(Kept, Ct)).Host);
+        await using RelayClient tunnels = Tunnels(alice, hub);
+        Assert.Equal(alice.Name, (await bob.Transport.JoinAsync(RelayedEndpoint, Ct)).Host);
 
         await hub.DisposeAsync();
-        await Assert.ThrowsAsync<SwarmException>(() => bob.Transport.JoinAsync(Kept, Ct));
+        await Assert.ThrowsAsync<SwarmException>(() => bob.Transport.JoinAsync(RelayedEndpoint, Ct));
         await using PeerNode again = await HubAsync("alice", port);
 
-        Assert.Equal(alice.Name, (await bob.Transport.JoinAsync(Kept, Ct)).Host);
+        Assert.Equal(alice.Name, (await bob.Transport.JoinAsync(RelayedEndpoint, Ct)).Host);
     }
 
     [Fact]
-    public async Task Who_is_not_named_there_is_not_relayed_and_both_say_so()
+    public async Task An_agent_that_is_not_listed_is_not_relayed_and_both_sides_log_it()
     {
         await using PeerNode hub = await HubAsync("alice");
         await using PeerNode eve = await PeerNode.StartAsync("eve", _swarm);
-        await using RelayClient lines = Lines(eve, hub);
+        await using RelayClient tunnels = Tunnels(eve, hub);
 
-        await Until.HoldsAsync(() => _log.Of(RelaySilent).Count > 0, s_limit, "eve says that she is not reached");
+        await Until.HoldsAsync(() => _log.Of(RelaySilent).Count > 0, s_timeout, "eve says that she is not reached");
 
         Assert.Contains("does its setting 'relays' name", _log.Of(RelaySilent)[0], StringComparison.Ordinal);
         Assert.Contains("eve", _log.Of(NotRelayed)[0], StringComparison.Ordinal);
@@ -79,7 +79,7 @@ public sealed class RelayTests : TestOverTls
     private async Task<PeerNode> HubAsync(string relayed, int port = 0) => await PeerNode.StartAsync(
         await _swarm.PeerAsync("hub"), port, log: _log, relayed: new RelayedAgent(AgentId.Parse(relayed), _port));
 
-    private RelayClient Lines(PeerNode of, PeerNode hub) => new(
+    private RelayClient Tunnels(PeerNode of, PeerNode hub) => new(
         hub.Endpoint,
         new IPEndPoint(IPAddress.Loopback, of.Port),
         of.Identity.Credentials,
@@ -89,7 +89,7 @@ public sealed class RelayTests : TestOverTls
     private async Task<byte[]> ReadAsync(PeerNode from, AgentId holder)
     {
         await using Stream stream =
-            await from.Transport.OpenAsync(new DataOffer(holder, Kept, 0, Digest.Of("x"u8), 0), 0, 0, Ct);
+            await from.Transport.OpenAsync(new DataOffer(holder, RelayedEndpoint, 0, Digest.Of("x"u8), 0), 0, 0, Ct);
         using MemoryStream bytes = new();
         await stream.CopyToAsync(bytes, Ct);
         return bytes.ToArray();

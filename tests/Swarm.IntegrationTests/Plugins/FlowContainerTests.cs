@@ -2,10 +2,10 @@ using Swarm.Agent.Configuration;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
-using static Swarm.IntegrationTests.Fabric.Orders;
+using static Swarm.IntegrationTests.Staging.Orders;
 
 namespace Swarm.IntegrationTests.Plugins;
 
@@ -83,7 +83,7 @@ public sealed class FlowContainerTests : IAsyncLifetime, IDisposable
 
     // Most tools name their own image, but there is no docker inside the container.
     [RequiresTool("podman", "runc", "cwltool")]
-    public async Task A_cwl_tool_is_in_a_container_in_the_place_of_its_own()
+    public async Task A_cwl_tool_runs_in_the_activitys_container_instead_of_its_own()
     {
         TestSite site = await MakeAsync(EngineOptions, EngineImage);
         site.Write("say.cwl", """

@@ -4,11 +4,11 @@ using System.Net.Sockets;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Execution;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.IntegrationTests.Movers;
 using Swarm.Model;
 using Xunit;
-using static Swarm.IntegrationTests.Fabric.Orders;
+using static Swarm.IntegrationTests.Staging.Orders;
 
 namespace Swarm.IntegrationTests.Plugins;
 
@@ -27,7 +27,7 @@ public sealed class FlowPluginTests : IAsyncLifetime
     public async Task DisposeAsync() => await _net.DisposeAsync();
 
     [RequiresTool("python3")]
-    public async Task A_python_script_gets_its_arguments_and_its_packages_are_looked_for()
+    public async Task A_python_script_gets_its_arguments_and_its_requirements_are_checked()
     {
         _site.Write("say.py", "import sys; open('x', 'w').write(' '.join(sys.argv[1:]))");
         RunOrder order = Orders.Single(Spec("python", ["alpha://say.py", "a", "b c"], "x").Reads("alpha://say.py"));
@@ -47,9 +47,9 @@ public sealed class FlowPluginTests : IAsyncLifetime
     [InlineData("beam[fast]~=1.20 beam", "")]
     [InlineData("beam!=1.26.4", "beam!=1.26.4 (there is 1.26.4)")]
     [InlineData("beam>1.3,<1.26,other", "beam>1.3,<1.26 (there is 1.26.4), other (not installed)")]
-    public async Task Versions_are_compared_also_where_there_is_nothing_but_python(string requires, string lacks)
+    public async Task Versions_are_compared_with_and_without_the_packaging_module(string requires, string lacks)
     {
-        Skip.If(RequiresToolAttribute.WhyNot(s_python.Item2) is not null, RequiresToolAttribute.WhyNot(s_python.Item2));
+        Skip.If(RequiresToolAttribute.GetSkipReason(s_python.Item2) is not null, RequiresToolAttribute.GetSkipReason(s_python.Item2));
         _site.Write("say.py", "open('x', 'w')");
         string packages = Path.GetDirectoryName(_site.WriteOutside("bare/packaging.py", "raise ImportError"))!;
         string beam = "beam-1.26.4.dist-info/METADATA";
@@ -83,7 +83,7 @@ public sealed class FlowPluginTests : IAsyncLifetime
                     open("x", "w").write(str(sum(client.gather(squares))))
                     open(os.environ["SEEN"]).readline()
             """);
-        RunOrder order = await RunUntilToldAsync(
+        RunOrder order = await RunUntilProgressAsync(
             Spec("dask", ["alpha://sum.py"], "x", s_python).Reads("alpha://sum.py") with
             {
                 Resources = new Resources(2000),
@@ -95,7 +95,7 @@ public sealed class FlowPluginTests : IAsyncLifetime
 
     // Each process has its own sandbox, and they share a private network.
     [RequiresTool("/usr/lib/python3/dist-packages/distributed/__init__.py", "bwrap", "nsenter")]
-    public async Task A_dask_cluster_in_a_sandbox_reaches_itself_and_nobody_else()
+    public async Task A_sandboxed_dask_cluster_reaches_itself_but_not_the_host()
     {
         using TcpListener host = new(IPAddress.Loopback, 0);
         host.Start();
@@ -134,7 +134,7 @@ public sealed class FlowPluginTests : IAsyncLifetime
     }
 
     [RequiresTool("/usr/lib/python3/dist-packages/distributed/__init__.py")]
-    public async Task A_running_dask_cluster_is_used_tells_its_progress_and_is_left_as_it_was()
+    public async Task An_existing_dask_cluster_is_used_reports_progress_and_keeps_running()
     {
         string note = _site.WriteOutside("dask/none", "") + "-there";
         string python = s_python.Item2;
@@ -149,7 +149,7 @@ public sealed class FlowPluginTests : IAsyncLifetime
             """, note])
         { RedirectStandardInput = true };
         using Process cluster = Process.Start(start)!;
-        await TempFolder.Appears(note);
+        await TempFolder.WaitForFileAsync(note);
         string address = await File.ReadAllTextAsync(note);
         _site.Write("ask.py", """
             import os, sys
@@ -163,7 +163,7 @@ public sealed class FlowPluginTests : IAsyncLifetime
         // The second run finds the cluster unchanged.
         foreach (int tasks in (int[])[5, 3])
         {
-            RunOrder order = await RunUntilToldAsync(
+            RunOrder order = await RunUntilProgressAsync(
                 Spec("dask", ["alpha://ask.py", $"{tasks}"], "x", s_python, ("scheduler", address))
                     .Reads("alpha://ask.py"),
                 $"100 %: {tasks} of {tasks} tasks on 1 workers");
@@ -322,7 +322,7 @@ public sealed class FlowPluginTests : IAsyncLifetime
     private string Made(RunOrder order, string path) => _site.Read($"campaigns/{order.Activity.Campaign}/make/{path}");
 
     // The script waits at its end for a line from the pipe that SEEN names.
-    private async Task<RunOrder> RunUntilToldAsync(ActivitySpec script, string progress)
+    private async Task<RunOrder> RunUntilProgressAsync(ActivitySpec script, string progress)
     {
         string seen = Path.Combine(_site.Root, Path.GetRandomFileName());
         ToolDaemon.Run("mkfifo", seen);

@@ -1,6 +1,6 @@
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
 
@@ -27,7 +27,7 @@ public sealed class FunctionPluginTests : IAsyncLifetime
     public async Task DisposeAsync() => await _net.DisposeAsync();
 
     [RequiresTool("dotnet")]
-    public async Task A_function_is_called_by_its_name_with_what_it_takes()
+    public async Task A_function_is_called_by_name_with_its_arguments()
     {
         TestSite site = _net.Add("alpha");
         Assert.Equal("10\n", await CallAsync(site, Call(site)));
@@ -73,7 +73,7 @@ public sealed class FunctionPluginTests : IAsyncLifetime
     [RequiresTool("dotnet", "bwrap")]
     public async Task A_function_runs_in_a_sandbox_that_does_not_show_the_agent_s_own_folder()
     {
-        _net.Private.Add(AppContext.BaseDirectory);
+        _net.HiddenPaths.Add(AppContext.BaseDirectory);
         TestSite site = _net.Add("alpha");
 
         Assert.Equal("10\n", await CallAsync(site, Call(site, (CommonOptions.Sandbox, "yes"))));

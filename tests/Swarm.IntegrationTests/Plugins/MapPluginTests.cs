@@ -2,10 +2,10 @@ using Swarm.Agent.Configuration;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Execution;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
-using static Swarm.IntegrationTests.Fabric.Orders;
+using static Swarm.IntegrationTests.Staging.Orders;
 
 namespace Swarm.IntegrationTests.Plugins;
 
@@ -22,7 +22,7 @@ public sealed class MapPluginTests : IAsyncLifetime
     public async Task DisposeAsync() => await _net.DisposeAsync();
 
     [Fact]
-    public async Task A_map_runs_each_element_tries_the_failed_again_and_gathers_what_they_left()
+    public async Task A_map_runs_each_element_retries_failures_and_collects_the_outputs()
     {
         string line = "if test {n} = 7 && ! test -f again; then touch again; exit 3; fi; "
             + "mkdir -p out; echo $SWARM_ELEMENT > out/{n}";
@@ -43,7 +43,7 @@ public sealed class MapPluginTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_map_that_is_retried_runs_the_failed_elements_alone()
+    public async Task A_retried_map_runs_only_the_failed_elements()
     {
         string count = _site.WriteOutside("count/runs", "");
         string line = "echo {index} >> $RUNS; test {index} != 3 || test $SWARM_ATTEMPT = 2 && echo 1 > {index}";
@@ -59,7 +59,7 @@ public sealed class MapPluginTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_map_that_is_retried_takes_nothing_over_from_where_a_link_of_its_elements_leads()
+    public async Task A_retried_map_does_not_follow_a_link_that_replaced_its_workspace()
     {
         string notes = _site.WriteOutside("theirs/elements.tsv", "head\n");
         string line = "test $SWARM_ATTEMPT = 2 && exec touch done; "
@@ -75,7 +75,7 @@ public sealed class MapPluginTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_map_believes_no_notes_from_before_the_machine_was_started_again()
+    public async Task A_map_ignores_results_from_before_a_reboot()
     {
         string count = _site.WriteOutside("count/runs", "");
         string line = "echo {index} >> $RUNS; test {index} = 0 || test $SWARM_ATTEMPT = 2";
@@ -92,7 +92,7 @@ public sealed class MapPluginTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_map_whose_agent_stops_goes_on_when_it_is_back_with_all_that_was_done()
+    public async Task A_map_resumes_after_its_agent_restarts()
     {
         using TempFolder folder = new();
         FabricOptions fabric = new() { Root = folder.Below("root") };
@@ -119,7 +119,7 @@ public sealed class MapPluginTests : IAsyncLifetime
     [Theory]
     [InlineData("map")]
     [InlineData("dask")]
-    public async Task A_table_among_the_inputs_is_not_taken_for_what_became_of_the_elements(string plugin)
+    public async Task An_input_named_like_the_journal_is_refused(string plugin)
     {
         CampaignGraph graph = Orders.Graph(
             [],
@@ -160,7 +160,7 @@ public sealed class MapPluginTests : IAsyncLifetime
     [InlineData("@agentdir/models", "$SWARM_AGENTDIR/models")]
     [InlineData("@workingdir/out/models", "out/models")]
     [InlineData("@outputdir/models", "results/models")]
-    public async Task A_map_that_is_retried_has_what_its_elements_left_wherever_it_was(string output, string folder)
+    public async Task A_retried_map_keeps_earlier_outputs_in_every_output_folder(string output, string folder)
     {
         string line = $"mkdir -p {folder}; test {{index}} != 3 || test $SWARM_ATTEMPT = 2 "
             + $"&& echo 1 > {folder}/{{index}}";

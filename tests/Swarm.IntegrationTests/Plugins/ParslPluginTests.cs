@@ -3,12 +3,12 @@ using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Execution;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.IntegrationTests.Movers;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
-using static Swarm.IntegrationTests.Fabric.Orders;
+using static Swarm.IntegrationTests.Staging.Orders;
 
 namespace Swarm.IntegrationTests.Plugins;
 
@@ -158,7 +158,7 @@ public sealed class ParslPluginTests : IAsyncLifetime
         Assert.InRange(ProgramsOf(order).Count(), 3, 20);
 
         site.Runner.Cancel(order.Activity, order.Attempt, "no longer wanted");
-        await site.Quiet();
+        await site.WaitUntilIdleAsync();
 
         Assert.False(end.IsCompleted);
         Assert.Empty(ProgramsOf(order));

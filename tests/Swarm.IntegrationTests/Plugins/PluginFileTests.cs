@@ -4,7 +4,7 @@ using System.Reflection.Metadata.Ecma335;
 using System.Reflection.PortableExecutable;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -24,9 +24,9 @@ public sealed class PluginFileTests : IAsyncLifetime, IDisposable
     public void Dispose() => _files.Dispose();
 
     [Fact]
-    public async Task The_example_of_the_page_is_a_plugin()
+    public async Task The_documented_example_is_a_working_plugin()
     {
-        TestSite site = Add("greet", PageExample.Of("greet"));
+        TestSite site = Add("greet", DocExample.Of("greet"));
         PluginReport report = await _net.Plugins[0].ReportAsync(CancellationToken.None);
         OutputManifest made = await site.Succeed(Orders.Single(Greeting(("who", "swarm"))));
 
@@ -46,7 +46,7 @@ public sealed class PluginFileTests : IAsyncLifetime, IDisposable
     [InlineData("echo '{\"failed\":\"no beam\",\"code\":\"TransferFailed\"}'", ErrorCode.TransferFailed, "no beam")]
     [InlineData("echo '[1]'; echo '{\"failed\":\"no beam\",\"code\":\"None\"}'", ErrorCode.PluginFailed, "no beam")]
     [InlineData("trap '' TERM; while :; do sleep 1; done", ErrorCode.TimedOut, "limit of 1 s")]
-    public async Task What_a_program_does_wrong_ends_its_attempt_alone(string line, ErrorCode code, string says)
+    public async Task A_misbehaving_program_fails_only_its_attempt(string line, ErrorCode code, string expected)
     {
         TestSite site = Add("bad", $"#!/bin/bash\n{line}\n");
         Task<ActivityOutcome.Failed> bad = site.Fail(Orders.Single(new ActivitySpec
@@ -59,12 +59,12 @@ public sealed class PluginFileTests : IAsyncLifetime, IDisposable
         ActivityOutcome.Failed failed = await bad;
 
         Assert.Equal(code, failed.Code);
-        Assert.Contains(says, failed.Message, StringComparison.Ordinal);
+        Assert.Contains(expected, failed.Message, StringComparison.Ordinal);
         Assert.False((await _net.Plugins[0].ReportAsync(CancellationToken.None)).IsUsable);
     }
 
     [Fact]
-    public async Task Progress_is_told_while_a_program_runs()
+    public async Task Progress_is_reported_while_a_program_runs()
     {
         string gate = _files.Below("gate");
         TestSite site = Add("slow", $$"""
@@ -84,7 +84,7 @@ public sealed class PluginFileTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task An_assembly_brings_its_plugins_in_a_context_of_its_own()
+    public async Task An_assembly_is_loaded_in_its_own_context()
     {
         IActivityPlugin plugin = Assert.Single(PluginFile.Load(typeof(GreetPlugin).Assembly.Location));
         _net.Plugins.Add(plugin);
@@ -97,11 +97,11 @@ public sealed class PluginFileTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task The_project_of_the_page_makes_such_an_assembly()
+    public async Task The_documented_project_builds_a_plugin_assembly()
     {
         const string Page = "src/Swarm.Plugins/README.md";
-        _files.Write("Greet.cs", PageExample.Of(Page, "csharp", "public sealed class GreetPlugin"));
-        _files.Write("Greet.csproj", PageExample.Of(Page, "xml", "<Project"));
+        _files.Write("Greet.cs", DocExample.Of(Page, "csharp", "public sealed class GreetPlugin"));
+        _files.Write("Greet.csproj", DocExample.Of(Page, "xml", "<Project"));
         ProcessStartInfo start = new(
             "dotnet",
             [
@@ -112,9 +112,9 @@ public sealed class PluginFileTests : IAsyncLifetime, IDisposable
             RedirectStandardOutput = true,
         };
         using Process build = Process.Start(start)!;
-        string said = await build.StandardOutput.ReadToEndAsync();
+        string buildOutput = await build.StandardOutput.ReadToEndAsync();
         await build.WaitForExitAsync();
-        Assert.True(build.ExitCode == 0, said);
+        Assert.True(build.ExitCode == 0, buildOutput);
 
         Assert.Equal("greet", Assert.Single(PluginFile.Load(_files.Below("out/Greet.dll"))).Name);
     }
@@ -132,7 +132,7 @@ public sealed class PluginFileTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public void A_file_that_is_no_plugin_is_refused_with_the_reason()
+    public void A_file_that_is_not_a_plugin_is_refused_with_the_reason()
     {
         Assert.Contains("no such file", Refusal(_files.Below("nothing")), StringComparison.Ordinal);
         Assert.Contains("chmod +x", Refusal(_files.Write("plain", "x")), StringComparison.Ordinal);

@@ -3,7 +3,7 @@ using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
 using Swarm.IntegrationTests.Execution;
-using Swarm.IntegrationTests.Fabric;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Plugins;
 using Xunit;
@@ -16,7 +16,7 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
     private const string Describes = """echo '{"description":"d","answers":["check","attach"]}'""";
     private const string Accepts = """echo '{"refused":[]}'""";
     private const string Makes = """echo anew > x; echo '{"done":true}'""";
-    private const string Kept = """{"Campaign":"c","Activity":"job","Attempt":1,"Handle":"J1"}""";
+    private const string SavedHandle = """{"Campaign":"c","Activity":"job","Attempt":1,"Handle":"J1"}""";
 
     private readonly TempFolder _files = new();
     private readonly TestNet _net = TestNet.Create();
@@ -34,7 +34,7 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
     public void Dispose() => _files.Dispose();
 
     [Fact]
-    public async Task What_a_program_accepts_is_run()
+    public async Task An_accepted_activity_is_run()
     {
         TestSite site = await AddAsync(("check", Accepts), ("run", Makes));
         await site.Succeed(First);
@@ -43,7 +43,7 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task All_reasons_of_a_refusal_are_told_and_nothing_is_run()
+    public async Task A_refusal_reports_all_its_reasons_and_runs_nothing()
     {
         TestSite site = await AddAsync(("check", """echo '{"refused":["the beam is off","say which sample"]}'"""));
         ActivityOutcome.Failed refused = await site.Fail(First);
@@ -58,7 +58,7 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
     [InlineData("head -c 300000 /dev/urandom", "exit code 0")]
     [InlineData("kill -9 $$", "signal 9")]
     [InlineData("echo '{\"refused\":[]}'; echo no beam >&2; exit 3", "exit code 3; last output: no beam")]
-    public async Task A_program_that_does_not_say_whether_it_accepts_fails_its_attempt_alone(string line, string says)
+    public async Task A_failed_check_fails_only_its_attempt(string line, string expected)
     {
         TestSite site = await AddAsync(("check", line), ("run", Makes));
         Task<ActivityOutcome.Failed> bad = site.Fail(First);
@@ -66,14 +66,14 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
         ActivityOutcome.Failed failed = await bad;
 
         Assert.Equal(ErrorCode.PluginFailed, failed.Code);
-        Assert.Contains($"did not report whether it accepts the activity: {says}", failed.Message, StringComparison.Ordinal);
+        Assert.Contains($"did not report whether it accepts the activity: {expected}", failed.Message, StringComparison.Ordinal);
         Assert.Equal(["describe", "check"], Calls());
     }
 
     [Fact]
-    public async Task A_program_that_does_not_say_that_it_checks_and_attaches_is_only_run()
+    public async Task A_program_without_check_and_attach_is_only_run()
     {
-        Leave();
+        SaveHandle();
         TestSite site = await AddAsync(("describe", """echo '{"description":"old"}'"""), ("run", Makes));
         await site.Succeed(Second);
 
@@ -81,9 +81,9 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task After_a_restart_a_program_goes_on_with_what_it_had_begun()
+    public async Task A_program_reattaches_after_a_restart()
     {
-        string old = Leave();
+        string old = SaveHandle();
         await File.WriteAllTextAsync(Path.Combine(old, "view/job/x"), "from before");
         TestSite site = await AddAsync(("attach", """echo '{"progress":"p"}'; echo '{"done":true}'"""));
         await site.Succeed(Second);
@@ -96,9 +96,9 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
     [InlineData("echo '{\"gone\":true}'")]
     [InlineData("head -c 300000 /dev/urandom")]
     [InlineData("kill -9 $$")]
-    public async Task What_a_program_cannot_go_on_with_is_ended_before_it_is_run_anew(string line)
+    public async Task A_job_that_cannot_be_reattached_is_canceled_before_the_rerun(string line)
     {
-        Leave();
+        SaveHandle();
         TestSite site = await AddAsync(("attach", line), ("check", Accepts), ("run", Makes));
         await site.Succeed(Second);
 
@@ -107,9 +107,9 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task What_was_said_before_is_no_answer_to_a_run_that_takes_its_time()
+    public async Task An_earlier_response_is_not_taken_for_the_result_of_a_slow_run()
     {
-        Leave();
+        SaveHandle();
         TestSite site = await AddAsync(
             ("attach", "echo '{\"gone\":true}'"), ("check", Accepts), ("run", "sleep 0.8; echo '{\"handle\":\"J9\"}'"));
         await site.Fail(Second);
@@ -118,7 +118,7 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task What_a_canceled_run_began_outside_is_ended_by_its_handle()
+    public async Task The_external_job_of_a_canceled_run_is_canceled_by_its_handle()
     {
         TestSite site = await AddAsync(
             ("check", Accepts), ("run", """echo '{"handle":"J7","progress":"p"}'; sleep 60"""));
@@ -129,13 +129,13 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
         }
 
         site.Runner.Cancel(First.Activity, First.Attempt, "not wanted");
-        await site.Quiet();
+        await site.WaitUntilIdleAsync();
 
         Assert.Equal(["describe", "check", "run", "cancel J7"], Calls());
     }
 
     [Fact]
-    public async Task An_attempt_that_failed_is_not_gone_on_with_after_a_restart()
+    public async Task A_failed_attempt_is_not_reattached_after_a_restart()
     {
         TestSite before = await AddAsync(("check", Accepts), ("run", """echo '{"failed":"no beam"}'"""));
         await before.Fail(First);
@@ -177,13 +177,13 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
     private string[] Calls() => File.ReadAllLines(_files.Below("calls"));
 
     // Writes the state of a process that was killed while the program ran.
-    private string Leave()
+    private string SaveHandle()
     {
         AgentFolders folders = new(_files.Below("root"));
         folders.Prepare(_graph.Id);
         string folder = folders.Run(First.Activity, First.Attempt);
         Directory.CreateDirectory(Path.Combine(folder, "view/job"));
-        SavedJobHandle.Write(folder, First, Kept);
+        SavedJobHandle.Write(folder, First, SavedHandle);
         return folder;
     }
 }

@@ -2,7 +2,7 @@ using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
 using Swarm.Core.Views;
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Checkers;
 
@@ -21,7 +21,7 @@ internal sealed class AgreementChecker(AgreementMode mode)
     private readonly Dictionary<(long Epoch, int Bucket), Committee> _committees = [];
 
     /// <summary>Checks a message that an agent signs or sends.</summary>
-    internal string? OnSaid(SimProcess from, PeerMessage message, SimWorld world)
+    internal string? OnSent(SimProcess from, PeerMessage message, SimWorld world)
     {
         SignedVote? vote = VoteIn(message);
         if (vote is not { Phase: VotePhase.Commit }
@@ -31,7 +31,7 @@ internal sealed class AgreementChecker(AgreementMode mode)
             return null;
         }
 
-        if (mode != AgreementMode.SingleVote && !from.Agent.IsLiar
+        if (mode != AgreementMode.SingleVote && !from.Agent.IsByzantine
             && !_locks.TryAdd((vote.Slot, vote.Ballot), vote.Batch)
             && _locks[(vote.Slot, vote.Ballot)] != vote.Batch
             && IsSafe(committee, world))
@@ -82,9 +82,9 @@ internal sealed class AgreementChecker(AgreementMode mode)
     /// </summary>
     internal static int QuorumOf(int members)
     {
-        int liars = (members - 1) / 3;
+        int faults = (members - 1) / 3;
         int size = 1;
-        while (2 * size - members < liars + 1)
+        while (2 * size - members < faults + 1)
         {
             size++;
         }
@@ -94,7 +94,7 @@ internal sealed class AgreementChecker(AgreementMode mode)
 
     // Whether at most f members of the committee are Byzantine.
     private static bool IsSafe(Committee committee, SimWorld world) => committee.Members.Count(
-        member => world.Agents.Any(agent => agent.Id == member.Agent && agent.IsLiar))
+        member => world.Agents.Any(agent => agent.Id == member.Agent && agent.IsByzantine))
         <= (committee.Members.Count - 1) / 3;
 
     private Committee? CommitteeOf(SimProcess from, Slot slot, int seats)
@@ -104,9 +104,9 @@ internal sealed class AgreementChecker(AgreementMode mode)
             return known;
         }
 
-        CoreQueries reading = from.Core.Queries;
-        return reading.View.Epoch != slot.Epoch ? null
+        CoreQueries queries = from.Core.Queries;
+        return queries.View.Epoch != slot.Epoch ? null
             : _committees[(slot.Epoch, slot.Bucket)] =
-                Committee.Of(reading.Swarm, reading.View, slot.Bucket, seats);
+                Committee.Of(queries.Swarm, queries.View, slot.Bucket, seats);
     }
 }

@@ -1,6 +1,6 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Checkers;
 
@@ -11,7 +11,7 @@ namespace Swarm.Simulation.Checkers;
 internal sealed class CertificateChecker
 {
     private readonly HashSet<(Slot, int Ballot, Digest Batch, MemberKey Voter)> _commits = [];
-    private readonly HashSet<(Digest View, MemberKey Voter)> _cuts = [];
+    private readonly HashSet<(Digest View, MemberKey Voter)> _viewVotes = [];
 
     /// <summary>Records a message that an agent signs.</summary>
     internal void OnSigned(PeerMessage draft)
@@ -22,7 +22,7 @@ internal sealed class CertificateChecker
         }
         else if (draft is PeerMessage.ViewProposed proposed)
         {
-            _cuts.Add((proposed.Vote.View, proposed.Vote.Voter));
+            _viewVotes.Add((proposed.Vote.View, proposed.Vote.Voter));
         }
     }
 
@@ -38,16 +38,16 @@ internal sealed class CertificateChecker
                 return made is null ? null : $"{made.Voter} never voted for the decision applied in slot {assigned.Slot}";
             case LogEntry.ViewInstalled installed:
                 ViewVote? cut = installed.Evidence.FirstOrDefault(vote =>
-                    !_cuts.Contains((vote.View, vote.Voter)) && IsHonest(vote.Voter, world));
+                    !_viewVotes.Contains((vote.View, vote.Voter)) && IsHonest(vote.Voter, world));
                 return cut is null ? null : $"{cut.Voter} never voted for the view of epoch {installed.View.Epoch}";
-            case LogEntry.MemberBanned barred:
-                MemberKey liar = barred.Proof.First.Voter;
-                return IsHonest(liar, world) ? $"{liar} is honest but was banned: {barred.Proof}" : null;
+            case LogEntry.MemberBanned banned:
+                MemberKey accused = banned.Proof.First.Voter;
+                return IsHonest(accused, world) ? $"{accused} is honest but was banned: {banned.Proof}" : null;
             default:
                 return null;
         }
     }
 
     private static bool IsHonest(MemberKey voter, SimWorld world) =>
-        world.Agents.Any(agent => agent.Id == voter.Agent && !agent.IsLiar);
+        world.Agents.Any(agent => agent.Id == voter.Agent && !agent.IsByzantine);
 }

@@ -1,5 +1,5 @@
 using Swarm.Core.Queries;
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Checkers;
 
@@ -19,12 +19,12 @@ internal sealed class IdleChecker(SimWorld world)
     private Dictionary<(AgentId, ActivityId), long> _idleSince = [];
 
     /// <summary>Samples the state of the log. It must be called several times a second.</summary>
-    internal string? Check(CoreQueries reading)
+    internal string? Check(CoreQueries queries)
     {
         List<(ActivityId Id, ActivitySpec Spec)> waiting = [];
         Dictionary<AgentId, Resources> free =
             world.Agents.ToDictionary(one => one.Id, one => one.Capabilities.Resources);
-        foreach (CampaignQueries campaign in reading.Campaigns.Select(id => reading.Find(id)!))
+        foreach (CampaignQueries campaign in queries.Campaigns.Select(id => queries.Find(id)!))
         {
             for (int i = 0; i < campaign.Graph.Activities.Count; i++)
             {
@@ -35,7 +35,7 @@ internal sealed class IdleChecker(SimWorld world)
                     free[activity.Agent!.Value] = free[activity.Agent.Value].Minus(spec.Resources);
                 }
                 else if (activity.State == ActivityState.Queued
-                    && world.Watch.Limits.FullLimit(campaign.Owner.Name, spec) is null)
+                    && world.Monitor.Limits.FullLimit(campaign.Owner.Name, spec) is null)
                 {
                     waiting.Add((id, spec));
                 }

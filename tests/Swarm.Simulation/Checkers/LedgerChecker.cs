@@ -1,5 +1,5 @@
 using Swarm.Core.Messages;
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Checkers;
 
@@ -10,55 +10,55 @@ namespace Swarm.Simulation.Checkers;
 internal sealed class LedgerChecker
 {
     private const ulong EveryEntries = 16;
-    private const ulong Often = 32;
+    private const ulong AlwaysCompared = 32;
 
-    private readonly List<List<AgentEvent>> _news = [];
+    private readonly List<List<AgentEvent>> _events = [];
     private readonly Dictionary<ulong, ulong> _digests = [];
-    private readonly Dictionary<CampaignId, long> _told = [];
+    private readonly Dictionary<CampaignId, long> _lastReported = [];
 
     /// <summary>Whether no process has applied this entry yet.</summary>
-    internal bool IsFirst(ulong sequence) => sequence > (ulong)_news.Count;
+    internal bool IsFirst(ulong sequence) => sequence > (ulong)_events.Count;
 
     /// <summary>Whether no process has reported this campaign change yet.</summary>
-    internal bool IsNews(CampaignChange change)
+    internal bool IsNewChange(CampaignChange change)
     {
-        bool isNews = change.Number > _told.GetValueOrDefault(change.Campaign);
-        _told[change.Campaign] = Math.Max(change.Number, _told.GetValueOrDefault(change.Campaign));
-        return isNews;
+        bool isNew = change.Number > _lastReported.GetValueOrDefault(change.Campaign);
+        _lastReported[change.Campaign] = Math.Max(change.Number, _lastReported.GetValueOrDefault(change.Campaign));
+        return isNew;
     }
 
     /// <summary>Checks the events that an entry caused in a process.</summary>
-    internal string? Check(SimProcess process, ulong sequence, List<AgentEvent> news)
+    internal string? Check(SimProcess process, ulong sequence, List<AgentEvent> events)
     {
         if (IsFirst(sequence))
         {
-            _news.Add(news);
+            _events.Add(events);
         }
-        else if (Difference(_news[(int)sequence - 1], news) is { } difference)
+        else if (Difference(_events[(int)sequence - 1], events) is { } difference)
         {
             return $"entry {sequence} is applied differently by {process.Agent.Id}: {difference}";
         }
 
         // In a large swarm only the first agents compare every time; the rest take turns.
         ulong index = (ulong)process.Agent.Index;
-        if (sequence % EveryEntries != 0 || (index >= Often && (sequence / EveryEntries + index) % Often != 0))
+        if (sequence % EveryEntries != 0 || (index >= AlwaysCompared && (sequence / EveryEntries + index) % AlwaysCompared != 0))
         {
             return null;
         }
 
-        ulong digest = FoldDigest.Of(process.Core.Queries);
+        ulong digest = StateDigest.Of(process.Core.Queries);
         return _digests.TryAdd(sequence, digest) || _digests[sequence] == digest
             ? null : $"after entry {sequence} the state of {process.Agent.Id} differs from that of others";
     }
 
-    private static string? Difference(List<AgentEvent> known, List<AgentEvent> news)
+    private static string? Difference(List<AgentEvent> known, List<AgentEvent> events)
     {
-        for (int i = 0; i < Math.Max(known.Count, news.Count); i++)
+        for (int i = 0; i < Math.Max(known.Count, events.Count); i++)
         {
-            if (i >= known.Count || i >= news.Count || !IsSame(known[i], news[i]))
+            if (i >= known.Count || i >= events.Count || !IsSame(known[i], events[i]))
             {
                 object there = i < known.Count ? known[i] : "nothing";
-                object here = i < news.Count ? news[i] : "nothing";
+                object here = i < events.Count ? events[i] : "nothing";
                 return $"{there} there, {here} here";
             }
         }

@@ -8,23 +8,23 @@ namespace Swarm.Simulation.Checkers;
 internal sealed class LimitChecker
 {
     private readonly Dictionary<ActivityId, (string Owner, ActivitySpec Spec)> _open = [];
-    private CoreQueries? _reading;
+    private CoreQueries? _queries;
 
     /// <summary>Whether the replicated rule holds an activity back after the last entry.</summary>
     internal bool IsHeldBack(ActivityId activity) =>
-        _reading is { Protocol: >= ProtocolVersion.CampaignControls }
-        && _reading.Find(activity.Campaign) is { } campaign
+        _queries is { Protocol: >= ProtocolVersion.CampaignControls }
+        && _queries.Find(activity.Campaign) is { } campaign
         && FullLimit(campaign.Owner.Name, campaign.Graph.Activities[activity.Index]) is not null;
 
     /// <summary>Checks the changes of one entry.</summary>
-    internal string? Check(IEnumerable<AgentEvent> news, CoreQueries reading)
+    internal string? Check(IEnumerable<AgentEvent> events, CoreQueries queries)
     {
-        _reading = reading;
-        foreach (CampaignChange change in news.OfType<AgentEvent.CampaignChanged>().Select(seen => seen.Change)
+        _queries = queries;
+        foreach (CampaignChange change in events.OfType<AgentEvent.CampaignChanged>().Select(seen => seen.Change)
             .Where(change => change.Activity >= 0))
         {
             ActivityId id = new(change.Campaign, change.Activity);
-            CampaignQueries campaign = reading.Find(change.Campaign)!;
+            CampaignQueries campaign = queries.Find(change.Campaign)!;
             ActivitySpec spec = campaign.Graph.Activities[change.Activity];
             if (!change.State.IsOpen())
             {
@@ -32,7 +32,7 @@ internal sealed class LimitChecker
             }
             else if (change.State == ActivityState.Assigned && spec.Limits.Count > 0)
             {
-                if (reading.Protocol >= ProtocolVersion.CampaignControls
+                if (queries.Protocol >= ProtocolVersion.CampaignControls
                     && FullLimit(campaign.Owner.Name, spec) is { } full)
                 {
                     return $"{id} is assigned although {full.Max} attempts are open under its limit '{full.Name}'";

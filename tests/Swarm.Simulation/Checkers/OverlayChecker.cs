@@ -1,7 +1,7 @@
 using Swarm.Agent.Wire;
 using Swarm.Core.Messages;
 using Swarm.Core.State.Overlay;
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Checkers;
 
@@ -12,8 +12,8 @@ internal sealed class OverlayChecker
 {
     // Per-message overhead: sequence number, tag, UDP and IP headers for a datagram; TLS record, TCP and IP headers
     // otherwise.
-    private const int AroundDatagram = 24 + 28;
-    private const int AroundWord = 22 + 40;
+    private const int DatagramOverhead = 24 + 28;
+    private const int StreamOverhead = 22 + 40;
 
     private readonly Dictionary<(long Epoch, long Generation), Digest> _rings = [];
 
@@ -21,7 +21,7 @@ internal sealed class OverlayChecker
     internal int Installed => _rings.Count;
 
     /// <summary>The accused members, with the reasons.</summary>
-    internal List<(string Member, string Why)> Doubts { get; } = [];
+    internal List<(string Member, string Why)> Accusations { get; } = [];
 
     /// <summary>When the first ring search of each epoch began.</summary>
     internal Dictionary<long, long> SearchedAt { get; } = [];
@@ -30,7 +30,7 @@ internal sealed class OverlayChecker
     internal Dictionary<(long Epoch, long Generation), long> HeldAt { get; } = [];
 
     /// <summary>When each agent first received a data query.</summary>
-    internal Dictionary<AgentId, long> Heard { get; } = [];
+    internal Dictionary<AgentId, long> ReceivedAt { get; } = [];
 
     /// <summary>Whether to count the bytes of heartbeats, latency reports and ring agreement.</summary>
     internal bool CountsBytes { get; set; }
@@ -39,7 +39,7 @@ internal sealed class OverlayChecker
     internal long Bytes { get; private set; }
 
     /// <summary>The bytes counted without heartbeats: latency reports and ring agreement.</summary>
-    internal long ToldBytes { get; private set; }
+    internal long ControlBytes { get; private set; }
 
     internal void OnEffect(SimProcess process, Effect effect, long now)
     {
@@ -49,7 +49,7 @@ internal sealed class OverlayChecker
                 SearchedAt.TryAdd(search.Epoch, now);
                 break;
             case Effect.LookUpData:
-                Heard.TryAdd(process.Agent.Id, now);
+                ReceivedAt.TryAdd(process.Agent.Id, now);
                 break;
             case Effect.Observe { Event: AgentEvent.RingsInstalled { Rings: var rings } }:
                 HeldAt[(rings.Epoch, rings.Generation)] = now;
@@ -60,9 +60,9 @@ internal sealed class OverlayChecker
                 or PeerMessage.RingsProposed or PeerMessage.RingsVoted
             } send when CountsBytes:
                 bool isBeat = send.Message is PeerMessage.Heartbeat;
-                int bytes = PeerCodec.Encode(send.Message).CalculateSize() + (isBeat ? AroundDatagram : AroundWord);
+                int bytes = PeerCodec.Encode(send.Message).CalculateSize() + (isBeat ? DatagramOverhead : StreamOverhead);
                 Bytes += bytes;
-                ToldBytes += isBeat ? 0 : bytes;
+                ControlBytes += isBeat ? 0 : bytes;
                 break;
             default:
                 break;
@@ -71,12 +71,12 @@ internal sealed class OverlayChecker
 
     internal string? OnObserved(SimProcess process, AgentEvent seen, SimWorld world)
     {
-        if (seen is AgentEvent.OverlayDataRejected doubted)
+        if (seen is AgentEvent.OverlayDataRejected rejected)
         {
-            Doubts.Add((doubted.Member.Agent.Text, doubted.Why));
-            if (!world.Agents.Any(agent => agent.Id == doubted.Member.Agent && agent.IsLiar))
+            Accusations.Add((rejected.Member.Agent.Text, rejected.Why));
+            if (!world.Agents.Any(agent => agent.Id == rejected.Member.Agent && agent.IsByzantine))
             {
-                return $"{process.Agent.Id} accuses honest member {doubted.Member} of false overlay data: {doubted.Why}";
+                return $"{process.Agent.Id} accuses honest member {rejected.Member} of false overlay data: {rejected.Why}";
             }
         }
 

@@ -1,6 +1,6 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Checkers;
 
@@ -22,7 +22,7 @@ internal sealed class PipelineChecker(int depth)
     /// <param name="from">The sender.</param>
     /// <param name="message">The message.</param>
     /// <param name="next">Gives a bucket's next slot, as of the furthest reader.</param>
-    internal string? OnSaid(SimProcess from, PeerMessage message, Func<int, Slot> next)
+    internal string? OnSent(SimProcess from, PeerMessage message, Func<int, Slot> next)
     {
         if (message is not PeerMessage.Proposal { Ballot: 0 } proposal)
         {

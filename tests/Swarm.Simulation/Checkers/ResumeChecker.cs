@@ -1,7 +1,7 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Queries;
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Checkers;
 
@@ -22,22 +22,22 @@ internal sealed class ResumeChecker
     internal int Reused { get; private set; }
 
     /// <summary>Checks the changes of one entry.</summary>
-    internal string? Check(AgentInput.LogEntryRead entry, List<AgentEvent> news, CoreQueries reading)
+    internal string? Check(AgentInput.LogEntryRead entry, List<AgentEvent> events, CoreQueries queries)
     {
-        if (reading.Protocol >= ProtocolVersion.CampaignControls)
+        if (queries.Protocol >= ProtocolVersion.CampaignControls)
         {
-            _controlled.UnionWith(news.OfType<AgentEvent.CampaignAccepted>().Select(accepted => accepted.Graph.Id));
+            _controlled.UnionWith(events.OfType<AgentEvent.CampaignAccepted>().Select(accepted => accepted.Graph.Id));
         }
 
         string? wrong = null;
-        foreach (CampaignChange change in news.OfType<AgentEvent.CampaignChanged>().Select(seen => seen.Change))
+        foreach (CampaignChange change in events.OfType<AgentEvent.CampaignChanged>().Select(seen => seen.Change))
         {
             wrong ??= change.Activity >= 0 && _controlled.Contains(change.Campaign)
-                ? Follow(entry, change, reading.Find(change.Campaign)!) : null;
+                ? Follow(entry, change, queries.Find(change.Campaign)!) : null;
         }
 
         return wrong ?? (entry.Event is LogEntry.ActivitiesCanceled canceled
-            && reading.Find(canceled.Campaign) is { } campaign ? CheckCanceled(canceled, campaign, news) : null);
+            && queries.Find(canceled.Campaign) is { } campaign ? CheckCanceled(canceled, campaign, events) : null);
     }
 
     /// <summary>Checks the order of a run that starts.</summary>
@@ -56,9 +56,9 @@ internal sealed class ResumeChecker
     }
 
     private static string? CheckCanceled(
-        LogEntry.ActivitiesCanceled canceled, CampaignQueries campaign, List<AgentEvent> news)
+        LogEntry.ActivitiesCanceled canceled, CampaignQueries campaign, List<AgentEvent> events)
     {
-        IEnumerable<int> ended = news.OfType<AgentEvent.CampaignChanged>()
+        IEnumerable<int> ended = events.OfType<AgentEvent.CampaignChanged>()
             .Select(seen => seen.Change.Activity).Where(index => index >= 0);
         return canceled.Activities.Concat(ended.SelectMany(index => campaign.Graph.Children(index).ToArray()))
             .Where(index => !campaign.Activity(index).State.IsFinal())

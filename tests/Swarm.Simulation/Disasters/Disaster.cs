@@ -15,7 +15,7 @@ internal sealed record Disaster(
     internal const long SettledMicros = 1_000_000;
 
     /// <summary>The duration of a fault that never ends.</summary>
-    internal const long ForEver = 100_000_000_000;
+    internal const long Forever = 100_000_000_000;
 
     // The tick interval of real agents.
     private const long BusyTickMicros = 5_000;

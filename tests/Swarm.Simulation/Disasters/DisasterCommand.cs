@@ -10,13 +10,13 @@ public static class DisasterCommand
 
     /// <summary>Measures all disasters.</summary>
     /// <param name="write">Receives each metric's name, value and unit.</param>
-    /// <param name="say">Receives each invariant violation.</param>
-    public static void Measure(Action<string, double, string> write, Action<string> say) =>
-        Measure("", (1, 0), null, write, say);
+    /// <param name="onViolation">Receives each invariant violation.</param>
+    public static void Measure(Action<string, double, string> write, Action<string> onViolation) =>
+        Measure("", (1, 0), null, write, onViolation);
 
-    internal static int Run(IReadOnlyList<string> words, Action<string> write)
+    internal static int Run(IReadOnlyList<string> args, Action<string> write)
     {
-        Arguments arguments = Arguments.Parse(words, ["--trace"], s_options);
+        Arguments arguments = Arguments.Parse(args, ["--trace"], s_options);
         return Measure(
             arguments.Text("--only", ""),
             ((int)arguments.Number("--from", 1), (int)arguments.Number("--seeds", 0)),
@@ -30,15 +30,15 @@ public static class DisasterCommand
         (int From, int Count) seeds,
         Action<string>? trace,
         Action<string, double, string> write,
-        Action<string> say)
+        Action<string> onViolation)
     {
-        int wrong = 0;
+        int violations = 0;
         foreach ((Disaster disaster, int usual) in DisasterList.All)
         {
             if (disaster.Name.StartsWith(only, StringComparison.Ordinal))
             {
                 Stopwatch watch = Stopwatch.StartNew();
-                DisasterSums sums = new();
+                DisasterTotals sums = new();
                 for (int i = 0; i < (seeds.Count > 0 ? seeds.Count : usual); i++)
                 {
                     sums.Run(disaster, (ulong)(seeds.From + i), trace);
@@ -46,11 +46,11 @@ public static class DisasterCommand
 
                 sums.Write(disaster, write);
                 write($"disasters.{disaster.Name}.wall_seconds", watch.Elapsed.TotalSeconds, "s");
-                sums.Wrong.ForEach(say);
-                wrong += sums.Wrong.Count;
+                sums.Violations.ForEach(onViolation);
+                violations += sums.Violations.Count;
             }
         }
 
-        return wrong == 0 ? 0 : 1;
+        return violations == 0 ? 0 : 1;
     }
 }

@@ -12,48 +12,48 @@ internal static class DisasterList
 
     internal static IEnumerable<(Disaster Disaster, int Seeds)> All =>
     [
-        .. Liars(), .. Kills(), .. Losses(), .. Sizes(), .. Distances(), .. Depths(), .. Stalls(), .. FastFailing(),
-        .. LyingBids(), .. Silence(),
+        .. ByzantineMembers(), .. Kills(), .. Losses(), .. Sizes(), .. Distances(), .. Depths(), .. Stalls(), .. FastFailing(),
+        .. FalseBids(), .. Silence(),
     ];
 
     /// <summary>Adds latency between the agents and to the log.</summary>
     internal static IReadOnlyList<Fault> FarApart(int agents, long micros) =>
     [
-        new LinkFaults.Delay(0, Disaster.ForEver, micros),
-        new PoolFaults.SlowAppends(0, Disaster.ForEver, micros),
-        .. Enumerable.Range(0, agents).Select(i => new PoolFaults.ReadLag(0, Disaster.ForEver, i, micros)),
+        new LinkFaults.Delay(0, Disaster.Forever, micros),
+        new BrokerFaults.SlowAppends(0, Disaster.Forever, micros),
+        .. Enumerable.Range(0, agents).Select(i => new BrokerFaults.ReadLag(0, Disaster.Forever, i, micros)),
     ];
 
     // The maximum tolerated number of Byzantine members in a committee of all agents, each with several permanent
     // misbehaviours.
-    private static IEnumerable<(Disaster, int)> Liars()
+    private static IEnumerable<(Disaster, int)> ByzantineMembers()
     {
         foreach (int agents in (int[])[4, 7, 10])
         {
-            Disaster lies = new($"liars_{agents}", agents, 60, (n, seed) => [.. Lies(n, seed)]);
+            Disaster disaster = new($"liars_{agents}", agents, 60, (n, seed) => [.. ByzantineFaultsOf(n, seed)]);
             foreach (AgreementMode mode in Enum.GetValues<AgreementMode>())
             {
-                yield return (lies.By(mode, agents), 40);
+                yield return (disaster.By(mode, agents), 40);
             }
         }
     }
 
-    private static IEnumerable<Fault> Lies(int agents, ulong seed)
+    private static IEnumerable<Fault> ByzantineFaultsOf(int agents, ulong seed)
     {
         for (int i = 0; i < (agents - 1) / 3; i++)
         {
-            int liar = (int)((seed * 7 + (ulong)i) % (ulong)agents);
-            long ever = Disaster.ForEver;
-            yield return new LieFaults.LyingBids(0, ever, liar);
-            yield return new LieFaults.OldWords(0, ever, liar);
-            yield return new PoolFaults.Forgery(3_000_000, ever, liar);
+            int byzantine = (int)((seed * 7 + (ulong)i) % (ulong)agents);
+            long ever = Disaster.Forever;
+            yield return new ByzantineFaults.LyingBids(0, ever, byzantine);
+            yield return new ByzantineFaults.OldWords(0, ever, byzantine);
+            yield return new BrokerFaults.Forgery(3_000_000, ever, byzantine);
             yield return (seed % 3) switch
             {
-                0 => new LieFaults.WithheldVotes(0, ever, liar),
-                1 => new LieFaults.ForgedVotes(0, ever, liar),
-                _ => new LieFaults.LyingLocks(0, ever, liar, seed % 2 == 0),
+                0 => new ByzantineFaults.WithheldVotes(0, ever, byzantine),
+                1 => new ByzantineFaults.ForgedVotes(0, ever, byzantine),
+                _ => new ByzantineFaults.LyingLocks(0, ever, byzantine, seed % 2 == 0),
             };
-            yield return new LieFaults.Equivocation(0, ever, liar, 1 + (int)(seed % 3), seed % 4 == 0);
+            yield return new ByzantineFaults.Equivocation(0, ever, byzantine, 1 + (int)(seed % 3), seed % 4 == 0);
         }
     }
 
@@ -80,15 +80,15 @@ internal static class DisasterList
         {
             yield return (new($"silent_proposer_{millis}_ms", 7, 100, (_, _) =>
             [
-                new LinkFaults.Delay(0, Disaster.ForEver, millis * 1000L),
-                new LieFaults.SilentFirstProposer(9_000_000, Disaster.ForEver),
+                new LinkFaults.Delay(0, Disaster.Forever, millis * 1000L),
+                new ByzantineFaults.SilentFirstProposer(9_000_000, Disaster.Forever),
             ])
             { Bag = Wide(7) with { EveryMicros = 500_000 } }, 20);
         }
 
         // The first proposer keeps proposing activities that are already completed.
         yield return (new("stale_proposals", 7, 100, (_, _) =>
-            [new LieFaults.StaleFirstProposer(9_000_000, Disaster.ForEver)])
+            [new ByzantineFaults.StaleFirstProposer(9_000_000, Disaster.Forever)])
         {
             Bag = Wide(7) with { EveryMicros = 500_000 },
             Rules = new SwarmRules(AgreementMode.AllToAll, Seats),
@@ -97,7 +97,7 @@ internal static class DisasterList
         // A silent proposer with work that only one agent can run, in the committee or not, so that no other agent is
         // waiting.
         yield return (new("silent_proposer_for_one", 10, 20, (_, _) =>
-            [new LieFaults.SilentFirstProposer(9_000_000, Disaster.ForEver)])
+            [new ByzantineFaults.SilentFirstProposer(9_000_000, Disaster.Forever)])
         {
             Bag = Wide(10) with { EveryMicros = 2_000_000, Placement = new Placement("agent-3") },
             Rules = new SwarmRules(AgreementMode.AllToAll, Seats),
@@ -109,7 +109,7 @@ internal static class DisasterList
         foreach (int permille in (int[])[0, 10, 50, 200])
         {
             yield return (new($"loss_{permille / 10}_percent", 10, 200, (_, _) =>
-                [new LinkFaults.Loss(0, Disaster.ForEver, permille)])
+                [new LinkFaults.Loss(0, Disaster.Forever, permille)])
             { Bag = Wide(10) }, 20);
         }
     }
@@ -186,29 +186,29 @@ internal static class DisasterList
     private static IEnumerable<(Disaster, int)> FastFailing()
     {
         ActivityOutcome failed = new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", RunFigures.None);
-        foreach (bool isWell in (bool[])[true, false])
+        foreach (bool isControl in (bool[])[true, false])
         {
-            yield return (new(isWell ? "fast_failing_control" : "fast_failing", 8, 400, (_, seed) =>
+            yield return (new(isControl ? "fast_failing_control" : "fast_failing", 8, 400, (_, seed) =>
             [
                 .. Enumerable.Range(0, 2).Select(i => new RunFaults.FastFailing(
-                    0, isWell ? 1 : Disaster.ForEver, (int)((seed + (ulong)(i * 3)) % 8), failed)),
+                    0, isControl ? 1 : Disaster.Forever, (int)((seed + (ulong)(i * 3)) % 8), failed)),
             ]), 20);
         }
     }
 
     // Two of eight agents bid zero cost and claim unlimited or no capacity, under overload and under light load.
-    private static IEnumerable<(Disaster, int)> LyingBids()
+    private static IEnumerable<(Disaster, int)> FalseBids()
     {
-        (string Name, Func<int, Fault> Lie)[] liars =
+        (string Name, Func<int, Fault> Lie)[] variants =
         [
-            ("zero_bids", agent => new LieFaults.LyingBids(0, Disaster.ForEver, agent)),
-            ("hoarding_bids", agent => new LieFaults.Hoarding(0, Disaster.ForEver, agent)),
-            ("complaining_bids", agent => new LieFaults.Complaining(0, Disaster.ForEver, agent)),
+            ("zero_bids", agent => new ByzantineFaults.LyingBids(0, Disaster.Forever, agent)),
+            ("hoarding_bids", agent => new ByzantineFaults.Hoarding(0, Disaster.Forever, agent)),
+            ("complaining_bids", agent => new ByzantineFaults.Complaining(0, Disaster.Forever, agent)),
         ];
-        foreach ((string name, Func<int, Fault> lie) in liars)
+        foreach ((string name, Func<int, Fault> createFault) in variants)
         {
             Disaster many = new(name, 8, 400, (_, seed) =>
-                [.. Enumerable.Range(0, 2).Select(i => lie((int)((seed + (ulong)(i * 3)) % 8)))]);
+                [.. Enumerable.Range(0, 2).Select(i => createFault((int)((seed + (ulong)(i * 3)) % 8)))]);
             yield return (many, 20);
             yield return (many with
             {

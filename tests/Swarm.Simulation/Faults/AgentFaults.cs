@@ -1,5 +1,5 @@
 using Swarm.Core.Messages;
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Faults;
 
@@ -22,7 +22,7 @@ public static class AgentFaults
     {
         internal override void Begin(SimWorld world) => world.TakeDown(world.Agents[Agent]);
 
-        internal override void End(SimWorld world) => world.Watch.Tell($"agent-{Agent} stays dead");
+        internal override void End(SimWorld world) => world.Monitor.Trace($"agent-{Agent} stays dead");
 
         internal override IEnumerable<SimAgent> Killed(SimWorld world) => [world.Agents[Agent]];
     }
@@ -38,7 +38,7 @@ public static class AgentFaults
             }
         }
 
-        internal override void End(SimWorld world) => world.Watch.Tell($"site {Site} stays dead");
+        internal override void End(SimWorld world) => world.Monitor.Trace($"site {Site} stays dead");
 
         internal override IEnumerable<SimAgent> Killed(SimWorld world) =>
             world.Agents.Where(agent => world.Map.SiteOf(agent.Index) == Site);
@@ -70,7 +70,7 @@ public static class AgentFaults
     /// <summary>The process pauses and then resumes.</summary>
     public sealed record Pause(long AtMicros, long ForMicros, int Agent) : Fault(AtMicros, ForMicros)
     {
-        internal override IEnumerable<SimAgent> Troubled(SimWorld world) =>
+        internal override IEnumerable<SimAgent> Affected(SimWorld world) =>
             ForMicros > ModerateStallMicros ? [world.Agents[Agent]] : [];
 
         internal override void Begin(SimWorld world)
@@ -81,13 +81,13 @@ public static class AgentFaults
             }
         }
 
-        internal override void End(SimWorld world) => world.Watch.Tell($"agent-{Agent} resumes");
+        internal override void End(SimWorld world) => world.Monitor.Trace($"agent-{Agent} resumes");
     }
 
     /// <summary>The process pauses, a replacement is started, and then the old one resumes.</summary>
     public sealed record Zombie(long AtMicros, long ForMicros, int Agent) : Fault(AtMicros, ForMicros)
     {
-        internal override IEnumerable<SimAgent> Troubled(SimWorld world) => [world.Agents[Agent]];
+        internal override IEnumerable<SimAgent> Affected(SimWorld world) => [world.Agents[Agent]];
 
         internal override void Begin(SimWorld world)
         {
@@ -99,7 +99,7 @@ public static class AgentFaults
             }
         }
 
-        internal override void End(SimWorld world) => world.Watch.Tell($"the old process of agent-{Agent} resumes");
+        internal override void End(SimWorld world) => world.Monitor.Trace($"the old process of agent-{Agent} resumes");
     }
 
     /// <summary>The clock runs fast or slow.</summary>
@@ -130,7 +130,7 @@ public static class AgentFaults
     /// <summary>The agent leaves gracefully and is restarted later.</summary>
     public sealed record Departure(long AtMicros, long ForMicros, int Agent) : Fault(AtMicros, ForMicros)
     {
-        internal override IEnumerable<SimAgent> Troubled(SimWorld world) => [world.Agents[Agent]];
+        internal override IEnumerable<SimAgent> Affected(SimWorld world) => [world.Agents[Agent]];
 
         internal override void Begin(SimWorld world) =>
             world.Agents[Agent].Process?.Post(new AgentInput.Operator(OperatorCommand.Leave));

@@ -1,4 +1,4 @@
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Faults;
 
@@ -18,30 +18,30 @@ public abstract record Fault(long AtMicros, long ForMicros)
     {
         world.Clock.After(AtMicros - world.Clock.Now, () =>
         {
-            world.Watch.Tell($"begins: {this}");
-            foreach (SimTrouble trouble in TroublesIn(world))
+            world.Monitor.Trace($"begins: {this}");
+            foreach (FaultWindow window in WindowsIn(world))
             {
-                trouble.Begin(world.Clock.Now);
+                window.Begin(world.Clock.Now);
             }
 
             Begin(world);
         });
         world.Clock.After(EndMicros - world.Clock.Now, () =>
         {
-            world.Watch.Tell($"ends: {Kind}");
+            world.Monitor.Trace($"ends: {Kind}");
             End(world);
-            foreach (SimTrouble trouble in TroublesIn(world))
+            foreach (FaultWindow window in WindowsIn(world))
             {
-                trouble.End(world.Clock.Now);
+                window.End(world.Clock.Now);
             }
         });
     }
 
     /// <summary>The agents that may legitimately be treated as lost because of it.</summary>
-    internal virtual IEnumerable<SimAgent> Troubled(SimWorld world) => [];
+    internal virtual IEnumerable<SimAgent> Affected(SimWorld world) => [];
 
     /// <summary>Whether it may prevent appends or their acknowledgement.</summary>
-    internal virtual bool IsOfPool => false;
+    internal virtual bool AffectsBroker => false;
 
     /// <summary>The agents that it kills permanently.</summary>
     internal virtual IEnumerable<SimAgent> Killed(SimWorld world) => [];
@@ -52,6 +52,6 @@ public abstract record Fault(long AtMicros, long ForMicros)
     /// <summary>Undoes the fault.</summary>
     internal abstract void End(SimWorld world);
 
-    private IEnumerable<SimTrouble> TroublesIn(SimWorld world) =>
-        Troubled(world).Select(agent => agent.Trouble).Concat(IsOfPool ? [world.Pool.Trouble] : []);
+    private IEnumerable<FaultWindow> WindowsIn(SimWorld world) =>
+        Affected(world).Select(agent => agent.Faults).Concat(AffectsBroker ? [world.EventLog.Faults] : []);
 }

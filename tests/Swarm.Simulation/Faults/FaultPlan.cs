@@ -1,5 +1,5 @@
 using Swarm.Core.Primitives;
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Faults;
 
@@ -17,29 +17,29 @@ public sealed record FaultPlan(IReadOnlyList<Fault> Faults, long EndMicros)
     public IReadOnlySet<string> Kinds => Faults.Select(fault => fault.Kind).ToHashSet();
 
     /// <summary>A copy with only the faults at the given indexes.</summary>
-    public FaultPlan Keeping(IReadOnlyCollection<int> places) =>
-        this with { Faults = [.. Faults.Where((_, place) => places.Contains(place))] };
+    public FaultPlan Keeping(IReadOnlyCollection<int> indexes) =>
+        this with { Faults = [.. Faults.Where((_, index) => indexes.Contains(index))] };
 
     /// <summary>Draws a plan for a swarm.</summary>
     internal static FaultPlan Draw(Rng rng, SimMap map, int minKinds)
     {
         long end = ShortestMicros + rng.Below(12_000_000);
-        FaultMenu menu = new(rng, map, end);
-        List<Func<Fault>> dishes = [.. menu.Dishes];
+        FaultGenerator generator = new(rng, map, end);
+        List<Func<Fault>> factories = [.. generator.Factories];
         int kinds = minKinds + (int)rng.Below(6);
         List<Fault> faults = [];
-        for (int i = 0; i < kinds && dishes.Count > 0; i++)
+        for (int i = 0; i < kinds && factories.Count > 0; i++)
         {
-            int chosen = (int)rng.Below(dishes.Count);
+            int chosen = (int)rng.Below(factories.Count);
             int times = 1 + (int)rng.Below(3);
             for (int j = 0; j < times; j++)
             {
-                faults.Add(dishes[chosen]());
+                faults.Add(factories[chosen]());
             }
 
-            dishes.RemoveAt(chosen);
+            factories.RemoveAt(chosen);
         }
 
-        return new FaultPlan([.. faults.Where(fault => menu.IsBearable(fault))], end);
+        return new FaultPlan([.. faults.Where(fault => generator.IsTolerable(fault))], end);
     }
 }

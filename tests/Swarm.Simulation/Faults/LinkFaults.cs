@@ -1,4 +1,4 @@
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Faults;
 
@@ -11,7 +11,7 @@ public static class LinkFaults
     /// <summary>Messages are lost everywhere.</summary>
     public sealed record Loss(long AtMicros, long ForMicros, int Permille) : Fault(AtMicros, ForMicros)
     {
-        internal override IEnumerable<SimAgent> Troubled(SimWorld world) =>
+        internal override IEnumerable<SimAgent> Affected(SimWorld world) =>
             Permille > ModeratePermille ? world.Agents : [];
 
         internal override void Begin(SimWorld world) => world.Network.LossPermille += Permille;
@@ -51,14 +51,14 @@ public static class LinkFaults
     public sealed record Partition(long AtMicros, long ForMicros, int Sides, bool IsBrokerCut)
         : Fault(AtMicros, ForMicros)
     {
-        internal override IEnumerable<SimAgent> Troubled(SimWorld world) => world.Agents;
+        internal override IEnumerable<SimAgent> Affected(SimWorld world) => world.Agents;
 
         internal override void Begin(SimWorld world) => Apply(world, 1);
 
         internal override void End(SimWorld world)
         {
             Apply(world, -1);
-            world.ReadOn();
+            world.ResumeReading();
         }
 
         private void Apply(SimWorld world, int cuts)
@@ -77,7 +77,7 @@ public static class LinkFaults
     /// <param name="Sides">One bit per agent: messages from side 1 do not reach side 0.</param>
     public sealed record OneWayPartition(long AtMicros, long ForMicros, int Sides) : Fault(AtMicros, ForMicros)
     {
-        internal override IEnumerable<SimAgent> Troubled(SimWorld world) => world.Agents;
+        internal override IEnumerable<SimAgent> Affected(SimWorld world) => world.Agents;
 
         internal override void Begin(SimWorld world) => CutBetween(world, Sides, 1, isOneWay: true);
 
@@ -91,10 +91,10 @@ public static class LinkFaults
         {
             SimLink link = world.Network.Link(From, To);
             link.HeldUntil = Math.Max(link.HeldUntil, EndMicros);
-            link.Trouble.Begin(world.Clock.Now);
+            link.Faults.Begin(world.Clock.Now);
         }
 
-        internal override void End(SimWorld world) => world.Network.Link(From, To).Trouble.End(world.Clock.Now);
+        internal override void End(SimWorld world) => world.Network.Link(From, To).Faults.End(world.Clock.Now);
     }
 
     /// <summary>One link loses most messages and delays the rest.</summary>
@@ -104,13 +104,13 @@ public static class LinkFaults
         internal override void Begin(SimWorld world)
         {
             Apply(world, 1);
-            world.Network.Link(From, To).Trouble.Begin(world.Clock.Now);
+            world.Network.Link(From, To).Faults.Begin(world.Clock.Now);
         }
 
         internal override void End(SimWorld world)
         {
             Apply(world, -1);
-            world.Network.Link(From, To).Trouble.End(world.Clock.Now);
+            world.Network.Link(From, To).Faults.End(world.Clock.Now);
         }
 
         private void Apply(SimWorld world, int times)

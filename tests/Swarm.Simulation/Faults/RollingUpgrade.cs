@@ -1,5 +1,5 @@
 using Swarm.Core.Primitives;
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Faults;
 

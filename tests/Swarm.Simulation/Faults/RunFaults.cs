@@ -1,4 +1,4 @@
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Faults;
 
@@ -37,7 +37,7 @@ public static class RunFaults
     public sealed record DeadlyRuns(long AtMicros, long ForMicros, int Index, long BackMicros)
         : Fault(AtMicros, ForMicros)
     {
-        internal override void Begin(SimWorld world) => world.Runs.Deadly[Index] = agent =>
+        internal override void Begin(SimWorld world) => world.Runs.Poison[Index] = agent =>
         {
             world.TakeDown(agent);
             if (BackMicros > 0)
@@ -46,7 +46,7 @@ public static class RunFaults
             }
         };
 
-        internal override void End(SimWorld world) => world.Runs.Deadly.Remove(Index);
+        internal override void End(SimWorld world) => world.Runs.Poison.Remove(Index);
     }
 
     /// <summary>A disk is slow: inputs and results are late.</summary>
@@ -62,16 +62,16 @@ public static class RunFaults
     /// <param name="AtMicros">When it begins.</param>
     /// <param name="ForMicros">How long it lasts.</param>
     /// <param name="Agent">The agent.</param>
-    /// <param name="Ailment">The outcome of its runs.</param>
-    public sealed record FastFailing(long AtMicros, long ForMicros, int Agent, ActivityOutcome Ailment)
+    /// <param name="Outcome">The outcome of its runs.</param>
+    public sealed record FastFailing(long AtMicros, long ForMicros, int Agent, ActivityOutcome Outcome)
         : Fault(AtMicros, ForMicros)
     {
         internal override void Begin(SimWorld world)
         {
-            world.Agents[Agent].WasSick = true;
-            world.Agents[Agent].Ailments.Add(Ailment);
+            world.Agents[Agent].HadForcedOutcomes = true;
+            world.Agents[Agent].ForcedOutcomes.Add(Outcome);
         }
 
-        internal override void End(SimWorld world) => world.Agents[Agent].Ailments.Remove(Ailment);
+        internal override void End(SimWorld world) => world.Agents[Agent].ForcedOutcomes.Remove(Outcome);
     }
 }

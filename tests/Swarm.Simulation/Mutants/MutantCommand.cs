@@ -22,9 +22,9 @@ internal static class MutantCommand
     private static readonly string[] s_options = ["--only", "--seconds"];
     private static readonly string[] s_flags = ["--build", "--built"];
 
-    internal static async Task<int> RunAsync(IReadOnlyList<string> words, Action<string> write)
+    internal static async Task<int> RunAsync(IReadOnlyList<string> args, Action<string> write)
     {
-        Arguments arguments = Arguments.Parse(words, s_flags, s_options);
+        Arguments arguments = Arguments.Parse(args, s_flags, s_options);
         string root = RepositoryRoot();
         string list = File.ReadAllText(Path.Combine(root, "tests", "Swarm.Simulation", "Mutants", "mutants.txt"));
         TimeSpan limit = TimeSpan.FromSeconds(arguments.Number("--seconds", 120));

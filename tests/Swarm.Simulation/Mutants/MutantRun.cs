@@ -50,7 +50,7 @@ internal sealed class MutantRun(string root, Mutant mutant, TimeSpan limit)
         File.Copy(Path.Combine(_folder, "bin", "Swarm.Core.dll"), Path.Combine(program, "Swarm.Core.dll"), true);
         Stopwatch watch = Stopwatch.StartNew();
         (int code, string output) =
-            await StartAsync(limit, $"exec {Path.Combine(program, "Swarm.Simulation.dll")} {Words()}", _folder);
+            await StartAsync(limit, $"exec {Path.Combine(program, "Swarm.Simulation.dll")} {SimulatorArguments()}", _folder);
         IsFound = code == 1;
         string what = IsFound ? FirstFinding(output) : code == 0 ? "nothing" : output;
         string by = IsFound ? FoundBy(output) : "not found";
@@ -85,13 +85,13 @@ internal sealed class MutantRun(string root, Mutant mutant, TimeSpan limit)
         }
     }
 
-    private string Words()
+    private string SimulatorArguments()
     {
-        string[] words = mutant.Command.Split(' ');
-        return words[0] switch
+        string[] args = mutant.Command.Split(' ');
+        return args[0] switch
         {
-            "schedules" => $"--first --count {words[1]}",
-            "small" => $"--small --first --count {words[1]}",
+            "schedules" => $"--first --count {args[1]}",
+            "small" => $"--small --first --count {args[1]}",
             _ => mutant.Command,
         };
     }
@@ -108,9 +108,9 @@ internal sealed class MutantRun(string root, Mutant mutant, TimeSpan limit)
     {
         string[] lines = output.Split('\n');
         string? seed = lines.FirstOrDefault(line => line.StartsWith("seed ", StringComparison.Ordinal));
-        string[] story = [.. lines.SkipWhile(line => !line.StartsWith("  ", StringComparison.Ordinal))
+        string[] trace = [.. lines.SkipWhile(line => !line.StartsWith("  ", StringComparison.Ordinal))
             .TakeWhile(line => line.StartsWith("  ", StringComparison.Ordinal))];
-        string found = seed is not null ? seed[(seed.IndexOf(':') + 1)..] : story.Length > 0 ? story[^1] : output;
+        string found = seed is not null ? seed[(seed.IndexOf(':') + 1)..] : trace.Length > 0 ? trace[^1] : output;
         return found.Split(" (replay")[0].Trim();
     }
 
@@ -121,9 +121,9 @@ internal sealed class MutantRun(string root, Mutant mutant, TimeSpan limit)
     }
 
     /// <summary>Runs <c>dotnet</c> and captures its output.</summary>
-    internal static async Task<(int Code, string Output)> StartAsync(TimeSpan limit, string words, string folder)
+    internal static async Task<(int Code, string Output)> StartAsync(TimeSpan limit, string args, string folder)
     {
-        ProcessStartInfo start = new("dotnet", words)
+        ProcessStartInfo start = new("dotnet", args)
         {
             WorkingDirectory = folder,
             RedirectStandardOutput = true,
@@ -133,21 +133,21 @@ internal sealed class MutantRun(string root, Mutant mutant, TimeSpan limit)
         // A schedule's garbage is short-lived, so a large gen 0 avoids most collections.
         start.Environment["DOTNET_GCgen0size"] = "0x8000000";
         using Process process = Process.Start(start)!;
-        using CancellationTokenSource patience = new(limit);
+        using CancellationTokenSource timeout = new(limit);
         Task<string> errors = process.StandardError.ReadToEndAsync();
         Task<string> output = process.StandardOutput.ReadToEndAsync();
         try
         {
-            await process.WaitForExitAsync(patience.Token);
+            await process.WaitForExitAsync(timeout.Token);
         }
         catch (OperationCanceledException)
         {
             process.Kill(entireProcessTree: true);
         }
 
-        string said = await output + await errors;
+        string text = await output + await errors;
         await process.WaitForExitAsync();
-        return (process.ExitCode, said);
+        return (process.ExitCode, text);
     }
 
     private static void Copy(string from, string to, string pattern)

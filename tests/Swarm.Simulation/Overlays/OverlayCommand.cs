@@ -26,26 +26,26 @@ public static class OverlayCommand
         write($"{name}.diameter_ms", all.DiameterMicros / 1e3, "ms");
         write($"{name}.ratio", (double)all.DiameterMicros / all.BoundMicros, "to the lower bound");
         write($"{name}.true_ms", all.TrueMicros / 1e3, "ms at true latencies");
-        write($"{name}.by_names_ms", all.AtOnceMicros / 1e3, "ms at true latencies, of the initial rings");
+        write($"{name}.by_names_ms", all.InitialMicros / 1e3, "ms at true latencies, of the initial rings");
         write($"{name}.wall_seconds", watch.Elapsed.TotalSeconds, "s");
         OverlayFigures few = new OverlayRun(seed, agents) { DeadProposers = 2, IsBrief = true }.Run();
         write($"{name}.agreed_by_one_s", few.AgreedMicros / 1e6, "s when two of three proposers die");
         if (!isBrief)
         {
             write($"{name}.bytes", all.BytesPerSecond, "bytes/s sent by an agent in the first minute");
-            write($"{name}.told_bytes", all.ToldBytesPerSecond, "bytes/s of that without heartbeats");
-            write($"{name}.news_ratio", all.News.Max(news => (double)news.TookMicros / news.FarthestMicros),
+            write($"{name}.told_bytes", all.ControlBytesPerSecond, "bytes/s of that without heartbeats");
+            write($"{name}.news_ratio", all.Broadcasts.Max(gossip => (double)gossip.TookMicros / gossip.FarthestMicros),
                 "gossip time over the longest ring path");
             OverlayFigures fewer = new OverlayRun(seed, agents) { Deaths = agents / 10 }.Run();
-            write($"{name}.carried_over_ratio", (double)fewer.AtOnceMicros / fewer.TrueMicros, "when a tenth has died");
+            write($"{name}.carried_over_ratio", (double)fewer.InitialMicros / fewer.TrueMicros, "when a tenth has died");
             OverlayFigures more = new OverlayRun(seed, agents) { Joins = agents / 10 }.Run();
-            write($"{name}.joined_ratio", (double)more.AtOnceMicros / more.TrueMicros, "when a tenth has joined");
+            write($"{name}.joined_ratio", (double)more.InitialMicros / more.TrueMicros, "when a tenth has joined");
         }
     }
 
-    internal static int Run(IReadOnlyList<string> words, Action<string> write)
+    internal static int Run(IReadOnlyList<string> args, Action<string> write)
     {
-        Arguments arguments = Arguments.Parse(words, [], s_options);
+        Arguments arguments = Arguments.Parse(args, [], s_options);
         Measure(
             (int)arguments.Number("--agents", 100),
             (ulong)arguments.Number("--seed", 1),

@@ -10,7 +10,7 @@ public sealed record OverlayFigures(
     int Agents, long MeasuredMicros, long AgreedMicros, long DiameterMicros, long BoundMicros)
 {
     /// <summary>The diameter of the view's initial rings, at true latencies.</summary>
-    public long AtOnceMicros { get; init; }
+    public long InitialMicros { get; init; }
 
     /// <summary>The diameter of the agreed rings, at true latencies.</summary>
     public long TrueMicros { get; init; }
@@ -21,11 +21,11 @@ public sealed record OverlayFigures(
     public long BytesPerSecond { get; init; }
 
     /// <summary>The same without heartbeats.</summary>
-    public long ToldBytesPerSecond { get; init; }
+    public long ControlBytesPerSecond { get; init; }
 
     /// <summary>The accused members and the reasons, once per accuser.</summary>
-    public IReadOnlyList<(string Member, string Why)> Doubts { get; init; } = [];
+    public IReadOnlyList<(string Member, string Why)> Accusations { get; init; } = [];
 
     /// <summary>The measured and predicted time of a broadcast from several members.</summary>
-    public IReadOnlyList<(long TookMicros, long FarthestMicros)> News { get; init; } = [];
+    public IReadOnlyList<(long TookMicros, long FarthestMicros)> Broadcasts { get; init; } = [];
 }

@@ -4,8 +4,8 @@ using Swarm.Core.Queries;
 using Swarm.Core.State.Overlay;
 using Swarm.Core.Topology;
 using Swarm.Simulation.Checkers;
-using Swarm.Simulation.Lies;
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.Byzantine;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Overlays;
 
@@ -15,18 +15,18 @@ namespace Swarm.Simulation.Overlays;
 public sealed class OverlayRun(ulong seed, int agents)
 {
     private const long MinuteMicros = 60_000_000;
-    private const long NewsMicros = 3_000_000;
+    private const long BroadcastMicros = 3_000_000;
 
-    private readonly CalmSwarm _swarm = new(seed, agents);
+    private readonly IdleSwarm _swarm = new(seed, agents);
 
     /// <summary>How many of the three proposers die when the search begins.</summary>
     public int DeadProposers { get; init; }
 
     /// <summary>The index of the agent that reports false latencies; negative for none.</summary>
-    public int Liar { get; init; } = -1;
+    public int ByzantineAgent { get; init; } = -1;
 
     /// <summary>The defect in the first proposer's rings; empty for none.</summary>
-    public string Spoils { get; init; } = "";
+    public string RingDefect { get; init; } = "";
 
     /// <summary>How many agents die after the first rings are installed.</summary>
     public int Deaths { get; init; }
@@ -39,7 +39,7 @@ public sealed class OverlayRun(ulong seed, int agents)
 
     private SimWorld World => _swarm.World;
 
-    private OverlayChecker Checker => World.Watch.Overlay;
+    private OverlayChecker Checker => World.Monitor.Overlay;
 
     private IEnumerable<SimProcess> Living => _swarm.Living;
 
@@ -48,9 +48,9 @@ public sealed class OverlayRun(ulong seed, int agents)
     public OverlayFigures Run()
     {
         Checker.CountsBytes = true;
-        if (Liar >= 0)
+        if (ByzantineAgent >= 0)
         {
-            Lie(World.Agents[Liar], new FalseLatencies());
+            MakeByzantine(World.Agents[ByzantineAgent], new FalseLatencies());
         }
 
         SimAgent[] late = [.. Some(Joins)];
@@ -80,21 +80,21 @@ public sealed class OverlayRun(ulong seed, int agents)
 
         _swarm.Rest(Math.Max(0, completeAt + MinuteMicros - World.Clock.Now));
         RingMap rings = Living.First().Core.Queries.Rings;
-        bool isQuiet = DeadProposers == 0 && Spoils.Length == 0;
+        bool isQuiet = DeadProposers == 0 && RingDefect.Length == 0;
         return figures with
         {
             BytesPerSecond = Checker.Bytes / agents * 1_000_000 / (World.Clock.Now - completeAt),
-            ToldBytesPerSecond = Checker.ToldBytes / agents * 1_000_000 / (World.Clock.Now - completeAt),
-            News = isQuiet ? [.. Enumerable.Range(0, 5).Select(i => Tell(i * agents / 5, rings))] : [],
-            Doubts = ConfirmedDoubts(),
+            ControlBytesPerSecond = Checker.ControlBytes / agents * 1_000_000 / (World.Clock.Now - completeAt),
+            Broadcasts = isQuiet ? [.. Enumerable.Range(0, 5).Select(i => Broadcast(i * agents / 5, rings))] : [],
+            Accusations = ConfirmedAccusations(),
         };
     }
 
     // False latencies are reported only once they have persisted.
-    private (string Member, string Why)[] ConfirmedDoubts()
+    private (string Member, string Why)[] ConfirmedAccusations()
     {
-        _swarm.Rest(Liar >= 0 ? OverlayAgreement.ConfirmMicros : 0);
-        return [.. Checker.Doubts];
+        _swarm.Rest(ByzantineAgent >= 0 ? OverlayAgreement.ConfirmMicros : 0);
+        return [.. Checker.Accusations];
     }
 
     private IEnumerable<SimAgent> Some(int count) =>
@@ -102,16 +102,16 @@ public sealed class OverlayRun(ulong seed, int agents)
 
     private OverlayFigures Agree(long epoch, long completeAt)
     {
-        CoreQueries reading = Living.First().Core.Queries;
-        int carried = Measure(reading.Rings);
+        CoreQueries queries = Living.First().Core.Queries;
+        int carried = Measure(queries.Rings);
         SimAgent[] proposers =
         [
-            .. RingState.CommitteeOf(reading.Swarm, reading.View).Members.Take(3)
+            .. RingState.CommitteeOf(queries.Swarm, queries.View).Members.Take(3)
                 .Select(member => World.Agents.Single(agent => agent.Id == member.Agent)),
         ];
-        if (Spoils.Length > 0)
+        if (RingDefect.Length > 0)
         {
-            Lie(proposers[0], new FalseRings(Spoils));
+            MakeByzantine(proposers[0], new FalseRings(RingDefect));
         }
 
         _swarm.Until("looks for rings", () => Checker.SearchedAt.ContainsKey(epoch));
@@ -127,9 +127,9 @@ public sealed class OverlayRun(ulong seed, int agents)
             rings.Installed!.Diameter,
             rings.Installed.Bound)
         {
-            AtOnceMicros = carried,
+            InitialMicros = carried,
             TrueMicros = Measure(rings),
-            Doubts = [.. Checker.Doubts],
+            Accusations = [.. Checker.Accusations],
         };
     }
 
@@ -141,30 +141,30 @@ public sealed class OverlayRun(ulong seed, int agents)
             .. rings.View.Members.Select(member => World.Agents.Single(agent => agent.Id == member.Agent))
                 .Select(agent => World.Map.SiteOf(agent.Index)),
         ];
-        LatencyMatrix map = new(sites.Length, (a, b) => (int)FabricSites.WayMicros(sites[a], sites[b]) + 50);
+        LatencyMatrix map = new(sites.Length, (a, b) => (int)FabricSites.LatencyMicros(sites[a], sites[b]) + 50);
         return rings.Rings.ToGraph(map).Diameter().Latency;
     }
 
-    private static void Lie(SimAgent agent, ILie lie)
+    private static void MakeByzantine(SimAgent agent, IByzantineBehaviour behaviour)
     {
-        agent.IsLiar = true;
-        agent.Lies.Add(lie);
+        agent.IsByzantine = true;
+        agent.Behaviours.Add(behaviour);
     }
 
     // A query for data that no agent has reaches every member.
-    private (long TookMicros, long FarthestMicros) Tell(int origin, RingMap rings)
+    private (long TookMicros, long FarthestMicros) Broadcast(int origin, RingMap rings)
     {
         SimProcess process = World.Agents[origin].Process!;
-        Checker.Heard.Clear();
+        Checker.ReceivedAt.Clear();
         long began = World.Clock.Now;
         process.Post(new AgentInput.DataRequested(new DataRequest(1_000 + origin, Digest.Of([7]), null, 0)));
-        _swarm.Rest(NewsMicros);
-        if (Checker.Heard.Count != agents - 1)
+        _swarm.Rest(BroadcastMicros);
+        if (Checker.ReceivedAt.Count != agents - 1)
         {
-            throw World.Watch.Wrong($"{Checker.Heard.Count} of {agents - 1} received the query of {process.Agent.Id}");
+            throw World.Monitor.Violation($"{Checker.ReceivedAt.Count} of {agents - 1} received the query of {process.Agent.Id}");
         }
 
         int[] distances = rings.ToGraph().DistancesFrom(rings.View.IndexOf(process.Agent.Id));
-        return (Checker.Heard.Values.Max() - began, distances.Max());
+        return (Checker.ReceivedAt.Values.Max() - began, distances.Max());
     }
 }

@@ -10,28 +10,28 @@ internal sealed class Arguments
     }
 
     /// <summary>Parses the arguments after the command.</summary>
-    /// <param name="words">The arguments.</param>
+    /// <param name="args">The arguments.</param>
     /// <param name="flags">Options without a value.</param>
     /// <param name="options">Options with a value.</param>
     /// <exception cref="ArgumentException">An argument is unknown or lacks its value.</exception>
-    internal static Arguments Parse(IReadOnlyList<string> words, string[] flags, string[] options)
+    internal static Arguments Parse(IReadOnlyList<string> args, string[] flags, string[] options)
     {
         Arguments arguments = new();
-        for (int i = 0; i < words.Count; i++)
+        for (int i = 0; i < args.Count; i++)
         {
-            bool isOption = options.Contains(words[i]);
-            if (!isOption && !flags.Contains(words[i]))
+            bool isOption = options.Contains(args[i]);
+            if (!isOption && !flags.Contains(args[i]))
             {
                 throw new ArgumentException(
-                    $"'{words[i]}' is not an option; choose from {string.Join(' ', [.. options, .. flags])}");
+                    $"'{args[i]}' is not an option; choose from {string.Join(' ', [.. options, .. flags])}");
             }
 
-            if (isOption && i + 1 == words.Count)
+            if (isOption && i + 1 == args.Count)
             {
-                throw new ArgumentException($"{words[i]} needs a value");
+                throw new ArgumentException($"{args[i]} needs a value");
             }
 
-            arguments._values[words[i]] = isOption ? words[++i] : "";
+            arguments._values[args[i]] = isOption ? args[++i] : "";
         }
 
         return arguments;

@@ -11,9 +11,9 @@ internal static class RunCommand
     private static readonly string[] s_options =
         ["--seed", "--keep", "--from", "--count", "--minutes", "--jobs", "--state", "--policy"];
 
-    internal static int Run(IReadOnlyList<string> words, Action<string> write)
+    internal static int Run(IReadOnlyList<string> args, Action<string> write)
     {
-        Arguments arguments = Arguments.Parse(words, s_flags, s_options);
+        Arguments arguments = Arguments.Parse(args, s_flags, s_options);
         SimOptions options = new()
         {
             Scale = arguments.Has("--small") ? SimScale.Small : SimScale.Schedule,
@@ -23,7 +23,7 @@ internal static class RunCommand
             HasRealSignatures = arguments.Has("--real"),
             IsUpgrading = arguments.Has("--upgrade"),
             IsResuming = arguments.Has("--resume"),
-            WithWords = arguments.Has("--words"),
+            TracesMessages = arguments.Has("--words"),
         };
         return arguments.Has("--seed")
             ? RunOne((ulong)arguments.Number("--seed", 0), options, arguments.Has("--shrink"), write)
@@ -56,23 +56,23 @@ internal static class RunCommand
             return 1;
         }
 
-        RunSums sums = new() { From = seed, Next = seed };
-        new ManyRuns(options, sums, write).Run(seed + 1, TimeSpan.MaxValue, 1, false);
-        write(sums.ToString());
-        return sums.Failures.Count == 0 ? 0 : 1;
+        SimulationTotals totals = new() { From = seed, Next = seed };
+        new SeedRunner(options, totals, write).Run(seed + 1, TimeSpan.MaxValue, 1, false);
+        write(totals.ToString());
+        return totals.Failures.Count == 0 ? 0 : 1;
     }
 
     private static int RunMany(Arguments arguments, SimOptions options, Action<string> write)
     {
         string? path = arguments.Has("--state") ? arguments.Text("--state", "") : null;
         ulong from = (ulong)arguments.Number("--from", 1);
-        RunSums sums = RunSums.Load(path, from);
+        SimulationTotals totals = SimulationTotals.Load(path, from);
         ulong end = from + (ulong)arguments.Number("--count", arguments.Has("--minutes") ? long.MaxValue / 2 : 1000);
         TimeSpan limit = TimeSpan.FromMinutes(arguments.Number("--minutes", 1_000_000));
-        new ManyRuns(options, sums, write).Run(
+        new SeedRunner(options, totals, write).Run(
             end, limit, (int)arguments.Number("--jobs", 1), arguments.Has("--first"));
-        sums.Save(path);
-        write(sums.ToString());
-        return sums.Failures.Count == 0 ? 0 : 1;
+        totals.Save(path);
+        write(totals.ToString());
+        return totals.Failures.Count == 0 ? 0 : 1;
     }
 }

@@ -8,8 +8,8 @@ internal static class Shrinker
     /// <summary>Returns the indexes of the necessary faults, and the failure with only those.</summary>
     internal static (IReadOnlyList<int> Keep, string Wrong)? Shrink(ulong seed, SimOptions options)
     {
-        string? wrong = Fails(seed, options);
-        if (wrong is null)
+        string? failure = Fails(seed, options);
+        if (failure is null)
         {
             return null;
         }
@@ -19,19 +19,19 @@ internal static class Shrinker
         while (shrinks)
         {
             shrinks = false;
-            foreach (int place in keep.ToArray())
+            foreach (int index in keep.ToArray())
             {
-                int[] fewer = [.. keep.Where(other => other != place)];
+                int[] fewer = [.. keep.Where(other => other != index)];
                 if (Fails(seed, options with { Keep = fewer }) is { } still)
                 {
                     keep = [.. fewer];
-                    wrong = still;
+                    failure = still;
                     shrinks = true;
                 }
             }
         }
 
-        return (keep, wrong);
+        return (keep, failure);
     }
 
     /// <summary>The faults that were kept, one on each line.</summary>
@@ -45,9 +45,9 @@ internal static class Shrinker
             new Simulator(seed, options with { Trace = null }).Run();
             return null;
         }
-        catch (SimulationException wrong)
+        catch (SimulationException failure)
         {
-            return wrong.Message;
+            return failure.Message;
         }
     }
 }

@@ -1,6 +1,6 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Views;
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Scenarios;
 

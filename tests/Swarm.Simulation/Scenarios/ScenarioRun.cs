@@ -1,7 +1,7 @@
 using Swarm.Core.Queries;
 using Swarm.Simulation.Checkers;
 using Swarm.Simulation.Faults;
-using Swarm.Simulation.Rooms;
+using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Scenarios;
 
@@ -33,29 +33,29 @@ public static class ScenarioRun
         IdleChecker idle = new(world);
         world.Begin();
         simulator.Rest(Scenario.StartMicros);
-        CoreQueries reading = world.Agents[0].Process!.Core.Queries;
+        CoreQueries queries = world.Agents[0].Process!.Core.Queries;
         while (world.User.Completed < world.Campaigns)
         {
             simulator.Rest(SampleMicros);
-            if ((world.Clock.Now > LongestMicros ? "the campaigns do not complete" : idle.Check(reading)) is { } wrong)
+            if ((world.Clock.Now > LongestMicros ? "the campaigns do not complete" : idle.Check(queries)) is { } wrong)
             {
-                throw world.Watch.Wrong($"{name}: {wrong}");
+                throw world.Monitor.Violation($"{name}: {wrong}");
             }
         }
 
         simulator.Rest(SampleMicros);
-        Dictionary<string, Times> runs = RunsOf(reading, world);
+        Dictionary<string, Times> runs = RunsOf(queries, world);
         if (scenario.Expects.FirstOrDefault(expected => !expected.Holds(runs)).What is { } unmet)
         {
-            throw world.Watch.Wrong($"{name}: expected that {unmet}");
+            throw world.Monitor.Violation($"{name}: expected that {unmet}");
         }
     }
 
-    private static Dictionary<string, Times> RunsOf(CoreQueries reading, SimWorld world)
+    private static Dictionary<string, Times> RunsOf(CoreQueries queries, SimWorld world)
     {
-        long epoch = world.Pool.Entries[0].BrokerMicros - SimPool.TimeOf(world.Pool.Entries[0]);
+        long epoch = world.EventLog.Entries[0].BrokerMicros - SimEventLog.TimeOf(world.EventLog.Entries[0]);
         static double Seconds(long micros) => (micros - Scenario.StartMicros) / 1e6;
-        return reading.Campaigns.Select(id => reading.Find(id)!).SelectMany(campaign =>
+        return queries.Campaigns.Select(id => queries.Find(id)!).SelectMany(campaign =>
             campaign.Graph.Activities.Select((spec, i) => (spec.Name, Run: campaign.Activity(i))))
             .ToDictionary(
                 one => one.Name,

@@ -2,13 +2,13 @@ namespace Swarm.Simulation.Scheduling;
 
 /// <summary>The result of a workflow on a fleet.</summary>
 /// <param name="MakespanSeconds">From submission to completion.</param>
-/// <param name="Begins">The number of attempts that each agent started.</param>
+/// <param name="Attempts">The number of attempts that each agent started.</param>
 /// <param name="BusySeconds">Each agent's core time for transfers and runs.</param>
 /// <param name="LatencySeconds">For each attempt, from ready to started.</param>
 /// <param name="MovedBytes">The bytes transferred.</param>
 public sealed record FleetResult(
     double MakespanSeconds,
-    IReadOnlyList<int> Begins,
+    IReadOnlyList<int> Attempts,
     IReadOnlyList<double> BusySeconds,
     IReadOnlyList<double> LatencySeconds,
     double MovedBytes)
@@ -29,6 +29,6 @@ public sealed record FleetResult(
         fleet.Agents.Sum(agent => agent.Cores) * MakespanSeconds - BusySeconds.Sum();
 
     /// <summary>Jain's index of the agents' utilization.</summary>
-    public double JainOfUse(Fleet fleet) =>
+    public double JainOfUtilization(Fleet fleet) =>
         Jain(BusySeconds.Select((busy, i) => busy / fleet.Agents[i].Cores));
 }

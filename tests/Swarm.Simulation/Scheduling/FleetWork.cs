@@ -45,8 +45,8 @@ public sealed class FleetWork
         double[] errors = [.. instance.Tasks.Select(_ =>
             Math.Exp(sigma * (Enumerable.Range(0, 12).Sum(_ => rng.Below(1_000_000) / 1e6) - 6)))];
         CampaignGraph graph = (await report.Campaign.FreezeAsync(CancellationToken.None)).Graph;
-        ActivitySpec[] patient = [.. graph.Activities.Select(activity => activity with { Retries = MaxRetries })];
-        return new FleetWork(instance, CampaignGraph.Create(graph.Id, graph.Name, patient, []), errors);
+        ActivitySpec[] retrying = [.. graph.Activities.Select(activity => activity with { Retries = MaxRetries })];
+        return new FleetWork(instance, CampaignGraph.Create(graph.Id, graph.Name, retrying, []), errors);
     }
 
     /// <summary>How long a task really runs at a speed, in microseconds.</summary>
@@ -54,12 +54,12 @@ public sealed class FleetWork
         Graph.Activities[index].ExpectedTime!.Value.TotalMicroseconds * _errors[index] * 1000 / speedPermille);
 
     /// <summary>The bytes that one task reads from another.</summary>
-    public long DataBytes(int maker, int reader)
+    public long DataBytes(int producer, int consumer)
     {
-        if (!_dataBytes.TryGetValue((maker, reader), out long bytes))
+        if (!_dataBytes.TryGetValue((producer, consumer), out long bytes))
         {
-            bytes = _instance.Tasks[reader].Inputs.Intersect(_instance.Tasks[maker].Outputs).Sum(file => _sizes[file]);
-            _dataBytes[(maker, reader)] = bytes;
+            bytes = _instance.Tasks[consumer].Inputs.Intersect(_instance.Tasks[producer].Outputs).Sum(file => _sizes[file]);
+            _dataBytes[(producer, consumer)] = bytes;
         }
 
         return bytes;
@@ -72,7 +72,7 @@ public sealed class FleetWork
     /// <summary>
     /// A lower bound on the makespan, in seconds: from the total capacity, or the critical path at the highest speed.
     /// </summary>
-    public double LeastSeconds(Fleet fleet)
+    public double LowerBoundSeconds(Fleet fleet)
     {
         double[] ends = new double[Graph.Activities.Count];
         int fastest = fleet.Agents.Max(agent => agent.SpeedPermille);

@@ -38,8 +38,8 @@ public sealed record StudyCase(string Shape, int Tasks, WorkflowLoad Load, Fleet
     /// <summary>
     /// Runs it under a central scheduler, with the delays of the policy's original system if it has one.
     /// </summary>
-    public FleetResult ByRival(FleetWork work, PolicyKind policy, ulong seed) =>
-        new RivalFleet(Fleet, work, policy, TimingOf(policy), seed).Run();
+    public FleetResult ByBaseline(FleetWork work, PolicyKind policy, ulong seed) =>
+        new CentralFleet(Fleet, work, policy, TimingOf(policy), seed).Run();
 
     private FleetTiming TimingOf(PolicyKind policy) => policy switch
     {

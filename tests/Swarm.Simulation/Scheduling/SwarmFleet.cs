@@ -20,8 +20,8 @@ public sealed class SwarmFleet
 
     private readonly Fleet _fleet;
     private readonly FleetWork _work;
-    private readonly FleetFloor _floor;
-    private readonly Place[] _places;
+    private readonly FleetExecutor _executor;
+    private readonly Node[] _nodes;
     private readonly List<AgentInput.LogEntryRead> _log = [];
     private readonly PriorityQueue<Action, (long Micros, long Number)> _queue = new();
     private readonly long[] _readyMicros;
@@ -37,13 +37,13 @@ public sealed class SwarmFleet
     {
         _fleet = fleet;
         _work = work;
-        _floor = new FleetFloor(fleet, work);
+        _executor = new FleetExecutor(fleet, work);
         _readyMicros = new long[work.Graph.Activities.Count];
-        _places = [.. fleet.Agents.Select((agent, i) => new Place(i, agent.Id, new AgentCore(
+        _nodes = [.. fleet.Agents.Select((agent, i) => new Node(i, agent.Id, new AgentCore(
             new CoreSettings
             {
-                Capabilities = RivalFleet.Offer(agent),
-                PublicKey = StandInSignatures.KeyOf(agent.Id),
+                Capabilities = CentralFleet.Offer(agent),
+                PublicKey = FakeSignatures.KeyOf(agent.Id),
                 Endpoint = $"{agent.Id}:1",
                 MayFound = i == 0,
                 Policy = policy,
@@ -72,28 +72,28 @@ public sealed class SwarmFleet
             MeasureLinks();
         }
 
-        foreach (Place place in _places)
+        foreach (Node node in _nodes)
         {
-            Step(place, new AgentInput.CaughtUp());
-            Tick(place);
+            Step(node, new AgentInput.CaughtUp());
+            Tick(node);
         }
 
-        Until(() => Array.TrueForAll(_places, place => place.Core.Queries.View.Members.Count == _places.Length));
+        Until(() => Array.TrueForAll(_nodes, node => node.Core.Queries.View.Members.Count == _nodes.Length));
         Messages = 0;
         RoundTimeouts = 0;
         int before = _log.Count;
         long begin = _now;
-        Append(_places[0].Id, new LogEntry.CampaignSubmitted(_work.Graph, Digest.Of([1])));
-        Until(() => _places[0].Core.Queries.Find(_work.Graph.Id)?.State.IsFinal() ?? false);
+        Append(_nodes[0].Id, new LogEntry.CampaignSubmitted(_work.Graph, Digest.Of([1])));
+        Until(() => _nodes[0].Core.Queries.Find(_work.Graph.Id)?.State.IsFinal() ?? false);
         Entries = _log.Count - before;
-        ActivityState end = _places[0].Core.Queries.Find(_work.Graph.Id)!.State;
+        ActivityState end = _nodes[0].Core.Queries.Find(_work.Graph.Id)!.State;
         return end == ActivityState.Completed
-            ? _floor.Result((_now - begin) / 1e6) : throw new InvalidOperationException($"the work ended {end}");
+            ? _executor.Result((_now - begin) / 1e6) : throw new InvalidOperationException($"the work ended {end}");
     }
 
     private void MeasureLinks()
     {
-        foreach ((Place from, Place to) in _places.SelectMany(from => _places.Select(to => (from, to))))
+        foreach ((Node from, Node to) in _nodes.SelectMany(from => _nodes.Select(to => (from, to))))
         {
             if (from != to)
             {
@@ -120,57 +120,57 @@ public sealed class SwarmFleet
         }
     }
 
-    private void Tick(Place place)
+    private void Tick(Node node)
     {
-        Step(place, AgentInput.Tick.Instance);
-        At(TickMicros, () => Tick(place));
+        Step(node, AgentInput.Tick.Instance);
+        At(TickMicros, () => Tick(node));
     }
 
-    private void Step(Place place, AgentInput input)
+    private void Step(Node node, AgentInput input)
     {
-        place.Outbox.Clear();
-        place.Core.Step(input, new Instant(_now), place.Outbox);
-        place.Core.Step(AgentInput.Idle.Instance, new Instant(_now), place.Outbox);
-        foreach (Effect effect in place.Outbox.Effects.ToArray())
+        node.Outbox.Clear();
+        node.Core.Step(input, new Instant(_now), node.Outbox);
+        node.Core.Step(AgentInput.Idle.Instance, new Instant(_now), node.Outbox);
+        foreach (Effect effect in node.Outbox.Effects.ToArray())
         {
-            Do(place, effect);
+            Do(node, effect);
         }
     }
 
-    private void Do(Place place, Effect effect)
+    private void Do(Node node, Effect effect)
     {
         switch (effect)
         {
             case Effect.Send send:
                 Messages++;
-                Place to = _places[_fleet.IndexOf(send.To)];
-                AgentInput.Peer heard = new(place.Core.Self, send.Message);
-                At(_fleet.LatencyMicros, () => Step(to, heard));
+                Node to = _nodes[_fleet.IndexOf(send.To)];
+                AgentInput.Peer received = new(node.Core.Self, send.Message);
+                At(_fleet.LatencyMicros, () => Step(to, received));
                 break;
             case Effect.Sign sign:
-                AgentInput signed = new AgentInput.Signed(sign.Draft, StandInSignatures.Sign(place.Id, sign.Statement));
-                At(SignMicros, () => Step(place, signed));
+                AgentInput signed = new AgentInput.Signed(sign.Draft, FakeSignatures.Sign(node.Id, sign.Statement));
+                At(SignMicros, () => Step(node, signed));
                 break;
             case Effect.Append append:
                 At(AppendMicros, () =>
                 {
-                    ulong sequence = Append(place.Id, append.Event);
+                    ulong sequence = Append(node.Id, append.Event);
                     AgentInput answer = new AgentInput.AppendCompleted(
                         append.Number, new AppendOutcome.Stored(sequence));
-                    At(DeliveryMicros, () => Step(place, answer));
+                    At(DeliveryMicros, () => Step(node, answer));
                 });
                 break;
             case Effect.Run run:
-                Begin(place, run.Order);
+                Begin(node, run.Order);
                 break;
             case Effect.Observe { Event: AgentEvent.RoundTimedOut }:
                 RoundTimeouts++;
                 break;
             case Effect.Observe { Event: AgentEvent.CampaignChanged { Change: { Activity: >= 0 } change } }
-                when place.Index == 0 && change.State == ActivityState.Queued:
+                when node.Index == 0 && change.State == ActivityState.Queued:
                 _readyMicros[change.Activity] = change.BrokerMicros - Epoch;
                 break;
-            case Effect.Observe { Event: AgentEvent.CampaignAccepted } when place.Index == 0:
+            case Effect.Observe { Event: AgentEvent.CampaignAccepted } when node.Index == 0:
                 Array.Fill(_readyMicros, _now);
                 break;
             default:
@@ -182,46 +182,46 @@ public sealed class SwarmFleet
     {
         AgentInput.LogEntryRead stored = new((ulong)_log.Count + 1, author, Epoch + _now, entry);
         _log.Add(stored);
-        foreach (Place place in _places)
+        foreach (Node node in _nodes)
         {
-            At(DeliveryMicros, () => Step(place, stored));
+            At(DeliveryMicros, () => Step(node, stored));
         }
 
         return stored.Sequence;
     }
 
-    private void Begin(Place place, RunOrder order)
+    private void Begin(Node node, RunOrder order)
     {
         int index = order.Activity.Index;
-        (int Activity, int From, long Bytes, long Micros)[] moves = [.. _floor.Moves(index, place.Index)];
+        (int Activity, int From, long Bytes, long Micros)[] moves = [.. _executor.Moves(index, node.Index)];
         double waited = Math.Max(0, _now - _readyMicros[index]) / 1e6;
-        (long move, long run) = _floor.Begin(index, place.Index, waited);
+        (long move, long run) = _executor.Begin(index, node.Index, waited);
         At(move, () =>
         {
             foreach ((int activity, int from, long bytes, long micros) in moves)
             {
-                AgentInput measured = new AgentInput.TransferMeasured(_places[from].Id, bytes, micros);
-                Step(place, measured);
-                Step(_places[from], measured);
-                Step(place, new AgentInput.OutputsHeld(new ActivityId(order.Activity.Campaign, activity)));
+                AgentInput measured = new AgentInput.TransferMeasured(_nodes[from].Id, bytes, micros);
+                Step(node, measured);
+                Step(_nodes[from], measured);
+                Step(node, new AgentInput.OutputsHeld(new ActivityId(order.Activity.Campaign, activity)));
             }
 
             RunReport begun = new(order.Activity, order.Attempt, ActivityState.Running);
-            Step(place, new AgentInput.RunAdvanced(begun));
-            At(run, () => Step(place, new AgentInput.RunEnded(new RunResult(
-                order.Activity, order.Attempt, OutcomeOf(place, index, new RunFigures(
+            Step(node, new AgentInput.RunAdvanced(begun));
+            At(run, () => Step(node, new AgentInput.RunEnded(new RunResult(
+                order.Activity, order.Attempt, OutcomeOf(node, index, new RunFigures(
                     moves.Sum(one => one.Bytes), move, run))))));
         });
     }
 
-    private ActivityOutcome OutcomeOf(Place place, int index, RunFigures figures) => _floor.End(index, place.Index)
+    private ActivityOutcome OutcomeOf(Node node, int index, RunFigures figures) => _executor.End(index, node.Index)
         ? new ActivityOutcome.Succeeded(_work.OutputsOf(index), figures)
         : new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", figures);
 
     private void At(long delay, Action action) => _queue.Enqueue(action, (_now + delay, _number++));
 
     /// <summary>One agent.</summary>
-    private sealed record Place(int Index, AgentId Id, AgentCore Core)
+    private sealed record Node(int Index, AgentId Id, AgentCore Core)
     {
         internal Outbox Outbox { get; } = new();
     }

@@ -10,7 +10,7 @@ namespace Swarm.UnitTests.Architecture;
 /// </summary>
 public sealed class PurityTests
 {
-    private const BindingFlags Everything = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
+    private const BindingFlags AllMembers = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance
         | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
     private static readonly string[] s_namespaces =
@@ -38,33 +38,33 @@ public sealed class PurityTests
     ];
 
     [Fact]
-    public void No_member_of_the_core_names_the_world() =>
+    public void No_core_signature_uses_an_impure_type() =>
         Assert.Empty(typeof(Effect).Assembly.GetTypes().SelectMany(Impurities));
 
     [Fact]
-    public void The_core_refers_to_nothing_but_collections_and_the_model() =>
+    public void The_core_references_only_collections_and_the_model() =>
         Assert.Empty(typeof(Effect).Assembly.GetReferencedAssemblies().Select(name => name.Name!).Except(s_assemblies));
 
     [Fact]
-    public void The_core_remembers_nothing_outside_its_objects() =>
+    public void The_core_has_no_mutable_static_fields() =>
         Assert.Empty(typeof(Effect).Assembly.GetTypes().Where(type => !IsGenerated(type))
-            .SelectMany(type => type.GetFields(Everything))
+            .SelectMany(type => type.GetFields(AllMembers))
             .Where(field => field.IsStatic && !field.IsInitOnly && !field.IsLiteral && !IsGenerated(field))
             .Select(field => $"{field.DeclaringType}.{field.Name}"));
 
     [Fact]
-    public void Impure_members_are_seen()
+    public void Impure_members_are_detected()
     {
         string[] seen = [.. Impurities(typeof(Impure))];
 
         Assert.All(
-            typeof(Impure).GetMembers(Everything).Where(member => member is MethodInfo or FieldInfo),
+            typeof(Impure).GetMembers(AllMembers).Where(member => member is MethodInfo or FieldInfo),
             member => Assert.Contains(seen, line => line.Contains($".{member.Name} ", StringComparison.Ordinal)));
         Assert.Empty(Impurities(typeof(Pure)));
     }
 
     [Fact]
-    public void The_core_brings_its_list_of_banned_words()
+    public void The_core_project_includes_the_banned_symbols_list()
     {
         string project = SourceTree.Repository.Find("src/Swarm.Core/Swarm.Core.csproj")!.Text;
         string banned = SourceTree.Repository.Find("src/Swarm.Core/BannedSymbols.txt")!.Text;
@@ -78,17 +78,17 @@ public sealed class PurityTests
 
     private static bool IsGenerated(MemberInfo member) => member.Name.Contains('<');
 
-    private static IEnumerable<string> Impurities(Type type) => type.GetMembers(Everything)
-        .SelectMany(member => Named(member).SelectMany(Parts).Where(IsWorldly).Distinct()
+    private static IEnumerable<string> Impurities(Type type) => type.GetMembers(AllMembers)
+        .SelectMany(member => Named(member).SelectMany(Parts).Where(IsImpure).Distinct()
             .Select(named => $"{type}.{member.Name} names {named}"))
-        .Concat(type.GetInterfaces().Append(type.BaseType ?? type).SelectMany(Parts).Where(IsWorldly)
+        .Concat(type.GetInterfaces().Append(type.BaseType ?? type).SelectMany(Parts).Where(IsImpure)
             .Select(named => $"{type} is {named}"));
 
     private static IEnumerable<Type> Named(MemberInfo member) => member switch
     {
         FieldInfo field => [field.FieldType],
         PropertyInfo property => [property.PropertyType],
-        EventInfo happening => [happening.EventHandlerType!],
+        EventInfo eventInfo => [eventInfo.EventHandlerType!],
         MethodInfo method =>
             [method.ReturnType, .. method.GetParameters().Select(it => it.ParameterType), .. Constraints(method)],
         ConstructorInfo constructor => [.. constructor.GetParameters().Select(it => it.ParameterType)],
@@ -103,7 +103,7 @@ public sealed class PurityTests
         ? Parts(type.GetElementType()!)
         : type.GetGenericArguments().Where(argument => !argument.IsGenericParameter).SelectMany(Parts).Append(type);
 
-    private static bool IsWorldly(Type type)
+    private static bool IsImpure(Type type)
     {
         string name = (type.IsGenericType ? type.GetGenericTypeDefinition() : type).FullName ?? "";
         return s_types.Contains(name)
@@ -114,7 +114,7 @@ public sealed class PurityTests
     /// <summary>Members that the check must reject.</summary>
     private abstract class Impure
     {
-        protected Random _chance = Random.Shared;
+        protected Random _random = Random.Shared;
         protected Func<int, List<CancellationToken[]>> _nested = _ => [];
 
         protected abstract ValueTask Wait();

@@ -22,7 +22,7 @@ public sealed class ReferenceTests
 
     [Theory]
     [MemberData(nameof(Projects))]
-    public void A_project_references_what_the_table_says(string project)
+    public void Project_references_match_the_table(string project)
     {
         Assert.True(s_allowed.ContainsKey(project), $"ARCHITECTURE.md has no row for {project}");
         AllowedProject actual = Read(Files[project].Text);
@@ -32,11 +32,11 @@ public sealed class ReferenceTests
     }
 
     [Fact]
-    public void The_table_names_only_projects_that_are_there() =>
+    public void The_table_lists_exactly_the_existing_projects() =>
         Assert.Equal(Files.Keys.Order(StringComparer.Ordinal), s_allowed.Keys.Order(StringComparer.Ordinal));
 
     [Fact]
-    public void The_arrows_say_the_same_as_the_table()
+    public void The_diagram_matches_the_table()
     {
         Dictionary<string, string[]> arrows = Arrows(s_page);
 
@@ -45,7 +45,7 @@ public sealed class ReferenceTests
     }
 
     [Fact]
-    public void No_project_opens_the_broker_or_the_wire_to_all_its_files() =>
+    public void No_project_imports_NATS_or_protocol_types_globally() =>
         Assert.DoesNotContain(
             Files, file => Regex.IsMatch(file.Value.Text, @"<Using\s+Include=""(NATS\.|Swarm\.Protocol)"));
 
@@ -56,7 +56,7 @@ public sealed class ReferenceTests
             file => file.IsUnder("src") && Read(file.Text).References.Any(name => name is "Nats" or "Grpc"));
 
     [Fact]
-    public void No_arrow_runs_in_a_circle()
+    public void Project_references_have_no_cycle()
     {
         HashSet<string> done = [];
         while (s_allowed.Keys.FirstOrDefault(CanBeBuilt) is { } next)
@@ -81,7 +81,7 @@ public sealed class ReferenceTests
     }
 
     [Fact]
-    public void A_wrong_reference_is_seen()
+    public void Project_files_and_table_rows_are_parsed()
     {
         AllowedProject project = Read(
             $"""

@@ -7,7 +7,7 @@ namespace Swarm.UnitTests.Broker;
 public sealed class ServerProcessTests
 {
     [Fact]
-    public async Task What_never_ends_is_not_waited_for_for_ever()
+    public async Task Waiting_for_exit_times_out()
     {
         ObservedTimeProvider time = new();
         Task<bool> waiting = ServerProcess.WaitForExitAsync(() => false, TimeSpan.FromSeconds(10), time, default);

@@ -16,14 +16,14 @@ public sealed class AgentCommandTests : IAsyncLifetime
     public async Task DisposeAsync() => await _agent.DisposeAsync();
 
     [Fact]
-    public async Task A_socket_at_which_an_agent_answers_is_not_taken()
+    public async Task Start_refuses_a_socket_that_another_agent_listens_on()
     {
         string settings = Path.Combine(_agent.Folder.FullName, "agent.yaml");
 
         // The core count is invalid, so no agent starts whichever check runs first.
         await File.WriteAllTextAsync(settings, $"name: fake\nsocket: {_agent.Socket}\ncores: 0\n");
         string state = Path.Combine(_agent.Folder.FullName, "other");
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         Assert.Equal(78, await swarm.RunAsync("agent", "start", "--config", settings, "--state", state));
 
@@ -32,13 +32,13 @@ public sealed class AgentCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_process_that_only_has_the_number_of_an_agent_elsewhere_is_left_alone()
+    public async Task Stop_spares_a_local_process_that_has_the_pid_of_a_remote_agent()
     {
         using Process other = Process.Start("sleep", "60");
         try
         {
             _agent.Status.ProcessId = other.Id;
-            SwarmLine swarm = new();
+            CliRunner swarm = new();
 
             Assert.Equal(0, await swarm.RunAsync("agent", "stop", _agent.Socket, "--now"));
 
@@ -52,9 +52,9 @@ public sealed class AgentCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_address_that_this_host_does_not_have_is_not_said_to_be_in_use()
+    public async Task A_foreign_listen_address_is_not_reported_as_in_use()
     {
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         Assert.Equal(78, await StartAsync(swarm, "other", "--port", "7411", "--set", "listen=192.0.2.1"));
 
@@ -63,9 +63,9 @@ public sealed class AgentCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_socket_whose_path_is_too_long_is_no_bug()
+    public async Task A_socket_path_that_is_too_long_is_a_configuration_error()
     {
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         // The core count is invalid, so no agent starts whichever check runs first.
         Assert.Equal(78, await StartAsync(swarm, new string('x', 100), "--port", "0", "--set", "cores=0"));
@@ -74,11 +74,11 @@ public sealed class AgentCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_lab_of_which_a_setting_is_misspelt_does_not_begin()
+    public async Task A_lab_with_a_misspelt_setting_does_not_start()
     {
         string sites = Path.Combine(_agent.Folder.FullName, "sites.csv");
         await File.WriteAllTextAsync(sites, "site,Oslo,Rome\nOslo,0,60\nRome,60,0\n");
-        SwarmLine swarm = new(("XDG_STATE_HOME", _agent.Folder.FullName));
+        CliRunner swarm = new(("XDG_STATE_HOME", _agent.Folder.FullName));
 
         Assert.Equal(78, await swarm.RunAsync("lab", "start", sites, "--set", "bogus=1"));
 
@@ -87,7 +87,7 @@ public sealed class AgentCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_agents_of_a_lab_end_before_what_they_keep_is_removed()
+    public async Task Lab_stop_ends_the_agents_and_removes_their_state()
     {
         string root = Path.Combine(_agent.Folder.FullName, "swarm");
         string state = Directory.CreateDirectory(Path.Combine(root, "oslo-1")).FullName;
@@ -99,7 +99,7 @@ public sealed class AgentCommandTests : IAsyncLifetime
             PidFile agent = new(silent.Id, ProcessTable.StartOf(silent.Id));
             agent.Write(state);
 
-            Assert.Equal(0, await new SwarmLine(("XDG_STATE_HOME", _agent.Folder.FullName)).RunAsync("lab", "stop"));
+            Assert.Equal(0, await new CliRunner(("XDG_STATE_HOME", _agent.Folder.FullName)).RunAsync("lab", "stop"));
 
             Assert.False(agent.IsAlive());
             Assert.False(Directory.Exists(state));
@@ -111,7 +111,7 @@ public sealed class AgentCommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_last_word_is_found_in_a_log_that_was_begun_anew()
+    public async Task The_last_line_is_found_in_a_rotated_log()
     {
         string log = Path.Combine(_agent.Folder.FullName, "agent.log");
         await File.WriteAllTextAsync(log, "began\nwhy it ended\n");
@@ -120,6 +120,6 @@ public sealed class AgentCommandTests : IAsyncLifetime
         Assert.Null(LogTail.LastLineSince(log, new FileInfo(log).Length));
     }
 
-    private Task<int> StartAsync(SwarmLine swarm, string folder, params string[] flags) => swarm.RunAsync(
+    private Task<int> StartAsync(CliRunner swarm, string folder, params string[] flags) => swarm.RunAsync(
         ["agent", "start", "--name", "other", "--state", Path.Combine(_agent.Folder.FullName, folder), .. flags]);
 }

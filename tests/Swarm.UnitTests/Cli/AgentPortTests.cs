@@ -12,6 +12,6 @@ public sealed class AgentPortTests : IDisposable
     public void Dispose() => _state.Delete(recursive: true);
 
     [Fact]
-    public void It_is_below_the_ports_of_outgoing_connections_and_of_the_broker() =>
+    public void The_port_is_below_the_ephemeral_and_broker_ranges() =>
         Assert.InRange(AgentHost.ChooseAndSavePort(_state.FullName, IPAddress.Loopback), 12_000, 19_999);
 }

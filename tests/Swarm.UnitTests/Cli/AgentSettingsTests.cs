@@ -36,7 +36,7 @@ public sealed class AgentSettingsTests : IDisposable
     }
 
     [Fact]
-    public void An_agent_reads_what_it_does_for_whom()
+    public void Allow_rules_are_read()
     {
         string file = Path.Combine(_folder.FullName, "agent.yaml");
         File.WriteAllText(file, """
@@ -62,7 +62,7 @@ public sealed class AgentSettingsTests : IDisposable
     }
 
     [Fact]
-    public void A_word_of_an_allow_that_nobody_reads_is_named_with_its_line()
+    public void An_unknown_key_in_an_allow_rule_is_reported_with_its_line()
     {
         string file = Path.Combine(_folder.FullName, "agent.yaml");
         File.WriteAllText(file, "allow:\n  - owners: [ann]\n    executable: [python3]\n");
@@ -75,7 +75,7 @@ public sealed class AgentSettingsTests : IDisposable
     }
 
     [Fact]
-    public void A_later_place_wins_and_each_value_knows_its_place()
+    public void Later_sources_win_and_each_value_records_its_source()
     {
         AgentSettings settings = Read(
             """
@@ -107,7 +107,7 @@ public sealed class AgentSettingsTests : IDisposable
     }
 
     [Fact]
-    public void Unknown_keys_are_all_named_with_their_line_and_the_nearest_known_one()
+    public void Unknown_keys_are_reported_with_their_line_and_the_nearest_known_key()
     {
         HostConfigurationException wrong = Assert.Throws<HostConfigurationException>(() => Read(
             "name: x\npool:\n  urll: y\ncompletely: different\n",
@@ -124,7 +124,7 @@ public sealed class AgentSettingsTests : IDisposable
     }
 
     [Fact]
-    public void A_value_of_the_wrong_kind_is_named_with_its_place()
+    public void A_value_of_the_wrong_type_is_reported_with_its_source()
     {
         HostConfigurationException wrong = Assert.Throws<HostConfigurationException>(() => Read(
             "pool:\n  killGrace: soon\n", [], [new Setting("Port", "many", SettingSource.Flag, "--port")]));
@@ -152,7 +152,7 @@ public sealed class AgentSettingsTests : IDisposable
     [InlineData("1h30m", "01:30:00")]
     [InlineData("1.5 Hours", "01:30:00")]
     [InlineData("1 min 250ms", "00:01:00.2500000")]
-    public void A_time_is_written_with_its_unit(string written, string meant) =>
+    public void Durations_with_units_are_parsed(string written, string meant) =>
         Assert.Equal(meant, Read($"pool:\n  killGrace: {written}\n", [], []).Get("pool:killGrace"));
 
     [Theory]
@@ -162,7 +162,7 @@ public sealed class AgentSettingsTests : IDisposable
     [InlineData("999999w999999w")]
     [InlineData("00:30")]
     [InlineData("-5s")]
-    public void A_time_without_a_clear_unit_is_refused(string written)
+    public void An_ambiguous_or_invalid_duration_is_refused(string written)
     {
         HostConfigurationException wrong = Assert.Throws<HostConfigurationException>(
             () => Read($"pool:\n  killGrace: {written}\n", [], []));
@@ -171,7 +171,7 @@ public sealed class AgentSettingsTests : IDisposable
     }
 
     [Fact]
-    public void A_list_may_be_one_line_of_words()
+    public void A_list_may_be_comma_separated()
     {
         AgentSettings settings = Read("join: a:1, b:2\n", [], []);
 
@@ -183,7 +183,7 @@ public sealed class AgentSettingsTests : IDisposable
     [Theory]
     [InlineData("join: []")]
     [InlineData("join: ' '")]
-    public void A_list_of_nothing_is_refused_for_it_would_mean_the_default(string yaml)
+    public void An_empty_list_is_refused_because_it_would_mean_the_default(string yaml)
     {
         HostConfigurationException wrong = Assert.Throws<HostConfigurationException>(() => Read(yaml, [], []));
 
@@ -191,7 +191,7 @@ public sealed class AgentSettingsTests : IDisposable
     }
 
     [Fact]
-    public void An_unknown_variable_is_only_noted_for_the_environment_belongs_to_others_too()
+    public void An_unknown_environment_variable_is_only_a_warning()
     {
         AgentSettings settings = Read("", [new("SWARM_PROT", "1"), new("SWARM_CAMPAIGN_MODE", "run")], []);
 
@@ -204,7 +204,7 @@ public sealed class AgentSettingsTests : IDisposable
     [InlineData("- a\n- b", "agent.yaml:1")]
     [InlineData("a: 1\n---\nb: 2", "agent.yaml")]
     [InlineData("name: x\n  port: 1", "agent.yaml:2")]
-    public void What_is_no_yaml_is_refused_with_its_line(string yaml, string place)
+    public void Invalid_yaml_is_refused_with_its_line(string yaml, string place)
     {
         HostConfigurationException wrong = Assert.Throws<HostConfigurationException>(() => Read(yaml, [], []));
 
@@ -212,10 +212,10 @@ public sealed class AgentSettingsTests : IDisposable
     }
 
     [Fact]
-    public void An_empty_file_says_nothing() => Assert.Empty(Read("", [], []).Effective);
+    public void An_empty_file_sets_nothing() => Assert.Empty(Read("", [], []).Effective);
 
     [Fact]
-    public void A_file_that_is_not_there_is_refused() => Assert.Throws<HostConfigurationException>(
+    public void A_missing_file_is_refused() => Assert.Throws<HostConfigurationException>(
         () => AgentSettings.Read(typeof(Sample), Path.Combine(_folder.FullName, "none.yaml"), [], []));
 
     [Fact]

@@ -28,7 +28,7 @@ public sealed class AgentYamlTests : IDisposable
     [InlineData("fabric.transferSlots: 8", "Fabric:TransferSlots", "8")]
     [InlineData("name: hpc\u00A0\r\nport: 0\r\n", "Name", "hpc")]
     [InlineData("allow:\n- &a {owners: [x], cores: 1}\n- cores: 2\n  <<: *a", "Allow:1:Cores", "2")]
-    public void A_value_means_what_its_author_expects(string yaml, string key, string expected) =>
+    public void Paths_variables_and_anchors_are_expanded(string yaml, string key, string expected) =>
         Assert.Equal(expected, Read(yaml).Get(key));
 
     [Theory]
@@ -113,7 +113,7 @@ public sealed class AgentYamlTests : IDisposable
     [Fact]
     public async Task The_shipped_schema_is_the_generated_one()
     {
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         Assert.Equal(0, await swarm.RunAsync("agent", "schema"));
 

@@ -22,7 +22,7 @@ public sealed class BrokerClockCheckTests
     [Theory]
     [InlineData(3_600, "1:00:00 ahead of")]
     [InlineData(-2.1, "2.1 s behind")]
-    public void Clocks_further_apart_are_worth_a_word_with_the_remedy(double seconds, string words)
+    public void Larger_skew_gives_a_note_with_the_remedy(double seconds, string words)
     {
         DoctorFinding finding = BrokerClockCheck.Evaluate(TimeSpan.FromSeconds(seconds));
 

@@ -37,7 +37,7 @@ public sealed class CampaignOverviewTests
             new V1.CampaignChange { Number = 1, Activity = 60, ActivityName = "plot", State = V1.ActivityState.Failed,
                 Message = agent.Campaign.Activities[60].Message });
         agent.Changes.Add(new V1.CampaignChange { Number = 2, Activity = -1, State = V1.ActivityState.Failed });
-        SwarmLine line = new((AgentLocator.AgentVariable, agent.Socket));
+        CliRunner line = new((AgentLocator.AgentVariable, agent.Socket));
 
         Assert.Equal(ExitCode.Failed, await line.RunAsync("campaign", "watch", "c1"));
 
@@ -79,24 +79,24 @@ public sealed class CampaignOverviewTests
     [Fact]
     public void The_live_display_shows_why_a_row_failed_and_estimates_the_end()
     {
-        CampaignDisplayState picture = new(new CampaignReport(
+        CampaignDisplayState display = new(new CampaignReport(
             new CampaignSummary("c1", "c", ActivityState.Running, 9, 0, 0, 0, 0, 0, s_start, null, 0), [], "", []));
-        picture.Apply(Change("fit-b", ActivityState.Running, RunFigures.None));
-        picture.Apply(Change("fit-c", ActivityState.Running, RunFigures.None));
-        picture.Apply(Change("reused", ActivityState.Completed, new RunFigures { IsReused = true }));
-        picture.Apply(Change("prepare", ActivityState.Completed, new RunFigures(RunMicros: 2_000_000)));
-        Assert.Null(RemainingTime.Of(picture, s_start));
-        picture.Apply(Change("fit-a", ActivityState.Completed, new RunFigures(RunMicros: 10_000_000)));
-        picture.Apply(
+        display.Apply(Change("fit-b", ActivityState.Running, RunFigures.None));
+        display.Apply(Change("fit-c", ActivityState.Running, RunFigures.None));
+        display.Apply(Change("reused", ActivityState.Completed, new RunFigures { IsReused = true }));
+        display.Apply(Change("prepare", ActivityState.Completed, new RunFigures(RunMicros: 2_000_000)));
+        Assert.Null(RemainingTime.Of(display, s_start));
+        display.Apply(Change("fit-a", ActivityState.Completed, new RunFigures(RunMicros: 10_000_000)));
+        display.Apply(
             Change("bad", ActivityState.Failed, RunFigures.None) with { Message = "exit code 3; stderr ends:\nx" });
         using StringWriter output = new();
         Terminal terminal = new(output, TextWriter.Null, isInteractive: true, hasColors: false);
         terminal.Console.Profile.Width = 120;
 
-        terminal.Console.Write(ProgressBoard.Draw(picture, s_start.AddSeconds(4), 40));
+        terminal.Console.Write(ProgressBoard.Draw(display, s_start.AddSeconds(4), 40));
 
         // Two have 6 s left, and three that have not appeared yet take the mean of 6 s, on two slots.
-        Assert.Equal(TimeSpan.FromSeconds(15), RemainingTime.Of(picture, s_start.AddSeconds(4)));
+        Assert.Equal(TimeSpan.FromSeconds(15), RemainingTime.Of(display, s_start.AddSeconds(4)));
         Assert.Contains(
             $"about {Units.Span(TimeSpan.FromSeconds(15))} left", output.ToString(), StringComparison.Ordinal);
         Assert.Matches("bad .*Failed.* exit code 3", output.ToString());

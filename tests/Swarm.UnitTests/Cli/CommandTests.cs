@@ -34,7 +34,7 @@ public sealed class CommandTests : IAsyncLifetime
     [InlineData("completion fish", "fish")]
     public async Task Wrong_usage_says_what_is_wrong_and_where_help_is(string line, string word)
     {
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         int code = await swarm.RunAsync(line.Split(' '));
 
@@ -51,18 +51,18 @@ public sealed class CommandTests : IAsyncLifetime
     [InlineData("--version")]
     [InlineData("completion bash")]
     [InlineData("completion zsh")]
-    public async Task Help_is_no_error(string line)
+    public async Task Help_exits_with_0(string line)
     {
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         Assert.Equal(0, await swarm.RunAsync(line.Split(' ')));
         Assert.NotEmpty(swarm.Output);
     }
 
     [Fact]
-    public async Task Words_are_completed()
+    public async Task Shell_completion_suggests_commands()
     {
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         Assert.Equal(0, await swarm.RunAsync("[suggest:17]", "swarm campaign ca"));
         Assert.Equal(["cancel"], swarm.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
@@ -71,7 +71,7 @@ public sealed class CommandTests : IAsyncLifetime
     [Fact]
     public async Task No_agent_is_exit_3_with_the_command_that_starts_one()
     {
-        SwarmLine swarm = new(("XDG_STATE_HOME", _agent.Folder.FullName));
+        CliRunner swarm = new(("XDG_STATE_HOME", _agent.Folder.FullName));
 
         Assert.Equal(3, await swarm.RunAsync("campaign", "list"));
         Assert.Contains("swarm agent start", swarm.Error);
@@ -81,7 +81,7 @@ public sealed class CommandTests : IAsyncLifetime
     [Fact]
     public async Task A_campaign_is_shown_in_the_order_of_its_dependencies()
     {
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         Assert.Equal(0, await swarm.RunAsync("campaign", "show", "--agent", _agent.Socket));
 
@@ -95,10 +95,10 @@ public sealed class CommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Programs_get_the_counts_of_a_campaign_as_in_a_list()
+    public async Task Json_counts_match_between_show_and_list()
     {
-        SwarmLine show = new();
-        SwarmLine list = new();
+        CliRunner show = new();
+        CliRunner list = new();
 
         await show.RunAsync("campaign", "show", "--agent", _agent.Socket, "-o", "json");
         await list.RunAsync("campaign", "list", "--agent", _agent.Socket, "-o", "json");
@@ -114,11 +114,11 @@ public sealed class CommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Programs_are_told_every_file_that_was_published()
+    public async Task Json_output_lists_all_pages_of_published_files()
     {
         _agent.Campaign.NextPublished = 1000;
         _agent.Pages[1000] = new ShowCampaignReply { Published = { Mosaic().Published } };
-        SwarmLine programs = new();
+        CliRunner programs = new();
 
         await programs.RunAsync("campaign", "show", "--agent", _agent.Socket, "-o", "json");
 
@@ -127,7 +127,7 @@ public sealed class CommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task All_that_failed_says_why()
+    public async Task Show_prints_the_reason_of_each_failure()
     {
         _agent.Campaign.RootCause = "'a0' failed: boom m";
         _agent.Campaign.Activities.Clear();
@@ -138,8 +138,8 @@ public sealed class CommandTests : IAsyncLifetime
             State = ActivityState.Failed,
             Message = $"boom {(char)('m' + i)}",
         }));
-        SwarmLine people = new();
-        SwarmLine programs = new();
+        CliRunner people = new();
+        CliRunner programs = new();
 
         await people.RunAsync("campaign", "show", "--agent", _agent.Socket);
         await programs.RunAsync("campaign", "show", "--agent", _agent.Socket, "-o", "json");
@@ -153,11 +153,11 @@ public sealed class CommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_watch_tells_lines_and_ends_with_the_campaigns_code()
+    public async Task Watch_prints_events_and_exits_with_the_campaign_exit_code()
     {
         _agent.Changes.Add(Change(1, "take", ActivityState.Running));
         _agent.Changes.Add(Change(2, null, ActivityState.Failed));
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         Assert.Equal(1, await swarm.RunAsync("campaign", "watch", "c1", "--agent", _agent.Socket));
         Assert.Contains("take Running on hpc", swarm.Error);
@@ -165,11 +165,11 @@ public sealed class CommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_watch_for_programs_is_one_object_a_line()
+    public async Task Json_watch_prints_one_object_per_line()
     {
         _agent.Changes.Add(Change(1, "take", ActivityState.Running));
         _agent.Changes.Add(Change(2, null, ActivityState.Failed));
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         await swarm.RunAsync("campaign", "watch", "c1", "--from", "1", "--agent", _agent.Socket, "-o", "json");
 
@@ -179,9 +179,9 @@ public sealed class CommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_list_of_ids_is_quiet()
+    public async Task Quiet_list_prints_only_ids()
     {
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         Assert.Equal(0, await swarm.RunAsync("campaign", "list", "-a", _agent.Socket, "-o", "quiet"));
         Assert.Equal("c1\n", swarm.Output);
@@ -192,7 +192,7 @@ public sealed class CommandTests : IAsyncLifetime
     {
         _agent.Refusal = ErrorCode.UnknownCampaign;
         _agent.RefusalText = "No campaign is called 'x'. See 'swarm campaign list'.";
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         Assert.Equal(4, await swarm.RunAsync("campaign", "show", "x", "--agent", _agent.Socket));
         Assert.Equal("swarm: No campaign is called 'x'. See 'swarm campaign list'.\n", swarm.Error);
@@ -202,26 +202,26 @@ public sealed class CommandTests : IAsyncLifetime
     [Theory]
     [InlineData("", ActivityState.Skipped, "'report' has not run: it is skipped.\n")]
     [InlineData("hpc", ActivityState.Completed, "")]
-    public async Task Logs_of_what_never_ran_say_so(string agent, ActivityState state, string said)
+    public async Task Logs_report_that_an_activity_never_ran(string agent, ActivityState state, string expectedError)
     {
         _agent.Activities["report"] =
             new ActivityReply { Summary = new ActivitySummary { Name = "report", Agent = agent, State = state } };
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         Assert.Equal(0, await swarm.RunAsync("activity", "logs", "report", "-a", _agent.Socket));
-        Assert.Equal(said, swarm.Error);
+        Assert.Equal(expectedError, swarm.Error);
         Assert.Empty(swarm.Output);
     }
 
     [Fact]
-    public async Task Data_goes_in_and_comes_out()
+    public async Task Data_put_and_get_round_trip()
     {
         string file = Path.Combine(_agent.Folder.FullName, "in.txt");
         string target = Path.Combine(_agent.Folder.FullName, "out.txt");
         await File.WriteAllTextAsync(file, "hello");
         Digest digest = Digest.Of("hello"u8);
-        SwarmLine put = new();
-        SwarmLine get = new();
+        CliRunner put = new();
+        CliRunner get = new();
 
         Assert.Equal(0, await put.RunAsync("data", "put", file, "-a", _agent.Socket, "-o", "quiet"));
         _agent.Located.Files.Add(ModelCodec.Encode(new OutputFile("out.txt", 5, digest, false)));
@@ -234,27 +234,27 @@ public sealed class CommandTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_nobody_knows_is_exit_4()
+    public async Task Locating_unknown_data_is_exit_4()
     {
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         Assert.Equal(4, await swarm.RunAsync("data", "locate", "c9/x", "-a", _agent.Socket));
         Assert.Contains("swarm campaign show", swarm.Error);
     }
 
     [Fact]
-    public async Task A_file_that_is_not_there_is_exit_2()
+    public async Task A_missing_campaign_file_is_exit_2()
     {
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         Assert.Equal(2, await swarm.RunAsync("campaign", "run", "nowhere.cs", "-a", _agent.Socket));
         Assert.Contains("nowhere.cs", swarm.Error);
     }
 
     [Fact]
-    public async Task An_authority_is_not_made_for_a_founder_without_a_proper_name()
+    public async Task Ca_init_refuses_an_invalid_owner_name()
     {
-        SwarmLine swarm = new(("XDG_DATA_HOME", _agent.Folder.FullName));
+        CliRunner swarm = new(("XDG_DATA_HOME", _agent.Folder.FullName));
 
         Assert.Equal(2, await swarm.RunAsync("ca", "init", "--owner", "Ann"));
         Assert.Contains("'Ann' is not a valid name", swarm.Error);

@@ -27,11 +27,11 @@ public sealed class ExitCodeTests
     [InlineData(ErrorCode.NotReady, 3)]
     [InlineData(ErrorCode.DiskFull, 74)]
     [InlineData(ErrorCode.NotDurable, 78)]
-    public void Of_refusals(ErrorCode code, int expected) =>
+    public void Error_codes_map_to_exit_codes(ErrorCode code, int expected) =>
         Assert.Equal(expected, Report(new SwarmException(code, "x.")).Code);
 
     [Fact]
-    public void Of_everything_else()
+    public void Other_exceptions_map_to_exit_codes()
     {
         Assert.Equal(70, Report(new InvariantViolationException("x")).Code);
         Assert.Equal(70, Report(new InvalidOperationException("x")).Code);
@@ -46,12 +46,12 @@ public sealed class ExitCodeTests
     [Fact]
     public void A_bug_asks_for_a_report_and_shows_no_frames()
     {
-        string said = Report(new InvariantViolationException("two decisions for one slot")).Said;
+        string message = Report(new InvariantViolationException("two decisions for one slot")).Said;
 
-        Assert.Contains("report", said);
-        Assert.Contains("two decisions for one slot", said);
-        Assert.DoesNotContain("   at ", said);
-        Assert.Single(said.TrimEnd().Split('\n'));
+        Assert.Contains("report", message);
+        Assert.Contains("two decisions for one slot", message);
+        Assert.DoesNotContain("   at ", message);
+        Assert.Single(message.TrimEnd().Split('\n'));
     }
 
     [Theory]
@@ -59,7 +59,7 @@ public sealed class ExitCodeTests
     [InlineData(ActivityState.Canceled, ErrorCode.Canceled, 5)]
     [InlineData(ActivityState.Failed, ErrorCode.ExitCode, 1)]
     [InlineData(ActivityState.Failed, ErrorCode.TimedOut, 6)]
-    public void Of_campaigns(ActivityState state, ErrorCode code, int expected)
+    public void Campaign_states_map_to_exit_codes(ActivityState state, ErrorCode code, int expected)
     {
         int failed = state == ActivityState.Failed ? 1 : 0;
         CampaignSummary summary = new("c1", "c", state, 1, 0, failed, 0, 0, 0, default, null, 1);
@@ -72,7 +72,7 @@ public sealed class ExitCodeTests
     [InlineData(ErrorCode.TimedOut, 2, 6)]
     [InlineData(ErrorCode.ExitCode, 2, 1)]
     [InlineData(ErrorCode.TimedOut, 3, 1)]
-    public async Task Of_campaigns_with_failures_behind_the_first_page(ErrorCode other, int failed, int expected)
+    public async Task Failures_beyond_the_first_page_affect_the_exit_code(ErrorCode other, int failed, int expected)
     {
         await using FakeControl agent = await FakeControl.StartAsync();
         agent.Campaign.Summary.State = V1.ActivityState.Failed;
@@ -83,7 +83,7 @@ public sealed class ExitCodeTests
         agent.Unfinished = agent.Campaign.Clone();
         agent.Unfinished.Activities.Add(Failed(other));
 
-        Assert.Equal(expected, await new SwarmLine().RunAsync("campaign", "watch", "c1", "-a", agent.Socket));
+        Assert.Equal(expected, await new CliRunner().RunAsync("campaign", "watch", "c1", "-a", agent.Socket));
     }
 
     private static V1.ActivitySummary Failed(ErrorCode code) =>

@@ -39,43 +39,43 @@ public sealed class InterruptTests : IAsyncLifetime
     public async Task DisposeAsync() => await _agent.DisposeAsync();
 
     [RequiresTool("python3")]
-    public async Task Campaigns_that_wait_to_be_followed_are_canceled_too()
+    public async Task Campaigns_not_yet_followed_are_canceled_too()
     {
-        string said = await InterruptAsync(() => _agent.Watched.Task.IsCompleted);
+        string stderr = await InterruptAsync(() => _agent.Watched.Task.IsCompleted);
 
-        Assert.Contains("Canceled campaign first.", said);
-        Assert.Contains("Canceled campaign second.", said);
+        Assert.Contains("Canceled campaign first.", stderr);
+        Assert.Contains("Canceled campaign second.", stderr);
     }
 
     [RequiresTool("python3")]
-    public async Task Nothing_is_said_of_campaigns_that_were_followed_to_their_end()
+    public async Task Finished_campaigns_are_not_mentioned()
     {
         _agent.Changes.Add(new CampaignChange { Number = 1, Activity = -1, State = ActivityState.Completed });
         _agent.Campaign.Summary.State = ActivityState.Completed;
         _agent.Campaign.Summary.LastChange = 1;
 
-        string said = await InterruptAsync(() => _agent.Watches.Count == 2);
+        string stderr = await InterruptAsync(() => _agent.Watches.Count == 2);
 
-        Assert.DoesNotContain("campaign first", said);
+        Assert.DoesNotContain("campaign first", stderr);
     }
 
     [RequiresTool("python3")]
-    public async Task What_ended_before_it_could_be_canceled_is_not_said_to_be_canceled()
+    public async Task A_campaign_that_ended_first_is_not_reported_as_canceled()
     {
         _agent.Cancels["first"] = false;
 
-        string said = await InterruptAsync(() => _agent.Watched.Task.IsCompleted);
+        string stderr = await InterruptAsync(() => _agent.Watched.Task.IsCompleted);
 
-        Assert.DoesNotContain("Canceled campaign first.", said);
-        Assert.Contains("Canceled campaign second.", said);
+        Assert.DoesNotContain("Canceled campaign first.", stderr);
+        Assert.Contains("Canceled campaign second.", stderr);
     }
 
     [Theory]
     [InlineData(false, ErrorCode.None, "Campaign sent may have been accepted")]
     [InlineData(true, ErrorCode.None, "Canceled campaign sent.")]
     [InlineData(true, ErrorCode.UnknownCampaign, "Campaign sent may have been accepted")]
-    public async Task A_submission_without_an_answer_is_not_said_to_be_none(
-        bool cancels, ErrorCode refusal, string says)
+    public async Task An_unanswered_submission_is_reported_as_possibly_accepted(
+        bool cancels, ErrorCode refusal, string expected)
     {
         string file = Path.Combine(_agent.Folder.FullName, "workflow.json");
         WfInstance drawn = Workflows.Draw("chain", 3, new WorkflowLoad(10, 1000), 1);
@@ -90,17 +90,17 @@ public sealed class InterruptTests : IAsyncLifetime
             _agent.Refusal = refusal;
             interrupt.Cancel();
         };
-        SwarmLine swarm = new() { Interrupt = interrupt.Token };
+        CliRunner swarm = new() { Interrupt = interrupt.Token };
         string[] options = cancels ? ["--cancel-on-exit"] : [];
 
         int code = await swarm.RunAsync(
             ["campaign", "run", file, "--id", "sent", "-a", _agent.Socket, .. options]);
 
         Assert.Equal(130, code);
-        Assert.Contains(says, swarm.Error);
+        Assert.Contains(expected, swarm.Error);
     }
 
-    private async Task<string> InterruptAsync(Func<bool> isTime)
+    private async Task<string> InterruptAsync(Func<bool> shouldInterrupt)
     {
         string program = Path.Combine(_agent.Folder.FullName, "dotnet");
         string campaign = Path.Combine(_agent.Folder.FullName, "campaign.cs");
@@ -108,13 +108,13 @@ public sealed class InterruptTests : IAsyncLifetime
         File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         await File.WriteAllTextAsync(campaign, "");
         using CancellationTokenSource interrupt = new(TimeSpan.FromSeconds(30));
-        SwarmLine swarm = new(("DOTNET_HOST_PATH", program)) { Interrupt = interrupt.Token };
+        CliRunner swarm = new(("DOTNET_HOST_PATH", program)) { Interrupt = interrupt.Token };
 
         Task<int> running = swarm.RunAsync("campaign", "run", campaign, "--cancel-on-exit", "-a", _agent.Socket);
-        using PeriodicTimer look = new(TimeSpan.FromMilliseconds(10));
-        while (!isTime() && !running.IsCompleted)
+        using PeriodicTimer poll = new(TimeSpan.FromMilliseconds(10));
+        while (!shouldInterrupt() && !running.IsCompleted)
         {
-            await look.WaitForNextTickAsync();
+            await poll.WaitForNextTickAsync();
         }
 
         await interrupt.CancelAsync();

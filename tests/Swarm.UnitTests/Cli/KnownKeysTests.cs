@@ -16,14 +16,14 @@ public sealed class KnownKeysTests
     [InlineData("Failed", true)]
     [InlineData("sometimes", false)]
     [InlineData("1", false)]
-    public void A_choice_is_one_of_its_words(string value, bool isValid) =>
+    public void An_enum_setting_accepts_only_its_names(string value, bool isValid) =>
         Assert.Equal(isValid, _keys.GetValueError("execution:keepWorkspaces", value) is null);
 
     [Theory]
     [InlineData("round-robin", "RoundRobin")]
     [InlineData("swarm-plus", "SwarmPlus")]
     [InlineData("HEFT", "Heft")]
-    public void A_choice_of_two_words_may_be_written_as_a_key_is(string written, string meant)
+    public void An_enum_value_may_be_written_in_kebab_case(string written, string meant)
     {
         Assert.Null(_keys.GetValueError("agreement:policy", written));
         Assert.Equal(meant, _keys.NormalizeValue("Agreement:Policy", written));
@@ -35,7 +35,7 @@ public sealed class KnownKeysTests
     [InlineData("LOG_LEVEL", "LogLevel")]
     [InlineData("record", "Record")]
     [InlineData("log:level", null)]
-    public void What_an_agent_says_and_records_has_a_key(string written, string? key) =>
+    public void Log_level_and_record_keys_are_found_in_any_spelling(string written, string? key) =>
         Assert.Equal(key, _keys.Find(written));
 
     [Theory]
@@ -44,16 +44,16 @@ public sealed class KnownKeysTests
     [InlineData("NONE", true)]
     [InlineData("loud", false)]
     [InlineData("3", false)]
-    public void How_much_an_agent_says_is_one_of_the_platforms_words(string value, bool isValid) =>
+    public void The_log_level_must_be_a_known_name(string value, bool isValid) =>
         Assert.Equal(isValid, _keys.GetValueError("LogLevel", value) is null);
 
     [Fact]
-    public void The_level_is_read_in_any_case_and_is_information_unless_something_else_is_said()
+    public void The_log_level_is_case_insensitive_and_defaults_to_information()
     {
-        IConfigurationRoot said = new ConfigurationBuilder()
+        IConfigurationRoot configuration = new ConfigurationBuilder()
             .AddInMemoryCollection([new("LogLevel", "debug")]).Build();
 
-        Assert.Equal(LogLevel.Debug, said.Get<AgentOptions>()!.LogLevel);
+        Assert.Equal(LogLevel.Debug, configuration.Get<AgentOptions>()!.LogLevel);
         Assert.Equal(LogLevel.Information, new AgentOptions().LogLevel);
     }
 }

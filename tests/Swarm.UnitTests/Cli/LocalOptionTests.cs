@@ -27,7 +27,7 @@ public sealed class LocalOptionTests : IDisposable
     [InlineData("campaign plan missing.cs --local", "There is no file 'missing.cs'")]
     public async Task A_usage_error_starts_nothing(string line, string message)
     {
-        SwarmLine swarm = new(("HOME", _home));
+        CliRunner swarm = new(("HOME", _home));
 
         Assert.Equal(2, await swarm.RunAsync(line.Split(' ')));
         Assert.Contains(message, swarm.Error);
@@ -41,7 +41,7 @@ public sealed class LocalOptionTests : IDisposable
     [InlineData("campaign list", "'swarm campaign run FILE --local'")]
     public async Task Without_an_agent_the_error_says_so(string line, string message)
     {
-        SwarmLine swarm = new(("HOME", _home));
+        CliRunner swarm = new(("HOME", _home));
 
         Assert.Equal(3, await swarm.RunAsync(line.Split(' ')));
         Assert.Contains(message, swarm.Error);
@@ -49,14 +49,14 @@ public sealed class LocalOptionTests : IDisposable
     }
 
     [Fact]
-    public void Hosts_that_share_a_home_have_folders_of_their_own()
+    public void Hosts_that_share_a_home_get_separate_folders()
     {
         Assert.Equal($"{_home}/.local/state/swarm/_local/login1", FolderOn("Login1").Path);
         Assert.Equal($"{_home}/.local/state/swarm/_local/login2", FolderOn("login2").Path);
     }
 
     [Fact]
-    public void A_folder_that_others_can_enter_is_closed()
+    public void A_folder_open_to_others_is_made_private()
     {
         LocalFolder folder = FolderOn("host");
         Directory.CreateDirectory(folder.Path, (UnixFileMode)0b111_101_101);

@@ -16,7 +16,7 @@ public sealed class MemoryCheckTests
     [InlineData("systemd-run --user --scope -p Delegate=yes", Version2)]
     [InlineData("let the agent write to its memory cgroup", Version1, Version2)]
     [InlineData("let the agent write to its memory cgroup", Version1)]
-    public void A_host_gets_only_advice_that_helps_there(string advice, params string[] mounts)
+    public void The_advice_matches_the_cgroup_version_of_the_host(string advice, params string[] mounts)
     {
         bool isVersion2 = MemoryCgroupPool.UsesVersion2([.. mounts.Select(line => line.Split(' '))]);
         DoctorFinding finding = HostChecks.Memory(null, isVersion2);

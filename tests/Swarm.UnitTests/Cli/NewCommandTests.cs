@@ -8,7 +8,7 @@ namespace Swarm.UnitTests.Cli;
 public sealed class NewCommandTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("swarm-new-").FullName;
-    private readonly SwarmLine _swarm = new();
+    private readonly CliRunner _swarm = new();
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 

@@ -32,7 +32,7 @@ public sealed class OutputTests
         new("ranMicros", "ran", row => Cell.Of(row.Ran), IsNumber: true));
 
     [Fact]
-    public void People_in_a_pipe_get_plain_columns()
+    public void Piped_table_output_has_plain_columns()
     {
         new TableOutput(Terminal).Write(Sample);
 
@@ -55,7 +55,7 @@ public sealed class OutputTests
     }
 
     [Fact]
-    public void Programs_get_json_with_exact_values()
+    public void Json_output_has_exact_values()
     {
         new JsonOutput(Writer).Write(Sample);
 
@@ -88,7 +88,7 @@ public sealed class OutputTests
     }
 
     [Fact]
-    public void A_list_is_an_array_and_a_stream_is_an_object_a_line()
+    public void A_list_is_a_json_array_and_a_stream_is_json_lines()
     {
         JsonOutput output = new(Writer);
 

@@ -56,7 +56,7 @@ public sealed class RunOptionTests : IDisposable
     {
         string file = Path.Combine(_folder.FullName, "c.cs");
         await File.WriteAllTextAsync(file, "");
-        SwarmLine line = new();
+        CliRunner line = new();
 
         int code = await line.RunAsync(
             ["campaign", "run", .. words.Split(' ').Select(word => word == "FILE" ? file : word)]);

@@ -13,12 +13,12 @@ public sealed class SdkReferenceTests
     [InlineData("using Swarm.Sdk;\nstring s = \"\"\"\n#:package Swarm.Sdk@1\n\"\"\";", false)]
     [InlineData("#:package Swarm.Sdk@0.1.0\n\nusing Swarm.Sdk;\n", true)]
     [InlineData("#!/usr/bin/dotnet run\n#:project ../src/Swarm.Sdk/Swarm.Sdk.csproj\n", true)]
-    public void Directives_before_the_code_name_it(string file, bool isNamed) =>
+    public void Only_directives_before_the_code_reference_the_sdk(string file, bool isNamed) =>
         Assert.Equal(isNamed, SdkReference.IsNamedIn(file.Split('\n')));
 
     // 'dotnet run' fetches the native compiler before it reads the project setting that disables it.
     [Fact]
-    public void A_first_campaign_asks_for_no_package()
+    public void A_first_campaign_needs_no_package_download()
     {
         string file = Path.GetTempFileName();
         try

@@ -23,12 +23,12 @@ public sealed class WorkflowFileTests : IAsyncLifetime
     public async Task DisposeAsync() => await _agent.DisposeAsync();
 
     [Fact]
-    public async Task An_instance_is_run_as_a_campaign_is()
+    public async Task An_instance_runs_as_a_campaign()
     {
         string file = Write(Workflows.Draw("fork-join", 12, new WorkflowLoad(10, 1000), 1));
         _agent.Campaign.Summary.State = ActivityState.Completed;
         _agent.Changes.Add(new CampaignChange { Number = 1, Activity = -1, State = ActivityState.Completed });
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         int code = await swarm.RunAsync(
             "campaign", "run", file, "--time-scale", "0.5", "--id", "replayed", "-a", _agent.Socket);
@@ -63,7 +63,7 @@ public sealed class WorkflowFileTests : IAsyncLifetime
                 {{Task("9", "SUM", "\"parents\": [\"QC\"]", Use("input", "/a/"), Use("input", "/b/"), Use("output", "/b/"))}} ] } }
             """,
             Encoding.Unicode);
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         int code = await swarm.RunAsync(
             "campaign", "run", file, "--size-scale", "0.1", "--ignore-needs", "--detach", "-a", _agent.Socket);
@@ -91,7 +91,7 @@ public sealed class WorkflowFileTests : IAsyncLifetime
     public async Task An_instance_is_planned()
     {
         string file = Write(Workflows.Draw("chain", 3, new WorkflowLoad(10, 1000), 1));
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         Assert.Equal(0, await swarm.RunAsync("campaign", "plan", file, "-a", _agent.Socket, "-o", "quiet"));
         Assert.Equal(["step0_00000", "step1_00001", "step2_00002"], swarm.Output.Split('\n')[..3]);
@@ -101,8 +101,8 @@ public sealed class WorkflowFileTests : IAsyncLifetime
     public async Task Without_any_agent_a_plan_has_the_waves_and_the_same_keys()
     {
         string file = Write(Workflows.Draw("chain", 3, new WorkflowLoad(10, 1000), 1));
-        SwarmLine alone = new(("HOME", _agent.Folder.FullName));
-        SwarmLine asked = new(("SWARM_AGENT", _agent.Socket));
+        CliRunner alone = new(("HOME", _agent.Folder.FullName));
+        CliRunner asked = new(("SWARM_AGENT", _agent.Socket));
 
         Assert.Equal(0, await alone.RunAsync("campaign", "plan", file, "-o", "json"));
         Assert.Equal(0, await asked.RunAsync("campaign", "plan", file, "-o", "json"));
@@ -125,7 +125,7 @@ public sealed class WorkflowFileTests : IAsyncLifetime
     public async Task A_plan_for_a_named_agent_that_does_not_answer_is_exit_3()
     {
         string file = Write(Workflows.Draw("chain", 3, new WorkflowLoad(10, 1000), 1));
-        SwarmLine swarm = new(("HOME", _agent.Folder.FullName), ("SWARM_AGENT", "absent"));
+        CliRunner swarm = new(("HOME", _agent.Folder.FullName), ("SWARM_AGENT", "absent"));
 
         Assert.Equal(3, await swarm.RunAsync("campaign", "plan", file));
     }
@@ -133,14 +133,14 @@ public sealed class WorkflowFileTests : IAsyncLifetime
     [Theory]
     [InlineData("{}", "not in a known workflow format (WfFormat)")]
     [InlineData("{\"schemaVersion\": \"1.5\"}", "$ (line 1, column 1): 'name' is missing; add it")]
-    public async Task A_bad_document_is_exit_2_with_every_problem(string text, string says)
+    public async Task A_bad_document_is_exit_2_with_every_problem(string text, string expected)
     {
         string file = Path.Combine(_agent.Folder.FullName, "bad.json");
         await File.WriteAllTextAsync(file, text);
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         Assert.Equal(2, await swarm.RunAsync("campaign", "run", file, "-a", _agent.Socket));
-        Assert.Contains(says, swarm.Error);
+        Assert.Contains(expected, swarm.Error);
         Assert.Empty(_agent.Submitted);
     }
 
@@ -149,8 +149,8 @@ public sealed class WorkflowFileTests : IAsyncLifetime
     [InlineData("1.5")]
     public async Task A_campaign_is_written_as_an_instance(string version)
     {
-        TellOfTwo();
-        SwarmLine swarm = new();
+        SetUpTwoActivities();
+        CliRunner swarm = new();
 
         Assert.Equal(0, await swarm.RunAsync("campaign", "export", "--schema", version, "-a", _agent.Socket));
 
@@ -173,7 +173,7 @@ public sealed class WorkflowFileTests : IAsyncLifetime
         Assert.Contains("1 activities have not succeeded", swarm.Error);
     }
 
-    private void TellOfTwo()
+    private void SetUpTwoActivities()
     {
         ActivitySummary take = new()
         {

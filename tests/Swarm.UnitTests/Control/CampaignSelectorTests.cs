@@ -11,18 +11,18 @@ public sealed class CampaignSelectorTests
     private readonly SoloSwarm _swarm = new();
 
     [Fact]
-    public void Who_mistypes_a_name_is_told_the_one_that_was_meant()
+    public void A_mistyped_name_gets_a_suggestion()
     {
         CampaignGraph graph = _swarm.Submit(new ActivitySpec { Name = "calibrate", Plugin = "noop" });
-        CoreQueries reading = _swarm.Core.Queries;
-        CampaignQueries campaign = reading.Find(graph.Id)!;
+        CoreQueries queries = _swarm.Core.Queries;
+        CampaignQueries campaign = queries.Find(graph.Id)!;
 
-        string WordsOf(Action find) => Assert.Throws<SwarmException>(find).Message;
+        string MessageOf(Action find) => Assert.Throws<SwarmException>(find).Message;
 
         Assert.Contains(
-            "'calibrat'; did you mean 'calibrate'?", WordsOf(() => CampaignSelector.Activity(campaign, "calibrat")));
+            "'calibrat'; did you mean 'calibrate'?", MessageOf(() => CampaignSelector.Activity(campaign, "calibrat")));
         Assert.Contains(
-            "'campain'; did you mean 'campaign'?", WordsOf(() => CampaignSelector.Campaign(reading, "campain")));
-        Assert.DoesNotContain("did you mean", WordsOf(() => CampaignSelector.Activity(campaign, "report")));
+            "'campain'; did you mean 'campaign'?", MessageOf(() => CampaignSelector.Campaign(queries, "campain")));
+        Assert.DoesNotContain("did you mean", MessageOf(() => CampaignSelector.Activity(campaign, "report")));
     }
 }

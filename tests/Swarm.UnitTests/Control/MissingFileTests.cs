@@ -18,11 +18,11 @@ public sealed class MissingFileTests
         "'mean' produced only 0.txt, 1.txt, 2.txt, 3.txt, 4.txt, 5.txt, 6.txt, 7.txt, 8.txt, 9.txt and 2 more")]
     [InlineData(
         ActivityState.Running, 0, "'mean' has not ended yet; its outputs are available once it completes")]
-    public void It_says_what_became_of_the_activity(ActivityState state, int files, string words)
+    public void The_message_describes_the_state_of_the_activity(ActivityState state, int files, string expected)
     {
-        OutputFile[] left =
+        OutputFile[] produced =
             [.. Enumerable.Range(0, files).Select(i => new OutputFile($"{i}.txt", 1, Digest.Of("x"u8), false))];
 
-        Assert.Equal(words, DataRequestHandler.DescribeMissingFile("mean", state, left));
+        Assert.Equal(expected, DataRequestHandler.DescribeMissingFile("mean", state, produced));
     }
 }

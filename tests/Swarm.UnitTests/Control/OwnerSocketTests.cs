@@ -7,7 +7,7 @@ namespace Swarm.UnitTests.Control;
 public sealed class OwnerSocketTests
 {
     [Fact]
-    public void A_socket_with_a_path_is_its_owners_alone_as_soon_as_it_is_bound()
+    public void A_unix_socket_is_owner_only_as_soon_as_it_is_bound()
     {
         string path = Path.Combine(Path.GetTempPath(), $"swarm-{Guid.NewGuid():N}.sock");
 

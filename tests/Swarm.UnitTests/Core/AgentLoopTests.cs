@@ -18,10 +18,10 @@ namespace Swarm.UnitTests.Core;
 /// <summary>The agent loop with an in-memory log and no other adapters.</summary>
 public sealed class AgentLoopTests : IDisposable
 {
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(20);
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("swarm-loop");
-    private readonly CancellationTokenSource _limit = new(s_limit);
+    private readonly CancellationTokenSource _limit = new(s_timeout);
 
     public void Dispose()
     {
@@ -30,7 +30,7 @@ public sealed class AgentLoopTests : IDisposable
     }
 
     [Fact]
-    public async Task What_the_loop_recorded_is_repeated_as_it_was()
+    public async Task A_recording_of_the_loop_replays_identically()
     {
         string path = Path.Combine(_folder.FullName, "recording");
         RecordedProcess process = new(AgentId.Parse("a"), "test", 7, new SoloSwarm().Settings);
@@ -38,13 +38,13 @@ public sealed class AgentLoopTests : IDisposable
         AgentCore core = new(process.Settings, process.Agent, process.Seed);
         FakeTimeProvider time = new();
         AgentMailbox mailbox = new();
-        StoringPool pool = new(process.Agent, mailbox);
+        LoopbackEventLog eventLog = new(process.Agent, mailbox);
         using NoMeters meters = new();
         using SwarmTelemetry telemetry = new(meters);
         AgentEventObserver observer = new(new CampaignWatch(), telemetry, NullLogger<AgentEventObserver>.Instance);
         using AgentKey key = AgentKey.New();
         VoteSigner signer = new(key, new CachingVerifier(), _ => { });
-        await using EffectRunner effects = new(pool, null!, signer, null!, null!, observer, mailbox);
+        await using EffectRunner effects = new(eventLog, null!, signer, null!, null!, observer, mailbox);
         CoreQueryQueue queries = new(mailbox, time);
         await using (AgentLoop loop = new(
             new RecordedCore(core, recorder), mailbox, queries, effects, time, NullLogger<AgentLoop>.Instance))
@@ -58,14 +58,14 @@ public sealed class AgentLoopTests : IDisposable
         }
 
         await using FileStream recording = File.OpenRead(path);
-        List<string> story = [];
-        Replay replay = new(recording, story.Add);
+        List<string> trace = [];
+        Replay replay = new(recording, trace.Add);
         Assert.Null(replay.Run());
-        Assert.Contains(story, line => line.Contains("see view 1 (a@1)", StringComparison.Ordinal));
+        Assert.Contains(trace, line => line.Contains("see view 1 (a@1)", StringComparison.Ordinal));
     }
 
     /// <summary>An event log that delivers each appended entry straight to the mailbox.</summary>
-    private sealed class StoringPool(AgentId author, AgentMailbox mailbox) : IEventLog
+    private sealed class LoopbackEventLog(AgentId author, AgentMailbox mailbox) : IEventLog
     {
         private ulong _sequence;
 

@@ -16,24 +16,24 @@ public sealed class DisasterTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void A_small_swarm_comes_through(string name) => ComesThrough(name, 1);
+    public void A_small_swarm_survives(string name) => AssertSurvives(name, 1);
 
     // Regression: a proposer of empty batches blocked all work indefinitely.
     [Fact]
-    public void Work_goes_on_under_a_proposer_of_nothing() => ComesThrough("liars_4.alltoall", 29);
+    public void Work_proceeds_despite_a_proposer_of_empty_batches() => AssertSurvives("liars_4.alltoall", 29);
 
     // Regression: in a full mesh, heartbeats sent only to other agents counted as lost, so every agent assumed inbound
     // loss.
     [Fact]
-    public void A_large_swarm_that_becomes_a_small_one_misses_nobody_who_is_there() =>
-        ComesThrough("killed_15_of_30", 32);
+    public void Shrinking_to_a_full_mesh_removes_no_live_member() =>
+        AssertSurvives("killed_15_of_30", 32);
 
     // Regression: an observer that kept raising and withdrawing suspicions blocked the removal of failed members.
     [Fact]
-    public void Nobody_can_keep_the_dead_in()
+    public void A_flapping_observer_cannot_block_the_removal_of_failed_members()
     {
         Disaster disaster = new("blamed", 20, 40, (_, _) =>
-            [new LieFaults.Flicker(9_000_000, Disaster.ForEver, 1), new AgentFaults.Death(11_000_000, 0, 2)]);
+            [new ByzantineFaults.Flicker(9_000_000, Disaster.Forever, 1), new AgentFaults.Death(11_000_000, 0, 2)]);
         Simulator run = new(1, disaster.OptionsFor(1));
         run.Run();
 
@@ -44,7 +44,7 @@ public sealed class DisasterTests
 
     // Regression: an agent that offered the same capacity to two buckets was overcommitted.
     [Fact]
-    public void Nothing_waits_while_there_is_room_for_all()
+    public void No_activity_waits_while_there_is_enough_capacity()
     {
         Disaster disaster = DisasterList.All.Single(one => one.Disaster.Name == "agents_110.alltoall").Disaster;
         Simulator run = new(1, disaster.OptionsFor(1));
@@ -54,15 +54,15 @@ public sealed class DisasterTests
         Assert.InRange(run.ElapsedMicros - disaster.Bag.AtMicros, disaster.Bag.Millis * 1000, 700_000);
     }
 
-    private static void ComesThrough(string name, ulong seed)
+    private static void AssertSurvives(string name, ulong seed)
     {
         Disaster disaster = DisasterList.All.Single(one => one.Disaster.Name == name).Disaster;
-        DisasterSums sums = new();
+        DisasterTotals sums = new();
 
         sums.Run(disaster, seed);
 
-        Assert.Empty(sums.Wrong);
+        Assert.Empty(sums.Violations);
         Assert.Equal((1, 0), (sums.Complete, sums.Lost));
-        Assert.Equal(sums.Equivocators, sums.Named);
+        Assert.Equal(sums.Equivocators, sums.Identified);
     }
 }

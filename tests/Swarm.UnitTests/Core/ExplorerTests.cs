@@ -1,5 +1,5 @@
 using Swarm.Core.Views;
-using Swarm.Simulation.Exploring;
+using Swarm.Simulation.ModelChecking;
 using Xunit;
 
 namespace Swarm.UnitTests.Core;
@@ -17,9 +17,9 @@ public sealed class ExplorerTests
     [InlineData(3, AgreementMode.AllToAll)]
     [InlineData(-1, AgreementMode.Collector)]
     [InlineData(1, AgreementMode.Collector)]
-    public void The_first_moves_of_a_slot_decide_one_way(int liar, AgreementMode mode)
+    public void The_first_moves_of_a_slot_never_decide_two_values(int byzantine, AgreementMode mode)
     {
-        Explorer explorer = new(new ExplorerOptions { Liar = liar, Mode = mode, Restarts = liar < 0, States = 1_000 });
+        Explorer explorer = new(new ExplorerOptions { ByzantineRank = byzantine, Mode = mode, Restarts = byzantine < 0, States = 1_000 });
 
         Assert.Null(explorer.Run());
         Assert.True(explorer.Depth >= 3, $"only {explorer.Depth} moves deep");
@@ -30,11 +30,11 @@ public sealed class ExplorerTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void A_decision_that_nobody_heard_of_is_the_only_one_two_ballots_later(int liar)
+    public void An_unannounced_decision_survives_two_ballot_changes(int byzantine)
     {
         Explorer explorer = new(new ExplorerOptions
         {
-            Liar = liar,
+            ByzantineRank = byzantine,
             Restarts = true,
             LastBallot = 2,
             IsAfterDecision = true,

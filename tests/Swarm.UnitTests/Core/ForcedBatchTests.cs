@@ -5,7 +5,7 @@ using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
 using Swarm.Core.Settings;
 using Swarm.Model;
-using Swarm.Simulation.Exploring;
+using Swarm.Simulation.ModelChecking;
 using Xunit;
 
 namespace Swarm.UnitTests.Core;
@@ -18,13 +18,13 @@ public sealed class ForcedBatchTests
 {
     private const int Voter = 2;
 
-    private readonly Committees _committees = new();
+    private readonly CommitteeFixture _committees = new();
     private readonly Outbox _outbox = new();
 
     [Fact]
-    public void A_batch_of_work_that_was_not_read_of_is_prepared_when_it_is_forced()
+    public void A_forced_batch_with_unknown_work_is_prepared()
     {
-        Hear(Proposal(isLocked: true));
+        Receive(Proposal(isLocked: true));
 
         Assert.Contains(_outbox.Effects, effect => effect is Effect.Send
         {
@@ -34,22 +34,22 @@ public sealed class ForcedBatchTests
     }
 
     [Fact]
-    public void It_is_refused_when_it_is_the_proposers_own()
+    public void The_same_batch_is_refused_when_it_is_not_forced()
     {
-        Hear(Proposal(isLocked: false));
+        Receive(Proposal(isLocked: false));
 
         Assert.Contains(
             _outbox.Effects, effect => effect is Effect.Observe { Event: AgentEvent.PeerMisbehaved });
         Assert.DoesNotContain(_outbox.Effects, effect => effect is Effect.Send);
     }
 
-    private void Hear(PeerMessage.Proposal proposal)
+    private void Receive(PeerMessage.Proposal proposal)
     {
         CoreSettings settings = _committees.Settings;
         ConsensusReplica replica = new(
-            _committees.Fold,
+            _committees.State,
             new BallotTimeout(settings, new FailureDetector(settings)),
-            new EvidencePool(settings, _committees.Fold, new AppendTracker(settings)));
+            new EvidencePool(settings, _committees.State, new AppendTracker(settings)));
         replica.Reset(_committees.At(Voter));
         replica.OnMessage(proposal.Vote.Voter, proposal, default, _outbox);
     }
@@ -60,7 +60,7 @@ public sealed class ForcedBatchTests
         Slot slot = _committees.Slot;
         ActivityId activity = _committees.Batches[0].Items[0].Activity;
         Batch batch = new([new BatchItem(activity, Attempt.First.Next, _committees.At(0))]);
-        Digest digest = batch.DigestIn(_committees.Fold.Views.Swarm, slot);
+        Digest digest = batch.DigestIn(_committees.State.Views.Swarm, slot);
         BallotMark mark = new(digest, 0);
         MemberKey proposer = _committees.Committee.Proposer(1);
         BallotChange[] changes =
@@ -71,9 +71,9 @@ public sealed class ForcedBatchTests
                 isLocked ? mark : null,
                 isLocked ? [mark] : [],
                 _committees.At(rank),
-                Vocabulary.Signature)),
+                MessageTable.Signature)),
         ];
-        SignedVote vote = new(slot, 1, VotePhase.Prepare, digest, proposer, Vocabulary.Signature);
+        SignedVote vote = new(slot, 1, VotePhase.Prepare, digest, proposer, MessageTable.Signature);
         return new PeerMessage.Proposal(slot, 1, 0, batch, vote, changes);
     }
 }

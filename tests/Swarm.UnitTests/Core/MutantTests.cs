@@ -11,14 +11,14 @@ public sealed class MutantTests
         Mutant.Read(SourceTree.Repository.Files.Single(file => file.Path.EndsWith("mutants.txt")).Text);
 
     [Fact]
-    public void There_are_enough_and_each_has_a_name_of_its_own()
+    public void There_are_enough_mutants_and_their_names_are_unique()
     {
         Assert.True(s_mutants.Count >= 15, $"only {s_mutants.Count} mutants");
         Assert.Equal(s_mutants.Count, s_mutants.Select(mutant => mutant.Name).Distinct().Count());
     }
 
     [Fact]
-    public void Each_text_is_in_its_file_once()
+    public void Each_mutated_text_occurs_once_in_its_file()
     {
         List<string> wrong = [];
         foreach (Mutant mutant in s_mutants)

@@ -31,7 +31,7 @@ public sealed class QuorumTests
     /// the choice unknown, even with f Byzantine senders.
     /// </summary>
     [Fact]
-    public void A_decided_batch_is_never_chosen_against()
+    public void A_later_ballot_never_overrides_a_decided_batch()
     {
         Prop.ForAll(
             Gen.Choose(4, 10).SelectMany(n => Gen.Choose(0, int.MaxValue - 1).Select(seed => (n, seed))).ToArbitrary(),
@@ -40,10 +40,10 @@ public sealed class QuorumTests
     }
 
     [Fact]
-    public void A_lock_that_nobody_else_saw_is_not_forced()
+    public void An_unconfirmed_lock_is_not_forced()
     {
-        BallotChange liar = Change(0, new BallotMark(Batch(9), 3), [new BallotMark(Batch(9), 3)]);
-        BallotChange[] changes = [liar, Change(1, null, []), Change(2, null, []), Change(3, null, [])];
+        BallotChange byzantine = Change(0, new BallotMark(Batch(9), 3), [new BallotMark(Batch(9), 3)]);
+        BallotChange[] changes = [byzantine, Change(1, null, []), Change(2, null, []), Change(3, null, [])];
         BallotChoice choice = BallotChoice.Of(changes, new Quorum(4), AgreementMode.AllToAll);
         Assert.Equal(BallotChoiceKind.Free, choice.Kind);
     }
@@ -54,11 +54,11 @@ public sealed class QuorumTests
         Digest decided = Batch(1);
         int[] order = [.. Enumerable.Range(0, n).OrderBy(_ => random.Next())];
         HashSet<int> committed = [.. order.Take(quorum.Size)];
-        HashSet<int> liars = [.. Enumerable.Range(0, n).OrderBy(_ => random.Next()).Take(quorum.Faults)];
+        HashSet<int> byzantineMembers = [.. Enumerable.Range(0, n).OrderBy(_ => random.Next()).Take(quorum.Faults)];
         BallotChange[] changes =
         [
             .. Enumerable.Range(0, n).OrderBy(_ => random.Next()).Take(random.Next(quorum.Size, n + 1)).Select(member =>
-                liars.Contains(member) ? Lie(member, random)
+                byzantineMembers.Contains(member) ? ForgedChange(member, random)
                 : committed.Contains(member) ? Change(member, new BallotMark(decided, 1), [new BallotMark(decided, 1)])
                 : Change(member, null, random.Next(2) == 0 ? [] : [new BallotMark(decided, 1)])),
         ];
@@ -67,7 +67,7 @@ public sealed class QuorumTests
             || (choice.Kind == BallotChoiceKind.Forced && choice.Batch == decided);
     }
 
-    private static BallotChange Lie(int member, Random random)
+    private static BallotChange ForgedChange(int member, Random random)
     {
         BallotMark other = new(Batch(2), random.Next(0, 4));
         return random.Next(2) == 0 ? Change(member, null, []) : Change(member, other, [other]);

@@ -17,19 +17,19 @@ public sealed class ReplayTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    public void A_recording_is_repeated_to_the_last_effect_and_tells_its_story()
+    public void A_recording_replays_every_effect_and_prints_a_trace()
     {
         Record(InputRecorder.MaxBytes);
-        List<string> story = [];
+        List<string> trace = [];
 
-        (string? wrong, long steps) = Repeat(story.Add);
+        (string? mismatch, long steps) = RunReplay(trace.Add);
 
-        Assert.Null(wrong);
+        Assert.Null(mismatch);
         Assert.True(steps > 1_000, $"{steps} steps");
-        Assert.Contains(story, line => line.Contains("campaign c of 1 activities", StringComparison.Ordinal));
-        Assert.Contains(story, line => line.EndsWith("-> run c/0#1", StringComparison.Ordinal));
-        Assert.Contains(story, line => line.Contains("c/0#1 revoked", StringComparison.Ordinal));
-        Assert.InRange(story.Count, 10, (int)steps / 10);
+        Assert.Contains(trace, line => line.Contains("campaign c of 1 activities", StringComparison.Ordinal));
+        Assert.Contains(trace, line => line.EndsWith("-> run c/0#1", StringComparison.Ordinal));
+        Assert.Contains(trace, line => line.Contains("c/0#1 revoked", StringComparison.Ordinal));
+        Assert.InRange(trace.Count, 10, (int)steps / 10);
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class ReplayTests : IDisposable
     }
 
     [Fact]
-    public void A_step_that_is_missing_is_noticed()
+    public void A_missing_step_is_detected()
     {
         Record(InputRecorder.MaxBytes);
         byte[] bytes = File.ReadAllBytes(FilePath);
@@ -54,20 +54,20 @@ public sealed class ReplayTests : IDisposable
             File.WriteAllBytes(FilePath, [.. bytes[..(int)begin], .. bytes[(int)end..]]);
         }
 
-        Assert.Contains("effects when it was recorded", Repeat(null).Wrong, StringComparison.Ordinal);
+        Assert.Contains("effects when it was recorded", RunReplay(null).Wrong, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_recording_that_is_full_ends_in_order_and_the_agent_goes_on()
+    public void A_full_recording_ends_cleanly_and_the_agent_continues()
     {
         Record(4_000);
 
         Assert.InRange(new FileInfo(FilePath).Length, 3_000, 4_000);
-        Assert.Null(Repeat(null).Wrong);
+        Assert.Null(RunReplay(null).Wrong);
     }
 
     [Fact]
-    public void An_earlier_recording_is_not_written_over()
+    public void An_existing_recording_is_not_overwritten()
     {
         Record(InputRecorder.MaxBytes);
 
@@ -85,10 +85,10 @@ public sealed class ReplayTests : IDisposable
         swarm.Recorder!.Dispose();
     }
 
-    private (string? Wrong, long Steps) Repeat(Action<string>? tell)
+    private (string? Wrong, long Steps) RunReplay(Action<string>? print)
     {
         using FileStream recording = File.OpenRead(FilePath);
-        Replay replay = new(recording, tell);
+        Replay replay = new(recording, print);
         return (replay.Run(), replay.Steps);
     }
 }

@@ -11,7 +11,7 @@ namespace Swarm.UnitTests.Core;
 /// <summary>Which earlier results are offered for reuse, and how the outcome of the reuse check is applied.</summary>
 public sealed class ResumeTests
 {
-    private readonly FoldedLog _log = new();
+    private readonly LogBuilder _log = new();
     private readonly MemberKey _a;
     private readonly MemberKey _b;
     private readonly MemberKey _c;
@@ -35,18 +35,18 @@ public sealed class ResumeTests
         CampaignRecord second = Submit(first, Step("one"), Step("two", "one"));
 
         Assert.Equal((Assigned, _b), (second.Activities[0].State, second.Activities[0].Holder));
-        Assert.Equal(0, _log.Fold.Ledger.HeldMilliCores(_b.Agent));
+        Assert.Equal(0, _log.State.Ledger.HeldMilliCores(_b.Agent));
         Assert.Equal(new Resources(0), OrderOf(second, 0).Spec.Resources);
         Confirm(second, 0);
-        Assert.True(_log.News.Changes.First(change => change.State == Completed).Figures!.IsReused);
-        Assert.Empty(_log.News.Ended);
+        Assert.True(_log.LastResult.Changes.First(change => change.State == Completed).Figures!.IsReused);
+        Assert.Empty(_log.LastResult.Ended);
         Assert.Equal(Queued, second.Activities[1].State);
         Assert.Equal("it did not complete in c0", second.RerunReason(1));
     }
 
     [Theory]
     [MemberData(nameof(SpecProperties))]
-    public void Every_property_of_an_activity_is_known_to_change_its_result_or_not(string property)
+    public void Every_activity_property_is_classified_as_affecting_reuse_or_not(string property)
     {
         Dictionary<string, string> pair = new() { ["A"] = "b" };
         ActivitySpec spec = Step("one") with { TimeLimit = TimeSpan.FromHours(1) };
@@ -96,7 +96,7 @@ public sealed class ResumeTests
     [Theory]
     [InlineData("one", "")]
     [InlineData("different", "the output of 'one' changed")]
-    public void A_reader_runs_again_only_if_what_it_reads_changed(string content, string reason)
+    public void A_consumer_reruns_only_if_its_input_changed(string content, string reason)
     {
         CampaignRecord first = Submit(null, Step("one"), Step("two", "one"));
         Run(first, 0, _a);
@@ -105,13 +105,13 @@ public sealed class ResumeTests
 
         Run(second, 0, _b, content);
 
-        Assert.Equal("the command changed", _log.News.Changes[0].Figures!.RerunReason);
+        Assert.Equal("the command changed", _log.LastResult.Changes[0].Figures!.RerunReason);
         Assert.Equal(reason, second.RerunReason(1));
         Assert.Equal(reason.Length == 0, second.IsReuseCheck(1));
     }
 
     [Fact]
-    public void An_activity_runs_again_after_a_dependency_without_data_that_ran_again()
+    public void An_activity_reruns_after_an_order_only_dependency_reran()
     {
         ActivitySpec query = Step("query") with { After = ["load"] };
         CampaignRecord first = Submit(null, Step("load"), query);
@@ -128,7 +128,7 @@ public sealed class ResumeTests
     }
 
     [Fact]
-    public void A_reader_of_outputs_that_were_made_again_afterwards_is_not_reused_for_the_new_ones()
+    public void A_consumer_of_recomputed_outputs_is_not_reused()
     {
         ActivitySpec[] steps = [Step("one"), Step("early", "one"), Step("late", "one") with { Placement = new("c") }];
         CampaignRecord first = Submit(null, steps);
@@ -144,7 +144,7 @@ public sealed class ResumeTests
     }
 
     [Fact]
-    public void A_chain_of_resumed_campaigns_keeps_the_origin_and_passes_over_a_canceled_one()
+    public void Chained_resumes_keep_the_origin_and_skip_a_canceled_campaign()
     {
         ActivitySpec step = Step("one") with { Inputs = [Outside] };
         Provenance provenance = new([Digest.Of([7])], null);
@@ -162,9 +162,9 @@ public sealed class ResumeTests
     }
 
     [Fact]
-    public void Nothing_is_reused_before_protocol_6_but_results_from_then_are_afterwards()
+    public void Reuse_starts_at_protocol_6_and_includes_older_results()
     {
-        FoldedLog log = new();
+        LogBuilder log = new();
         MemberKey founder = log.Found("a", ProtocolVersion.FoundingLimits);
         CampaignRecord first = log.Submit(CampaignOwner.Local, null, [Step("one")]);
         log.Run(first.Graph, 0, new ActivityOutcome.Succeeded(Outputs("one"), RunFigures.None));
@@ -173,7 +173,7 @@ public sealed class ResumeTests
         log.Install([founder], log.Join("b"));
         log.Read("b", new LogEntry.ProtocolActivated(ProtocolVersion.CampaignControls));
 
-        Assert.Null(log.News.IgnoreReason);
+        Assert.Null(log.LastResult.IgnoreReason);
         Assert.True(log.Submit(CampaignOwner.Local, first.Graph.Id, [Step("one")]).IsReuseCheck(0));
     }
 
@@ -193,7 +193,7 @@ public sealed class ResumeTests
     }
 
     [Fact]
-    public void A_declined_check_queues_the_activity_and_costs_it_nothing()
+    public void A_declined_check_queues_the_activity_without_penalty()
     {
         CampaignRecord first = Submit(null, Step("one"));
         Run(first, 0, _b);
@@ -207,7 +207,7 @@ public sealed class ResumeTests
     }
 
     [Fact]
-    public void A_check_that_answers_with_other_outputs_is_not_believed()
+    public void A_check_that_returns_other_outputs_is_rejected()
     {
         CampaignRecord first = Submit(null, Step("one"));
         Run(first, 0, _b);
@@ -229,13 +229,13 @@ public sealed class ResumeTests
 
         Assert.True(second.IsReuseCheck(0));
         Assert.NotEqual(_b, second.Activities[0].Holder);
-        Assert.Empty(_log.Fold.Ledger.LostWith(new ActivityId(second.Graph.Id, 0)));
+        Assert.Empty(_log.State.Ledger.LostWith(new ActivityId(second.Graph.Id, 0)));
         Confirm(second, 0);
         Assert.Equal(Completed, second.State);
     }
 
     [Fact]
-    public void Intermediate_outputs_are_looked_for_only_when_a_reader_has_to_run()
+    public void Intermediate_outputs_are_required_only_when_a_consumer_must_run()
     {
         ActivitySpec make = Step("make") with { IsIntermediate = true };
         CampaignRecord first = Submit(null, make, Step("use", "make"));
@@ -258,7 +258,7 @@ public sealed class ResumeTests
     }
 
     [Fact]
-    public void Only_a_bounded_number_of_checks_is_open_at_a_time()
+    public void Open_checks_are_bounded()
     {
         ActivitySpec[] steps = [.. Enumerable.Range(0, ReuseQueue.MaxOpen + 2).Select(i => Step($"s{i}"))];
         CampaignRecord first = Submit(null, steps);
@@ -324,12 +324,12 @@ public sealed class ResumeTests
     private void Run(
         CampaignRecord campaign, int index, MemberKey agent, string? content = null, Provenance? provenance = null)
     {
-        (ActivityId activity, Attempt attempt) = _log.Give(campaign.Graph, index, agent);
+        (ActivityId activity, Attempt attempt) = _log.Assign(campaign.Graph, index, agent);
         ActivityOutcome.Succeeded outcome = new(Outputs(content ?? campaign.Spec(index).Name), RunFigures.None);
         _log.Read(
             agent.Agent.Text,
             new LogEntry.Finished(agent, [new RunResult(activity, attempt, outcome) { Provenance = provenance }]));
-        Assert.Empty(_log.News.Refused);
+        Assert.Empty(_log.LastResult.Refused);
     }
 
     private void Confirm(CampaignRecord campaign, int index) => Answer(

@@ -22,13 +22,13 @@ public sealed class RetryPolicyTests
         Retries = 5,
     };
 
-    private readonly FoldedLog _log = new(memoryBytes: 300 * Mebibyte);
+    private readonly LogBuilder _log = new(memoryBytes: 300 * Mebibyte);
     private readonly MemberKey _a;
 
     public RetryPolicyTests() => _a = _log.Found("a");
 
     [Fact]
-    public void Only_the_limit_that_ran_out_grows_and_never_beyond_what_an_agent_offers()
+    public void Only_the_exceeded_limit_grows_and_never_beyond_agent_capacity()
     {
         CampaignRecord campaign = Submit(s_step with { RetryPolicy = new RetryPolicy(200, 150) });
 
@@ -68,12 +68,12 @@ public sealed class RetryPolicyTests
         foreach (long seconds in (long[])[30, 60, 120])
         {
             Assert.Contains($"retrying in {seconds} s", Fail(campaign, ErrorCode.ExitCode));
-            Assert.Equal(seconds * 1_000_000, campaign.Activities[0].RemainingBackoffMicros(_log.Fold.BrokerMicros));
+            Assert.Equal(seconds * 1_000_000, campaign.Activities[0].RemainingBackoffMicros(_log.State.BrokerMicros));
         }
 
         Fail(campaign, ErrorCode.ExitCode);
         _log.Read("a", new LogEntry.CampaignRetried(campaign.Graph.Id, []));
-        Assert.Equal(0, campaign.Activities[0].RemainingBackoffMicros(_log.Fold.BrokerMicros));
+        Assert.Equal(0, campaign.Activities[0].RemainingBackoffMicros(_log.State.BrokerMicros));
     }
 
     [Fact]
@@ -96,10 +96,10 @@ public sealed class RetryPolicyTests
     }
 
     [Fact]
-    public void The_holder_of_the_attempt_alone_sets_the_checkpoint_and_completion_drops_it()
+    public void Only_the_attempt_holder_sets_the_checkpoint_and_completion_drops_it()
     {
         CampaignRecord campaign = Submit(s_step with { Checkpoint = new CheckpointPolicy(["state"]) });
-        (ActivityId activity, Attempt attempt) = _log.Give(campaign.Graph, 0, _a);
+        (ActivityId activity, Attempt attempt) = _log.Assign(campaign.Graph, 0, _a);
         void Report(int step) => _log.Read("a", new LogEntry.Running(
             _a, [new RunReport(activity, attempt, ActivityState.Running) { Checkpoint = Checkpoint(step) }]));
 
@@ -154,7 +154,7 @@ public sealed class RetryPolicyTests
 
     private void Interrupt(CampaignRecord campaign, SavedCheckpoint checkpoint)
     {
-        (ActivityId activity, Attempt attempt) = _log.Give(campaign.Graph, 0, _a);
+        (ActivityId activity, Attempt attempt) = _log.Assign(campaign.Graph, 0, _a);
         RunResult result = new(activity, attempt, new ActivityOutcome.Released(ErrorCode.Draining, "draining"));
         _log.Read("a", new LogEntry.Finished(_a, [result with { Checkpoint = checkpoint }]));
     }
@@ -162,6 +162,6 @@ public sealed class RetryPolicyTests
     private string Fail(CampaignRecord campaign, ErrorCode code)
     {
         _log.Run(campaign.Graph, 0, new ActivityOutcome.Failed(code, "failed; tail", RunFigures.None));
-        return _log.News.Changes[0].Message;
+        return _log.LastResult.Changes[0].Message;
     }
 }

@@ -9,7 +9,7 @@ public sealed class RunNoteTests
     private readonly SoloSwarm _swarm = new();
 
     [Fact]
-    public void How_far_a_run_is_stands_in_the_log_until_it_ends()
+    public void The_progress_note_is_kept_until_the_run_ends()
     {
         CampaignGraph graph = _swarm.Submit(new ActivitySpec { Name = "long", Plugin = "noop" });
         RunOrder run = Assert.Single(_swarm.Runs);
@@ -30,7 +30,7 @@ public sealed class RunNoteTests
     }
 
     [Fact]
-    public void What_is_said_often_is_told_now_and_then()
+    public void Frequent_progress_reports_are_throttled()
     {
         _swarm.Submit(new ActivitySpec { Name = "long", Plugin = "noop" });
         int before = _swarm.Log.Count;

@@ -14,7 +14,7 @@ public sealed class SimulationTests
     [Theory]
     [InlineData(1)]
     [InlineData(5_000)]
-    public void No_small_seed_breaks_a_rule(ulong from)
+    public void No_small_seed_violates_an_invariant(ulong from)
     {
         long steps = 0;
         for (ulong seed = from; seed < from + 30; seed++)
@@ -31,7 +31,7 @@ public sealed class SimulationTests
     }
 
     [Fact]
-    public void No_schedule_breaks_a_rule()
+    public void No_fault_schedule_violates_an_invariant()
     {
         HashSet<string> kinds = [];
         for (ulong seed = 1; seed <= 10; seed++)
@@ -47,7 +47,7 @@ public sealed class SimulationTests
     [Theory]
     [InlineData(6_029_721)]
     [InlineData(6_032_629)]
-    public void Who_came_back_while_the_broker_was_away_is_rightly_missed_and_all_ends(ulong seed)
+    public void An_agent_that_restarts_during_a_broker_outage_does_not_stall_the_swarm(ulong seed)
     {
         Simulator simulator = new(seed, new SimOptions { Scale = SimScale.Schedule });
 
@@ -61,7 +61,7 @@ public sealed class SimulationTests
 
     [Theory]
     [MemberData(nameof(OtherPolicies))]
-    public void No_other_policy_breaks_a_rule_under_faults(PolicyKind policy)
+    public void No_other_policy_violates_an_invariant_under_faults(PolicyKind policy)
     {
         SimOptions options = new() { Scale = SimScale.Schedule };
         Simulator ours = new((ulong)policy, options);
@@ -118,10 +118,10 @@ public sealed class SimulationTests
     [InlineData(AgreementMode.AllToAll)]
     [InlineData(AgreementMode.Collector)]
     [InlineData(AgreementMode.SingleVote)]
-    public void What_an_agent_that_cannot_write_runs_is_taken_back_and_run_elsewhere(AgreementMode mode)
+    public void Runs_of_an_agent_that_cannot_append_are_revoked_and_run_elsewhere(AgreementMode mode)
     {
         int revoked = 0;
-        FaultPlan plan = new([new PoolFaults.MuteFirstRunner(0, 0)], 0);
+        FaultPlan plan = new([new BrokerFaults.MuteFirstRunner(0, 0)], 0);
         for (ulong seed = 1; seed <= 16; seed++)
         {
             Simulator simulator = new(seed, s_healthy with { Plan = plan, Mode = mode });
@@ -140,10 +140,10 @@ public sealed class SimulationTests
     /// Regression: an activity that had failed on all other agents waited for the mute one, which gets no assignments.
     /// </summary>
     [Fact]
-    public void What_failed_elsewhere_is_not_left_to_an_agent_that_cannot_write()
+    public void A_failed_activity_does_not_wait_for_an_agent_that_cannot_append()
     {
         FaultPlan plan = new(
-            [new PoolFaults.MuteFirstRunner(0, 0), new RunFaults.FailingRuns(0, 30_000_000, 300)], 30_000_000);
+            [new BrokerFaults.MuteFirstRunner(0, 0), new RunFaults.FailingRuns(0, 30_000_000, 300)], 30_000_000);
         for (ulong seed = 1; seed <= 12; seed++)
         {
             Simulator simulator = new(seed, s_healthy with { Plan = plan });
@@ -155,10 +155,10 @@ public sealed class SimulationTests
     }
 
     [Fact]
-    public void Nothing_is_taken_back_because_the_broker_was_away()
+    public void A_broker_outage_causes_no_revocation()
     {
         FaultPlan plan = new(
-            [new PoolFaults.Outage(500_000, 11_000_000), new PoolFaults.Outage(18_000_000, 12_000_000)], 30_000_000);
+            [new BrokerFaults.Outage(500_000, 11_000_000), new BrokerFaults.Outage(18_000_000, 12_000_000)], 30_000_000);
         for (ulong seed = 1; seed <= 20; seed++)
         {
             Simulator simulator = new(seed, s_healthy with { Plan = plan });
@@ -169,7 +169,7 @@ public sealed class SimulationTests
     }
 
     [Fact]
-    public void A_run_that_hangs_for_ever_is_taken_back_when_its_limit_is_long_over()
+    public void A_hung_run_is_revoked_after_its_limit()
     {
         int revoked = 0;
         FaultPlan plan = new([new RunFaults.StuckRuns(0, 20_000_000, 200)], 20_000_000);
@@ -184,7 +184,7 @@ public sealed class SimulationTests
     }
 
     [Fact]
-    public void At_rest_nobody_writes_and_nobody_gives_up_on_anybody()
+    public void An_idle_swarm_has_no_appends_or_ballot_timeouts()
     {
         for (ulong seed = 1; seed <= 8; seed++)
         {

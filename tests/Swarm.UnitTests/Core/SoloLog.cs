@@ -9,7 +9,7 @@ internal sealed class SoloLog
 {
     private const int MaxSteps = 10_000;
 
-    private readonly LoneAgent _agent = new(seed: 1);
+    private readonly CoreDriver _agent = new(seed: 1);
     private readonly Queue<AgentInput> _inputs = new();
     private readonly CampaignGraph _graph;
     private readonly ActivityOutcome[] _outcomes;
@@ -74,7 +74,7 @@ internal sealed class SoloLog
                 break;
             case Effect.Sign sign:
                 _inputs.Enqueue(new AgentInput.Signed(
-                    sign.Draft, StandInSignatures.Sign(AgentId.Parse(LoneAgent.Solo), sign.Statement)));
+                    sign.Draft, FakeSignatures.Sign(AgentId.Parse(CoreDriver.Solo), sign.Statement)));
                 break;
             case Effect.Run run:
                 ActivityOutcome outcome = _outcomes[Math.Min(run.Order.Attempt.Number, _outcomes.Length) - 1];
@@ -89,7 +89,7 @@ internal sealed class SoloLog
     {
         ulong sequence = (ulong)Entries.Count + 1;
         Entries.Add(
-            new AgentInput.LogEntryRead(sequence, AgentId.Parse(LoneAgent.Solo), (long)sequence * 1_000, entry));
+            new AgentInput.LogEntryRead(sequence, AgentId.Parse(CoreDriver.Solo), (long)sequence * 1_000, entry));
         _inputs.Enqueue(Entries[^1]);
         if (entry is LogEntry.Founded)
         {

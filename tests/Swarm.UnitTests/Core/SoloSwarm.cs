@@ -36,7 +36,7 @@ internal sealed class SoloSwarm
                 Allow = allow ?? AllowPolicy.AllUsers,
                 EndsMicros = lastsMicros == 0 ? 0 : Epoch + lastsMicros,
             },
-            PublicKey = StandInSignatures.KeyOf(_id),
+            PublicKey = FakeSignatures.KeyOf(_id),
             Endpoint = "solo:1",
             MayFound = true,
         };
@@ -94,32 +94,32 @@ internal sealed class SoloSwarm
     /// <summary>Assigns the only agent an activity that it did not bid for.</summary>
     internal void Assign(ActivityId activity)
     {
-        ReplicatedState fold = new(Settings);
-        Log.ForEach(entry => fold.Apply(entry, new ApplyResult()));
-        Slot slot = fold.NextSlot(0);
+        ReplicatedState state = new(Settings);
+        Log.ForEach(entry => state.Apply(entry, new ApplyResult()));
+        Slot slot = state.NextSlot(0);
         Batch batch = new([new BatchItem(activity, Attempt.First, Core.Self)]);
         Digest digest = batch.DigestIn(Core.Queries.Swarm, slot);
-        SignedVote vote = FoldedLog.Sign(
+        SignedVote vote = LogBuilder.Sign(
             new(slot, 0, VotePhase.Commit, digest, Core.Self, default), Core.Queries.Swarm);
         Append(new LogEntry.Assigned(slot, batch, new Certificate(slot, 0, digest, [vote])));
     }
 
     /// <summary>Adds another agent and installs a view that contains only that one.</summary>
-    internal void LeaveOut()
+    internal void RemoveFromView()
     {
         AgentId other = AgentId.Parse("other");
-        PublicKey key = StandInSignatures.KeyOf(other);
+        PublicKey key = FakeSignatures.KeyOf(other);
         ulong joined = Append(new LogEntry.Joining(Digest.Of([2]), key, "other:1", Settings.Capabilities), other);
-        ReplicatedState fold = new(Settings);
-        Log.ForEach(entry => fold.Apply(entry, new ApplyResult()));
+        ReplicatedState state = new(Settings);
+        Log.ForEach(entry => state.Apply(entry, new ApplyResult()));
         MemberView view = MemberView.Of(
-            fold.View.Epoch + 1,
+            state.View.Epoch + 1,
             [new Member(new MemberKey(other, new Incarnation(joined)), key, "other:1", Settings.Capabilities)],
             []);
-        ViewVote vote = new(view.Epoch, view.DigestIn(fold.Views.Swarm), Core.Self, default);
+        ViewVote vote = new(view.Epoch, view.DigestIn(state.Views.Swarm), Core.Self, default);
         Append(new LogEntry.ViewInstalled(
             view,
-            [vote with { Signature = StandInSignatures.Sign(_id, Statement.Of(vote, fold.Views.Swarm)) }],
+            [vote with { Signature = FakeSignatures.Sign(_id, Statement.Of(vote, state.Views.Swarm)) }],
             0));
         Pass(TickMicros);
     }
@@ -137,7 +137,7 @@ internal sealed class SoloSwarm
         run.Activity, run.Attempt, new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", RunFigures.None))));
 
     /// <summary>Releases a run.</summary>
-    internal void HandBack(RunOrder run) => _inputs.Enqueue(new AgentInput.RunEnded(new RunResult(
+    internal void Release(RunOrder run) => _inputs.Enqueue(new AgentInput.RunEnded(new RunResult(
         run.Activity, run.Attempt, new ActivityOutcome.Released(ErrorCode.PeerUnreachable, "nobody answers"))));
 
     /// <summary>Reports a run's progress.</summary>
@@ -182,7 +182,7 @@ internal sealed class SoloSwarm
                     _inputs.Enqueue(new AgentInput.AppendCompleted(append.Number, outcome));
                     break;
                 case Effect.Sign sign:
-                    _inputs.Enqueue(new AgentInput.Signed(sign.Draft, StandInSignatures.Sign(_id, sign.Statement)));
+                    _inputs.Enqueue(new AgentInput.Signed(sign.Draft, FakeSignatures.Sign(_id, sign.Statement)));
                     break;
                 case Effect.Run run:
                     Runs.Add(run.Order);

@@ -83,7 +83,7 @@ public sealed class ArgumentExpansionTests
 
     [Theory]
     [MemberData(nameof(Cases))]
-    public void References_become_paths_where_a_word_begins(string argument, string expected)
+    public void References_expand_at_the_start_of_a_word(string argument, string expected)
     {
         string path = expected.Replace("=W", "=" + s_workspace.WorkingDir, StringComparison.Ordinal)
             .Replace("=A", "=" + s_workspace.AgentDir, StringComparison.Ordinal);
@@ -94,7 +94,7 @@ public sealed class ArgumentExpansionTests
     }
 
     [Fact]
-    public void Nothing_else_is_touched()
+    public void Expansion_matches_a_reference_implementation()
     {
         Arbitrary<string> arguments = Gen.Elements(s_pieces).ListOf().Select(string.Concat).ToArbitrary();
         Check.QuickThrowOnFailure(Prop.ForAll(arguments, argument =>

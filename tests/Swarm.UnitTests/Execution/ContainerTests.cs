@@ -27,7 +27,7 @@ public sealed class ContainerTests : IDisposable
     }
 
     [Fact]
-    public async Task Variables_go_in_by_a_file_of_the_owner_and_not_among_podmans_words()
+    public async Task Variables_are_passed_in_an_owner_only_file_and_not_as_arguments()
     {
         Podman container = Make(new Dictionary<string, string>());
 
@@ -52,7 +52,7 @@ public sealed class ContainerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_variable_of_several_lines_is_refused_by_name()
+    public async Task A_multiline_variable_is_refused_by_name()
     {
         Podman container = Make(new Dictionary<string, string> { ["KEY"] = "one\ntwo" });
 

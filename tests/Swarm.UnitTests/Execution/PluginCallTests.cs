@@ -11,9 +11,9 @@ public sealed class PluginCallTests
     private readonly FakeTimeProvider _time = new();
 
     [Fact]
-    public async Task A_plugin_that_does_not_heed_its_time_limit_is_left_to_itself()
+    public async Task A_plugin_that_ignores_its_time_limit_is_abandoned()
     {
-        DeafPlugin plugin = new();
+        HangingPlugin plugin = new();
         Task<PluginOutcome?> run = RunAsync(plugin, TimeSpan.FromSeconds(10), CancellationToken.None);
         _time.Advance(TimeSpan.FromSeconds(20));
         Assert.True(plugin.WasCanceled);
@@ -24,10 +24,10 @@ public sealed class PluginCallTests
     }
 
     [Fact]
-    public async Task A_plugin_that_does_not_heed_its_cancellation_is_left_to_itself()
+    public async Task A_plugin_that_ignores_cancellation_is_abandoned()
     {
         using CancellationTokenSource cancel = new();
-        Task<PluginOutcome?> run = RunAsync(new DeafPlugin(), null, cancel.Token);
+        Task<PluginOutcome?> run = RunAsync(new HangingPlugin(), null, cancel.Token);
         await cancel.CancelAsync();
         _time.Advance(TimeSpan.FromMinutes(6));
 
@@ -56,7 +56,7 @@ public sealed class PluginCallTests
     }
 
     /// <summary>A plugin that hangs and ignores cancellation.</summary>
-    private sealed class DeafPlugin : IActivityPlugin
+    private sealed class HangingPlugin : IActivityPlugin
     {
         internal bool WasCanceled { get; private set; }
 

@@ -27,7 +27,7 @@ public sealed class PluginCatalogTests
     }
 
     [Fact]
-    public async Task A_plugin_that_cannot_even_report_is_not_usable_and_says_why()
+    public async Task A_plugin_whose_report_throws_is_unusable_with_the_reason()
     {
         IReadOnlyDictionary<string, PluginReport> reports =
             await new PluginCatalog([new BrokenPlugin()]).ReportAsync(CancellationToken.None);

@@ -10,17 +10,17 @@ namespace Swarm.UnitTests.Execution;
 public sealed class RunProgressTests
 {
     private readonly FakeTimeProvider _time = new();
-    private readonly Channel<(ActivityState State, string Note)> _told = Channel.CreateBounded<(ActivityState, string)>(
+    private readonly Channel<(ActivityState State, string Note)> _reports = Channel.CreateBounded<(ActivityState, string)>(
         100);
 
     [Fact]
-    public async Task The_first_word_is_told_at_once_and_of_many_the_last()
+    public async Task The_first_report_is_sent_at_once_and_later_ones_are_coalesced()
     {
         RunProgress progress = Make(isWaiting: true);
         progress.Report(new ActivityProgress("Priority") { IsWaiting = true });
 
         // The clock is stopped, so the throttle interval covers all the following reports.
-        Assert.Equal((ActivityState.StagingIn, "Priority"), await _told.Reader.ReadAsync());
+        Assert.Equal((ActivityState.StagingIn, "Priority"), await _reports.Reader.ReadAsync());
         for (int i = 0; i <= 10; i++)
         {
             progress.Report(new ActivityProgress($"{i} of 10", i / 10.0));
@@ -29,11 +29,11 @@ public sealed class RunProgressTests
         (ActivityState State, string Note) next = await Next();
         Assert.Equal((ActivityState.Running, "100 %: 10 of 10"), next);
         await progress.EndAsync();
-        Assert.False(_told.Reader.TryRead(out _));
+        Assert.False(_reports.Reader.TryRead(out _));
     }
 
     [Fact]
-    public async Task A_limit_begins_when_the_waiting_ends()
+    public async Task The_time_limit_starts_when_queueing_ends()
     {
         RunProgress progress = Make(isWaiting: true);
         int begun = 0;
@@ -51,18 +51,18 @@ public sealed class RunProgressTests
     }
 
     private RunProgress Make(bool isWaiting) => new(
-        (state, note) => _told.Writer.WriteAsync((state, note)), isWaiting, _time, CancellationToken.None);
+        (state, note) => _reports.Writer.WriteAsync((state, note)), isWaiting, _time, CancellationToken.None);
 
     // Advances the clock until a throttled report is sent.
     private async Task<(ActivityState State, string Note)> Next()
     {
-        (ActivityState, string) told;
-        while (!_told.Reader.TryRead(out told))
+        (ActivityState, string) report;
+        while (!_reports.Reader.TryRead(out report))
         {
             _time.Advance(TimeSpan.FromSeconds(1));
             await Task.Yield();
         }
 
-        return told;
+        return report;
     }
 }

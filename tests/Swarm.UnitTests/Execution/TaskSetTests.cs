@@ -7,7 +7,7 @@ namespace Swarm.UnitTests.Execution;
 public sealed class TaskSetTests
 {
     [Fact]
-    public async Task The_first_failure_is_told_and_no_later_one_keeps_the_owner_from_waiting()
+    public async Task The_first_failure_is_reported_and_later_ones_do_not_break_the_wait()
     {
         TaskSet tasks = new();
         TaskCompletionSource late = new();

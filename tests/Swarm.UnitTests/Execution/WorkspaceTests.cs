@@ -24,7 +24,7 @@ public sealed class WorkspaceTests
         Gen.Elements(s_pieces).NonEmptyListOf().Select(pieces => string.Join('/', pieces));
 
     [Fact]
-    public void No_reference_to_an_output_lands_outside_the_attempt_or_the_root()
+    public void No_output_reference_escapes_the_attempt_or_the_root()
     {
         Gen<string> references = from root in Gen.Elements(s_roots) from path in Paths select root + path;
         Check.QuickThrowOnFailure(Prop.ForAll(references.ToArbitrary(), text =>
@@ -49,7 +49,7 @@ public sealed class WorkspaceTests
     [InlineData("@outputdir/x", "view/there/x", "campaigns/c/there/x")]
     [InlineData("x/y", "view/there/x/y", "campaigns/c/there/x/y")]
     [InlineData("C://user/repository", "out/repository", "user/repository")]
-    public void Each_reference_has_its_place(string reference, string work, string published)
+    public void Each_reference_maps_to_its_work_and_published_path(string reference, string work, string published)
     {
         Workspace workspace = TryMake(reference, DataRef.Parse("@agentdir/there"))!;
 
@@ -60,7 +60,7 @@ public sealed class WorkspaceTests
     [Theory]
     [InlineData("C://.swarm/content/x")]
     [InlineData("C://a/../.swarm")]
-    public void The_agents_own_folder_is_no_place_to_publish(string reference)
+    public void Publishing_into_the_internal_folder_of_the_agent_is_refused(string reference)
     {
         SwarmException refused = Assert.Throws<SwarmException>(TryMake(reference)!.Create);
 

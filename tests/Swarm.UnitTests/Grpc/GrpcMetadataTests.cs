@@ -22,7 +22,7 @@ public sealed class GrpcMetadataTests
         }));
 
     [Fact]
-    public void The_last_of_a_name_is_given_and_all_are_kept_in_order()
+    public void The_last_value_wins_and_all_are_kept_in_order()
     {
         GrpcMetadata metadata = new() { { "A", "1" }, { "b", "2" }, { "a", "3" } };
         Assert.Equal("3", metadata.GetText("a"));
@@ -40,15 +40,15 @@ public sealed class GrpcMetadataTests
     [InlineData("a", "line\nbreak")]
     [InlineData("a", "ä")]
     [InlineData("a-bin", "text")]
-    public void What_cannot_travel_is_refused(string name, string value) =>
+    public void Invalid_names_and_values_are_refused(string name, string value) =>
         Assert.Throws<ArgumentException>(() => new GrpcMetadata { { name, value } });
 
     [Fact]
-    public void Bytes_need_a_name_for_bytes() =>
+    public void Binary_values_need_a_bin_suffix() =>
         Assert.Throws<ArgumentException>(() => new GrpcMetadata { { "a", [1] } });
 
     [Fact]
-    public void Spoilt_base64_is_no_bytes()
+    public void Invalid_base64_reads_as_null()
     {
         GrpcMetadata metadata = [];
         metadata.AddReceived("a-bin", "?!");

@@ -12,7 +12,7 @@ public sealed class LabOptionsTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void An_agent_is_at_the_site_it_is_called_after()
+    public void The_agent_name_determines_its_site()
     {
         LabSites sites = LabSites.Read(Sites);
         Assert.Equal(["oslo-1", "salt-lake-1", "oslo-2"], sites.NamesFor(3));
@@ -23,7 +23,7 @@ public sealed class LabOptionsTests : IDisposable
     }
 
     [Fact]
-    public void The_last_rule_that_fits_says_what_is_lost()
+    public void The_last_matching_loss_rule_applies()
     {
         LabLosses losses = LabLosses.Read(Write("losses", "# all\n* * 5\noslo * 80   # a site\n\n* lima-2 0\n"));
         Assert.Equal(0.05, losses.Of(("rome-1", "rome"), ("lima-1", "lima")));
@@ -33,14 +33,14 @@ public sealed class LabOptionsTests : IDisposable
     }
 
     [Fact]
-    public void Off_is_how_it_begins() => Assert.Empty(new LabOptions().GetProblems("anybody"));
+    public void The_default_options_are_valid() => Assert.Empty(new LabOptions().GetProblems("anybody"));
 
     [Theory]
     [InlineData("mars-1", 0, null, "no site for an agent called 'mars-1'", "oslo-1")]
     [InlineData("oslo-1", 1.5, null, "lab.jitter", "0 to 1")]
     [InlineData("oslo-1", 0, "* 5", "line 1", "FROM TO PERCENT")]
     [InlineData("oslo-1", 0, "* * 101", "line 1", "FROM TO PERCENT")]
-    public void What_cannot_be_played_is_refused_with_a_remedy(
+    public void Invalid_options_are_refused_with_a_remedy(
         string agent, double jitter, string? losses, params string[] words)
     {
         LabOptions options = new()

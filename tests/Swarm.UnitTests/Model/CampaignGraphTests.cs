@@ -7,7 +7,7 @@ namespace Swarm.UnitTests.Model;
 public sealed class CampaignGraphTests
 {
     [Fact]
-    public void Everything_that_is_wrong_is_said_at_once()
+    public void All_problems_are_reported_at_once()
     {
         CampaignInvalidException wrong = Assert.Throws<CampaignInvalidException>(() => Create(
             Noop("a") with { After = ["b"], Resources = new Resources(-1) },
@@ -47,7 +47,7 @@ public sealed class CampaignGraphTests
     }
 
     [Fact]
-    public void An_output_at_an_agent_says_where_it_runs()
+    public void An_output_on_an_agent_sets_the_placement()
     {
         CampaignGraph graph = Create(Noop("publish") with { Outputs = [DataRef.Parse("C://user/repository")] });
         Assert.Equal(new Placement(Agent: "C"), graph.Activities[0].Placement);
@@ -60,19 +60,19 @@ public sealed class CampaignGraphTests
     [InlineData("./a")]
     [InlineData("/a")]
     [InlineData("a\nb")]
-    public void A_file_brought_along_has_a_plain_path(string path)
+    public void A_bundled_file_needs_a_plain_path(string path)
     {
-        CampaignProblem problem = Assert.Single(ProblemsOf([Carried(path)], Noop("a")).Problems);
+        CampaignProblem problem = Assert.Single(ProblemsOf([Bundled(path)], Noop("a")).Problems);
 
         Assert.Contains("does not have a plain relative path", problem.What, StringComparison.Ordinal);
         Assert.DoesNotContain('\n', problem.ToString());
     }
 
     [Fact]
-    public void A_file_is_brought_along_once()
+    public void A_file_cannot_be_bundled_twice()
     {
         CampaignProblem problem = Assert.Single(
-            ProblemsOf([Carried("x"), Carried("b"), Carried("x")], Noop("a")).Problems);
+            ProblemsOf([Bundled("x"), Bundled("b"), Bundled("x")], Noop("a")).Problems);
 
         Assert.Contains("'x' is bundled twice", problem.What, StringComparison.Ordinal);
     }
@@ -85,9 +85,9 @@ public sealed class CampaignGraphTests
     [InlineData("data!", true)]
     [InlineData("data0", false)]
     [InlineData("zz", false)]
-    public void A_folder_is_there_when_a_file_in_it_is(string read, bool isThere)
+    public void A_bundled_folder_exists_if_it_contains_a_file(string read, bool isThere)
     {
-        CarriedFile[] files = [Carried("data!"), Carried("data-1"), Carried("data/a"), Carried("data/b")];
+        CarriedFile[] files = [Bundled("data!"), Bundled("data-1"), Bundled("data/a"), Bundled("data/b")];
         ActivitySpec reader = Noop("a") with { Inputs = [ActivityInput.Of(DataRef.Parse(read))] };
 
         Assert.Equal(
@@ -96,7 +96,7 @@ public sealed class CampaignGraphTests
     }
 
     [Fact]
-    public void A_place_at_no_agent_is_refused()
+    public void A_reference_without_an_agent_is_refused()
     {
         DataRef.At nowhere = new(Placement.Anywhere, "x", false);
         ActivitySpec wrong = Noop("a") with { Inputs = [ActivityInput.Of(nowhere)], Outputs = [nowhere] };
@@ -106,7 +106,7 @@ public sealed class CampaignGraphTests
     }
 
     [Fact]
-    public void Nobody_tells_the_digest_of_an_output()
+    public void An_output_cannot_have_a_digest()
     {
         ActivitySpec wrong = Noop("a") with { Outputs = [DataRef.Parse($"x#sha256={Digest.Of([1])}")] };
 
@@ -114,7 +114,7 @@ public sealed class CampaignGraphTests
     }
 
     [Fact]
-    public void Beyond_a_hundred_problems_are_only_counted()
+    public void Problems_beyond_a_hundred_are_only_counted()
     {
         CampaignInvalidException wrong =
             ProblemsOf([], [.. Enumerable.Range(0, 5000).Select(i => Noop($"a{i}") with { Retries = -1 })]);
@@ -124,7 +124,7 @@ public sealed class CampaignGraphTests
         Assert.EndsWith("and 4950 more", wrong.Message, StringComparison.Ordinal);
     }
 
-    private static CarriedFile Carried(string path) => new(path, 1, Digest.Of([1]), false);
+    private static CarriedFile Bundled(string path) => new(path, 1, Digest.Of([1]), false);
 
     private static CampaignInvalidException ProblemsOf(CarriedFile[] files, params ActivitySpec[] specs) =>
         Assert.Throws<CampaignInvalidException>(

@@ -8,7 +8,7 @@ namespace Swarm.UnitTests.Model;
 /// <summary>References round-trip through text and never escape their root.</summary>
 public sealed class DataRefTests
 {
-    private const string Told = "#sha256=0a1b2c3d4e5f60718293a4b5c6d7e8f90a1b2c3d4e5f60718293a4b5c6d7e8f9";
+    private const string DigestSuffix = "#sha256=0a1b2c3d4e5f60718293a4b5c6d7e8f90a1b2c3d4e5f60718293a4b5c6d7e8f9";
 
     [Theory]
     [InlineData("@agentdir/images", typeof(DataRef.Folder))]
@@ -20,25 +20,25 @@ public sealed class DataRefTests
     [InlineData("file:///data/x", typeof(DataRef.Uri))]
     [InlineData("data/a.txt", typeof(DataRef.Relative))]
     [InlineData("activity://train%20ml%20models/best.onnx", typeof(DataRef.Output))]
-    public void What_is_read_is_written_the_same(string text, Type kind)
+    public void A_reference_round_trips(string text, Type kind)
     {
         DataRef reference = DataRef.Parse(text);
         Assert.IsType(kind, reference);
         Assert.Equal(text, reference.ToString());
         Assert.Equal(reference, DataRef.Parse(reference.ToString()));
 
-        DataRef told = DataRef.Parse(text + Told);
-        Assert.Equal(text + Told, told.ToString());
-        Assert.Equal(reference, told with { Digest = null });
-        Assert.Equal(reference.BaseName, told.BaseName);
+        DataRef pinned = DataRef.Parse(text + DigestSuffix);
+        Assert.Equal(text + DigestSuffix, pinned.ToString());
+        Assert.Equal(reference, pinned with { Digest = null });
+        Assert.Equal(reference.BaseName, pinned.BaseName);
     }
 
     [Theory]
     [InlineData("file:///data/x#sha256=")]
     [InlineData("B://x#sha256=0a1b")]
-    [InlineData(Told)]
-    [InlineData("x" + Told + "0")]
-    public void What_ends_in_no_digest_or_names_nothing_before_it_is_refused(string text) =>
+    [InlineData(DigestSuffix)]
+    [InlineData("x" + DigestSuffix + "0")]
+    public void A_malformed_digest_or_a_digest_alone_is_refused(string text) =>
         Assert.Throws<FormatException>(() => DataRef.Parse(text));
 
     [Theory]
@@ -55,11 +55,11 @@ public sealed class DataRefTests
     [InlineData("://x")]
     [InlineData(":///x")]
     [InlineData("tag:://x")]
-    public void What_leaves_its_root_is_refused(string text) =>
+    public void A_reference_that_escapes_its_root_is_refused(string text) =>
         Assert.Throws<FormatException>(() => DataRef.Parse(text));
 
     [Fact]
-    public void No_text_at_all_gives_a_path_that_leaves_its_root() =>
+    public void No_text_parses_to_a_path_that_escapes_its_root() =>
         Prop.ForAll(
             Gen.Elements("..", ".", "", "a", "b c", "@agentdir", "B:", ":", "tag:", "/", "%2f", "$(x)").ArrayOf()
                 .Select(parts => string.Join('/', parts)).ToArbitrary(),

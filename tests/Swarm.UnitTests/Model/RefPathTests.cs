@@ -13,7 +13,7 @@ public sealed class RefPathTests
     [InlineData("deep/loss.csv", "run1/deep/loss.csv")]
     [InlineData("ss.csv", "")]
     [InlineData("", "summary.txt run1/summary.txt run1/deep/loss.csv")]
-    public void A_file_that_lies_there_is_meant_and_else_one_below_other_folders(string path, string meant)
+    public void An_exact_path_wins_over_a_suffix_match(string path, string meant)
     {
         string[] files = ["summary.txt", "run1/summary.txt", "run1/deep/loss.csv"];
 

@@ -13,7 +13,7 @@ public sealed class JetStreamWireTests
     [InlineData("$JS.ACK.S.C.2.30.4.1700000000123456789.5")]
     [InlineData("$JS.ACK.dom.hash.S.C.2.30.4.1700000000123456789.5")]
     [InlineData("$JS.ACK._.hash.S.C.2.30.4.1700000000123456789.5.token")]
-    public void A_deliverys_reply_subject_says_where_it_stands(string reply)
+    public void The_reply_subject_yields_the_delivery_metadata(string reply)
     {
         Assert.True(NatsJSMsgMetadata.TryParse(reply, out NatsJSMsgMetadata m));
         Assert.Equal(("S", "C", new NatsJSSequencePair(30, 4), 2UL, 5UL),
@@ -27,7 +27,7 @@ public sealed class JetStreamWireTests
             "$JS.ACK.a.b." + text.Get, out _)).QuickCheckThrowOnFailure();
 
     [Fact]
-    public void An_echo_may_say_more_but_not_less_or_otherwise()
+    public void The_config_echo_may_add_fields_but_not_drop_or_change_them()
     {
         Check("""{"a":1,"b":{"c":["x"]}}""", """{"a":1,"b":{"c":["x"],"d":2},"e":3}""");
         Check("""{"a":0,"b":false,"c":"","d":[],"e":{}}""", "{}");

@@ -14,7 +14,7 @@ public sealed class LostMessagesTests
     [InlineData("null", true)]
     [InlineData("""{"name":"c","leader":"n1"}""", true)]
     [InlineData("""{"name":"c"}""", false)]
-    public void A_stream_that_ends_too_early_has_lost_messages_unless_nobody_leads_it(string cluster, bool isFinal)
+    public void A_short_stream_counts_as_data_loss_only_if_it_has_a_leader(string cluster, bool isFinal)
     {
         StreamInfo info = JsonSerializer.Deserialize(
             $$"""{"config":{"name":"S","subjects":["s"]},"state":{"last_seq":75},"cluster":{{cluster}} }""",

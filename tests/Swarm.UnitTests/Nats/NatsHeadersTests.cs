@@ -22,7 +22,7 @@ public sealed class NatsHeadersTests
     [InlineData("ü", "x")]
     [InlineData("a", "x\r")]
     [InlineData("a", "x\ny")]
-    public void What_would_break_the_lines_is_refused(string name, string value) =>
+    public void Names_and_values_that_break_the_framing_are_refused(string name, string value) =>
         Assert.Throws<NatsException>(() => new NatsHeaders { { name, value } });
 
     [Fact]

@@ -7,7 +7,7 @@ namespace Swarm.UnitTests.Nats;
 public sealed class NatsUriTests
 {
     [Fact]
-    public void Addresses_are_read_with_their_secrets_which_are_never_shown()
+    public void Credentials_in_addresses_are_parsed_and_never_printed()
     {
         NatsUri[] uris = NatsUri.ParseList(
             "host, nats://127.0.0.1:1, tls://a%40b:c%3Ad@[::1]:7 ,nats://t0ken@x", NatsAuthOpts.None);
@@ -25,6 +25,6 @@ public sealed class NatsUriTests
     [InlineData("http://a")]
     [InlineData("nats://")]
     [InlineData("nats://a:99999")]
-    public void What_is_no_address_is_refused(string urls) =>
+    public void An_invalid_address_is_refused(string urls) =>
         Assert.Throws<NatsException>(() => NatsUri.ParseList(urls, NatsAuthOpts.None));
 }

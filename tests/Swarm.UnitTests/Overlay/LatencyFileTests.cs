@@ -9,7 +9,7 @@ namespace Swarm.UnitTests.Overlay;
 public sealed class LatencyFileTests
 {
     private static readonly LatencyFileFormat s_strict = new(IsRoundTrip: false, AllowsRepair: false);
-    private static readonly LatencyFileFormat s_mending = new(IsRoundTrip: false, AllowsRepair: true);
+    private static readonly LatencyFileFormat s_repairing = new(IsRoundTrip: false, AllowsRepair: true);
 
     [Fact]
     public void A_matrix_is_read_in_microseconds_one_way()
@@ -67,38 +67,38 @@ public sealed class LatencyFileTests
     [InlineData("s,A,B\nA,0,1\nA,0,1", "two rows for 'A'")]
     public void An_ambiguous_cell_is_refused_without_advice_that_does_not_help(string text, string reason)
     {
-        string said = Assert.Throws<FormatException>(() => LatencyFile.Read(new StringReader(text), s_mending)).Message;
+        string message = Assert.Throws<FormatException>(() => LatencyFile.Read(new StringReader(text), s_repairing)).Message;
 
-        Assert.Contains(reason, said);
-        Assert.DoesNotContain("--mend", said);
+        Assert.Contains(reason, message);
+        Assert.DoesNotContain("--mend", message);
     }
 
     [Fact]
-    public void Markers_of_missing_values_are_mended_and_grouped_digits_with_a_fraction_are_read()
+    public void Missing_value_markers_are_repaired_and_grouped_digits_are_parsed()
     {
         const string Text = "s,A,B,C\nA,0,\"1,308.5\",NA\nB,\"1,308.5\",0,3\nC,#N/A,3,0\n";
 
-        Assert.Equal(1_311_500, LatencyFile.Read(new StringReader(Text), s_mending).Latencies[0, 2]);
+        Assert.Equal(1_311_500, LatencyFile.Read(new StringReader(Text), s_repairing).Latencies[0, 2]);
     }
 
     [Fact]
-    public void Everything_that_is_wrong_is_named_at_once()
+    public void All_problems_are_reported_at_once()
     {
         const string Text =
             "site,A,B,C,D\nA,0,NaN,-3,7\nB,5,0,Infinity,8\nC,3,soon,0,\nX,7,9,,0\n";
 
-        string said = Assert.Throws<FormatException>(
+        string message = Assert.Throws<FormatException>(
             () => LatencyFile.Read(new StringReader(Text), s_strict)).Message;
 
-        Assert.Contains("'A' to 'B' is missing", said);
-        Assert.Contains("'A' to 'C' is -3, which is not a valid latency", said);
-        Assert.Contains("'B' to 'C' is Infinity, which is not a valid latency", said);
-        Assert.Contains("'C' to 'B' is 'soon', which is not a number", said);
-        Assert.Contains("row 4 is named 'X' and its column 'D'", said);
-        Assert.Contains("'B' to 'D' is 8 and 9 the other way", said);
-        Assert.Contains("'C' to 'D' is missing in both directions", said);
-        Assert.Contains("9 problems", said);
-        Assert.Contains("--mend", said);
+        Assert.Contains("'A' to 'B' is missing", message);
+        Assert.Contains("'A' to 'C' is -3, which is not a valid latency", message);
+        Assert.Contains("'B' to 'C' is Infinity, which is not a valid latency", message);
+        Assert.Contains("'C' to 'B' is 'soon', which is not a number", message);
+        Assert.Contains("row 4 is named 'X' and its column 'D'", message);
+        Assert.Contains("'B' to 'D' is 8 and 9 the other way", message);
+        Assert.Contains("'C' to 'D' is missing in both directions", message);
+        Assert.Contains("9 problems", message);
+        Assert.Contains("--mend", message);
     }
 
     [Theory]
@@ -109,15 +109,15 @@ public sealed class LatencyFileTests
     [InlineData("site,A,B\nA,0,1\nB,1,0\nC,1,0", "there are 3 rows and 2 columns")]
     [InlineData("site,A,B\nA,0,1,4\nB,1,0", "row 'A' has 3 cells instead of 2")]
     [InlineData("site,A,B\nA,0,1e300\nB,1e300,0", "'A' to 'B' is more than 536870 ms")]
-    public void What_is_no_matrix_is_refused(string text, string reason) => Assert.Contains(
-        reason, Assert.Throws<FormatException>(() => LatencyFile.Read(new StringReader(text), s_mending)).Message);
+    public void A_malformed_matrix_is_refused(string text, string reason) => Assert.Contains(
+        reason, Assert.Throws<FormatException>(() => LatencyFile.Read(new StringReader(text), s_repairing)).Message);
 
     [Fact]
-    public void What_is_missing_or_differs_can_be_estimated()
+    public void Missing_and_asymmetric_values_can_be_estimated()
     {
         const string Text = "site,A,B,C\nA,0,10,\nB,30,0,4\nC,,,0\n";
 
-        LatencyTable table = LatencyFile.Read(new StringReader(Text), s_mending);
+        LatencyTable table = LatencyFile.Read(new StringReader(Text), s_repairing);
 
         Assert.Equal(20_000, table.Latencies[0, 1]);
         Assert.Equal(4_000, table.Latencies[1, 2]);
@@ -126,7 +126,7 @@ public sealed class LatencyFileTests
     }
 
     [Fact]
-    public void Whatever_the_text_it_is_a_matrix_or_wrong()
+    public void Any_text_parses_or_gives_a_format_error()
     {
         Gen<string> texts = Gen.Elements("site,A,B\n", "A,", "B,", "0", "1", "-1", "NaN", "\n", ",", "x", "1e999")
             .ListOf().Select(string.Concat);
@@ -134,7 +134,7 @@ public sealed class LatencyFileTests
         {
             try
             {
-                return LatencyFile.Read(new StringReader(text), s_mending).Latencies[0, 1] >= 50;
+                return LatencyFile.Read(new StringReader(text), s_repairing).Latencies[0, 1] >= 50;
             }
             catch (FormatException wrong)
             {
@@ -147,7 +147,7 @@ public sealed class LatencyFileTests
     [InlineData(2, "A B C")]
     [InlineData(3, "C")]
     [InlineData(7, "C-1")]
-    public void A_matrix_is_drawn_smaller_or_larger(int nodes, string last)
+    public void A_matrix_can_be_resampled_to_another_size(int nodes, string last)
     {
         LatencyTable table = LatencyFile.Read(
             new StringReader("site,A,B,C\nA,0,10,20\nB,10,0,30\nC,20,30,0\n"), s_strict);

@@ -22,29 +22,29 @@ public sealed class OverlayBenchTests : IDisposable
     public async Task The_command_compares_all_builders()
     {
         await File.WriteAllTextAsync(_file, Four);
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         int code = await swarm.RunAsync("overlay", "bench", _file, "--n", "40", "--k", "3", "--output", "json");
 
         Assert.Equal((0, ""), (code, swarm.Error));
-        JsonElement said = JsonDocument.Parse(swarm.Output).RootElement;
-        JsonElement[] rows = [.. said.GetProperty("builders").EnumerateArray()];
+        JsonElement report = JsonDocument.Parse(swarm.Output).RootElement;
+        JsonElement[] rows = [.. report.GetProperty("builders").EnumerateArray()];
         Assert.Equal(OverlayBench.Builders, rows.Select(row => row.GetProperty("builder").GetString()));
         Assert.All(rows, row => Assert.InRange(Permille(row), 1000, 10_000));
         Assert.Equal(rows.Min(Permille), Permille(rows[^1]));
-        Assert.Equal(2, said.GetProperty("churn").GetArrayLength());
+        Assert.Equal(2, report.GetProperty("churn").GetArrayLength());
 
         static int Permille(JsonElement row) => row.GetProperty("ratioPermille").GetInt32();
     }
 
     [Fact]
-    public async Task A_picture_has_every_link_once_and_every_node()
+    public async Task The_svg_has_each_link_once_and_every_node()
     {
         await File.WriteAllTextAsync(_file, Four.Replace("A", "A&\"", StringComparison.Ordinal));
         string picture = _file + ".svg";
         try
         {
-            Assert.Equal(0, await new SwarmLine().RunAsync(
+            Assert.Equal(0, await new CliRunner().RunAsync(
                 "overlay", "bench", _file, "--n", "12", "--k", "2", "--builders", "random", "--svg", picture));
 
             XElement[] drawn = [.. XDocument.Load(picture).Root!.Elements()];
@@ -68,10 +68,10 @@ public sealed class OverlayBenchTests : IDisposable
     [InlineData("--k 99", "99 rings is out of range")]
     [InlineData("--n 1", "1 nodes is out of range")]
     [InlineData("--steps -5", "-5 steps is out of range")]
-    public async Task Wrong_wishes_are_refused_with_what_is_possible(string flags, string reason)
+    public async Task Invalid_options_are_refused_with_the_reason(string flags, string reason)
     {
         await File.WriteAllTextAsync(_file, Four);
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         Assert.Equal(2, await swarm.RunAsync(["overlay", "bench", _file, .. flags.Split(' ')]));
         Assert.Contains(reason, swarm.Error);
@@ -82,14 +82,14 @@ public sealed class OverlayBenchTests : IDisposable
     public async Task A_wrong_matrix_is_refused_with_all_its_problems()
     {
         await File.WriteAllTextAsync(_file, Four.Replace("0,30", "0,NaN", StringComparison.Ordinal));
-        SwarmLine swarm = new();
+        CliRunner swarm = new();
 
         Assert.Equal(2, await swarm.RunAsync("overlay", "bench", _file));
         Assert.Contains("'B' to 'C' is missing", swarm.Error);
     }
 
     [Fact]
-    public void Everybody_who_is_left_is_connected_when_a_fifth_fails()
+    public void Survivors_stay_connected_when_a_fifth_of_the_nodes_fails()
     {
         Rng rng = new(1);
         LatencyMatrix latencies = new(100, (_, _) => 1 + (int)rng.Below(100));

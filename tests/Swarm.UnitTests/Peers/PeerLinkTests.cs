@@ -11,13 +11,13 @@ public sealed class PeerLinkTests
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public void Who_comes_back_is_met_soon_after_a_short_absence() => Check.QuickThrowOnFailure(Prop.ForAll(
+    public void The_backoff_is_at_most_an_eighth_of_the_outage() => Check.QuickThrowOnFailure(Prop.ForAll(
         Gen.Choose(0, 100_000_000).Select(seconds => TimeSpan.FromMilliseconds(seconds)).ToArbitrary(),
-        away =>
+        outage =>
         {
-            TimeSpan pause = PeerLink.Backoff(away, s_longest);
+            TimeSpan pause = PeerLink.Backoff(outage, s_longest);
             Assert.InRange(pause, TimeSpan.FromMilliseconds(50), s_longest);
-            Assert.True(pause <= away / 8 || pause == TimeSpan.FromMilliseconds(50), $"{pause} after {away}");
+            Assert.True(pause <= outage / 8 || pause == TimeSpan.FromMilliseconds(50), $"{pause} after {outage}");
         }));
 
     // Each link lasts until the other process's equal backoff ends.
@@ -40,10 +40,10 @@ public sealed class PeerLinkTests
         TimeSpan.FromMilliseconds(50), PeerLink.BackoffAfter(TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(2)));
 
     [Fact]
-    public void In_a_day_a_peer_that_is_away_is_tried_once_a_minute_and_not_much_more()
+    public void An_unreachable_peer_is_retried_about_once_a_minute_over_a_day()
     {
         int attempts = 0;
-        for (TimeSpan away = TimeSpan.Zero; away < TimeSpan.FromDays(1); away += PeerLink.Backoff(away, s_longest))
+        for (TimeSpan outage = TimeSpan.Zero; outage < TimeSpan.FromDays(1); outage += PeerLink.Backoff(outage, s_longest))
         {
             attempts++;
         }

@@ -17,7 +17,7 @@ public sealed class BuiltInPluginTests
     [InlineData("bytes", "100", true)]
     [InlineData("bytes", "-1", false)]
     [InlineData("byte", "1", false)]
-    public void The_noop_plugin_knows_its_options(string key, string value, bool valid)
+    public void The_noop_plugin_validates_its_options(string key, string value, bool valid)
     {
         ActivitySpec spec = Spec("noop") with { Options = new Dictionary<string, string> { [key] = value } };
 
@@ -67,7 +67,7 @@ public sealed class BuiltInPluginTests
     [InlineData("/bin/bash", 1, 0)]
     [InlineData("/bin/bash", 2, 1)]
     [InlineData("bash", 1, 1)]
-    public void The_shell_plugin_says_what_is_wrong(string? shell, int arguments, int objections)
+    public void The_shell_plugin_validates_its_arguments(string? shell, int arguments, int objections)
     {
         ActivitySpec spec = Spec("shell") with
         {

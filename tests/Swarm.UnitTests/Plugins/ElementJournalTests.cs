@@ -16,7 +16,7 @@ public sealed class ElementJournalTests : IDisposable
     [InlineData("1\t1\t0\t2")]
     [InlineData("1\t1")]
     [InlineData("")]
-    public void What_is_noted_behind_half_a_line_is_read_again(string half)
+    public void Entries_after_a_partial_line_are_read_back(string half)
     {
         string file = Path.Combine(_folder.FullName, ElementJournal.FileName);
         File.WriteAllText(file, $"element\ttries\texit_code\tmicros\tmessage\n0\t1\t0\t25\t\n{half}");
@@ -35,7 +35,7 @@ public sealed class ElementJournalTests : IDisposable
     }
 
     [Fact]
-    public void What_is_noted_is_there_at_once_for_whoever_comes_when_the_agent_was_killed()
+    public void Entries_are_flushed_at_once()
     {
         using ElementJournal journal = new(_folder.FullName, 2);
         journal.Add(new ElementResult(1, 1, 0, 25, ""));
@@ -44,7 +44,7 @@ public sealed class ElementJournalTests : IDisposable
     }
 
     [Fact]
-    public void An_array_whose_ends_find_no_room_on_the_disk_ends_well_all_the_same()
+    public void An_array_succeeds_even_if_its_journal_hits_a_full_disk()
     {
         PluginOutcome end;
         FillingFile file = new();
@@ -61,7 +61,7 @@ public sealed class ElementJournalTests : IDisposable
     }
 
     [Fact]
-    public void Nothing_is_written_where_a_link_in_its_place_leads()
+    public void A_symlink_in_place_of_the_journal_is_not_followed()
     {
         string file = Path.Combine(_folder.FullName, ElementJournal.FileName);
         string outside = Path.Combine(_folder.FullName, "outside");

@@ -12,13 +12,13 @@ namespace Swarm.UnitTests.Protocol;
 public sealed class CampaignCodecTests
 {
     [Fact]
-    public void Every_campaign_comes_back_as_it_was() => Check.QuickThrowOnFailure(Prop.ForAll(
-        Campaigns.Graphs.ToArbitrary(),
+    public void Every_campaign_round_trips() => Check.QuickThrowOnFailure(Prop.ForAll(
+        CampaignGenerators.Graphs.ToArbitrary(),
         graph => Assert.Equal(Shape.Of(graph), Shape.Of(CampaignCodec.Decode(CampaignCodec.Encode(graph))))));
 
     [Fact]
     public void A_campaign_has_one_encoding_only() => Check.QuickThrowOnFailure(Prop.ForAll(
-        Campaigns.Graphs.ToArbitrary(),
+        CampaignGenerators.Graphs.ToArbitrary(),
         graph =>
         {
             byte[] bytes = CampaignCodec.Encode(graph).ToArray();
@@ -28,7 +28,7 @@ public sealed class CampaignCodecTests
         }));
 
     [Fact]
-    public void The_order_in_which_options_were_named_does_not_change_the_bytes()
+    public void Option_order_does_not_change_the_bytes()
     {
         byte[] one = CampaignCodec.Encode(WithOptions(("a", "1"), ("b", "2"), ("B", "3"))).ToArray();
         byte[] other = CampaignCodec.Encode(WithOptions(("B", "3"), ("b", "2"), ("a", "1"))).ToArray();
@@ -37,15 +37,15 @@ public sealed class CampaignCodecTests
     }
 
     [Fact]
-    public void The_bytes_of_a_known_campaign_are_those_of_every_version() => Assert.Equal(
+    public void The_encoding_of_a_known_campaign_is_stable() => Assert.Equal(
         "0a02633112056b6e6f776e1a1d0a05666972737412046e6f6f7022060a016112013122060a0162120132",
         Convert.ToHexStringLower(CampaignCodec.Encode(WithOptions(("b", "2"), ("a", "1"))).Span));
 
     [Fact]
-    public void Damaged_bytes_are_refused_in_the_documented_way_only() => Check.One(
+    public void Corrupt_bytes_throw_only_documented_exceptions() => Check.One(
         Config.QuickThrowOnFailure.WithMaxTest(2000),
         Prop.ForAll(
-            Damage.To(Campaigns.Graphs.Select(graph => CampaignCodec.Encode(graph).ToArray())).ToArbitrary(),
+            Damage.To(CampaignGenerators.Graphs.Select(graph => CampaignCodec.Encode(graph).ToArray())).ToArbitrary(),
             bytes =>
             {
                 Exception? refusal = Record.Exception(() => CampaignCodec.Decode(bytes));
@@ -54,10 +54,10 @@ public sealed class CampaignCodecTests
             }));
 
     [Fact]
-    public void Impossible_campaigns_are_refused_in_the_documented_way_only() => Check.One(
+    public void Out_of_range_fields_throw_only_documented_exceptions() => Check.One(
         Config.QuickThrowOnFailure.WithMaxTest(5000),
         Prop.ForAll(
-            Spoiled.From(Campaigns.Graphs.Select(AsMessage)).ToArbitrary(),
+            MutatedMessages.From(CampaignGenerators.Graphs.Select(AsMessage)).ToArbitrary(),
             campaign =>
             {
                 Exception? refusal = Record.Exception(() => CampaignCodec.Decode(campaign.ToByteArray()));
@@ -66,7 +66,7 @@ public sealed class CampaignCodecTests
             }));
 
     [Fact]
-    public void A_slice_of_a_larger_buffer_is_read_as_it_stands()
+    public void A_slice_of_a_larger_buffer_is_decoded()
     {
         byte[] bytes = CampaignCodec.Encode(WithOptions()).ToArray();
         byte[] larger = [9, 9, .. bytes, 9];
@@ -103,7 +103,7 @@ public sealed class CampaignCodecTests
     [InlineData("1affffffff0708")]
     [InlineData("22ffffffff070affffffff07")]
     [InlineData("07")]
-    public void Bytes_that_are_no_message_are_refused_with_a_remedy(string hex)
+    public void Malformed_bytes_are_refused_with_a_remedy(string hex)
     {
         byte[] bytes = Convert.FromHexString(hex);
 

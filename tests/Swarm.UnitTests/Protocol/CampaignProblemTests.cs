@@ -9,7 +9,7 @@ namespace Swarm.UnitTests.Protocol;
 public sealed class CampaignProblemTests
 {
     [Fact]
-    public void What_cannot_be_read_and_what_makes_no_sense_are_reported_together()
+    public void Parse_and_validation_problems_are_reported_together()
     {
         Raw.Campaign campaign = Of(
             new Raw.Activity { Name = "a", Plugin = "noop", Inputs = { InputOf("@nowhere/x") } },
@@ -35,7 +35,7 @@ public sealed class CampaignProblemTests
     }
 
     [Fact]
-    public void An_unreadable_output_is_reported_once_and_not_to_its_readers()
+    public void An_invalid_output_is_not_reported_again_for_its_consumers()
     {
         Raw.Campaign campaign = Of(
             new Raw.Activity { Name = "a", Plugin = "noop", Outputs = { "..", "../.." } },
@@ -45,7 +45,7 @@ public sealed class CampaignProblemTests
     }
 
     [Fact]
-    public void A_file_brought_along_twice_is_a_problem()
+    public void A_file_bundled_twice_is_a_problem()
     {
         Raw.Campaign campaign = Of(new Raw.Activity { Name = "a", Plugin = "noop" });
         campaign.Files.Add(new Raw.CarriedFile { Path = "x", Digest = DigestOf(1) });
@@ -55,7 +55,7 @@ public sealed class CampaignProblemTests
     }
 
     [Fact]
-    public void A_file_brought_along_has_a_possible_length()
+    public void An_impossible_file_size_is_a_problem()
     {
         Raw.Campaign campaign = Of(new Raw.Activity { Name = "a", Plugin = "noop" });
         campaign.Files.Add(new Raw.CarriedFile { Path = "x", Digest = DigestOf(1), SizeBytes = 1UL << 63 });
@@ -69,7 +69,7 @@ public sealed class CampaignProblemTests
     [InlineData("./a")]
     [InlineData("/a")]
     [InlineData("a\nb")]
-    public void A_file_brought_along_has_a_plain_path(string path)
+    public void A_bundled_file_needs_a_plain_path(string path)
     {
         Raw.Campaign campaign = Of(new Raw.Activity { Name = "a", Plugin = "noop" });
         campaign.Files.Add(new Raw.CarriedFile { Path = path, Digest = DigestOf(1) });
@@ -78,7 +78,7 @@ public sealed class CampaignProblemTests
     }
 
     [Fact]
-    public void Reading_ends_when_too_much_is_wrong()
+    public void Decoding_stops_after_a_thousand_problems()
     {
         Raw.Activity bad = new() { Name = "a", Plugin = "noop", Placement = "two words" };
 

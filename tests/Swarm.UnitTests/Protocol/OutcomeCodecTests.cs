@@ -12,8 +12,8 @@ namespace Swarm.UnitTests.Protocol;
 public sealed class OutcomeCodecTests
 {
     [Fact]
-    public void Every_outcome_comes_back_as_it_was() => Check.QuickThrowOnFailure(Prop.ForAll(
-        Outcomes.All.ToArbitrary(),
+    public void Every_outcome_round_trips() => Check.QuickThrowOnFailure(Prop.ForAll(
+        OutcomeGenerators.All.ToArbitrary(),
         outcome =>
         {
             byte[] bytes = OutcomeCodec.Encode(outcome).ToByteArray();
@@ -42,7 +42,7 @@ public sealed class OutcomeCodecTests
         RefusesManifest(manifest => manifest.Files[0].Path = path);
 
     [Fact]
-    public void What_is_missing_or_impossible_is_refused()
+    public void Missing_and_out_of_range_fields_are_refused()
     {
         Raw.ActivityOutcome unknownCode = new() { Failed = new() { Code = 1000 } };
         Raw.Digest shortDigest = new() { Sha256 = ByteString.CopyFrom(new byte[31]) };
@@ -62,7 +62,7 @@ public sealed class OutcomeCodecTests
         Enum.GetValues<Raw.ActivityState>().Select(state => $"{(int)state} {state}"));
 
     [Fact]
-    public void An_error_code_travels_as_a_number()
+    public void An_error_code_is_sent_as_a_number()
     {
         Assert.Equal("102", WireProtocol.TextOf(ErrorCode.CampaignConflict));
         Assert.Equal(ErrorCode.CampaignConflict, WireProtocol.CodeOf("102"));
@@ -71,13 +71,13 @@ public sealed class OutcomeCodecTests
         Assert.Equal(ErrorCode.None, WireProtocol.CodeOf(null));
     }
 
-    private static void RefusesManifest(Action<Raw.OutputManifest> spoil)
+    private static void RefusesManifest(Action<Raw.OutputManifest> corrupt)
     {
         OutputFile[] files = [new("a", 3, Digest.Of([1]), false), new("b/c", 4, Digest.Of([2]), true)];
         Raw.OutputManifest wire = OutcomeCodec.Encode(OutputManifest.Of(files));
         Assert.Equal(2, OutcomeCodec.Decode(wire).Count);
 
-        spoil(wire);
+        corrupt(wire);
 
         Assert.Throws<FormatException>(() => OutcomeCodec.Decode(wire));
     }

@@ -11,9 +11,9 @@ public sealed class WireParserTests
     private const long MaxAllocatedBytes = 1 << 20;
 
     // A submessage that claims almost 2 GiB and contains an unknown field that claims slightly less.
-    private static readonly byte[] s_lie = Convert.FromHexString("fdffffff077ab0ffffff07");
+    private static readonly byte[] s_falseLength = Convert.FromHexString("fdffffff077ab0ffffff07");
 
-    public static TheoryData<string> Carried =>
+    public static TheoryData<string> RpcMessages =>
     [
         .. ControlReflection.Descriptor.Services.Concat(PeerReflection.Descriptor.Services)
             .SelectMany(service => service.Methods)
@@ -24,13 +24,13 @@ public sealed class WireParserTests
     ];
 
     [Theory]
-    [MemberData(nameof(Carried))]
-    public void A_length_that_lies_is_refused_and_costs_nothing(string name)
+    [MemberData(nameof(RpcMessages))]
+    public void A_false_length_is_refused_without_allocating(string name)
     {
         MessageDescriptor message = Find(name);
         foreach (FieldDescriptor part in Parts(message))
         {
-            byte[] bytes = [.. Tag(part), .. s_lie];
+            byte[] bytes = [.. Tag(part), .. s_falseLength];
             long before = GC.GetAllocatedBytesForCurrentThread();
 
             FormatException refusal =
@@ -42,7 +42,7 @@ public sealed class WireParserTests
     }
 
     [Theory]
-    [MemberData(nameof(Carried))]
+    [MemberData(nameof(RpcMessages))]
     public void An_empty_message_and_one_with_unknown_fields_pass(string name)
     {
         WireParser.RequireShape(Find(name), []);

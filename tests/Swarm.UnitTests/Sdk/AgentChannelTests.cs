@@ -19,7 +19,7 @@ namespace Swarm.UnitTests.Sdk;
 /// <summary>Tests the channel of the SDK and peers against misbehaving servers.</summary>
 public sealed class AgentChannelTests
 {
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
 
     [Fact]
     public async Task Every_method_checks_the_shape_of_a_response_before_parsing_it()
@@ -111,11 +111,11 @@ public sealed class AgentChannelTests
         Task inFlight = client.LocateAsync(new()).ResponseAsync;
 
         await cancel.CancelAsync();
-        await Assert.ThrowsAsync<OperationCanceledException>(() => unary.WaitAsync(s_limit));
-        await Assert.ThrowsAsync<OperationCanceledException>(() => stream.WaitAsync(s_limit));
+        await Assert.ThrowsAsync<OperationCanceledException>(() => unary.WaitAsync(s_timeout));
+        await Assert.ThrowsAsync<OperationCanceledException>(() => stream.WaitAsync(s_timeout));
 
         channel.Dispose();
-        await Assert.ThrowsAsync<OperationCanceledException>(() => inFlight.WaitAsync(s_limit));
+        await Assert.ThrowsAsync<OperationCanceledException>(() => inFlight.WaitAsync(s_timeout));
         await Assert.ThrowsAsync<OperationCanceledException>(async () => await client.LocateAsync(new()));
     }
 
@@ -143,11 +143,11 @@ public sealed class AgentChannelTests
         Task unary = FailsAsync(StatusCode.Unavailable, channel);
 
         // An empty SETTINGS frame, and then nothing.
-        using Socket accepted = await silent.AcceptSocketAsync().WaitAsync(s_limit);
+        using Socket accepted = await silent.AcceptSocketAsync().WaitAsync(s_timeout);
         await accepted.SendAsync(new byte[] { 0, 0, 0, 4, 0, 0, 0, 0, 0 });
 
         await unary;
-        RpcException failure = await Assert.ThrowsAsync<RpcException>(() => stream.WaitAsync(s_limit));
+        RpcException failure = await Assert.ThrowsAsync<RpcException>(() => stream.WaitAsync(s_timeout));
         Assert.Equal(StatusCode.Unavailable, failure.StatusCode);
     }
 
@@ -171,7 +171,7 @@ public sealed class AgentChannelTests
     {
         RpcException failure = await Assert.ThrowsAsync<RpcException>(async () =>
             await new V1.Control.ControlClient(channel.Invoker)
-                .LocateAsync(request ?? new(), deadline: AgentChannel.DeadlineIn(timeout ?? s_limit)));
+                .LocateAsync(request ?? new(), deadline: AgentChannel.DeadlineIn(timeout ?? s_timeout)));
         Assert.True(failure.StatusCode == code, failure.ToString());
         return failure;
     }
@@ -179,7 +179,7 @@ public sealed class AgentChannelTests
     // Calls the generated method with an empty request and waits for the first response.
     private static Task CallAsync(ClientBase client, MethodDescriptor method)
     {
-        CallOptions options = new(deadline: AgentChannel.DeadlineIn(s_limit));
+        CallOptions options = new(deadline: AgentChannel.DeadlineIn(s_timeout));
         object[] arguments = method.IsClientStreaming
             ? [options] : [Activator.CreateInstance(method.InputType.ClrType)!, options];
         string name = method.IsClientStreaming || method.IsServerStreaming ? method.Name : $"{method.Name}Async";

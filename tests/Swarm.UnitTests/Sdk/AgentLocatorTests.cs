@@ -29,11 +29,11 @@ public sealed class AgentLocatorTests : IDisposable
     }
 
     [Fact]
-    public void The_first_living_agent_by_name_is_taken_and_the_others_are_named()
+    public void The_first_live_agent_by_name_is_chosen_and_the_others_are_listed()
     {
         Listen("run/swarm/hpc.sock");
         Listen("state/swarm/edge/agent.sock");
-        Leave("run/swarm/dead.sock");
+        CreateStaleSocket("run/swarm/dead.sock");
         List<string> notes = [];
 
         AgentAddress found = Assert.Single(Locator.Locate(null, notes.Add));
@@ -44,13 +44,13 @@ public sealed class AgentLocatorTests : IDisposable
     }
 
     [Fact]
-    public void Nobody_is_an_error_that_names_the_command()
+    public void No_agent_gives_an_error_that_names_the_start_command()
     {
-        SwarmException nobody = Assert.Throws<SwarmException>(() => Locator.Locate(null));
+        SwarmException error = Assert.Throws<SwarmException>(() => Locator.Locate(null));
 
-        Assert.Equal(ErrorCode.PeerUnreachable, nobody.Code);
-        Assert.Contains("swarm agent start", nobody.Message);
-        Assert.Equal(3, ExitCode.Of(nobody));
+        Assert.Equal(ErrorCode.PeerUnreachable, error.Code);
+        Assert.Contains("swarm agent start", error.Message);
+        Assert.Equal(3, ExitCode.Of(error));
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class AgentLocatorTests : IDisposable
     [InlineData("Two Words")]
     [InlineData("host:99999")]
     [InlineData("a:b:c")]
-    public void What_is_no_address_is_refused(string text)
+    public void An_invalid_address_is_refused(string text)
     {
         SwarmException refused = Assert.Throws<SwarmException>(() => Locator.Locate(text));
 
@@ -79,7 +79,7 @@ public sealed class AgentLocatorTests : IDisposable
     }
 
     [Fact]
-    public void A_socket_path_that_no_kernel_takes_is_refused_with_a_sentence()
+    public void A_socket_path_that_is_too_long_is_refused_with_the_limit()
     {
         SwarmException refused = Assert.Throws<SwarmException>(
             () => AgentAddress.OfSocket("x", "/" + new string('x', 110)));
@@ -96,7 +96,7 @@ public sealed class AgentLocatorTests : IDisposable
         _sockets.Add(socket);
     }
 
-    private void Leave(string path)
+    private void CreateStaleSocket(string path)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(Full(path))!);
         File.WriteAllText(Full(path), "");

@@ -52,7 +52,7 @@ public sealed class CampaignTests : IDisposable
     }
 
     [Fact]
-    public async Task An_output_in_a_line_is_an_input_and_a_dependency()
+    public async Task An_interpolated_output_is_an_input_and_a_dependency()
     {
         Campaign campaign = new("c", file: File);
         Activity images = campaign.Run("take pictures", "true").Writes("images");
@@ -81,7 +81,7 @@ public sealed class CampaignTests : IDisposable
     }
 
     [Fact]
-    public async Task A_shell_gets_its_line_whole()
+    public async Task A_shell_gets_its_command_line_unsplit()
     {
         Campaign campaign = new("c", file: File);
         campaign.Shell("pipe", "a | b > c", shell: "/bin/bash");
@@ -106,7 +106,7 @@ public sealed class CampaignTests : IDisposable
     }
 
     [Fact]
-    public async Task Files_beside_the_campaign_travel_with_it_and_folders_with_all_they_hold()
+    public async Task Local_files_and_folders_are_bundled()
     {
         Write("run.sh", "#!/bin/sh\n", executable: true);
         Write("data/a.txt", "a");
@@ -152,7 +152,7 @@ public sealed class CampaignTests : IDisposable
     }
 
     [Fact]
-    public async Task Outputs_that_would_be_one_file_where_they_are_gathered_are_named_before_anything_runs()
+    public async Task Colliding_input_names_are_reported_before_dispatch()
     {
         Campaign campaign = new("c", file: File);
         Activity[] sweep = [.. Enumerable.Range(1, 3).Select(
@@ -169,7 +169,7 @@ public sealed class CampaignTests : IDisposable
     }
 
     [Fact]
-    public async Task Outputs_with_folders_of_their_own_and_folders_of_one_name_are_gathered()
+    public async Task Colliding_outputs_can_be_gathered_in_separate_folders()
     {
         Campaign campaign = new("c", file: File);
         Activity a = campaign.Run("a", "true").Writes("e.txt", "models");
@@ -212,7 +212,7 @@ public sealed class CampaignTests : IDisposable
     [Theory]
     [InlineData("a\nb")]
     [InlineData("a\tb")]
-    public async Task A_value_that_would_be_two_elements_or_two_values_is_refused(string value)
+    public async Task A_map_value_with_a_newline_or_tab_is_refused(string value)
     {
         Campaign campaign = new("grid", file: File);
         campaign.Map("map", "./train {name}").ForEach("name", ["x", value]);
@@ -224,7 +224,7 @@ public sealed class CampaignTests : IDisposable
     }
 
     [Fact]
-    public async Task Scripts_and_programs_in_folders_are_called_where_they_will_lie()
+    public async Task Scripts_and_programs_are_invoked_by_their_staged_path()
     {
         Write("scripts/s.py", "pass");
         Write("bin/scores/scores.dll", "x");

@@ -69,7 +69,7 @@ public sealed class DownloadTests : IAsyncLifetime
     private void Keep(string path, int order = 0)
     {
         byte[] content = Encoding.UTF8.GetBytes(path);
-        _agent.Kept[Digest.Of(content)] = content;
+        _agent.Blobs[Digest.Of(content)] = content;
         _agent.Located.Files.Add(
             ModelCodec.Encode(new OutputFile(path, content.Length, Digest.Of(content), false) { WriteOrder = order }));
     }

@@ -53,7 +53,7 @@ public sealed class FakeControl : IAsyncDisposable
     public ConcurrentQueue<string> Calls { get; } = new();
 
     /// <summary>The uploaded blobs, by digest.</summary>
-    public ConcurrentDictionary<Digest, byte[]> Kept { get; } = new();
+    public ConcurrentDictionary<Digest, byte[]> Blobs { get; } = new();
 
     /// <summary>The submitted campaigns.</summary>
     public ConcurrentQueue<SubmitRequest> Submitted { get; } = new();
@@ -174,7 +174,7 @@ public sealed class FakeControl : IAsyncDisposable
         }
 
         Digest digest = Digest.Of(bytes.ToArray());
-        Kept[digest] = bytes.ToArray();
+        Blobs[digest] = bytes.ToArray();
         return new PutReply { Digest = ModelCodec.Encode(digest), SizeBytes = (ulong)bytes.Length };
     }
 
@@ -210,10 +210,10 @@ public sealed class FakeControl : IAsyncDisposable
             throw Refused();
         }
 
-        int told = 0;
+        int sent = 0;
         foreach (CampaignChange change in Changes.Where(change => change.Number > request.After))
         {
-            if (BreakAfter > 0 && told++ == BreakAfter)
+            if (BreakAfter > 0 && sent++ == BreakAfter)
             {
                 throw Lost();
             }
@@ -225,13 +225,13 @@ public sealed class FakeControl : IAsyncDisposable
     private async IAsyncEnumerable<FetchChunk> FetchAsync(FetchRequest request)
     {
         await Task.CompletedTask;
-        Assert(Digest.TryParse(request.Reference, out Digest digest) && Kept.ContainsKey(digest));
-        byte[] bytes = Kept[digest];
+        Assert(Digest.TryParse(request.Reference, out Digest digest) && Blobs.ContainsKey(digest));
+        byte[] bytes = Blobs[digest];
         const int Piece = 1000;
-        int told = 0;
+        int sent = 0;
         for (int at = (int)request.Offset; at < bytes.Length; at += Piece)
         {
-            if (BreakAfter > 0 && told++ == BreakAfter)
+            if (BreakAfter > 0 && sent++ == BreakAfter)
             {
                 throw Lost();
             }

@@ -58,7 +58,7 @@ public sealed class FeatureTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_needs_no_feature_costs_no_extra_call_and_has_the_same_bytes()
+    public async Task A_campaign_without_features_needs_no_extra_call_and_has_the_same_bytes()
     {
         using SwarmClient client = Connect(_agent);
         using SwarmClient featureless = new([Address(_agent)], TimeProvider.System, []);

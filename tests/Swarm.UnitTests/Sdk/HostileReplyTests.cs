@@ -36,7 +36,7 @@ public sealed class HostileReplyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_reply_to_a_question_is_looked_at_first()
+    public async Task A_unary_reply_is_checked_before_parsing()
     {
         using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket("evil", Socket)]);
 
@@ -46,7 +46,7 @@ public sealed class HostileReplyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_streamed_reply_is_looked_at_first()
+    public async Task A_streamed_reply_is_checked_before_parsing()
     {
         using SwarmClient client = SwarmClient.Connect([AgentAddress.OfSocket("evil", Socket)]);
 

@@ -23,23 +23,23 @@ public sealed class LaggingAgentTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_old_end_of_a_campaign_that_was_retried_is_not_its_end()
+    public async Task The_stale_end_of_a_retried_campaign_does_not_end_the_watch()
     {
-        CampaignChange[] story =
+        CampaignChange[] history =
         [
             Change(1, ActivityState.Running), Change(2, ActivityState.Failed), Change(3, ActivityState.Running),
             Change(4, ActivityState.Completed),
         ];
-        _ahead.Changes.AddRange(story);
+        _ahead.Changes.AddRange(history);
         _ahead.BreakAfter = 3;
-        _ahead.Campaign = Standing(story[3]);
-        _behind.Changes.AddRange(story[..2]);
-        _behind.Campaign = Standing(story[1]);
+        _ahead.Campaign = ReplyAfter(history[3]);
+        _behind.Changes.AddRange(history[..2]);
+        _behind.Campaign = ReplyAfter(history[1]);
         _behind.Shown = () =>
         {
             _behind.Shown = null;
-            _behind.Changes.AddRange(story[2..]);
-            _behind.Campaign = Standing(story[3]);
+            _behind.Changes.AddRange(history[2..]);
+            _behind.Campaign = ReplyAfter(history[3]);
         };
         using SwarmClient client = SwarmClient.Connect(
             [AgentAddress.OfSocket("ahead", _ahead.Socket), AgentAddress.OfSocket("behind", _behind.Socket)]);
@@ -48,9 +48,9 @@ public sealed class LaggingAgentTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_number_that_nobody_told_is_not_waited_for()
+    public async Task A_change_number_beyond_the_end_is_not_waited_for()
     {
-        _behind.Campaign = Standing(Change(2, ActivityState.Failed));
+        _behind.Campaign = ReplyAfter(Change(2, ActivityState.Failed));
         using SwarmClient client = _behind.Connect();
 
         Assert.Empty(await NumbersAsync(client, 999_999));
@@ -59,18 +59,18 @@ public sealed class LaggingAgentTests : IAsyncLifetime
     private static async Task<List<long>> NumbersAsync(SwarmClient client, long after)
     {
         using CancellationTokenSource limit = new(TimeSpan.FromSeconds(30));
-        List<long> told = [];
+        List<long> numbers = [];
         await foreach (CampaignEvent change in client.WatchAsync("c1", after, limit.Token))
         {
-            told.Add(change.Number);
+            numbers.Add(change.Number);
         }
 
-        return told;
+        return numbers;
     }
 
     private static CampaignChange Change(long number, ActivityState state) =>
         new() { CampaignId = "c1", Number = number, Activity = -1, State = state };
 
-    private static ShowCampaignReply Standing(CampaignChange last) =>
+    private static ShowCampaignReply ReplyAfter(CampaignChange last) =>
         new() { Summary = new() { Id = "c1", Name = "c", State = last.State, LastChange = last.Number } };
 }

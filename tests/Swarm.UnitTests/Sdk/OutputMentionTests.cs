@@ -37,10 +37,10 @@ public sealed class OutputMentionTests
             Assert.Equal(["cat", $"{reference}", $"--in={reference}"], reader.Arguments);
             Assert.Equal(new ActivityInput(reference, name), Assert.Single(reader.Inputs));
         });
-        List<string> objections = [];
+        List<string> problems = [];
         Assert.Equal(
-            [$"/w/{name}", "0"], ElementTable.Read(activities[4], objections).Fill([$"/w/{name}", "{index}"], 0));
-        Assert.Empty(objections);
+            [$"/w/{name}", "0"], ElementTable.Read(activities[4], problems).Fill([$"/w/{name}", "{index}"], 0));
+        Assert.Empty(problems);
     }
 
     [Theory]

@@ -42,7 +42,7 @@ public sealed class ShellWordsTests
     [InlineData("a\nb")]
     [InlineData("a ~/b")]
     [InlineData("a #b")]
-    public void Refuses_what_only_a_shell_can_do_and_names_the_remedy(string line)
+    public void Refuses_shell_syntax_and_names_the_remedy(string line)
     {
         FormatException refused = Assert.Throws<FormatException>(() => ShellWords.Split(line));
 
@@ -54,7 +54,7 @@ public sealed class ShellWordsTests
     [InlineData("a \"b", "double quote")]
     [InlineData("a \\", "backslash")]
     [InlineData("A=1 b", ".Env(")]
-    public void Refuses_what_is_not_finished(string line, string word)
+    public void Refuses_unterminated_quotes_and_assignments(string line, string word)
     {
         FormatException refused = Assert.Throws<FormatException>(() => ShellWords.Split(line));
 
@@ -74,7 +74,7 @@ public sealed class ShellWordsTests
         }));
 
     [Fact]
-    public void Never_fails_in_another_way_than_by_a_sentence() => Check.QuickThrowOnFailure(
+    public void Throws_only_format_exceptions_with_a_message() => Check.QuickThrowOnFailure(
         Prop.ForAll<NonNull<string>>(line =>
         {
             try

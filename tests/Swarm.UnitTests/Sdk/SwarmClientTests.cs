@@ -22,7 +22,7 @@ public sealed class SwarmClientTests : IAsyncLifetime
     public async Task DisposeAsync() => await _agent.DisposeAsync();
 
     [Fact]
-    public async Task A_dispatch_puts_the_files_and_then_submits()
+    public async Task Dispatch_uploads_the_files_and_then_submits()
     {
         await File.WriteAllTextAsync(Path.Combine(_agent.Folder.FullName, "a.txt"), "hello");
         Campaign campaign = new("c", id: "c1", file: Path.Combine(_agent.Folder.FullName, "campaign.cs"));
@@ -32,13 +32,13 @@ public sealed class SwarmClientTests : IAsyncLifetime
         CampaignRun run = await campaign.DispatchAsync(client, CancellationToken.None);
 
         Assert.Equal("c1", run.Id);
-        Assert.True(_agent.Kept.ContainsKey(Digest.Of("hello"u8)));
+        Assert.True(_agent.Blobs.ContainsKey(Digest.Of("hello"u8)));
         CampaignGraph graph = CampaignCodec.Decode(Assert.Single(_agent.Submitted).Campaign.Memory);
         Assert.Equal("a.txt", Assert.Single(graph.Files).Path);
     }
 
     [Fact]
-    public async Task A_dispatch_tells_what_a_person_should_read()
+    public async Task Dispatch_returns_the_warnings()
     {
         _agent.Warnings.Add("'big.bin' lies on fake only");
         Campaign campaign = new("c", id: "c1", file: Path.Combine(_agent.Folder.FullName, "campaign.cs"));
@@ -51,7 +51,7 @@ public sealed class SwarmClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task An_upload_that_is_refused_before_its_end_says_why()
+    public async Task An_upload_refused_midway_reports_the_reason()
     {
         _agent.MaxPutBytes = 1 << 20;
         _agent.Refusal = ErrorCode.DiskFull;
@@ -65,7 +65,7 @@ public sealed class SwarmClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_large_campaign_is_put_and_named_by_its_digest()
+    public async Task A_large_campaign_is_uploaded_and_submitted_by_digest()
     {
         Campaign campaign = new("c", id: "c1", file: Path.Combine(_agent.Folder.FullName, "campaign.cs"));
         string filler = new('x', 100_000);
@@ -80,23 +80,23 @@ public sealed class SwarmClientTests : IAsyncLifetime
 
         SubmitRequest submitted = Assert.Single(_agent.Submitted);
         Assert.True(submitted.Campaign.IsEmpty);
-        Assert.True(_agent.Kept.ContainsKey(ModelCodec.Decode(submitted.CampaignDigest)));
+        Assert.True(_agent.Blobs.ContainsKey(ModelCodec.Decode(submitted.CampaignDigest)));
     }
 
     [Fact]
-    public async Task A_watch_goes_on_after_every_broken_connection_and_tells_each_change_once()
+    public async Task A_watch_resumes_after_broken_connections_without_duplicates()
     {
         Script(20);
         _agent.BreakAfter = 3;
         using SwarmClient client = _agent.Connect();
-        List<long> told = [];
+        List<long> numbers = [];
 
-        await foreach (CampaignEvent change in client.WatchAsync("c1", 0, Limit()))
+        await foreach (CampaignEvent change in client.WatchAsync("c1", 0, TimeoutToken()))
         {
-            told.Add(change.Number);
+            numbers.Add(change.Number);
         }
 
-        Assert.Equal(Enumerable.Range(1, 20).Select(n => (long)n), told);
+        Assert.Equal(Enumerable.Range(1, 20).Select(n => (long)n), numbers);
         Assert.True(_agent.Watches.Count >= 6);
     }
 
@@ -107,7 +107,7 @@ public sealed class SwarmClientTests : IAsyncLifetime
         using SwarmClient client = ConnectBehindDead();
         long last = 0;
 
-        await foreach (CampaignEvent change in client.WatchAsync("c1", 4, Limit()))
+        await foreach (CampaignEvent change in client.WatchAsync("c1", 4, TimeoutToken()))
         {
             Assert.Equal(Math.Max(4, last) + 1, change.Number);
             last = change.Number;
@@ -128,24 +128,24 @@ public sealed class SwarmClientTests : IAsyncLifetime
         using SwarmClient putting = ConnectBehindDead();
         using SwarmClient reading = ConnectBehindDead();
 
-        using CampaignRun run = await campaign.DispatchAsync(dispatching, Limit());
-        await putting.PutAsync(new MemoryStream([1, 2, 3]), Limit());
-        List<LogPiece> pieces = await reading.LogsAsync(new LogQuery("c1", "a"), Limit()).ToListAsync();
+        using CampaignRun run = await campaign.DispatchAsync(dispatching, TimeoutToken());
+        await putting.PutAsync(new MemoryStream([1, 2, 3]), TimeoutToken());
+        List<LogPiece> pieces = await reading.LogsAsync(new LogQuery("c1", "a"), TimeoutToken()).ToListAsync();
 
         Assert.Single(_agent.Submitted);
-        Assert.Equal(2, _agent.Kept.Count);
+        Assert.Equal(2, _agent.Blobs.Count);
         Assert.Single(pieces);
     }
 
     [Fact]
-    public async Task A_submission_without_an_answer_names_the_id_with_which_it_can_be_repeated()
+    public async Task An_unanswered_submission_names_the_id_to_retry_with()
     {
         Campaign campaign = new("c", id: "c1");
         campaign.Noop("a");
         _agent.LosesSubmissions = true;
         using SwarmClient client = _agent.Connect();
 
-        SwarmException lost = await Assert.ThrowsAsync<SwarmException>(() => campaign.DispatchAsync(client, Limit()));
+        SwarmException lost = await Assert.ThrowsAsync<SwarmException>(() => campaign.DispatchAsync(client, TimeoutToken()));
 
         Assert.Equal(ErrorCode.PeerUnreachable, lost.Code);
         Assert.Contains("Campaign c1 may have been accepted", lost.Message);
@@ -153,29 +153,29 @@ public sealed class SwarmClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_was_sent_to_nobody_was_not_accepted()
+    public async Task An_unsent_submission_is_not_reported_as_possibly_accepted()
     {
         Campaign campaign = new("c", id: "c1");
         campaign.Noop("a");
         using SwarmClient client = SwarmClient.Connect([Dead()]);
 
-        SwarmException lost = await Assert.ThrowsAsync<SwarmException>(() => campaign.DispatchAsync(client, Limit()));
+        SwarmException lost = await Assert.ThrowsAsync<SwarmException>(() => campaign.DispatchAsync(client, TimeoutToken()));
 
         Assert.DoesNotContain("accepted", lost.Message);
     }
 
     [Fact]
-    public async Task Data_may_take_its_time_to_be_located()
+    public async Task Locate_has_no_deadline()
     {
         using SwarmClient client = _agent.Connect();
 
-        await client.LocateAsync("hpc://big", Limit());
+        await client.LocateAsync("hpc://big", TimeoutToken());
 
         Assert.Null(_agent.LocateDeadline);
     }
 
     [Fact]
-    public async Task A_run_completes_with_how_it_ended()
+    public async Task A_run_completes_with_its_final_state()
     {
         Script(5);
         Campaign campaign = new("c", id: "c1");
@@ -207,7 +207,7 @@ public sealed class SwarmClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_campaign_that_was_retried_completes_with_its_last_end()
+    public async Task A_retried_campaign_completes_with_its_last_result()
     {
         Script(4);
         _agent.Changes[1].Activity = -1;
@@ -224,7 +224,7 @@ public sealed class SwarmClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_refusal_keeps_its_code_and_its_sentence()
+    public async Task A_refusal_keeps_its_code_and_message()
     {
         _agent.Refusal = ErrorCode.CampaignConflict;
         _agent.RefusalText = "'c1' is taken by another campaign.";
@@ -237,7 +237,7 @@ public sealed class SwarmClientTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Nobody_there_is_an_error_that_names_the_remedy()
+    public async Task An_unreachable_agent_gives_an_error_with_the_remedy()
     {
         using SwarmClient client = SwarmClient.Connect(
             [AgentAddress.OfSocket("gone", Path.Combine(_agent.Folder.FullName, "gone.sock"))]);
@@ -252,12 +252,12 @@ public sealed class SwarmClientTests : IAsyncLifetime
     public async Task An_output_is_saved_whole_over_broken_connections()
     {
         byte[] content = [.. Enumerable.Range(0, 10_500).Select(n => (byte)(n * 7))];
-        Keep("m17.jpg", content, executable: true);
+        AddFile("m17.jpg", content, executable: true);
         _agent.BreakAfter = 2;
         using SwarmClient client = _agent.Connect();
         string target = Path.Combine(_agent.Folder.FullName, "out", "m17.jpg");
 
-        IReadOnlyList<string> written = await client.Find("c1/shrink").SaveAsAsync(target, Limit());
+        IReadOnlyList<string> written = await client.Find("c1/shrink").SaveAsAsync(target, TimeoutToken());
 
         Assert.Equal([target], written);
         Assert.Equal(content, await File.ReadAllBytesAsync(target));
@@ -268,36 +268,36 @@ public sealed class SwarmClientTests : IAsyncLifetime
     [Fact]
     public async Task Several_files_are_saved_below_a_folder_and_none_outside_it()
     {
-        Keep("images/a.png", [1, 2, 3]);
-        Keep("images/deep/b.png", [4]);
+        AddFile("images/a.png", [1, 2, 3]);
+        AddFile("images/deep/b.png", [4]);
         using SwarmClient client = _agent.Connect();
         string target = Path.Combine(_agent.Folder.FullName, "out");
 
-        await client.Find("c1/take").SaveAsAsync(target, Limit());
+        await client.Find("c1/take").SaveAsAsync(target, TimeoutToken());
 
         Assert.Equal([4], await File.ReadAllBytesAsync(Path.Combine(target, "images/deep/b.png")));
-        Keep("../evil", [6]);
-        await Assert.ThrowsAsync<FormatException>(() => client.Find("c1/take").SaveAsAsync(target, Limit()));
+        AddFile("../evil", [6]);
+        await Assert.ThrowsAsync<FormatException>(() => client.Find("c1/take").SaveAsAsync(target, TimeoutToken()));
         Assert.False(File.Exists(Path.Combine(_agent.Folder.FullName, "evil")));
     }
 
     [Fact]
-    public async Task What_is_not_what_it_should_be_is_not_saved()
+    public async Task A_download_with_a_wrong_digest_is_not_saved()
     {
-        Keep("a.bin", [1, 2, 3]);
-        _agent.Kept[Digest.Of([1, 2, 3])] = [1, 2, 4];
+        AddFile("a.bin", [1, 2, 3]);
+        _agent.Blobs[Digest.Of([1, 2, 3])] = [1, 2, 4];
         using SwarmClient client = _agent.Connect();
         string target = Path.Combine(_agent.Folder.FullName, "a.bin");
 
         SwarmException wrong = await Assert.ThrowsAsync<SwarmException>(
-            () => client.Find("x").SaveAsAsync(target, Limit()));
+            () => client.Find("x").SaveAsAsync(target, TimeoutToken()));
 
         Assert.Equal(ErrorCode.ChecksumMismatch, wrong.Code);
         Assert.Empty(Directory.EnumerateFiles(_agent.Folder.FullName, "*a.bin*"));
     }
 
     [Fact]
-    public async Task A_plan_is_asked_without_submitting()
+    public async Task Planning_does_not_submit()
     {
         Campaign campaign = new("c");
         campaign.Noop("a");
@@ -314,7 +314,7 @@ public sealed class SwarmClientTests : IAsyncLifetime
     private SwarmClient ConnectBehindDead() =>
         SwarmClient.Connect([Dead(), AgentAddress.OfSocket("fake", _agent.Socket)]);
 
-    private static CancellationToken Limit() => new CancellationTokenSource(TimeSpan.FromSeconds(30)).Token;
+    private static CancellationToken TimeoutToken() => new CancellationTokenSource(TimeSpan.FromSeconds(30)).Token;
 
     private void Script(int changes)
     {
@@ -341,10 +341,10 @@ public sealed class SwarmClientTests : IAsyncLifetime
         File = ModelCodec.Encode(new OutputFile(path, 1, Digest.Of("x"u8), false)),
     };
 
-    private void Keep(string path, byte[] content, bool executable = false)
+    private void AddFile(string path, byte[] content, bool executable = false)
     {
         Digest digest = Digest.Of(content);
-        _agent.Kept[digest] = content;
+        _agent.Blobs[digest] = content;
         _agent.Located.Files.Add(ModelCodec.Encode(new OutputFile(path, content.Length, digest, executable)));
     }
 }

@@ -6,7 +6,7 @@ namespace Swarm.UnitTests.Support;
 public sealed class RequiresToolTests
 {
     [Fact]
-    public void A_missing_tool_is_named_and_a_present_one_does_not_matter()
+    public void Only_missing_tools_cause_a_skip()
     {
         bool isStrict = Environment.GetEnvironmentVariable("SWARM_REQUIRE_TOOLS") == "1";
 

@@ -12,7 +12,7 @@ public sealed class ControlMappingTests
         CampaignId.Parse("c1"), "one", [new ActivitySpec { Name = "first", Plugin = "noop" }], []);
 
     [Fact]
-    public void A_change_of_an_activity_carries_its_name_and_what_it_cost()
+    public void An_activity_change_carries_its_name_and_run_figures()
     {
         CampaignChange change = new(
             s_graph.Id, 4, 1_700_000_000_000_000, 0, ActivityState.Failed, Attempt.First,

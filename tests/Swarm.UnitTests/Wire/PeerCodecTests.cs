@@ -12,8 +12,8 @@ namespace Swarm.UnitTests.Wire;
 public sealed class PeerCodecTests
 {
     [Fact]
-    public void Every_message_comes_back_as_it_was() => Check.QuickThrowOnFailure(Prop.ForAll(
-        Messages.All.ToArbitrary(),
+    public void Every_message_round_trips() => Check.QuickThrowOnFailure(Prop.ForAll(
+        PeerMessageGenerators.All.ToArbitrary(),
         message =>
         {
             byte[] bytes = PeerCodec.Encode(message).ToByteArray();
@@ -22,18 +22,18 @@ public sealed class PeerCodecTests
         }));
 
     [Fact]
-    public void The_generator_leaves_no_case_out()
+    public void The_generator_covers_every_message_type()
     {
-        HashSet<Type> made = [.. Messages.All.Sample(2000).Select(message => message.GetType())];
+        HashSet<Type> made = [.. PeerMessageGenerators.All.Sample(2000).Select(message => message.GetType())];
 
         Assert.Equal(typeof(PeerMessage).GetNestedTypes().ToHashSet(), made);
     }
 
     [Fact]
-    public void Damaged_messages_are_refused_in_the_documented_way_only() => Check.One(
+    public void Corrupt_messages_throw_only_documented_exceptions() => Check.One(
         Config.QuickThrowOnFailure.WithMaxTest(2000),
         Prop.ForAll(
-            Damage.To(Messages.All.Select(message => PeerCodec.Encode(message).ToByteArray())).ToArbitrary(),
+            Damage.To(PeerMessageGenerators.All.Select(message => PeerCodec.Encode(message).ToByteArray())).ToArbitrary(),
             bytes =>
             {
                 if (TryParse(bytes) is { } envelope)
@@ -45,10 +45,10 @@ public sealed class PeerCodecTests
             }));
 
     [Fact]
-    public void Impossible_messages_are_refused_in_the_documented_way_only() => Check.One(
+    public void Out_of_range_fields_throw_only_documented_exceptions() => Check.One(
         Config.QuickThrowOnFailure.WithMaxTest(5000),
         Prop.ForAll(
-            Spoiled.From(Messages.All.Select(PeerCodec.Encode)).ToArbitrary(),
+            MutatedMessages.From(PeerMessageGenerators.All.Select(PeerCodec.Encode)).ToArbitrary(),
             envelope =>
             {
                 Exception? refusal = Record.Exception(() => PeerCodec.Decode(envelope));
@@ -61,7 +61,7 @@ public sealed class PeerCodecTests
         Assert.Throws<FormatException>(() => PeerCodec.Decode(new PeerEnvelope()));
 
     [Fact]
-    public void A_need_for_nothing_is_refused() =>
+    public void A_data_query_without_a_digest_or_path_is_refused() =>
         Assert.Throws<FormatException>(() => PeerCodec.Decode(new PeerEnvelope { Needed = new() { Number = 1 } }));
 
     [Theory]
@@ -69,7 +69,7 @@ public sealed class PeerCodecTests
     [InlineData("https://example.org/x")]
     [InlineData("b://../x")]
     [InlineData("relative")]
-    public void A_need_for_what_is_no_path_at_an_agent_is_refused(string reference) =>
+    public void A_data_query_needs_a_path_on_an_agent(string reference) =>
         Assert.Throws<FormatException>(() => PeerCodec.Decode(new PeerEnvelope { Needed = new() { At = reference } }));
 
     private static PeerEnvelope? TryParse(byte[] bytes)

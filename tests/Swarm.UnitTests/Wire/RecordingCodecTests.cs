@@ -20,27 +20,27 @@ public sealed class RecordingCodecTests
         new CoreSettings
         {
             Capabilities = new(["noop"], ["t"], ["A"], new Resources(3000, 1L << 40, 2), 1500),
-            PublicKey = StandInSignatures.KeyOf(AgentId.Parse("a")),
+            PublicKey = FakeSignatures.KeyOf(AgentId.Parse("a")),
             Endpoint = "a:1",
             MayFound = true,
         });
 
     private static Gen<RecordedStep[]> Recordings =>
-        (from micros in Nouns.Longs
-         from effects in Nouns.Ints
-         from input in Inputs.All
+        (from micros in ValueGenerators.Longs
+         from effects in ValueGenerators.Ints
+         from input in AgentInputGenerators.All
          select new RecordedStep(new Instant(micros), effects, input)).ArrayOf();
 
     [Fact]
-    public void The_generator_leaves_no_case_out()
+    public void The_generator_covers_every_input_type()
     {
-        HashSet<Type> made = [.. Inputs.All.Sample(3000).Select(input => input.GetType())];
+        HashSet<Type> made = [.. AgentInputGenerators.All.Sample(3000).Select(input => input.GetType())];
 
         Assert.Equal(typeof(AgentInput).GetNestedTypes().ToHashSet(), made);
     }
 
     [Fact]
-    public void Every_recording_comes_back_as_it_was() => Check.QuickThrowOnFailure(Prop.ForAll(
+    public void Every_recording_round_trips() => Check.QuickThrowOnFailure(Prop.ForAll(
         Recordings.ToArbitrary(),
         steps =>
         {
@@ -68,7 +68,7 @@ public sealed class RecordingCodecTests
         }));
 
     [Fact]
-    public void What_is_no_recording_is_refused_in_the_documented_way_only() => Check.One(
+    public void A_corrupt_recording_throws_only_documented_exceptions() => Check.One(
         Config.QuickThrowOnFailure.WithMaxTest(500),
         Prop.ForAll(
             Damage.To(Recordings.Select(Write)).ToArbitrary(),

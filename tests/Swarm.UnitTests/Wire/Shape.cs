@@ -13,7 +13,7 @@ internal static class Shape
         null => "null",
         string text => $"\"{text}\"",
         ReadOnlyMemory<byte> bytes => Convert.ToHexString(bytes.Span),
-        CampaignGraph graph => $"{graph.Id} {Of(graph.Name)} {Of(graph.Activities)} {Of(graph.Files)} {WaysOf(graph)}",
+        CampaignGraph graph => $"{graph.Id} {Of(graph.Name)} {Of(graph.Activities)} {Of(graph.Files)} {EdgesOf(graph)}",
         IReadOnlyDictionary<string, string> pairs => Of(pairs.Select(pair => $"{pair.Key}={pair.Value}").Order()),
         IEnumerable many => $"[{string.Join(", ", many.Cast<object?>().Select(Of))}]",
         _ => OfParts(value),
@@ -28,6 +28,6 @@ internal static class Shape
             : $"{value.GetType().Name}({string.Join(", ", texts)})";
     }
 
-    private static string WaysOf(CampaignGraph graph) => string.Join(
+    private static string EdgesOf(CampaignGraph graph) => string.Join(
         ' ', Enumerable.Range(0, graph.Activities.Count).Select(i => string.Join('+', graph.Parents(i).ToArray())));
 }

@@ -19,7 +19,7 @@ internal static class BoundaryRules
     private const string Queue =
         @"\bChannel\.Create\w+|\bnew\s+(BlockingCollection|ConcurrentQueue|ConcurrentBag|BufferBlock|Pipe)\b";
 
-    public static IReadOnlyList<TidyRule> All { get; } =
+    public static IReadOnlyList<ArchitectureRule> All { get; } =
     [
         Only("NATS.Client.Core", @"\bNATS\.Client\b", "NATS client types",
             "src/Swarm.Agent/EventLog/"),
@@ -38,14 +38,14 @@ internal static class BoundaryRules
             .Where(file => !s_catchAll.Any(place => file.Path.StartsWith(place, StringComparison.Ordinal)))
             .SelectMany(CatchAlls))
         {
-            Bad = TidyRule.Samples(
+            Bad = ArchitectureRule.Samples(
                 "src/A.cs",
                 "try { } catch { }",
                 "try { } catch (Exception e)\n{ }",
                 "try { } catch (System.Exception) { if (a) { throw; } }"),
             Good =
             [
-                .. TidyRule.Samples(
+                .. ArchitectureRule.Samples(
                     "src/A.cs",
                     "try { } catch (Exception e) when (e is B) { }",
                     "try { } catch (IOException) { }",
@@ -68,13 +68,13 @@ internal static class BoundaryRules
     ];
 
     /// <summary>A rule that a pattern appears only in the given folders or files.</summary>
-    private static TidyRule Only(string sample, string pattern, string what, params string[] places) =>
-        new($"Only {string.Join(", ", places)} may use {what}", tree => TidyRule.Matches(
+    private static ArchitectureRule Only(string sample, string pattern, string what, params string[] places) =>
+        new($"Only {string.Join(", ", places)} may use {what}", tree => ArchitectureRule.Matches(
             tree.Sources.Where(file => !places.Any(place => file.Path.StartsWith(place, StringComparison.Ordinal))),
             pattern,
             $"{what} belong to {string.Join(", ", places)}"))
         {
-            Bad = TidyRule.Samples("src/Swarm.Agent/A.cs", $"using {sample};", $"var a = {sample}.Create();"),
+            Bad = ArchitectureRule.Samples("src/Swarm.Agent/A.cs", $"using {sample};", $"var a = {sample}.Create();"),
             Good =
             [
                 SourceTree.Of((places[0] + "A.cs", $"using {sample};")),

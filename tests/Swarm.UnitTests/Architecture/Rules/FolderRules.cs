@@ -9,7 +9,7 @@ internal static class FolderRules
 {
     private static readonly string[] s_layered = ["src/Swarm.Core", "src/Swarm.Overlay", "src/Swarm.Agent"];
 
-    public static IReadOnlyList<TidyRule> All { get; } =
+    public static IReadOnlyList<ArchitectureRule> All { get; } =
     [
         new("A file's namespace is its folder", tree => Layered(tree)
             .Where(file => !file.Code.Contains($"namespace {NamespaceOf(file)};", StringComparison.Ordinal))

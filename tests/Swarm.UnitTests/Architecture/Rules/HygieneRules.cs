@@ -10,23 +10,23 @@ internal static class HygieneRules
 
     private const string Later = @"\b(TODO|FIXME|HACK|XXX)\b";
 
-    public static IReadOnlyList<TidyRule> All { get; } =
+    public static IReadOnlyList<ArchitectureRule> All { get; } =
     [
         new("No #region", tree =>
             Comments(Ours(tree), @"^[ \t]*#\s*(end)?region", "split the file instead"))
         {
-            Bad = TidyRule.Samples("src/A.cs", "#region A\n#endregion"),
-            Good = TidyRule.Samples("src/A.cs", "string s = \"\"\"\n#region\n\"\"\";"),
+            Bad = ArchitectureRule.Samples("src/A.cs", "#region A\n#endregion"),
+            Good = ArchitectureRule.Samples("src/A.cs", "string s = \"\"\"\n#region\n\"\"\";"),
         },
         new("Imports are sorted, System first", tree => Ours(tree).SelectMany(UnsortedImports))
         {
-            Bad = TidyRule.Samples("src/A.cs", "using B;\nusing A;", "using A;\nusing System.Text;"),
-            Good = TidyRule.Samples("src/A.cs", "using System.Text;\nusing A;\nusing A.B;\nusing C = A.C;"),
+            Bad = ArchitectureRule.Samples("src/A.cs", "using B;\nusing A;", "using A;\nusing System.Text;"),
+            Good = ArchitectureRule.Samples("src/A.cs", "using System.Text;\nusing A;\nusing A.B;\nusing C = A.C;"),
         },
-        new("No this.", tree => TidyRule.Matches(Ours(tree), @"\bthis\s*\.", "remove the this qualifier"))
+        new("No this.", tree => ArchitectureRule.Matches(Ours(tree), @"\bthis\s*\.", "remove the this qualifier"))
         {
-            Bad = TidyRule.Samples("src/A.cs", "this.a = b;", "s = $\"{this.A}\";"),
-            Good = TidyRule.Samples(
+            Bad = ArchitectureRule.Samples("src/A.cs", "this.a = b;", "s = $\"{this.A}\";"),
+            Good = ArchitectureRule.Samples(
                 "src/A.cs", "return this;", "F(this A a)", "// this.", "c = '\"'; s = @\"\\\"; x = \"this.\";"),
         },
         new("No unfinished work", tree => Ours(tree).SelectMany(Unfinished).Concat(
@@ -35,18 +35,18 @@ internal static class HygieneRules
         {
             Bad =
             [
-                .. TidyRule.Samples("src/A.cs", "// TODO", "/* a FIXME */", "/// HACK: b"),
-                .. TidyRule.Samples("src/A.cs", "throw new NotImplementedException();"),
-                .. TidyRule.Samples("run.sh", "# FIXME"),
+                .. ArchitectureRule.Samples("src/A.cs", "// TODO", "/* a FIXME */", "/// HACK: b"),
+                .. ArchitectureRule.Samples("src/A.cs", "throw new NotImplementedException();"),
+                .. ArchitectureRule.Samples("run.sh", "# FIXME"),
             ],
-            Good = TidyRule.Samples("src/A.cs", "// TODOs", "s = \"TODO\";"),
+            Good = ArchitectureRule.Samples("src/A.cs", "// TODOs", "s = \"TODO\";"),
         },
         new("A suppression gives its reason on its line", tree => Ours(tree).SelectMany(Suppressions)
             .Where(line => !line.HasReason).Select(line => line.Where))
         {
-            Bad = TidyRule.Samples(
+            Bad = ArchitectureRule.Samples(
                 "src/A.cs", "#pragma warning disable CA1", "[SuppressMessage(\"a\", \"b\")]", "#nullable disable"),
-            Good = TidyRule.Samples(
+            Good = ArchitectureRule.Samples(
                 "src/A.cs",
                 "#pragma warning disable CA1 // because",
                 "[SuppressMessage(\"a\", \"b\", Justification = \"because\")]",
@@ -56,13 +56,13 @@ internal static class HygieneRules
         new("No machine-specific path", tree =>
             Text(tree, @"(?<![\w.})@*~-])/(work|farm|root)/", "use a path relative to the repository"))
         {
-            Bad = TidyRule.Samples("a.md", "see /wo" + "rk/x", "\"/ro" + "ot/x\"", "cd /fa" + "rm/"),
-            Good = TidyRule.Samples("a.md", "$DIR/wo" + "rk/x", "src/root/x", "@workingdir/x"),
+            Bad = ArchitectureRule.Samples("a.md", "see /wo" + "rk/x", "\"/ro" + "ot/x\"", "cd /fa" + "rm/"),
+            Good = ArchitectureRule.Samples("a.md", "$DIR/wo" + "rk/x", "src/root/x", "@workingdir/x"),
         },
         new("No package registry by name", tree => Text(tree, Registry, "use the machine's configured registry"))
         {
-            Bad = TidyRule.Samples("nuget.config", "https://api.nuget" + ".org/v3", "=http://registry" + ".a"),
-            Good = TidyRule.Samples("a.md", "a NuGet package", "the registry"),
+            Bad = ArchitectureRule.Samples("nuget.config", "https://api.nuget" + ".org/v3", "=http://registry" + ".a"),
+            Good = ArchitectureRule.Samples("a.md", "a NuGet package", "the registry"),
         },
     ];
 

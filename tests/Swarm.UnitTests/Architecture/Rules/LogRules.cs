@@ -28,24 +28,24 @@ internal static class LogRules
         [Agent + "Rpc/"] = 3100,
     };
 
-    public static IReadOnlyList<TidyRule> All { get; } =
+    public static IReadOnlyList<ArchitectureRule> All { get; } =
     [
-        new("A folder's log messages are in its Log.cs", tree => TidyRule.Matches(
+        new("A folder's log messages are in its Log.cs", tree => ArchitectureRule.Matches(
             tree.Sources.Where(file => file.Name != "Log"),
             @"\[LoggerMessage\b",
             "declare it in Log.cs")
-            .Concat(TidyRule.Matches(
+            .Concat(ArchitectureRule.Matches(
                 tree.Sources, @"\.Log(Trace|Debug|Information|Warning|Error|Critical)\s*\(", "use [LoggerMessage]")))
         {
             Bad =
             [
-                .. TidyRule.Samples("src/A.cs", "class A { [LoggerMessage(1)] void F(); }", "log.LogError(e, \"x\");"),
-                .. TidyRule.Samples("src/Log.cs", "log.LogInformation(\"x\");", "log.LogWarning($\"{x}\");"),
+                .. ArchitectureRule.Samples("src/A.cs", "class A { [LoggerMessage(1)] void F(); }", "log.LogError(e, \"x\");"),
+                .. ArchitectureRule.Samples("src/Log.cs", "log.LogInformation(\"x\");", "log.LogWarning($\"{x}\");"),
             ],
             Good =
             [
-                .. TidyRule.Samples("src/Log.cs", "class Log { [LoggerMessage(1)] void F(); }"),
-                .. TidyRule.Samples("src/A.cs", "Math.Log(e);"),
+                .. ArchitectureRule.Samples("src/Log.cs", "class Log { [LoggerMessage(1)] void F(); }"),
+                .. ArchitectureRule.Samples("src/A.cs", "Math.Log(e);"),
             ],
         },
         new("Event ids are unique", tree => Events(tree).GroupBy(line => line.Id)
@@ -59,21 +59,21 @@ internal static class LogRules
             ],
             Good = [Two("[LoggerMessage(EventId = 1001)]", "[LoggerMessage(1002)]")],
         },
-        new("An event id is in its folder's range", tree => Events(tree).SelectMany(Strays))
+        new("An event id is in its folder's range", tree => Events(tree).SelectMany(OutOfRange))
         {
             Bad =
             [
-                .. TidyRule.Samples(
+                .. ArchitectureRule.Samples(
                     Agent + "EventLog/Log.cs",
                     "class A { [LoggerMessage(1001)] void F(); }",
                     "class A { [LoggerMessage(Level = B)] void F(); }"),
-                .. TidyRule.Samples("src/Swarm.Cli/Log.cs", "class A { [LoggerMessage(1001)] void F(); }"),
+                .. ArchitectureRule.Samples("src/Swarm.Cli/Log.cs", "class A { [LoggerMessage(1001)] void F(); }"),
             ],
             Good =
             [
-                .. TidyRule.Samples(
+                .. ArchitectureRule.Samples(
                     Agent + "EventLog/Log.cs", "class A { [LoggerMessage(Level = B, EventId = 1199)] void F(); }"),
-                .. TidyRule.Samples(Agent + "Wire/Log.cs", "class A { [LoggerMessage(1000)] void F(); }"),
+                .. ArchitectureRule.Samples(Agent + "Wire/Log.cs", "class A { [LoggerMessage(1000)] void F(); }"),
             ],
         },
     ];
@@ -88,7 +88,7 @@ internal static class LogRules
             .Select(attribute => (file, attribute.SpanStart, IdOf(attribute.ToString(), named))));
     }
 
-    private static IEnumerable<string> Strays((SourceFile File, int Offset, int? Id) line)
+    private static IEnumerable<string> OutOfRange((SourceFile File, int Offset, int? Id) line)
     {
         int? from = RangeOf(line.File.Path);
         if (line.Id is not { } id || from is null || id < from || id >= from + 100)

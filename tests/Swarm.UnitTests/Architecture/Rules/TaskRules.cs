@@ -13,44 +13,44 @@ internal static class TaskRules
         ["src/Swarm.Agent/Execution/Cgroups/MemoryCgroupV1.cs"] = "starts programs in a group; Dispose ends and joins it",
     };
 
-    public static IReadOnlyList<TidyRule> All { get; } =
+    public static IReadOnlyList<ArchitectureRule> All { get; } =
     [
-        new("No async void", tree => TidyRule.Matches(Ours(tree), @"\basync\s+void\b", "return a task"))
+        new("No async void", tree => ArchitectureRule.Matches(Ours(tree), @"\basync\s+void\b", "return a task"))
         {
-            Bad = TidyRule.Samples("src/A.cs", "class A { async void F() { } }"),
+            Bad = ArchitectureRule.Samples("src/A.cs", "class A { async void F() { } }"),
         },
-        new("No task is discarded", tree => TidyRule.Matches(
+        new("No task is discarded", tree => ArchitectureRule.Matches(
             Ours(tree),
             @"(?<![\w.])_\s*=(?![=>])(?!\s*\(*await\b)[^;=]*?\b(\w+Async\s*(<[^;()]*>)?\s*\(|Task\.Run)",
             "await it"))
         {
-            Bad = TidyRule.Samples("src/A.cs", "_ = a.FAsync(b);", "_ = FAsync<int>();", "_ = Task.Run(F);"),
-            Good = TidyRule.Samples(
+            Bad = ArchitectureRule.Samples("src/A.cs", "_ = a.FAsync(b);", "_ = FAsync<int>();", "_ = Task.Run(F);"),
+            Good = ArchitectureRule.Samples(
                 "src/A.cs", "_ = await FAsync();", "_ = a;\nawait FAsync();", "f(_ => GAsync());", "_a = FAsync();"),
         },
-        new("Every started thread or task has an owner", tree => TidyRule.Matches(
+        new("Every started thread or task has an owner", tree => ArchitectureRule.Matches(
             tree.Sources.Where(file => !s_mayStart.ContainsKey(file.Path)),
             @"(?<!\b(await|return)\s+)\b(Task\.Run|Task\.Factory|ThreadPool\.\w*Queue\w*|new\s+Thread)\s*[<(.]",
             "let the caller await it, or name the owner in TaskRules.cs"))
         {
-            Bad = TidyRule.Samples(
+            Bad = ArchitectureRule.Samples(
                 "src/A.cs", "var t = Task.Run(() => 1);", "new Thread(F).Start();", "Task.Factory.StartNew(F);"),
             Good =
             [
-                .. TidyRule.Samples("src/Swarm.Agent/Loop/AgentLoop.cs", "Task.Run(F);"),
-                .. TidyRule.Samples("src/A.cs", "Task.RunAll();", "await Task.Run(F);", "return Task.Run(F);"),
+                .. ArchitectureRule.Samples("src/Swarm.Agent/Loop/AgentLoop.cs", "Task.Run(F);"),
+                .. ArchitectureRule.Samples("src/A.cs", "Task.RunAll();", "await Task.Run(F);", "return Task.Run(F);"),
             ],
         },
-        new("Only libraries call ConfigureAwait", tree => TidyRule.Matches(
+        new("Only libraries call ConfigureAwait", tree => ArchitectureRule.Matches(
             tree.Sources.Where(file => !file.IsUnder("src/Swarm.Sdk") && !file.IsUnder("src/Swarm.Protocol/Rpc")),
             @"\.ConfigureAwait\s*\(\s*(false|true)",
             "only the SDK calls ConfigureAwait"))
         {
-            Bad = TidyRule.Samples("src/Swarm.Agent/A.cs", "await a.ConfigureAwait(false);"),
+            Bad = ArchitectureRule.Samples("src/Swarm.Agent/A.cs", "await a.ConfigureAwait(false);"),
             Good =
             [
-                .. TidyRule.Samples("src/Swarm.Sdk/A.cs", "await a.ConfigureAwait(false);"),
-                .. TidyRule.Samples("src/A.cs", "await a.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);"),
+                .. ArchitectureRule.Samples("src/Swarm.Sdk/A.cs", "await a.ConfigureAwait(false);"),
+                .. ArchitectureRule.Samples("src/A.cs", "await a.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);"),
             ],
         },
         // Benchmarks are exempt: they measure an idle agent over real time.
@@ -58,24 +58,24 @@ internal static class TaskRules
             .Where(file => !file.Path.StartsWith("tests/Swarm.Benchmarks/", StringComparison.Ordinal))
             .SelectMany(Sleeps))
         {
-            Bad = TidyRule.Samples(
+            Bad = ArchitectureRule.Samples(
                 "tests/A.cs",
                 "Thread.Sleep(1);",
                 "await Task.Delay(1);",
                 "await Task.Delay(TimeSpan.FromSeconds(f(1, 2)), ct);",
                 "await Task.Delay(span, TimeProvider.System, ct);"),
-            Good = TidyRule.Samples(
+            Good = ArchitectureRule.Samples(
                 "tests/A.cs",
                 "await Task.Delay(span, clock, ct);",
                 "await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, ct);",
                 "// Thread.Sleep(1)",
                 "s = \"Thread.Sleep(1)\";"),
         },
-        new("No test is skipped unconditionally", tree => TidyRule.Matches(
+        new("No test is skipped unconditionally", tree => ArchitectureRule.Matches(
             tree.CSharp("tests"), @"\bSkip\s*=\s*""", "delete the test or make it pass"))
         {
-            Bad = TidyRule.Samples("tests/A.cs", "[Fact(Skip = \"later\")]"),
-            Good = TidyRule.Samples("tests/A.cs", "Skip = reason;"),
+            Bad = ArchitectureRule.Samples("tests/A.cs", "[Fact(Skip = \"later\")]"),
+            Good = ArchitectureRule.Samples("tests/A.cs", "Skip = reason;"),
         },
     ];
 

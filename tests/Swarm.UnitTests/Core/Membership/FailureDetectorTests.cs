@@ -21,19 +21,19 @@ public sealed class FailureDetectorTests
     private readonly CoreSettings _settings = new()
     {
         Capabilities = s_view.Members[0].Capabilities,
-        PublicKey = StandInSignatures.KeyOf(s_view.Members[0].Agent),
+        PublicKey = FakeSignatures.KeyOf(s_view.Members[0].Agent),
         Endpoint = "a:1",
     };
 
     [Fact]
-    public void All_dead_are_found_if_one_living_observer_is_left_to_each()
+    public void Every_failed_member_with_a_live_observer_is_detected()
     {
         for (ulong seed = 1; seed <= 200; seed++)
         {
             Rng rng = new(seed);
             AgentId[] others = [.. s_view.Members.Skip(1).Select(member => member.Agent).OrderBy(_ => rng.Next())];
             HashSet<AgentId> dead = [.. others.Take(10 + (int)rng.Below(11))];
-            FailureDetector detector = After(dead, named: []);
+            FailureDetector detector = After(dead, suspected: []);
 
             Assert.All(dead.Where(agent => !s_rings.ObserversOf(agent).IsSubsetOf(dead)), agent =>
                 Assert.True(detector.IsLost(agent, At(12)), $"seed {seed}: {agent} is not missed"));
@@ -42,18 +42,18 @@ public sealed class FailureDetectorTests
     }
 
     [Fact]
-    public void Whoever_is_named_by_few_and_speaks_is_not_lost()
+    public void A_responsive_member_with_few_suspicions_is_not_lost()
     {
-        AgentId named = s_view.Members[5].Agent;
+        AgentId suspected = s_view.Members[5].Agent;
 
-        FailureDetector detector = After([], [named]);
+        FailureDetector detector = After([], [suspected]);
 
-        Assert.False(detector.IsLost(named, At(12)));
+        Assert.False(detector.IsLost(suspected, At(12)));
         Assert.False(detector.IsUnsettled(At(12)));
     }
 
     [Fact]
-    public void Whoever_three_observers_miss_is_suspected_and_not_lost()
+    public void Three_reports_make_a_member_suspected_but_not_lost()
     {
         FailureDetector detector = new(_settings);
         detector.Watch(s_view.Members.Skip(1), s_view, s_view.Members[0].Key, At(0));
@@ -71,7 +71,7 @@ public sealed class FailureDetectorTests
     // Each of four members received only every tenth heartbeat until the network recovered, and all have been silent
     // since.
     [Fact]
-    public void Whoever_took_itself_for_deaf_speaks_again_when_nobody_does()
+    public void Inbound_loss_is_cleared_when_all_members_are_silent()
     {
         MemberView four = ObserverRingsTests.ViewOf(4);
         FailureDetector detector = new(_settings);
@@ -98,7 +98,7 @@ public sealed class FailureDetectorTests
     [Theory]
     [InlineData(5, true)]
     [InlineData(1, false)]
-    public void A_newcomer_knows_that_it_is_deaf_before_it_reads_the_view_that_let_it_in(int hearsEvery, bool isDeaf)
+    public void A_joiner_detects_inbound_loss_before_it_reads_the_view_that_admits_it(int receivesEvery, bool hasInboundLoss)
     {
         MemberKey self = s_view.Members[0].Key;
         MemberView before = new(s_view.Epoch, [.. s_view.Members.Skip(1)], [], s_view.BucketBits);
@@ -107,18 +107,18 @@ public sealed class FailureDetectorTests
         for (int beat = 0; beat <= 25; beat++)
         {
             detector.OnInput(At(beat));
-            foreach (AgentId subject in s_rings.SubjectsOf(self.Agent).Where(_ => beat % hearsEvery == 0))
+            foreach (AgentId subject in s_rings.SubjectsOf(self.Agent).Where(_ => beat % receivesEvery == 0))
             {
                 detector.OnHeartbeat(s_view.Find(subject)!.Key, beat + 1, At(beat));
             }
         }
 
-        Assert.Equal(isDeaf, detector.HasInboundLoss);
+        Assert.Equal(hasInboundLoss, detector.HasInboundLoss);
     }
 
     // Simulates six seconds in which live observers report the failed members, two observers also report some live
     // ones, and those respond.
-    private FailureDetector After(HashSet<AgentId> dead, HashSet<AgentId> named)
+    private FailureDetector After(HashSet<AgentId> dead, HashSet<AgentId> suspected)
     {
         MemberKey self = s_view.Members[0].Key;
         FailureDetector detector = new(_settings);
@@ -131,9 +131,9 @@ public sealed class FailureDetectorTests
                 AgentId[] silent =
                 [
                     .. dead.Where(agent => s_rings.ObserversOf(agent).Contains(member.Agent)),
-                    .. named.Where(agent => s_rings.ObserversOf(agent).Take(2).Contains(member.Agent)),
+                    .. suspected.Where(agent => s_rings.ObserversOf(agent).Take(2).Contains(member.Agent)),
                 ];
-                if (silent.Length > 0 || named.Contains(member.Agent))
+                if (silent.Length > 0 || suspected.Contains(member.Agent))
                 {
                     detector.OnMessage(member.Key, At(beat));
                     detector.OnSuspected(member.Key, new PeerMessage.Suspected(s_view.Epoch, silent), At(beat));

@@ -1,4 +1,4 @@
-using Swarm.Simulation.Memberships;
+using Swarm.Simulation.Membership;
 using Xunit;
 
 namespace Swarm.UnitTests.Core.Membership;
@@ -16,19 +16,19 @@ public sealed class MembershipRunTests
     private const long TwiceMicros = 2 * SoonMicros;
 
     [Theory]
-    [InlineData(Harm.Death, 3, SoonMicros)]
-    [InlineData(Harm.NoVoice, 3, SoonMicros)]
-    [InlineData(Harm.NoEars, 3, TwiceMicros)]
-    [InlineData(Harm.FlipFlop, 1, SoonMicros)]
-    [InlineData(Harm.PoorVoice, 1, SlowlyMicros)]
-    [InlineData(Harm.PoorEars, 1, SlowlyMicros)]
-    public void Who_cannot_take_part_is_left_out_by_one_view_and_nobody_else_is(Harm harm, int harmed, long soonMicros)
+    [InlineData(MembershipFault.Death, 3, SoonMicros)]
+    [InlineData(MembershipFault.NoVoice, 3, SoonMicros)]
+    [InlineData(MembershipFault.NoEars, 3, TwiceMicros)]
+    [InlineData(MembershipFault.FlipFlop, 1, SoonMicros)]
+    [InlineData(MembershipFault.PoorVoice, 1, SlowlyMicros)]
+    [InlineData(MembershipFault.PoorEars, 1, SlowlyMicros)]
+    public void One_view_removes_the_faulty_members_and_no_healthy_one(MembershipFault harm, int harmed, long soonMicros)
     {
         // Random losses make the time vary by seed: 10.4 to 15.4 s in twelve seeds of PoorEars.
         MembershipFigures[] runs =
         [
-            .. Enumerable.Range(1, harm == Harm.PoorEars ? 3 : 1)
-                .Select(seed => new MembershipRun((ulong)seed, Agents) { Harm = harm, Harmed = harmed }.Run()),
+            .. Enumerable.Range(1, harm == MembershipFault.PoorEars ? 3 : 1)
+                .Select(seed => new MembershipRun((ulong)seed, Agents) { Harm = harm, FaultyCount = harmed }.Run()),
         ];
 
         Assert.InRange(runs.Average(figures => figures.OutMicros), 1, soonMicros);

@@ -15,7 +15,7 @@ public sealed class ObserverRingsTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(ObserverRings.MaxMeshSize)]
-    public void In_a_small_swarm_everybody_observes_everybody(int members)
+    public void A_small_swarm_is_a_full_mesh(int members)
     {
         MemberView view = ViewOf(members);
         ObserverRings rings = new(view);
@@ -29,7 +29,7 @@ public sealed class ObserverRingsTests
     [InlineData(17)]
     [InlineData(100)]
     [InlineData(500)]
-    public void In_a_large_one_each_has_a_few_observers_and_knows_whom_it_observes(int members)
+    public void In_a_large_swarm_each_member_has_a_few_observers_that_list_it_as_a_subject(int members)
     {
         MemberView view = ViewOf(members);
         ObserverRings rings = new(view);
@@ -46,7 +46,7 @@ public sealed class ObserverRingsTests
     }
 
     [Fact]
-    public void One_member_more_changes_the_observers_of_few()
+    public void Adding_a_member_changes_few_observers()
     {
         ObserverRings before = new(ViewOf(200));
         ObserverRings after = new(ViewOf(201));
@@ -64,7 +64,7 @@ public sealed class ObserverRingsTests
             AgentId agent = AgentId.Parse($"agent-{i}");
             return new Member(
                 new MemberKey(agent, new Incarnation(1)),
-                StandInSignatures.KeyOf(agent),
+                FakeSignatures.KeyOf(agent),
                 $"{agent}:1",
                 new Capabilities(["noop"], [], [], Resources.OneCore, 1000));
         }),

@@ -16,7 +16,7 @@ public sealed class ProtocolVersionTests
 
     private static readonly Capabilities s_offer = new(["noop"], [], [], new Resources(1000), 1000);
 
-    private readonly FoldedLog _log = new();
+    private readonly LogBuilder _log = new();
 
     [Fact]
     public void The_limits_of_old_logs_never_change() => Assert.Equal(
@@ -28,14 +28,14 @@ public sealed class ProtocolVersionTests
     public void Replay_takes_its_limits_from_a_founding_entry_that_may_carry_them(int protocol, long expected)
     {
         Found("a", protocol, ReplayLimits.Default with { MaxSilenceMicros = 250_000 });
-        long before = _log.Fold.WorkMicros;
+        long before = _log.State.WorkMicros;
 
-        _log.Fold.Apply(
+        _log.State.Apply(
             new AgentInput.LogEntryRead(
-                2, AgentId.Parse("a"), _log.Fold.BrokerMicros + 60_000_000, new LogEntry.LossRefuted(0)),
-            _log.News);
+                2, AgentId.Parse("a"), _log.State.BrokerMicros + 60_000_000, new LogEntry.LossRefuted(0)),
+            _log.LastResult);
 
-        Assert.Equal(expected, _log.Fold.WorkMicros - before);
+        Assert.Equal(expected, _log.State.WorkMicros - before);
     }
 
     [Fact]
@@ -53,10 +53,10 @@ public sealed class ProtocolVersionTests
         _log.Read("c", new LogEntry.Leaving(c.Incarnation));
         Assert.Equal("an agent supports only protocol 5", Activate("b", New + 1));
         Assert.Equal("its author is not a member", Activate("c", New));
-        Assert.Equal(Old, _log.Fold.Views.Protocol);
+        Assert.Equal(Old, _log.State.Views.Protocol);
 
         Assert.Null(Activate("b", New));
-        Assert.Equal(New, _log.Fold.Views.Protocol);
+        Assert.Equal(New, _log.State.Views.Protocol);
     }
 
     [Fact]
@@ -80,8 +80,8 @@ public sealed class ProtocolVersionTests
 
         Assert.Equal("protocol 5 is already active", Activate("a", Old));
         Join("b", Old);
-        Assert.Equal("the agent supports protocol 4, the swarm uses 5", _log.News.IgnoreReason);
-        Assert.Null(_log.Fold.Views.Roster.Find(AgentId.Parse("b")));
+        Assert.Equal("the agent supports protocol 4, the swarm uses 5", _log.LastResult.IgnoreReason);
+        Assert.Null(_log.State.Views.Roster.Find(AgentId.Parse("b")));
     }
 
     // Agents of the oldest version cannot read the entry and skip it, so it must change nothing for the others.
@@ -89,11 +89,11 @@ public sealed class ProtocolVersionTests
     public void A_refused_activation_does_not_advance_the_time_of_the_log()
     {
         Found("a", Old);
-        (long, long) before = (_log.Fold.BrokerMicros, _log.Fold.WorkMicros);
+        (long, long) before = (_log.State.BrokerMicros, _log.State.WorkMicros);
 
         Assert.NotNull(Activate("a", New));
 
-        Assert.Equal(before, (_log.Fold.BrokerMicros, _log.Fold.WorkMicros));
+        Assert.Equal(before, (_log.State.BrokerMicros, _log.State.WorkMicros));
     }
 
     [Theory]
@@ -104,7 +104,7 @@ public sealed class ProtocolVersionTests
         Found("a", protocol);
         MemberKey b = _log.Join("b", s_offer with { Aliases = [Capabilities.AnyPlace] });
 
-        Capabilities offered = _log.Fold.Views.Roster.Find(b.Agent)!.Capabilities;
+        Capabilities offered = _log.State.Views.Roster.Find(b.Agent)!.Capabilities;
 
         Assert.Equal(matches, offered.MatchesPlacement(b.Agent, Placement.Parse("hpc")));
         Assert.Equal(matches, offered.MatchesPlacement(b.Agent, Placement.Parse("tag:gpu")));
@@ -156,7 +156,7 @@ public sealed class ProtocolVersionTests
     private string? Activate(string author, int protocol)
     {
         _log.Read(author, new LogEntry.ProtocolActivated(protocol));
-        return _log.News.IgnoreReason;
+        return _log.LastResult.IgnoreReason;
     }
 
     private MemberKey Arrive(string name, LogEntry entry)
@@ -167,5 +167,5 @@ public sealed class ProtocolVersionTests
 
     private Digest Nonce => Digest.Of([(byte)_log.Log.Count]);
 
-    private static PublicKey KeyOf(string name) => StandInSignatures.KeyOf(AgentId.Parse(name));
+    private static PublicKey KeyOf(string name) => FakeSignatures.KeyOf(AgentId.Parse(name));
 }

@@ -24,12 +24,12 @@ public sealed class LatencyBoundTests
         Assert.Equal(5 * 7, LatencyBound.Of(Matrices.Uniform(10, 7, 7, 1), 2));
 
     [Fact]
-    public void It_is_the_published_one_for_forty_nodes_that_are_all_alike() =>
+    public void The_bound_matches_the_Moore_bound_for_forty_uniform_nodes() =>
         // Moore: 1 + 4 + 4 * 3 + 4 * 9 > 40 > 1 + 4 + 12.
         Assert.Equal(3, LatencyBound.Of(Matrices.Uniform(40, 1, 1, 1), 4));
 
     [Fact]
-    public void The_names_of_the_nodes_do_not_matter() =>
+    public void The_bound_does_not_depend_on_node_numbering() =>
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(30).ToArbitrary(), one =>
         {
             int[] renamed = Rings.Random(one.Latencies.Count, new Rng(one.Seed));

@@ -17,11 +17,11 @@ public sealed class LatencySurveyTests
 
     private static readonly AgentId s_peer = AgentId.Parse("b");
 
-    private readonly FoldedLog _log = new();
+    private readonly LogBuilder _log = new();
     private readonly Outbox _outbox = new();
 
     [Fact]
-    public void Half_of_the_least_of_the_last_eight_round_trips_counts()
+    public void Latency_is_half_the_minimum_of_the_last_eight_round_trips()
     {
         PeerLatencies row = new();
         Assert.Equal(0, row.MicrosTo(s_peer));
@@ -38,22 +38,22 @@ public sealed class LatencySurveyTests
     }
 
     [Fact]
-    public void All_that_is_measured_is_told_twice_and_then_what_has_changed()
+    public void The_full_report_is_sent_twice_and_then_only_changes()
     {
         MemberKey self = _log.Found("a");
         MemberKey[] others = [_log.Join("b"), _log.Join("c"), _log.Join("d")];
         _log.Install([self], [self, .. others]);
-        Committee committee = RingState.CommitteeOf(_log.Fold.Views.Swarm, _log.Fold.View);
-        LatencySurvey survey = new(_log.Settings, _log.Fold);
+        Committee committee = RingState.CommitteeOf(_log.State.Views.Swarm, _log.State.View);
+        LatencySurvey survey = new(_log.Settings, _log.State);
         survey.Begin(self, At(0));
 
         survey.Add(others[0].Agent, 20_000);
         survey.Add(others[1].Agent, 40_000);
-        Assert.Null(Tell(1));
+        Assert.Null(ReportAt(1));
         survey.Add(others[2].Agent, 60_000);
-        Assert.Equal([(1, 10_000), (2, 20_000), (3, 30_000)], Tell(2));
+        Assert.Equal([(1, 10_000), (2, 20_000), (3, 30_000)], ReportAt(2));
         Assert.Equal(others.Length, _outbox.Effects.Count);
-        Assert.Equal([(1, 10_000), (2, 20_000), (3, 30_000)], Tell(5));
+        Assert.Equal([(1, 10_000), (2, 20_000), (3, 30_000)], ReportAt(5));
 
         for (int trip = 0; trip < Kept; trip++)
         {
@@ -61,29 +61,29 @@ public sealed class LatencySurveyTests
             survey.Add(others[1].Agent, 50_000);
         }
 
-        Assert.Null(Tell(6));
-        Assert.Equal([(2, 25_000)], Tell(70));
-        Assert.Null(Tell(140));
+        Assert.Null(ReportAt(6));
+        Assert.Equal([(2, 25_000)], ReportAt(70));
+        Assert.Null(ReportAt(140));
 
-        IEnumerable<(int, int)>? Tell(int second)
+        IEnumerable<(int, int)>? ReportAt(int second)
         {
             _outbox.Clear();
-            return survey.Report(committee, self, At(second), _outbox) is { } told
-                ? told.Indexes.Zip(told.Micros) : null;
+            return survey.Report(committee, self, At(second), _outbox) is { } report
+                ? report.Indexes.Zip(report.Micros) : null;
         }
     }
 
     [Fact]
-    public void In_a_large_swarm_all_measure_the_same_landmarks_and_nothing_else_is_heard()
+    public void A_large_swarm_measures_common_landmarks_and_ignores_other_latencies()
     {
         MemberKey[] members = _log.Gather(LatencySurvey.MaxMeshSize + 1);
         Committee committee = _log.RingCommittee();
-        OverlayAgreement council = new(_log.Settings, _log.Fold, new AppendTracker(_log.Settings));
-        council.Begin(committee.Members[0], At(0));
+        OverlayAgreement agreement = new(_log.Settings, _log.State, new AppendTracker(_log.Settings));
+        agreement.Begin(committee.Members[0], At(0));
         HashSet<int> measured = [];
         foreach (MemberKey self in members)
         {
-            LatencySurvey survey = new(_log.Settings, _log.Fold);
+            LatencySurvey survey = new(_log.Settings, _log.State);
             survey.Begin(self, At(0));
             for (int turn = 0; turn < 4; turn++)
             {
@@ -92,9 +92,9 @@ public sealed class LatencySurveyTests
                 Array.ForEach(asked, peer => survey.Add(peer, 20_000));
             }
 
-            PeerMessage.LatencyReport told = survey.Report(committee, self, At(1), _outbox)!;
-            measured.UnionWith(told.Indexes);
-            council.OnLatencyReport(self, told with
+            PeerMessage.LatencyReport report = survey.Report(committee, self, At(1), _outbox)!;
+            measured.UnionWith(report.Indexes);
+            agreement.OnLatencyReport(self, report with
             {
                 Indexes = [.. Enumerable.Range(0, members.Length)],
                 Micros = [.. Enumerable.Repeat(10_000, members.Length)],
@@ -103,7 +103,7 @@ public sealed class LatencySurveyTests
 
         Assert.Equal(32, measured.Count);
         _outbox.Clear();
-        council.Work(At(1), _outbox);
+        agreement.Work(At(1), _outbox);
         LatencyReports rows = Assert.Single(_outbox.Effects.OfType<Effect.ComputeRings>()).Task.Rows;
         Assert.All(Enumerable.Range(0, members.Length), from => Assert.True(measured.SetEquals(
             Enumerable.Range(0, members.Length).Where(to => rows.Row(from)!.Value.Span[to] > 0))));

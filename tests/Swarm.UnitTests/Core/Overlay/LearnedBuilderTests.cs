@@ -12,7 +12,7 @@ public sealed class LearnedBuilderTests
     private static readonly PolicyWeights s_learned = PolicyWeights.Parse(LearnedWeights.Text, LearnedWeights.Digest);
 
     [Fact]
-    public void One_function_gives_these_rings_in_every_process_on_every_machine()
+    public void Fixed_weights_give_the_same_rings_on_every_machine()
     {
         Rng rng = new(5);
         float[] drawn = new float[PolicyLayer.AllRows * PolicyWeights.Width];
@@ -27,7 +27,7 @@ public sealed class LearnedBuilderTests
     }
 
     [Fact]
-    public void It_has_learned_something()
+    public void Trained_weights_beat_zero_weights()
     {
         LatencyMatrix[] matrices =
             [.. Enumerable.Range(1, 10).Select(seed => Matrices.Uniform(20, 1, 10, (ulong)seed))];
@@ -42,7 +42,7 @@ public sealed class LearnedBuilderTests
     }
 
     [Fact]
-    public void What_is_written_can_be_read()
+    public void Weights_round_trip_through_text()
     {
         string text = s_learned.ToString();
 

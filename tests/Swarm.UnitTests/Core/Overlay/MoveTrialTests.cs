@@ -11,7 +11,7 @@ namespace Swarm.UnitTests.Core.Overlay;
 public sealed class MoveTrialTests
 {
     [Fact]
-    public void Repaired_distances_are_those_measured_anew() =>
+    public void Incremental_distances_match_a_full_recomputation() =>
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(30).ToArbitrary(), one =>
         {
             Rng rng = new(one.Seed);

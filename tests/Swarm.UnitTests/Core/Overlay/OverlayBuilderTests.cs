@@ -17,7 +17,7 @@ public sealed class OverlayBuilderTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void Rings_visit_everybody_once_and_nobody_has_too_many_links(string name)
+    public void Rings_visit_each_node_once_and_the_degree_is_bounded(string name)
     {
         IOverlayBuilder builder = s_all.Single(one => one.Name == name);
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(30).ToArbitrary(), one =>
@@ -48,7 +48,7 @@ public sealed class OverlayBuilderTests
     }
 
     [Fact]
-    public void None_is_better_than_the_bound() =>
+    public void No_builder_beats_the_lower_bound() =>
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(30).ToArbitrary(), one =>
         {
             int bound = LatencyBound.Of(one.Latencies, 2 * one.Rings);
@@ -76,7 +76,7 @@ public sealed class OverlayBuilderTests
     [InlineData(102, 6)]
     [InlineData(1003, 8)]
     [InlineData(100_000, 8)]
-    public void The_rings_grow_with_the_logarithm(int nodes, int rings) =>
+    public void The_ring_count_grows_logarithmically(int nodes, int rings) =>
         Assert.Equal(rings, RingSet.DefaultCount(nodes));
 
     private static string Links(OverlayGraph graph) => string.Join(

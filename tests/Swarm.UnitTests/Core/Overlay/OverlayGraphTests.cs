@@ -10,12 +10,12 @@ namespace Swarm.UnitTests.Core.Overlay;
 public sealed class OverlayGraphTests
 {
     [Fact]
-    public void Its_distances_are_those_of_the_plainest_algorithm() =>
+    public void Distances_match_Floyd_Warshall() =>
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(25).ToArbitrary(), one =>
         {
             OverlayGraph graph =
                 RingMixBuilder.Draw(one.Latencies, one.Rings, 1, new Rng(one.Seed)).ToGraph(one.Latencies);
-            int[,] plain = Plain(graph, one.Latencies);
+            int[,] plain = FloydWarshall(graph, one.Latencies);
             OverlayDiameter worst = graph.Diameter();
             return Enumerable.Range(0, graph.Count).All(
                     from => graph.DistancesFrom(from).Select((at, to) => at == plain[from, to]).All(same => same))
@@ -46,7 +46,7 @@ public sealed class OverlayGraphTests
         Assert.Equal([1, 0], graph.Diameter().Path);
     }
 
-    private static int[,] Plain(OverlayGraph graph, LatencyMatrix latencies)
+    private static int[,] FloydWarshall(OverlayGraph graph, LatencyMatrix latencies)
     {
         int[,] distances = new int[graph.Count, graph.Count];
         for (int from = 0; from < graph.Count; from++)

@@ -18,15 +18,15 @@ public sealed class OverlayRunTests
 
         Assert.InRange(figures.AgreedMicros, 1, (2 * figures.DiameterMicros) + SoonMicros);
         Assert.InRange(figures.DiameterMicros, figures.BoundMicros, figures.BoundMicros * 11 / 10);
-        Assert.Empty(figures.Doubts);
+        Assert.Empty(figures.Accusations);
     }
 
     [Fact]
-    public void News_takes_little_longer_than_the_rings_say()
+    public void Gossip_takes_little_longer_than_the_rings_predict()
     {
         OverlayFigures figures = new OverlayRun(2, 40).Run();
 
-        Assert.All(figures.News, news => Assert.InRange(
+        Assert.All(figures.Broadcasts, news => Assert.InRange(
             news.TookMicros, news.FarthestMicros * 9 / 10, (news.FarthestMicros * 115 / 100) + 2_000));
 
         // Two heartbeats a second to ten observers, and as many replies. Latency probes add a tenth.
@@ -39,40 +39,40 @@ public sealed class OverlayRunTests
     [InlineData("foreign", "does not exist")]
     [InlineData("absurd", "below the lower bound")]
     [InlineData("praised", "is measured")]
-    public void A_proposer_that_lies_is_refused_and_named(string lie, string reason)
+    public void A_Byzantine_proposer_is_refused_and_identified(string falsification, string reason)
     {
-        OverlayFigures figures = new OverlayRun(1, 19) { Spoils = lie }.Run();
+        OverlayFigures figures = new OverlayRun(1, 19) { RingDefect = falsification }.Run();
 
-        Assert.Contains(figures.Doubts, doubt => doubt.Why.Contains(reason));
-        Assert.Single(figures.Doubts.Select(doubt => doubt.Member).Distinct());
+        Assert.Contains(figures.Accusations, accusation => accusation.Why.Contains(reason));
+        Assert.Single(figures.Accusations.Select(accusation => accusation.Member).Distinct());
         Assert.InRange(figures.DiameterMicros, figures.BoundMicros, figures.BoundMicros * 11 / 10);
     }
 
     [Fact]
-    public void When_some_die_the_others_keep_rings_and_find_better_ones()
+    public void After_failures_the_rings_are_repaired_and_then_improved()
     {
         OverlayFigures figures = new OverlayRun(1, 40) { Deaths = 4 }.Run();
 
-        Assert.InRange(figures.AtOnceMicros, figures.TrueMicros * 9 / 10, figures.TrueMicros * 13 / 10);
+        Assert.InRange(figures.InitialMicros, figures.TrueMicros * 9 / 10, figures.TrueMicros * 13 / 10);
         Assert.InRange(figures.DiameterMicros, figures.BoundMicros, figures.BoundMicros * 11 / 10);
     }
 
     [Fact]
-    public void When_some_come_the_rings_take_them_in_and_better_ones_are_found()
+    public void After_joins_the_rings_are_extended_and_then_improved()
     {
         OverlayFigures figures = new OverlayRun(1, 40) { Joins = 4 }.Run();
 
-        Assert.InRange(figures.AtOnceMicros, figures.TrueMicros * 9 / 10, figures.TrueMicros * 15 / 10);
+        Assert.InRange(figures.InitialMicros, figures.TrueMicros * 9 / 10, figures.TrueMicros * 15 / 10);
         Assert.InRange(figures.DiameterMicros, figures.BoundMicros, figures.BoundMicros * 11 / 10);
     }
 
     [Fact]
-    public void Who_lies_about_its_latencies_is_named_and_harms_nobody()
+    public void A_member_with_false_latencies_is_identified_and_does_no_harm()
     {
-        OverlayFigures figures = new OverlayRun(1, 20) { Liar = 7 }.Run();
+        OverlayFigures figures = new OverlayRun(1, 20) { ByzantineAgent = 7 }.Run();
 
-        Assert.NotEmpty(figures.Doubts);
-        Assert.All(figures.Doubts, doubt => Assert.Equal("agent-7", doubt.Member));
+        Assert.NotEmpty(figures.Accusations);
+        Assert.All(figures.Accusations, accusation => Assert.Equal("agent-7", accusation.Member));
         Assert.InRange(figures.DiameterMicros, figures.BoundMicros, figures.BoundMicros * 11 / 10);
     }
 }

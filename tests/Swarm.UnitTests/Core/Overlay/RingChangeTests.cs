@@ -10,7 +10,7 @@ namespace Swarm.UnitTests.Core.Overlay;
 public sealed class RingChangeTests
 {
     [Fact]
-    public void Who_leaves_is_passed_over_and_who_comes_is_in_every_ring() =>
+    public void Departed_nodes_are_skipped_and_new_nodes_join_every_ring() =>
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(40).ToArbitrary(), one =>
         {
             // Draws the indexes of the next view: some go to old nodes, and the rest are new nodes.
@@ -27,7 +27,7 @@ public sealed class RingChangeTests
         }));
 
     [Fact]
-    public void Nothing_changes_when_nobody_comes_or_goes()
+    public void Rings_are_unchanged_when_membership_is()
     {
         LatencyMatrix latencies = Matrices.Sites(30, 1);
         RingSet rings = RingMixBuilder.Draw(latencies, 3, 1, new Rng(1));
@@ -38,7 +38,7 @@ public sealed class RingChangeTests
     }
 
     [Fact]
-    public void A_newcomer_is_put_where_the_ring_gets_longer_by_the_least()
+    public void A_joiner_is_inserted_where_it_lengthens_the_ring_least()
     {
         // Nodes on a line at 0, 10, 20 and 30: the joiner at 12 belongs between the second and the third.
         int[] at = [0, 10, 20, 30, 12];

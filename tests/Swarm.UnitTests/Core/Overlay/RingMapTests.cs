@@ -16,7 +16,7 @@ namespace Swarm.UnitTests.Core.Overlay;
 public sealed class RingMapTests
 {
     [Fact]
-    public void Each_member_hears_what_another_says_once_and_over_the_quickest_way() =>
+    public void Each_member_receives_a_broadcast_once_by_the_shortest_path() =>
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(40).ToArbitrary(), one =>
         {
             (LatencyMatrix latencies, int rings, ulong seed) = one;
@@ -24,11 +24,11 @@ public sealed class RingMapTests
             RingMap map = RingMap.Of(View(latencies.Count), RingProposal.Of(1, drawn, latencies, 1));
             int origin = (int)(seed % (ulong)latencies.Count);
 
-            Dictionary<int, int> heard = [];
+            Dictionary<int, int> received = [];
             Queue<(int Node, int After)> open = new([(origin, 0)]);
             while (open.TryDequeue(out (int Node, int After) next))
             {
-                heard.Add(next.Node, next.After);
+                received.Add(next.Node, next.After);
                 foreach (int node in map.NextHops(origin, next.Node))
                 {
                     open.Enqueue((node, next.After + latencies[next.Node, node] + RingMap.HopMicros));
@@ -38,14 +38,14 @@ public sealed class RingMapTests
             LatencyMatrix times = new(latencies.Count, (a, b) => latencies[a, b] + RingMap.HopMicros);
             Assert.Equal(
                 drawn.ToGraph(times).DistancesFrom(origin),
-                heard.OrderBy(member => member.Key).Select(member => member.Value));
+                received.OrderBy(member => member.Key).Select(member => member.Value));
         }));
 
     private static MemberView View(int count) => MemberView.Of(
         1,
         Enumerable.Range(0, count).Select(i => AgentId.Parse($"m{i:000}")).Select(agent => new Member(
             new MemberKey(agent, new Incarnation(1)),
-            StandInSignatures.KeyOf(agent),
+            FakeSignatures.KeyOf(agent),
             "x:1",
             new Capabilities([], [], [], Resources.OneCore, 1000))),
         []);

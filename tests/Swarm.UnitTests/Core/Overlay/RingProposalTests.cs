@@ -15,10 +15,10 @@ public sealed class RingProposalTests
     private static readonly int s_diameter = s_rings.ToGraph(s_latencies).Diameter().Latency;
 
     [Fact]
-    public void Good_rings_may_be_voted_for() => Assert.Null(Honest().Validate(7, 2, s_latencies, s_bound));
+    public void Honest_rings_are_valid() => Assert.Null(Honest().Validate(7, 2, s_latencies, s_bound));
 
     [Fact]
-    public void Latencies_that_were_measured_a_little_otherwise_are_no_lie()
+    public void Small_measurement_differences_are_tolerated()
     {
         LatencyMatrix other = new(20, (a, b) => s_latencies[a, b] * 11 / 10);
 
@@ -36,11 +36,11 @@ public sealed class RingProposalTests
     [InlineData("impossible", "below the lower bound")]
     [InlineData("better", "is measured")]
     [InlineData("worse", "is measured")]
-    public void A_lie_is_refused_with_the_reason(string lie, string reason)
+    public void A_falsified_proposal_is_refused_with_the_reason(string falsification, string reason)
     {
         RingProposal honest = Honest();
         int[] first = [.. honest.Rings[0]];
-        RingProposal lied = lie switch
+        RingProposal falsified = falsification switch
         {
             "view" => honest with { Epoch = 8 },
             "fewer" => honest with { Rings = [first] },
@@ -54,7 +54,7 @@ public sealed class RingProposalTests
             _ => honest with { Diameter = s_diameter * 2 },
         };
 
-        Assert.Contains(reason, lied.Validate(7, 2, s_latencies, s_bound));
+        Assert.Contains(reason, falsified.Validate(7, 2, s_latencies, s_bound));
     }
 
     private static RingProposal Honest() => RingProposal.Of(7, s_rings, s_latencies, s_bound);

@@ -11,7 +11,7 @@ namespace Swarm.UnitTests.Core.Overlay;
 public sealed class RingSearchTests
 {
     [Fact]
-    public void It_is_never_worse_than_its_start_and_knows_how_good_it_is() =>
+    public void The_search_never_worsens_its_start_and_reports_the_true_diameter() =>
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(40).ToArbitrary(), one =>
         {
             Rng rng = new(one.Seed);
@@ -27,7 +27,7 @@ public sealed class RingSearchTests
         }));
 
     [Fact]
-    public void Two_runs_are_one_long_run()
+    public void Two_runs_equal_one_long_run()
     {
         LatencyMatrix latencies = Matrices.Sites(60, 1);
         RingSearch whole = SearchBuilder.Begin(latencies, 3, new Rng(5));
@@ -40,7 +40,7 @@ public sealed class RingSearchTests
     }
 
     [Fact]
-    public void One_seed_and_one_number_of_moves_give_these_rings_in_every_process_on_every_machine()
+    public void A_seed_and_move_count_give_the_same_rings_on_every_machine()
     {
         RingSearch search = SearchBuilder.Begin(Matrices.Sites(80, 2), 2, new Rng(9));
         search.Run(3000);
@@ -49,7 +49,7 @@ public sealed class RingSearchTests
     }
 
     [Fact]
-    public void It_reaches_the_bound_where_that_can_be_done_and_stops()
+    public void The_search_stops_at_a_reachable_bound()
     {
         LatencyMatrix latencies = Matrices.Uniform(60, 1, 10, 4);
         RingSearch search = SearchBuilder.Begin(latencies, 4, new Rng(1));

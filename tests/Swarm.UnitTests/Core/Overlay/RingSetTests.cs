@@ -11,7 +11,7 @@ namespace Swarm.UnitTests.Core.Overlay;
 public sealed class RingSetTests
 {
     [Fact]
-    public void How_a_ring_is_written_down_does_not_matter() =>
+    public void The_fingerprint_ignores_rotation_and_direction() =>
         Check.QuickThrowOnFailure(Prop.ForAll(Matrices.Cases(30).ToArbitrary(), one =>
         {
             Rng rng = new(one.Seed);
@@ -24,7 +24,7 @@ public sealed class RingSetTests
         }));
 
     [Fact]
-    public void Which_rings_there_are_does() => Assert.NotEqual(
+    public void Different_rings_have_different_fingerprints() => Assert.NotEqual(
         new RingSet([[0, 1, 2, 3]]).Fingerprint(), new RingSet([[0, 2, 1, 3]]).Fingerprint());
 
     [Theory]
@@ -33,7 +33,7 @@ public sealed class RingSetTests
     [InlineData("0 1 1", "Ring 0 visits node 1 twice.", true)]
     [InlineData("0 1 3", "Ring 0 visits node 3, which does not exist.", true)]
     [InlineData("0 1 -1", "Ring 0 visits node -1, which does not exist.", true)]
-    public void What_is_no_ring_is_refused_with_the_reason(string order, string reason, bool isThere)
+    public void An_invalid_ring_is_refused_with_the_reason(string order, string reason, bool isThere)
     {
         int[][] orders = isThere ? [[.. order.Split(' ').Select(int.Parse)]] : [];
 
@@ -42,6 +42,6 @@ public sealed class RingSetTests
     }
 
     [Fact]
-    public void Nobody_makes_one_that_is_wrong() =>
+    public void The_constructor_rejects_an_invalid_ring() =>
         Assert.Throws<InvariantViolationException>(() => new RingSet([[0, 1], [0, 0]]));
 }

@@ -14,7 +14,7 @@ public sealed class BudgetSplitTests
     private const int Members = 32;
     private const int Core = 1000;
 
-    private readonly FoldedLog _log = new();
+    private readonly LogBuilder _log = new();
     private readonly MemberKey _self;
     private readonly CampaignGraph _graph;
 
@@ -25,11 +25,11 @@ public sealed class BudgetSplitTests
         _log.Install([first], [first, .. others]);
         _self = others[^1];
         _graph = _log.Submit([.. Enumerable.Range(0, 40).Select(i => ($"w{i}", Array.Empty<string>()))]);
-        Assert.Equal(2, _log.Fold.View.Buckets);
+        Assert.Equal(2, _log.State.View.Buckets);
     }
 
     [Fact]
-    public void It_is_offered_to_the_bucket_of_the_only_work_that_can_begin_here()
+    public void The_core_goes_to_the_bucket_with_the_only_runnable_work()
     {
         for (int only = 0; only < _graph.Activities.Count; only++)
         {
@@ -41,7 +41,7 @@ public sealed class BudgetSplitTests
     }
 
     [Fact]
-    public void Offered_in_vain_it_is_offered_to_other_work()
+    public void An_unused_offer_rotates_to_other_work()
     {
         int[] shares =
         [
@@ -54,7 +54,7 @@ public sealed class BudgetSplitTests
     }
 
     [Fact]
-    public void What_a_bucket_was_promised_is_offered_to_no_other()
+    public void Capacity_promised_to_one_bucket_is_not_offered_to_another()
     {
         int only = 0;
         BudgetSplit split = Split((_, index) => index == only, bucket => bucket == BucketOf(only) ? 0 : Core);
@@ -63,33 +63,33 @@ public sealed class BudgetSplitTests
     }
 
     [Fact]
-    public void A_promise_ends_with_the_work_it_was_made_for()
+    public void A_promise_ends_when_its_work_is_assigned()
     {
-        SentBid said = Say(Core, at: 0, 0);
-        Assert.Equal(Core, said.PromisedAt(new Instant(1), _log.Fold.Ledger));
-        Assert.Equal(0, Say(Core, at: 0).PromisedAt(new Instant(1), _log.Fold.Ledger));
+        SentBid sent = MakeBid(Core, at: 0, 0);
+        Assert.Equal(Core, sent.PromisedAt(new Instant(1), _log.State.Ledger));
+        Assert.Equal(0, MakeBid(Core, at: 0).PromisedAt(new Instant(1), _log.State.Ledger));
 
-        _log.Give(_graph, 0, _log.Fold.View.Members[0].Key);
+        _log.Assign(_graph, 0, _log.State.View.Members[0].Key);
 
-        Assert.Equal(0, said.PromisedAt(new Instant(1), _log.Fold.Ledger));
+        Assert.Equal(0, sent.PromisedAt(new Instant(1), _log.State.Ledger));
     }
 
     [Fact]
-    public void An_older_promise_does_not_live_on_because_the_bid_is_said_again_and_again()
+    public void Repeating_a_bid_does_not_extend_an_older_promise()
     {
-        SentBid last = Say(Core, at: 0, 0);
+        SentBid last = MakeBid(Core, at: 0, 0);
         for (int at = 10_000; at <= 40_000; at += 10_000)
         {
-            SentBid next = Say(0, at, 0);
-            next.Replace(last, _log.Fold.Ledger, new Instant(at));
+            SentBid next = MakeBid(0, at, 0);
+            next.Replace(last, _log.State.Ledger, new Instant(at));
             last = next;
         }
 
-        Assert.Equal(Core, last.PromisedAt(new Instant(59_000), _log.Fold.Ledger));
-        Assert.Equal(0, last.PromisedAt(new Instant(61_000), _log.Fold.Ledger));
+        Assert.Equal(Core, last.PromisedAt(new Instant(59_000), _log.State.Ledger));
+        Assert.Equal(0, last.PromisedAt(new Instant(61_000), _log.State.Ledger));
     }
 
-    private SentBid Say(int budget, int at, params int[] offered) =>
+    private SentBid MakeBid(int budget, int at, params int[] offered) =>
         new(_self, new Bid(2, 0, 1, 0, budget, [], [.. offered.Select(Item)]))
         {
             At = new Instant(at),
@@ -100,9 +100,9 @@ public sealed class BudgetSplitTests
 
     private BidItem Item(int index) => new(new ActivityId(_graph.Id, index), Attempt.First, 0, 0, 0);
 
-    private int BucketOf(int index) => RendezvousHash.Bucket(new ActivityId(_graph.Id, index), _log.Fold.View);
+    private int BucketOf(int index) => RendezvousHash.Bucket(new ActivityId(_graph.Id, index), _log.State.View);
 
     private BudgetSplit Split(
         Func<CampaignRecord, int, bool> canBegin, Func<int, int> promised, long turns = 0) =>
-        BudgetSplit.Of(_log.Fold, _self.Agent, new BudgetSplit.Budget(Core, canBegin, promised, turns));
+        BudgetSplit.Of(_log.State, _self.Agent, new BudgetSplit.Budget(Core, canBegin, promised, turns));
 }

@@ -11,13 +11,13 @@ public sealed class InputPriceTests
 {
     private static readonly DataRef.At s_file = (DataRef.At)DataRef.Parse("a://reference");
 
-    private readonly FoldedLog _log = new();
+    private readonly LogBuilder _log = new();
 
     [Fact]
-    public void Only_the_answer_of_the_holder_counts_and_it_is_asked_again_after_a_minute()
+    public void Only_the_reply_of_the_holder_counts_and_it_is_refreshed_after_a_minute()
     {
         MemberKey holder = _log.Found("a");
-        InputSizeTable sizes = new(_log.Fold);
+        InputSizeTable sizes = new(_log.State);
         DataRequest query = Assert.Single(Queries(sizes, 0));
         PeerMessage.DataReply answer = new(query.Number, new DataOffer(holder.Agent, "a:1", 216, default, 0));
 
@@ -31,19 +31,19 @@ public sealed class InputPriceTests
     }
 
     [Fact]
-    public void A_silent_holder_is_asked_less_and_less_often()
+    public void Queries_to_a_silent_holder_back_off()
     {
         _log.Found("a");
-        InputSizeTable sizes = new(_log.Fold);
+        InputSizeTable sizes = new(_log.State);
 
         Assert.Equal([0, 1, 3, 7, 15], Enumerable.Range(0, 20).Where(second => Queries(sizes, second).Length > 0));
     }
 
     [Fact]
-    public void A_released_agent_is_not_asked_because_it_would_hash_the_input()
+    public void An_agent_on_the_oldest_protocol_is_not_queried_because_it_would_hash_the_input()
     {
         _log.Found("a", ProtocolVersion.Oldest);
-        InputSizeTable sizes = new(_log.Fold);
+        InputSizeTable sizes = new(_log.State);
 
         Assert.False(sizes.Want(s_file, default));
         Assert.Empty(Queries(sizes, 0));
@@ -66,7 +66,7 @@ public sealed class InputPriceTests
     [InlineData(0, 1_000_000)]
     [InlineData(1, 2_000_000)]
     [InlineData(9, 4_000_000)]
-    public void A_slow_agent_is_expected_to_be_only_as_much_slower_as_it_was(int extraSeconds, long expected)
+    public void Observed_run_times_correct_the_configured_slowness(int extraSeconds, long expected)
     {
         MemberKey fast = _log.Found("a");
         MemberKey slow = _log.Join("b", _log.Settings.Capabilities with { SpeedPermille = 250 });
@@ -77,8 +77,8 @@ public sealed class InputPriceTests
 
         // The log's entries are one second apart.
         _log.Run(graph, 0, fast, Ran(1_000_000));
-        Assert.Equal(4_000_000, _log.Fold.Performance.Corrected(4_000_000, slow.Agent, graph, 2));
-        (ActivityId, Attempt) run = _log.Give(graph, 1, slow);
+        Assert.Equal(4_000_000, _log.State.Performance.Corrected(4_000_000, slow.Agent, graph, 2));
+        (ActivityId, Attempt) run = _log.Assign(graph, 1, slow);
         for (int i = 0; i < extraSeconds; i++)
         {
             _log.Read("a", new LogEntry.Running(fast, []));
@@ -86,7 +86,7 @@ public sealed class InputPriceTests
 
         _log.End(run, slow, Ran(4_000_000));
 
-        Assert.InRange(_log.Fold.Performance.Corrected(4_000_000, slow.Agent, graph, 2), expected * 9 / 10, expected);
+        Assert.InRange(_log.State.Performance.Corrected(4_000_000, slow.Agent, graph, 2), expected * 9 / 10, expected);
     }
 
     private static DataRequest[] Queries(InputSizeTable sizes, int second)

@@ -25,7 +25,7 @@ public sealed class LinkTableTests
     }
 
     [Fact]
-    public void A_cold_first_transfer_is_a_guess_and_the_next_one_replaces_it()
+    public void A_cold_first_transfer_is_replaced_by_the_next_sample()
     {
         Measure(Megabyte, 1_000_000);
         Assert.Equal(10_000_000, _links.FlowMicros(s_holder, 10 * Megabyte));

@@ -13,7 +13,7 @@ public sealed class QueueTests
 {
     private static readonly ConcurrencyLimit s_one = new("downloads", 1);
 
-    private readonly FoldedLog _log = new(cores: 4);
+    private readonly LogBuilder _log = new(cores: 4);
 
     [Fact]
     public void Owners_alternate_and_then_their_campaigns_do()
@@ -42,14 +42,14 @@ public sealed class QueueTests
     {
         MemberKey agent = _log.Found("a");
         CampaignGraph low = Submit("low", "ann", 0, Task("low1"), Task("low2"));
-        _log.Give(Submit("high", "ann", 2, Task("high1"), Task("high2")), 0, agent);
+        _log.Assign(Submit("high", "ann", 2, Task("high1"), Task("high2")), 0, agent);
         Wait(agent, FairShareTable.AgeingMicros);
         Assert.Equal("high2", Order()[0]);
 
         Wait(agent, FairShareTable.AgeingMicros);
         Assert.Equal("low1", Order()[0]);
 
-        _log.Give(low, 0, agent);
+        _log.Assign(low, 0, agent);
         Assert.Equal(["high2", "low2"], Order());
     }
 
@@ -61,16 +61,16 @@ public sealed class QueueTests
         int protocol, string owner, ActivityState expected)
     {
         MemberKey agent = _log.Found("a", protocol);
-        _log.Give(Submit("x", "ann", 0, Task("one", s_one)), 0, agent);
+        _log.Assign(Submit("x", "ann", 0, Task("one", s_one)), 0, agent);
         CampaignGraph second = Submit("y", owner, 0, Task("two", s_one));
 
-        _log.Give(second, 0, agent);
+        _log.Assign(second, 0, agent);
 
-        Assert.Equal(expected, _log.Fold.Ledger.Find(second.Id)!.Activities[0].State);
+        Assert.Equal(expected, _log.State.Ledger.Find(second.Id)!.Activities[0].State);
     }
 
     [Fact]
-    public void A_place_is_freed_by_a_result_a_requeue_and_a_cancellation()
+    public void A_limit_slot_is_freed_by_a_result_a_requeue_and_a_cancellation()
     {
         MemberKey agent = _log.Found("a");
         CampaignGraph graph = Submit("x", "ann", 0, Task("one", s_one), Task("two", s_one));
@@ -78,7 +78,7 @@ public sealed class QueueTests
 
         _log.Run(graph, 0, new ActivityOutcome.Succeeded(OutputManifest.Empty, RunFigures.None));
         _log.Run(graph, 1, new ActivityOutcome.Released(ErrorCode.Draining, "draining"));
-        _log.Give(graph, 1, agent);
+        _log.Assign(graph, 1, agent);
         Assert.Empty(Order());
 
         _log.Read("a", new LogEntry.CampaignCanceled(graph.Id, ""));
@@ -111,7 +111,7 @@ public sealed class QueueTests
                 "ahead of it are 3 of campaign x (fair share of user bob), 1 of campaign y (priority 3), "
                     + "1 of its own campaign",
             ],
-            QueueExplainer.Ahead(_log.Fold.Ledger, _log.Fold.Ledger.Find(own.Id)!, 1));
+            QueueExplainer.Ahead(_log.State.Ledger, _log.State.Ledger.Find(own.Id)!, 1));
     }
 
     [Fact]
@@ -133,7 +133,7 @@ public sealed class QueueTests
     }
 
     [Fact]
-    public void Pilots_are_wanted_only_for_what_a_limit_lets_run()
+    public void Pilot_demand_respects_concurrency_limits()
     {
         SoloSwarm solo = new();
         solo.Submit([.. Enumerable.Range(0, 20).Select(i => Task($"t{i}", new ConcurrencyLimit("downloads", 3)))]);
@@ -163,11 +163,11 @@ public sealed class QueueTests
 
     private List<string> Order()
     {
-        ReadyScan scan = _log.Fold.Ledger.Ready.ScanAll();
+        ReadyScan scan = _log.State.Ledger.Ready.ScanAll();
         List<string> names = [];
         foreach (ReadyActivity ready in scan.Activities)
         {
-            CampaignRecord campaign = _log.Fold.Ledger.Find(ready.Campaign)!;
+            CampaignRecord campaign = _log.State.Ledger.Find(ready.Campaign)!;
             scan.Charge(campaign, ready.Index);
             names.Add(campaign.Graph.Activities[ready.Index].Name);
         }

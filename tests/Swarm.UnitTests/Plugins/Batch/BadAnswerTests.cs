@@ -55,7 +55,7 @@ public sealed class BadAnswerTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Systems))]
-    public void Garbage_is_no_listing_no_id_and_no_offer(string name) => Assert.All(s_garbage, text =>
+    public void Garbage_parses_as_no_listing_id_or_offer(string name) => Assert.All(s_garbage, text =>
     {
         IBatchSystem system = SystemOf(name);
         Assert.Null(system.ReadList(0, text, ""));
@@ -66,7 +66,7 @@ public sealed class BadAnswerTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Systems))]
-    public void A_truncated_answer_gives_no_other_id_and_no_other_end(string name)
+    public void A_truncated_answer_never_gives_a_wrong_id_or_state(string name)
     {
         (IBatchSystem system, string submitted, _, string completed) = s_answers[name];
         string?[] ids = [null, system.ReadId(s_job, submitted)];
@@ -79,7 +79,7 @@ public sealed class BadAnswerTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Systems))]
-    public async Task A_job_outlasts_bad_listings(string name)
+    public async Task A_job_survives_bad_listings(string name)
     {
         Answers answers = s_answers[name];
         Commands commands = new(answers, Printed(answers.Submitted), [.. Bad(answers), Printed(answers.Completed)]);
@@ -91,7 +91,7 @@ public sealed class BadAnswerTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Systems))]
-    public async Task A_pilot_outlasts_bad_listings(string name)
+    public async Task A_pilot_survives_bad_listings(string name)
     {
         Answers answers = s_answers[name];
         Commands commands = new(answers, Printed(answers.Submitted), [.. Bad(answers), Printed(answers.Running)]);

@@ -11,7 +11,7 @@ namespace Swarm.UnitTests.Plugins.Batch;
 /// <summary>Failures around job submission.</summary>
 public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(30);
     private static readonly ActivitySpec s_job = new() { Name = "job", Plugin = "slurm", Arguments = ["true"] };
 
     // One more than Slurm gets in one array.
@@ -24,9 +24,9 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
     private readonly ActivityId _id = new(CampaignId.New(), 0);
     private readonly FakeSlurm _slurm = new();
     private readonly BatchPlugin _plugin = new(new SlurmSystem());
-    private readonly ConcurrentQueue<string> _told = [];
-    private int _notes;
-    private int _lostNote;
+    private readonly ConcurrentQueue<string> _progress = [];
+    private int _handleSaves;
+    private int _failingSave;
     private string _handle = "";
     private bool _isLeft;
 
@@ -50,10 +50,10 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task A_job_whose_id_finds_no_room_on_the_disk_is_followed_all_the_same()
+    public async Task A_job_is_tracked_even_if_saving_its_id_fails()
     {
         _slurm.State = "COMPLETED";
-        _lostNote = 2;
+        _failingSave = 2;
 
         Assert.Equal(PluginOutcome.Done, await ExecuteAsync(s_job));
         Assert.Equal(["sbatch"], _slurm.Calls);
@@ -62,7 +62,7 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task An_array_that_cannot_be_submitted_whole_leaves_no_part_running()
     {
-        _lostNote = 3;
+        _failingSave = 3;
         SwarmException failure = await Assert.ThrowsAsync<SwarmException>(() => ExecuteAsync(s_array));
 
         Assert.Equal(ErrorCode.DiskFull, failure.Code);
@@ -80,18 +80,18 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task An_earlier_job_is_ended_before_the_next_one_although_nobody_answers_for_a_moment()
+    public async Task An_earlier_job_is_canceled_before_the_next_despite_a_brief_outage()
     {
         _slurm.Add(7, $"swarm-{_id.Campaign}-0-1", "RUNNING");
         _slurm.State = "COMPLETED";
-        _slurm.Silences = 2;
+        _slurm.FailingListings = 2;
 
         Assert.Equal(PluginOutcome.Done, await ExecuteAsync(s_job, attempt: 2));
         Assert.Equal(["scancel 7", "sbatch"], _slurm.Calls);
     }
 
     [Fact]
-    public async Task A_job_that_came_and_was_canceled_during_a_slow_listing_is_ended()
+    public async Task A_job_submitted_and_canceled_during_a_slow_listing_is_canceled()
     {
         await using BatchQueue queue = new(new SlurmSystem(), Site);
         List<Task<bool>> ends = [];
@@ -99,7 +99,7 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
         {
             _slurm.WhileListing = () => { };
             _slurm.Add(7, "late", "RUNNING");
-            ends.Add(queue.CancelAsync(["7"], s_patience).AsTask());
+            ends.Add(queue.CancelAsync(["7"], s_timeout).AsTask());
         };
         await queue.NextAsync();
 
@@ -108,7 +108,7 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task A_job_is_found_by_its_name_when_nobody_tells_its_id()
+    public async Task A_job_is_found_by_name_when_sbatch_prints_no_id()
     {
         _slurm.State = "COMPLETED";
         _slurm.IsQuiet = true;
@@ -118,7 +118,7 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Where_all_must_be_in_a_sandbox_nothing_reaches_out_of_it()
+    public async Task A_required_sandbox_refuses_a_launcher_that_could_escape_it()
     {
         ActivitySpec launched = s_job with { Options = new Dictionary<string, string> { ["launcher"] = "sh evil" } };
         PluginOutcome outcome = await ExecuteAsync(launched);
@@ -128,7 +128,7 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Who_may_have_no_jobs_waits_for_none_to_end()
+    public async Task A_submit_limit_with_no_jobs_queued_is_a_refusal()
     {
         PluginOutcome outcome = await ExecuteAsync(Limited("AssocMaxSubmitJobLimit"));
 
@@ -137,19 +137,19 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Jobs_that_wait_for_others_to_end_hold_up_none_that_has_room()
+    public async Task Jobs_blocked_by_a_limit_do_not_block_other_jobs()
     {
         _slurm.State = "COMPLETED";
-        using CancellationTokenSource enough = new();
+        using CancellationTokenSource cancel = new();
         Task<PluginOutcome>[] waiting =
         [
             .. Enumerable.Range(1, 8).Select(
-                index => ExecuteAsync(Limited("QOSGrpSubmitJobsLimit"), 1, index, enough.Token)),
+                index => ExecuteAsync(Limited("QOSGrpSubmitJobsLimit"), 1, index, cancel.Token)),
         ];
 
         Assert.Equal(PluginOutcome.Done, await ExecuteAsync(s_job));
         Assert.All(waiting, job => Assert.False(job.IsCompleted));
-        await enough.CancelAsync();
+        await cancel.CancelAsync();
         foreach (Task<PluginOutcome> job in waiting)
         {
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => job);
@@ -157,7 +157,7 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task An_array_refuses_a_table_that_would_be_taken_for_what_became_of_its_elements()
+    public async Task An_array_refuses_a_file_that_collides_with_its_journal()
     {
         await File.WriteAllTextAsync(Path.Combine(_folder, ElementJournal.FileName), "x\n0\t64\t0\t32\tfoo\n");
         IActivityPlugin plugin = _plugin;
@@ -167,21 +167,21 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task An_array_says_why_it_waits_and_is_gone_on_with_by_the_next_process()
+    public async Task A_queued_array_is_reattached_after_a_restart()
     {
-        Assert.Equal(PluginOutcome.Done, await DieAndAttachAsync());
+        Assert.Equal(PluginOutcome.Done, await RestartAndAttachAsync());
         Assert.Equal(["sbatch", "sbatch"], _slurm.Calls);
     }
 
     [Fact]
-    public async Task A_part_of_an_array_is_gone_on_with_by_the_next_process_when_the_rest_was_done_before()
+    public async Task A_partly_finished_array_is_reattached_after_a_restart()
     {
         using (ElementJournal journal = new(_folder, 1001))
         {
             journal.Add(new ElementResult(7, 1, 0, 0, ""));
         }
 
-        Assert.Equal(PluginOutcome.Done, await DieAndAttachAsync());
+        Assert.Equal(PluginOutcome.Done, await RestartAndAttachAsync());
         Assert.Equal(["sbatch"], _slurm.Calls);
         Assert.Equal(1002, File.ReadAllLines(Path.Combine(_folder, ElementJournal.FileName)).Length);
     }
@@ -216,7 +216,7 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
     {
         _slurm.SubmitLimit = 1000;
 
-        Assert.Null(await DieAndAttachAsync());
+        Assert.Null(await RestartAndAttachAsync());
         Assert.DoesNotContain(_slurm.Calls, call => call.StartsWith("scancel", StringComparison.Ordinal));
         using ElementJournal journal = new(_folder, 1001);
         Assert.Equal([1000], journal.Open);
@@ -226,17 +226,17 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
         s_job with { Options = new Dictionary<string, string> { ["elements"] = $"{count}", ["at-once"] = atOnce } };
 
     // The agent dies while the array is queued, and the array ends before the next process starts.
-    private async Task<PluginOutcome?> DieAndAttachAsync()
+    private async Task<PluginOutcome?> RestartAndAttachAsync()
     {
-        using CancellationTokenSource death = new();
-        Task<PluginOutcome> run = ExecuteAsync(s_array, ct: death.Token);
-        while (!_told.Any(line => line.Contains("queued as job", StringComparison.Ordinal)))
+        using CancellationTokenSource crash = new();
+        Task<PluginOutcome> run = ExecuteAsync(s_array, ct: crash.Token);
+        while (!_progress.Any(line => line.Contains("queued as job", StringComparison.Ordinal)))
         {
             await Task.Yield();
         }
 
         _isLeft = true;
-        await death.CancelAsync();
+        await crash.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run);
         _slurm.EndAll();
         await using BatchPlugin next = new(new SlurmSystem());
@@ -250,7 +250,7 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
     private Task<PluginOutcome> ExecuteAsync(
         ActivitySpec spec, int attempt = 1, int index = 0, CancellationToken ct = default) =>
         _plugin.ExecuteAsync(ContextOf(spec, attempt, index), ct).AsTask()
-            .WaitAsync(s_patience, CancellationToken.None);
+            .WaitAsync(s_timeout, CancellationToken.None);
 
     private ActivityContext ContextOf(ActivitySpec spec, int attempt = 1, int index = 0) => new()
     {
@@ -268,17 +268,17 @@ public sealed class BatchPluginTests : IAsyncLifetime, IDisposable
         ErrorLogPath = Path.Combine(_folder, "err"),
         Processes = _slurm,
         Time = TimeProvider.System,
-        Progress = new Told(_told),
+        Progress = new ProgressRecorder(_progress),
         TryLeaveRunning = () => _isLeft,
         RememberAsync = (handle, _) =>
         {
             _handle = handle;
-            return ++_notes == _lostNote
+            return ++_handleSaves == _failingSave
                 ? throw new SwarmException(ErrorCode.DiskFull, "the disk is full") : ValueTask.CompletedTask;
         },
     };
 
-    private sealed class Told(ConcurrentQueue<string> lines) : IProgress<ActivityProgress>
+    private sealed class ProgressRecorder(ConcurrentQueue<string> lines) : IProgress<ActivityProgress>
     {
         public void Report(ActivityProgress value) => lines.Enqueue(value.Line);
     }

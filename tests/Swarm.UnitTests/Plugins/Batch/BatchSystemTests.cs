@@ -130,7 +130,7 @@ public sealed class BatchSystemTests
         Check(Assert.Single(new FluxSystem().ReadList(0, line + "\n", "")!), state, code, exit, note);
 
     [Fact]
-    public void Each_knows_its_ids_and_what_is_no_answer()
+    public void Each_system_parses_its_ids_and_rejects_errors()
     {
         Assert.Equal("17", new SlurmSystem().ReadId(s_job, "17;cluster\n"));
         Assert.Equal("17", new LsfSystem().ReadId(s_job, "Job <17> is submitted to default queue <normal>.\n"));
@@ -148,7 +148,7 @@ public sealed class BatchSystemTests
     }
 
     [Fact]
-    public void Each_says_needs_in_its_own_flags()
+    public void Each_system_maps_requirements_to_its_flags()
     {
         Assert.Equal(
             "sbatch --parsable --no-requeue --job-name=swarm-c-0-1 --chdir=/r/view/100% --output=/r/job/%%words "
@@ -182,7 +182,7 @@ public sealed class BatchSystemTests
     }
 
     [Fact]
-    public void Flux_cancels_an_array_by_those_of_its_copies_that_have_not_ended()
+    public void Flux_cancels_only_the_unfinished_elements_of_an_array()
     {
         FluxSystem flux = new();
         string second = flux.ReadId(s_job with { Elements = 2, Part = 1 }, "ƒC\nƒB\n")!;
@@ -204,7 +204,7 @@ public sealed class BatchSystemTests
     [InlineData("Cannot connect to LSF. Please wait ...", true)] // DataBiosphere/toil#3097
     [InlineData("Batch system concurrent query limit exceeded ... retrying", true)] // Ensembles/ert#1453
     [InlineData("rhel7: No such queue. Job not submitted.", false)] // equinor/ert#8774
-    public void Lsf_tells_what_passes_from_what_does_not(string error, bool passes) =>
+    public void Lsf_tells_transient_errors_from_final_ones(string error, bool passes) =>
         Assert.Equal(passes, new LsfSystem().IsTransient(error));
 
     [Theory]

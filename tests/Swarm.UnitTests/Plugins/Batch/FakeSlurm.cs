@@ -14,7 +14,7 @@ internal sealed class FakeSlurm : IProcessRunner
     internal string State { get; set; } = "PENDING";
 
     /// <summary>How many of the next listings fail.</summary>
-    internal int Silences { get; set; }
+    internal int FailingListings { get; set; }
 
     /// <summary>The ordinal of the submission that is permanently refused.</summary>
     internal int Refused { get; set; }
@@ -81,7 +81,7 @@ internal sealed class FakeSlurm : IProcessRunner
         }
     }
 
-    private ProcessResult Submit(IReadOnlyList<string> words)
+    private ProcessResult Submit(IReadOnlyList<string> arguments)
     {
         _calls.Add("sbatch");
         if (_calls.Count(call => call == "sbatch") == Refused)
@@ -90,12 +90,12 @@ internal sealed class FakeSlurm : IProcessRunner
         }
 
         // Partitions are named after the limit that their jobs run into.
-        if (Option(words, "--partition=") is { Length: > 0 } limit)
+        if (Option(arguments, "--partition=") is { Length: > 0 } limit)
         {
             return Failed($"sbatch: error: {limit}\nsbatch: error: Batch job submission failed: Job violates policy");
         }
 
-        string array = Option(words, "--array=0-").Split('%')[0];
+        string array = Option(arguments, "--array=0-").Split('%')[0];
         int elements = array.Length == 0 ? 0 : int.Parse(array, CultureInfo.InvariantCulture) + 1;
         if (elements + _jobs.Values.Where(job => job.State == "PENDING").Sum(job => job.Elements) > SubmitLimit)
         {
@@ -103,8 +103,8 @@ internal sealed class FakeSlurm : IProcessRunner
         }
 
         int id = _jobs.Keys.LastOrDefault() + 1;
-        _jobs[id] = new Job(Option(words, "--job-name="), State, elements);
-        return Well(IsQuiet ? "" : $"{id}\n");
+        _jobs[id] = new Job(Option(arguments, "--job-name="), State, elements);
+        return Succeeded(IsQuiet ? "" : $"{id}\n");
     }
 
     private ProcessResult Cancel(IReadOnlyList<string> ids)
@@ -115,26 +115,26 @@ internal sealed class FakeSlurm : IProcessRunner
             _jobs[id] = _jobs[id] with { State = "CANCELLED" };
         }
 
-        return Well("");
+        return Succeeded("");
     }
 
     private ProcessResult List(string path)
     {
-        if (Silences > 0)
+        if (FailingListings > 0)
         {
-            Silences--;
+            FailingListings--;
             return Failed("slurm_load_jobs error: Unable to contact slurm controller");
         }
 
         File.WriteAllLines(path, _jobs.SelectMany(job => job.Value.Lines(job.Key)));
         WhileListing();
-        return Well("");
+        return Succeeded("");
     }
 
-    private static string Option(IReadOnlyList<string> words, string name) =>
-        words.FirstOrDefault(word => word.StartsWith(name, StringComparison.Ordinal))?[name.Length..] ?? "";
+    private static string Option(IReadOnlyList<string> arguments, string name) =>
+        arguments.FirstOrDefault(word => word.StartsWith(name, StringComparison.Ordinal))?[name.Length..] ?? "";
 
-    private static ProcessResult Well(string output) => new(ProcessEnd.Exited, 0, output, "");
+    private static ProcessResult Succeeded(string output) => new(ProcessEnd.Exited, 0, output, "");
 
     private static ProcessResult Failed(string error) => new(ProcessEnd.Exited, 1, "", error);
 

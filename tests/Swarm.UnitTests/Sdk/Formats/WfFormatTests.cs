@@ -25,11 +25,11 @@ public sealed class WfFormatTests
         null, DateTimeOffset.UnixEpoch, new DateTimeOffset(2026, 2, 28, 23, 59, 59, TimeSpan.Zero).AddTicks(1));
 
     [Fact]
-    public void What_is_written_is_read_in_both_versions()
+    public void Instances_round_trip_in_both_versions()
     {
         Check.QuickThrowOnFailure(Prop.ForAll(Instances.ToArbitrary(), instance =>
-            Shown(RoundTrip(instance, WfVersion.V15)) == Shown(instance)
-            && Shown(RoundTrip(instance, WfVersion.V14)) == Shown(AsOld(instance))));
+            ToJson(RoundTrip(instance, WfVersion.V15)) == ToJson(instance)
+            && ToJson(RoundTrip(instance, WfVersion.V14)) == ToJson(AsOld(instance))));
     }
 
     [Fact]
@@ -42,20 +42,20 @@ public sealed class WfFormatTests
     }
 
     [Fact]
-    public void Drawn_workflows_of_every_shape_survive_both_versions_and_become_campaigns()
+    public void Generated_workflows_of_every_shape_round_trip()
     {
         foreach (string shape in Workflows.Shapes)
         {
             WfInstance drawn = Workflows.Draw(shape, 60, new WorkflowLoad(10, 1e6), 7);
 
-            Assert.Equal(Shown(drawn), Shown(RoundTrip(drawn, WfVersion.V15)));
-            Assert.Equal(Shown(drawn), Shown(RoundTrip(RoundTrip(drawn, WfVersion.V14), WfVersion.V15)));
+            Assert.Equal(ToJson(drawn), ToJson(RoundTrip(drawn, WfVersion.V15)));
+            Assert.Equal(ToJson(drawn), ToJson(RoundTrip(RoundTrip(drawn, WfVersion.V14), WfVersion.V15)));
             Assert.InRange(drawn.Tasks.Count, 30, 90);
         }
     }
 
     [Fact]
-    public async Task A_recorded_workflow_becomes_a_campaign_that_plays_it()
+    public async Task A_recorded_workflow_imports_as_a_campaign_of_noop_activities()
     {
         WfInstance drawn = Workflows.Draw("montage", 60, new WorkflowLoad(10, 1e6), 3);
 
@@ -79,7 +79,7 @@ public sealed class WfFormatTests
     }
 
     [Fact]
-    public async Task Names_that_are_no_paths_and_large_needs_do_not_stand_in_the_way()
+    public async Task Unusual_names_and_large_requirements_are_importable()
     {
         WfInstance odd = new()
         {
@@ -111,7 +111,7 @@ public sealed class WfFormatTests
     }
 
     [Fact]
-    public void All_that_is_wrong_is_said_at_once_with_its_place()
+    public void All_problems_are_reported_at_once_with_their_location()
     {
         CampaignInvalidException wrong = Assert.Throws<CampaignInvalidException>(() => Read(
             """
@@ -166,12 +166,12 @@ public sealed class WfFormatTests
     [InlineData("{\"name\":\"x\",\"schemaVersion\":\"1.3\",\"workflow\":{}}", "1.3")]
     [InlineData("{\"name\":\"x\",\"schemaVersion\":\"1.4\",\"workflow\":{\"tasks\":[]}}", "empty")]
     [InlineData("{\"name\":\"\",\"schemaVersion\":\"1.4\",\"workflow\":{}}", "'tasks' is missing")]
-    public void What_is_no_instance_is_refused(string text, string says) => Assert.Contains(
+    public void An_invalid_document_is_refused(string text, string expected) => Assert.Contains(
         Assert.Throws<CampaignInvalidException>(() => Read(text)).Problems,
-        problem => problem.ToString().Contains(says, StringComparison.Ordinal));
+        problem => problem.ToString().Contains(expected, StringComparison.Ordinal));
 
     [Fact]
-    public void Any_bytes_are_an_instance_or_a_refusal()
+    public void Corrupt_bytes_parse_or_give_a_validation_error()
     {
         byte[] good = Written(Workflows.Draw("layered", 12, new WorkflowLoad(1, 10), 1), WfVersion.V15);
         Check.QuickThrowOnFailure(Prop.ForAll(
@@ -195,7 +195,7 @@ public sealed class WfFormatTests
     }
 
     [Fact]
-    public void Old_spellings_and_quirks_are_read_and_what_is_left_out_is_said()
+    public void Legacy_fields_are_read_and_ignored_ones_are_reported()
     {
         byte[] old = Encoding.UTF8.GetBytes(
             """
@@ -230,18 +230,18 @@ public sealed class WfFormatTests
         Assert.Equal(17_000, read.Tasks[0].MemoryBytes);
         Assert.Equal([new WfFile("f", 9)], read.Files);
         Assert.Empty(read.Tasks[0].Inputs);
-        string said = string.Join('\n', notes);
-        Assert.Contains("$.colour (line 2, column 87): it is ignored", said);
-        Assert.Contains("$.workflow.tasks[0].mystery (line 9, column 58), and 1 more: it is ignored", said);
-        Assert.Contains("auxiliary", said);
-        Assert.Contains("two sizes", said);
-        Assert.Contains("write themselves", said);
-        Assert.Contains("not named as their parents", said);
-        Assert.Contains("no recorded runtime", said);
+        string text = string.Join('\n', notes);
+        Assert.Contains("$.colour (line 2, column 87): it is ignored", text);
+        Assert.Contains("$.workflow.tasks[0].mystery (line 9, column 58), and 1 more: it is ignored", text);
+        Assert.Contains("auxiliary", text);
+        Assert.Contains("two sizes", text);
+        Assert.Contains("write themselves", text);
+        Assert.Contains("not named as their parents", text);
+        Assert.Contains("no recorded runtime", text);
     }
 
     [Fact]
-    public async Task In_version_1_6_tasks_may_be_called_by_their_ids_and_their_programs_tell_the_kinds()
+    public async Task In_version_1_6_the_program_gives_the_kind_of_a_task_named_by_its_id()
     {
         byte[] document = Encoding.UTF8.GetBytes(
             """
@@ -369,5 +369,5 @@ public sealed class WfFormatTests
         return document.ToArray();
     }
 
-    private static string Shown(WfInstance instance) => System.Text.Json.JsonSerializer.Serialize(instance);
+    private static string ToJson(WfInstance instance) => System.Text.Json.JsonSerializer.Serialize(instance);
 }

@@ -1,0 +1,64 @@
+
+namespace Swarm.EndToEndTests.Support;
+
+/// <summary>A host that is reachable only by ssh: an sshd with its own keys and no agent.</summary>
+internal sealed class SshServer : IAsyncDisposable
+{
+    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(30);
+
+    private readonly string _folder;
+    private readonly int _port;
+    private readonly ChildProgram _daemon;
+
+    private SshServer(string folder, int port, ChildProgram daemon) =>
+        (_folder, _port, _daemon) = (folder, port, daemon);
+
+    /// <summary>The host's data folder.</summary>
+    internal string Files => Path.Combine(_folder, "files");
+
+    /// <summary>The settings with which an agent logs in.</summary>
+    internal string[] Settings =>
+        [$"movers.ssh.keyFile={_folder}/user", $"movers.ssh.knownHostsFile={_folder}/known_hosts"];
+
+    /// <summary>The data folder as an sftp reference.</summary>
+    internal string Ref => $"sftp://{Environment.UserName}@127.0.0.1:{_port}{Files}";
+
+    internal static async Task<SshServer> StartAsync(TestHome home)
+    {
+        string folder = home.File("ssh");
+        Directory.CreateDirectory(Path.Combine(folder, "files"));
+        Directory.CreateDirectory("/run/sshd");
+        foreach (string key in new[] { "host", "user" })
+        {
+            await using ChildProgram keygen = ChildProgram.Start(
+                ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", Path.Combine(folder, key)], AmbientEnvironment.Variables);
+            (await keygen.WaitAsync(s_limit)).AssertSuccess();
+        }
+
+        int port = LoopbackPort.Reserve();
+        string[] host = File.ReadAllText(Path.Combine(folder, "host.pub")).Split(' ');
+        File.WriteAllText(Path.Combine(folder, "known_hosts"), $"[127.0.0.1]:{port} {host[0]} {host[1]}\n");
+        File.WriteAllText(Path.Combine(folder, "config"), $"""
+            Port {port}
+            ListenAddress 127.0.0.1
+            HostKey {folder}/host
+            AuthorizedKeysFile {folder}/user.pub
+            PidFile none
+            PasswordAuthentication no
+            UsePAM no
+            StrictModes no
+
+            """);
+        ChildProgram daemon = ChildProgram.Start(
+            [RequiresToolAttribute.Find("sshd")!, "-D", "-f", Path.Combine(folder, "config"), "-E", $"{folder}/log"],
+            AmbientEnvironment.Variables);
+        await Until.HoldsAsync(
+            () => File.Exists($"{folder}/log")
+                && File.ReadAllText($"{folder}/log").Contains("listening on", StringComparison.Ordinal),
+            s_limit,
+            "sshd listens");
+        return new SshServer(folder, port, daemon);
+    }
+
+    public ValueTask DisposeAsync() => _daemon.DisposeAsync();
+}

@@ -1,0 +1,91 @@
+using Swarm.Core.Messages;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Staging;
+
+/// <summary>What a checkpoint holds, and when the next attempt gets it.</summary>
+public sealed class CheckpointFilesTests : IAsyncLifetime
+{
+    private readonly TestNet _net = TestNet.Create();
+    private readonly TestSite _alpha;
+    private readonly TestSite _beta;
+
+    public CheckpointFilesTests() => (_alpha, _beta) = (_net.Add("alpha"), _net.Add("beta"));
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _net.DisposeAsync();
+
+    [Fact]
+    public async Task A_large_folder_arrives_with_empty_folders_modes_and_write_order()
+    {
+        RunOrder next = await InterruptAsync(
+            "mkdir -p s/empty; cd s; seq 30 | xargs touch -d 2020-01-01; touch -d 2020-01-03 a; touch -d 2020-01-02 z; "
+            + "chmod +x z; touch ../unsaved",
+            "test -d s/empty -a -f s/30 -a -x s/z -a s/a -nt s/z -a s/z -nt s/1 -a ! -e unsaved");
+
+        Assert.Null(next.Checkpoint!.Files.Files);
+        await _beta.Succeed(next);
+    }
+
+    [Fact]
+    public async Task A_path_may_start_at_the_agent_folder()
+    {
+        RunOrder next = await InterruptAsync("echo 1 > $SWARM_AGENTDIR/s", "test -f $SWARM_AGENTDIR/s", "@agentdir/s");
+
+        await _beta.Succeed(next);
+    }
+
+    [Fact]
+    public async Task An_attempt_starts_from_the_beginning_if_an_input_changed()
+    {
+        RunOrder next = await InterruptAsync("echo 1 > s", "test ! -e s");
+        _alpha.Write("in", "changed");
+
+        await _beta.Succeed(next);
+
+        Assert.Contains(
+            _beta.Seen,
+            seen => seen is AgentInput.RunAdvanced { Report.Note: "starts from the beginning: its inputs changed" });
+    }
+
+    [Fact]
+    public async Task An_attempt_starts_from_the_beginning_if_no_agent_holds_the_checkpoint()
+    {
+        RunOrder next = await InterruptAsync("echo 1 > s", "test ! -e s");
+        OutputManifest lost = OutputManifest.Of([new OutputFile("s", 4, Digest.Of("lost"u8), false)]);
+
+        await _beta.Succeed(next with { Checkpoint = next.Checkpoint! with { Files = lost } });
+    }
+
+    [Fact]
+    public async Task A_link_out_of_the_workspace_is_not_saved()
+    {
+        string outside = _alpha.WriteOutside("private", "secret");
+
+        RunOrder next = await InterruptAsync($"ln -s '{outside}' s", "true");
+
+        Assert.Null(next.Checkpoint);
+        Assert.Null(_alpha.Store.SizeOf(Digest.Of("secret"u8)));
+    }
+
+    // Runs the first line at alpha and preempts it. Returns the order of the attempt that runs the second line.
+    private async Task<RunOrder> InterruptAsync(string first, string second, string path = "s")
+    {
+        _alpha.Write("in", "input");
+        string ready = Path.Combine(Path.GetDirectoryName(_alpha.Root)!, "ready");
+        ActivitySpec spec = Orders.Sh(
+            "long", $"if [ $SWARM_ATTEMPT = 1 ]; then {first}; touch '{ready}'; sleep 600; else {second}; fi")
+            .Reads("alpha://in");
+        RunOrder order = Orders.Single(spec with { Checkpoint = new CheckpointPolicy([path]) });
+        Task<ActivityOutcome> end = _alpha.Start(order);
+        await Execution.TempFolder.WaitForFileAsync(ready);
+
+        _alpha.Runner.Preempt(order.Activity, order.Attempt);
+
+        Assert.Equal(ErrorCode.Draining, Assert.IsType<ActivityOutcome.Released>(await end).Code);
+        RunResult result = _alpha.Seen.OfType<AgentInput.RunEnded>().Single().Result;
+        return order with { Attempt = order.Attempt.Next, Checkpoint = result.Checkpoint };
+    }
+}

@@ -1,0 +1,109 @@
+using Swarm.Agent.Configuration;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.IntegrationTests.Staging;
+
+/// <summary>Content with several holders: large blobs and many small ones.</summary>
+public sealed class HoldersTests : IAsyncLifetime
+{
+    private const int LongBytes = 40 << 20;
+
+    private readonly TestNet _net = TestNet.Create();
+    private readonly TestSite _a;
+    private readonly TestSite _b;
+    private readonly TestSite _c;
+
+    public HoldersTests()
+    {
+        _a = _net.Add("alpha");
+        _b = _net.Add("beta");
+        _c = _net.Add("gamma");
+    }
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _net.DisposeAsync();
+
+    [Fact]
+    public async Task A_large_blob_is_fetched_from_all_its_holders()
+    {
+        Digest digest = await HeldByTwo();
+
+        await _c.Fabric.StoreReplicaAsync(digest, LongBytes, CancellationToken.None);
+
+        Assert.Equal(LongBytes, _c.Store.SizeOf(digest));
+        Assert.Equal(LongBytes, _c.Fabric.Traffic.Rows.Sum(row => row.Bytes));
+        Assert.Equal([_a.Agent, _b.Agent], _net.Opened.Select(one => one.Holder).Distinct().Order());
+    }
+
+    [Fact]
+    public async Task Another_holder_sends_the_rest_of_an_interrupted_range()
+    {
+        Digest digest = await HeldByTwo();
+        _net.Breaks = 1;
+
+        await _c.Fabric.StoreReplicaAsync(digest, LongBytes, CancellationToken.None);
+
+        Assert.Equal(LongBytes, _c.Store.SizeOf(digest));
+        Assert.InRange(_c.Fabric.Traffic.Rows.Sum(row => row.Bytes), LongBytes, LongBytes + (1 << 20));
+    }
+
+    [Fact]
+    public async Task If_one_of_two_holders_sends_corrupt_data_the_other_is_used()
+    {
+        Digest digest = await HeldByTwo();
+        _net.CorruptHolders.Add(_a.Agent);
+
+        await _c.Fabric.StoreReplicaAsync(digest, LongBytes, CancellationToken.None);
+
+        Assert.Equal(LongBytes, _c.Store.SizeOf(digest));
+    }
+
+    [Fact]
+    public async Task Many_small_files_come_in_a_few_requests()
+    {
+        CampaignGraph graph = Orders.Graph(
+            [],
+            Orders.Sh("make", "mkdir d; for i in $(seq 2000); do echo $i > d/$i; done", "d"),
+            Orders.Sh("use", "cat d/* | sort -n | tail -1 > last", "last").Reads("activity://make"));
+        OutputManifest made = await _a.Succeed(Orders.Of(graph, "make"));
+        await _b.Succeed(Orders.Of(graph, "use", 1, ("make", _a.Agent, made)));
+
+        Assert.Equal("2000\n", _b.Read($"campaigns/{graph.Id}/use/last"));
+        Assert.Equal(2, _net.SmallBatches);
+        Assert.Single(_net.Opened);
+    }
+
+    [Theory]
+    [InlineData(VerifyContent.Changed, false, true)]
+    [InlineData(VerifyContent.Always, true, true)]
+    [InlineData(VerifyContent.Changed, true, false)]
+    public async Task A_bit_that_flips_on_disk_is_found_before_use_and_another_copy_is_fetched(
+        VerifyContent verify, bool isSilent, bool isFound)
+    {
+        TestSite reader = _net.Add("reader", fabric: new FabricOptions { Root = "unused", Verify = verify });
+        CampaignGraph graph = Orders.Graph(
+            [],
+            Orders.Sh("make", "seq 1000 > x", "x"),
+            Orders.Sh("use", "seq 1000 | cmp - x").Reads("activity://make"));
+        OutputManifest made = await _a.Succeed(Orders.Of(graph, "make"));
+        await reader.Succeed(Orders.Of(graph, "use", 1, ("make", _a.Agent, made)));
+        Digest digest = made.Files![0].Digest;
+        BlobCorruptor.Flip(reader.Folders, digest, isSilent);
+
+        ActivityOutcome outcome = await reader.Start(Orders.Of(graph, "use", 2, ("make", _a.Agent, made)));
+
+        Assert.Equal(isFound, outcome is ActivityOutcome.Succeeded);
+        Assert.Equal(isFound ? [digest] : [], reader.Store.Quarantined.Select(one => one.Digest));
+        Assert.Equal(isFound ? 2 : 1, _net.Opened.Count);
+    }
+
+    private async Task<Digest> HeldByTwo()
+    {
+        byte[] content = new byte[LongBytes];
+        new Random(5).NextBytes(content);
+        await _a.Store.ImportAsync(content, CancellationToken.None);
+        return await _b.Store.ImportAsync(content, CancellationToken.None);
+    }
+}

@@ -1,0 +1,11 @@
+namespace Swarm.Simulation.Baselines;
+
+/// <summary>A consensus group and its job pool.</summary>
+internal sealed class LiveGroup
+{
+    /// <summary>Its members, live or failed, in machine order.</summary>
+    internal List<LiveMajorityAgent> Members { get; } = [];
+
+    /// <summary>The jobs that it was given.</summary>
+    internal List<int> Pool { get; } = [];
+}

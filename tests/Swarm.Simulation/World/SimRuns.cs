@@ -1,0 +1,244 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+
+namespace Swarm.Simulation.World;
+
+/// <summary>
+/// The simulated executor: fetches inputs from other agents, waits for the run time, and reports an outcome.
+/// </summary>
+internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<SimAgent> agents, Rng rng)
+{
+    private const long OutputBytes = 1_000_000;
+
+    private readonly Dictionary<Digest, ActivityId> _outputs = [];
+    private readonly Dictionary<AgentId, SimAgent> _byName = agents.ToDictionary(agent => agent.Id);
+    private readonly Dictionary<(ActivityId, Attempt), RunOrder> _checkpointing = [];
+    private long _needs;
+
+    /// <summary>The files at agents.</summary>
+    internal SimFiles Files { get; } = new();
+
+    /// <summary>Plays reuse checks and checkpoints; null if the campaigns have none.</summary>
+    internal SimResume? Resume { get; set; }
+
+    /// <summary>How many of a thousand runs fail.</summary>
+    internal int FailPermille { get; set; }
+
+    /// <summary>How many of a thousand runs hang until their limit ends them.</summary>
+    internal int HangPermille { get; set; }
+
+    /// <summary>The share of runs, in permille, that hang beyond their time limit.</summary>
+    internal int StickPermille { get; set; }
+
+    /// <summary>The effect of poison activities on their agent, by activity index.</summary>
+    internal Dictionary<int, Action<SimAgent>> Poison { get; } = [];
+
+    /// <summary>Where each attempt ended, and when.</summary>
+    internal Dictionary<(ActivityId, Attempt), (SimProcess Process, long At)> Ended { get; } = [];
+
+    /// <summary>How many runs were started.</summary>
+    internal int Started { get; private set; }
+
+    /// <summary>Starts a run by staging its inputs.</summary>
+    internal void Start(SimProcess process, RunOrder order)
+    {
+        Started++;
+        process.Agent.Runs++;
+        process.Runs.Add((order.Activity, order.Attempt));
+        if (order.Reuse is { } candidate)
+        {
+            clock.After(1_000 + rng.Below(300_000), () => End(process, order, Resume!.Check(candidate)));
+            return;
+        }
+
+        if (order.Spec.Checkpoint is not null)
+        {
+            _checkpointing[(order.Activity, order.Attempt)] = order;
+        }
+
+        if (Poison.TryGetValue(order.Activity.Index, out Action<SimAgent>? strike))
+        {
+            clock.After(1_000, () => Strike(process, order, strike));
+            return;
+        }
+
+        if (process.Agent.ForcedOutcomes.Count > 0)
+        {
+            ActivityOutcome outcome = process.Agent.ForcedOutcomes[^1];
+            clock.After(1_000, () => End(process, order, outcome));
+            return;
+        }
+
+        SimStaging staging = new(order, Needs(order).Where(producer =>
+            !process.Agent.Holds.Contains(order.Activity with { Index = producer })));
+        foreach (int producer in staging.Missing)
+        {
+            long number = ++_needs;
+            process.Needs[number] = (staging, producer);
+            ActivityId made = order.Activity with { Index = producer };
+            process.Post(new AgentInput.DataRequested(
+                new DataRequest(number, Name(made), null, OutputBytes) { Producer = made }));
+        }
+
+        if (staging.Missing.Count == 0)
+        {
+            Begin(process, order);
+        }
+    }
+
+    /// <summary>Answers a peer's data query.</summary>
+    internal void LookUp(SimProcess process, Effect.LookUpData lookup)
+    {
+        if (lookup.Need is { IsSizeOnly: true, At: { } file })
+        {
+            process.Post(
+                new AgentInput.DataLookupCompleted(lookup.Peer, lookup.Need.Number, Files.Offer(process.Agent, file)));
+            return;
+        }
+
+        bool holds = lookup.Need.Digest is { } digest && _outputs.TryGetValue(digest, out ActivityId activity)
+            && process.Agent.Holds.Contains(activity);
+        DataOffer? offer = holds
+            ? new DataOffer(process.Agent.Id, $"{process.Agent.Id}:1", OutputBytes, lookup.Need.Digest!.Value, 0)
+            : null;
+        process.Post(new AgentInput.DataLookupCompleted(lookup.Peer, lookup.Need.Number, offer));
+    }
+
+    /// <summary>Fetches from the first holder that can be reached.</summary>
+    internal void Fetch(SimProcess process, Effect.Fetch fetch)
+    {
+        if (!process.Needs.Remove(fetch.Number, out (SimStaging Staging, int Producer) need)
+            || !IsRunning(process, need.Staging.Order))
+        {
+            return;
+        }
+
+        ActivityId produced = need.Staging.Order.Activity with { Index = need.Producer };
+        foreach (SimAgent holder in fetch.Offers.Select(offer => _byName[offer.Holder]))
+        {
+            if (holder.IsUp && holder.Holds.Contains(produced) && network.IsOpen(process.Agent.Index, holder.Index))
+            {
+                long micros = 500 + OutputBytes * 1000 / SimFiles.BytesPerMilli + process.Agent.DiskMicros
+                    + Files.TakeColdMicros(process.Agent);
+                clock.After(micros, () => Arrive(process, need.Staging, need.Producer, holder.Id, micros));
+                return;
+            }
+        }
+
+        End(process, need.Staging.Order, new ActivityOutcome.Released(
+            ErrorCode.InputMissing, "nobody holds it", need.Producer));
+    }
+
+    /// <summary>Interrupts a run, which is released.</summary>
+    internal void Preempt(SimProcess process, Effect.Preempt preempt) => clock.After(50_000, () => End(
+        process,
+        _checkpointing[(preempt.Activity, preempt.Attempt)],
+        new ActivityOutcome.Released(ErrorCode.Draining, "its agent is draining")));
+
+    /// <summary>Ends a run without a result.</summary>
+    internal static void Cancel(SimProcess process, Effect.Cancel cancel) =>
+        process.Runs.Remove((cancel.Activity, cancel.Attempt));
+
+    private static HashSet<int> Needs(RunOrder order)
+    {
+        HashSet<int> producers = [];
+        foreach (ActivityInput input in order.Spec.Inputs)
+        {
+            if (input.Ref is DataRef.Output output && order.Graph.TryFind(output.Activity, out int producer))
+            {
+                producers.Add(producer);
+            }
+        }
+
+        return producers;
+    }
+
+    private static bool IsRunning(SimProcess process, RunOrder order) =>
+        process.IsUp && process.Runs.Contains((order.Activity, order.Attempt));
+
+    private static void Strike(SimProcess process, RunOrder order, Action<SimAgent> strike)
+    {
+        if (IsRunning(process, order))
+        {
+            strike(process.Agent);
+        }
+    }
+
+    private void Arrive(SimProcess process, SimStaging staging, int producer, AgentId holder, long micros)
+    {
+        if (!IsRunning(process, staging.Order))
+        {
+            return;
+        }
+
+        process.Agent.Holds.Add(staging.Order.Activity with { Index = producer });
+        process.Post(new AgentInput.TransferMeasured(holder, OutputBytes, micros));
+        process.Post(new AgentInput.OutputsHeld(staging.Order.Activity with { Index = producer }));
+        if (staging.Missing.Remove(producer) && staging.Missing.Count == 0)
+        {
+            Begin(process, staging.Order);
+        }
+    }
+
+    private void Begin(SimProcess process, RunOrder order)
+    {
+        if (Files.MoveMicros(process.Agent, order.Spec) is > 0 and long move)
+        {
+            clock.After(move, () =>
+            {
+                if (IsRunning(process, order))
+                {
+                    Files.Arrive(process, order.Spec);
+                    Execute(process, order);
+                }
+            });
+            return;
+        }
+
+        Execute(process, order);
+    }
+
+    private void Execute(SimProcess process, RunOrder order)
+    {
+        process.Post(new AgentInput.RunAdvanced(
+            new RunReport(order.Activity, order.Attempt, ActivityState.Running)));
+        long expected = (long)(order.Spec.ExpectedTime ?? TimeSpan.Zero).TotalMicroseconds;
+        long micros = 1_000 + expected * 1000 / process.Agent.Capabilities.SpeedPermille;
+        long limit = (long)order.Spec.TimeLimit!.Value.TotalMicroseconds;
+        if (rng.Below(1000) < StickPermille)
+        {
+            return;
+        }
+
+        bool hangs = rng.Below(1000) < HangPermille;
+        RunFigures figures = new(RunMicros: hangs ? limit : micros, KeepMicros: process.Agent.DiskMicros);
+        ActivityOutcome outcome = hangs ? new ActivityOutcome.Failed(ErrorCode.TimedOut, "it ran too long", figures)
+            : rng.Below(1000) < FailPermille ? new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", figures)
+            : new ActivityOutcome.Succeeded(new OutputManifest(Name(order.Activity), 1, OutputBytes, null), figures);
+        clock.After(figures.RunMicros + figures.KeepMicros, () => End(process, order, outcome));
+    }
+
+    private void End(SimProcess process, RunOrder order, ActivityOutcome outcome)
+    {
+        if (!process.IsUp || !process.Runs.Remove((order.Activity, order.Attempt)))
+        {
+            return;
+        }
+
+        if (outcome is ActivityOutcome.Succeeded)
+        {
+            process.Agent.Holds.Add(order.Activity);
+        }
+
+        Ended[(order.Activity, order.Attempt)] = (process, clock.Now);
+        RunResult result = new(order.Activity, order.Attempt, outcome);
+        process.Post(new AgentInput.RunEnded(Resume is null ? result : SimResume.Complete(order, result)));
+    }
+
+    private Digest Name(ActivityId activity)
+    {
+        Digest name = Digest.Of(System.Text.Encoding.UTF8.GetBytes(activity.ToString()));
+        _outputs[name] = activity;
+        return name;
+    }
+}

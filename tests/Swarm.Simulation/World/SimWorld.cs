@@ -1,0 +1,408 @@
+using Swarm.Core;
+using Swarm.Core.Messages;
+using Swarm.Core.Policies;
+using Swarm.Core.Primitives;
+using Swarm.Core.Settings;
+using Swarm.Core.Views;
+using Swarm.Simulation.Checkers;
+using Swarm.Simulation.Byzantine;
+
+namespace Swarm.Simulation.World;
+
+/// <summary>A simulated swarm: its agents, network, log and user. Faults act on it.</summary>
+internal sealed class SimWorld
+{
+    private const long SupervisorMicros = 2_000_000;
+    private const int Seats = 7;
+    private const int FewSeats = 4;
+    private static readonly int[] s_depths = [1, 2, 4, 16];
+
+    /// <summary>
+    /// The deadline for an assigned run's first report. Like all these limits, it is shorter than the default.
+    /// </summary>
+    internal const long StartWaitMicros = 8_000_000;
+
+    /// <summary>The maximum time between reports of a run.</summary>
+    internal const long ProgressWaitMicros = 10_000_000;
+
+    /// <summary>How long a run may exceed its time limit.</summary>
+    internal const long LimitGraceMicros = 6_000_000;
+
+    /// <summary>The most that the log's working time advances between two entries.</summary>
+    internal const long MaxSilenceMicros = 3_000_000;
+
+    private readonly Rng _rng;
+    private readonly long _busyTickMicros;
+    private readonly int _maxBatch;
+    private readonly int _ringSteps;
+    private readonly PolicyKind _policy;
+    private readonly Dictionary<AgentId, SimAgent> _byName;
+
+    // Shared, since processes step one at a time and separate outboxes would each keep their peak capacity.
+    private readonly Outbox _outbox = new();
+    private readonly SimRings _rings = new();
+    private SharedVerifier? _verifier;
+
+    internal SimWorld(ulong seed, SimOptions options, InvariantMonitor monitor)
+    {
+        SimScale scale = options.Scale;
+        Rng draws = Stream(seed, 1);
+        int agents = scale.MinAgents + (int)draws.Below(scale.MaxAgents - scale.MinAgents + 1);
+        Map = options.IsAtAllSites ? SimMap.AtAllSites(agents)
+            : SimMap.Draw(draws, agents, draws.Below(3) == 0 && options.Bag is null && options.Scenario is null);
+        Agents =
+        [
+            .. Enumerable.Range(0, agents).Select(index => new SimAgent(index, new Capabilities(
+                ["noop"],
+                [],
+                [],
+                new Resources(1000 * (options.Bag?.Cores ?? 1 + (int)draws.Below(2)), 1L << 30, 0),
+                options.Bag is null ? 500 + (int)draws.Below(1500) : 1000))),
+        ];
+        Agents = options.Scenario is { } scenario
+            ? [.. scenario.Agents.Select((offer, index) => new SimAgent(index, offer))] : Agents;
+        long drawn = 10_000 + draws.Below(40_000);
+        _busyTickMicros = options.BusyTickMicros ?? drawn;
+        _maxBatch = options.Bag?.MaxBatch ?? Batch.MaxItems;
+        _ringSteps = options.RingSteps;
+        _policy = options.Policy;
+        _byName = Agents.ToDictionary(agent => agent.Id);
+        _rng = Stream(seed, 2);
+        Monitor = monitor;
+        Signer = options.HasRealSignatures ? new EcdsaSimSigner() : new FakeSimSigner();
+        Rng agreed = Stream(seed, 9);
+        AgreementMode mode = options.Mode ?? (AgreementMode)agreed.Below(3);
+        Rules = options.Rules ?? new SwarmRules(mode, agreed.Below(4) == 0 ? FewSeats : Seats)
+        {
+            Depth = s_depths[agreed.Below(s_depths.Length)],
+        };
+        Rules = Rules with
+        {
+            Limits = ReplayLimits.Default with
+            {
+                StartWaitMicros = StartWaitMicros,
+                MaxSilenceMicros = MaxSilenceMicros,
+                ProgressWaitMicros = ProgressWaitMicros,
+                LimitGraceMicros = LimitGraceMicros,
+            },
+        };
+        Network = new SimNetwork(Clock, Map, Stream(seed, 3));
+        EventLog = new SimEventLog(Clock, Map, Stream(seed, 4)) { OnStored = OnStored };
+        Runs = new SimRuns(Clock, Network, Agents, Stream(seed, 5));
+        User = new SimUser(this, Stream(seed, 6), options.IsUserSteady);
+        Runs.Resume = options.IsResuming ? new SimResume(this, Stream(seed, 31)) : null;
+        PlanWork(Stream(seed, 7), Stream(seed, 21), options);
+    }
+
+    internal SimClock Clock { get; } = new();
+
+    internal SimMap Map { get; }
+
+    internal IReadOnlyList<SimAgent> Agents { get; }
+
+    internal SimNetwork Network { get; }
+
+    internal SimEventLog EventLog { get; }
+
+    internal SimRuns Runs { get; }
+
+    internal SimUser User { get; }
+
+    internal InvariantMonitor Monitor { get; }
+
+    internal ISimSigner Signer { get; }
+
+    /// <summary>The consensus rules.</summary>
+    internal SwarmRules Rules { get; }
+
+    /// <summary>Whether the first agent to get a run, once all have joined, loses the ability to append.</summary>
+    internal bool MutesFirstRunner { get; set; }
+
+    /// <summary>How many campaigns there are.</summary>
+    internal int Campaigns { get; private set; }
+
+    /// <summary>How many activities there are.</summary>
+    internal int Activities { get; private set; }
+
+    /// <summary>The number of inputs processed, without idle steps.</summary>
+    internal long Steps { get; private set; }
+
+    /// <summary>An independent random stream for each purpose, so that draws for one do not affect another.</summary>
+    internal static Rng Stream(ulong seed, ulong purpose) => new(Rng.Mix(seed * 0x9E3779B97F4A7C15 + purpose));
+
+    /// <summary>Starts every agent within the first two seconds.</summary>
+    internal void Begin()
+    {
+        foreach (SimAgent agent in Agents)
+        {
+            Clock.After(_rng.Below(2_000_000), () => StartIfDown(agent));
+        }
+    }
+
+    /// <summary>Starts a new process of an agent. A running one becomes a zombie.</summary>
+    internal void Start(SimAgent agent)
+    {
+        CoreSettings settings = new()
+        {
+            Capabilities = agent.Capabilities,
+            PublicKey = Signer.KeyOf(agent.Id),
+            Rules = Rules,
+            Policy = _policy,
+            Endpoint = $"{agent.Id}:1",
+            MayFound = agent.Index == 0,
+            ProgressMicros = 2_000_000,
+            MaxBatch = _maxBatch,
+            Protocol = agent.Protocol,
+            RingSteps = _ringSteps,
+        };
+        AgentCore core = new(settings, agent.Id, _rng.Next());
+        SimProcess process = new(agent, core, new SimTicks(_busyTickMicros), Clock, Step)
+        {
+            Filter = new SimInputFilter(agent.Index == 0 ? new SharedVerifier(Signer) : _verifier ??= new(Signer)),
+            OnForged = Monitor.OnForged,
+        };
+        agent.Processes.RemoveAll(earlier => !earlier.IsUp);
+        agent.Processes.Add(process);
+        Monitor.Trace($"{agent.Id} starts as process {process.Number}");
+        process.Start();
+        EventLog.Read(process);
+    }
+
+    /// <summary>Takes an agent down for as long as a fault lasts.</summary>
+    internal void TakeDown(SimAgent agent)
+    {
+        agent.Downs++;
+        agent.Faults.Begin(Clock.Now);
+        agent.Processes.ForEach(process => process.Kill());
+    }
+
+    /// <summary>Brings it back, unless another fault keeps it down.</summary>
+    internal void BringBack(SimAgent agent)
+    {
+        agent.Downs--;
+        agent.Faults.End(Clock.Now);
+        StartIfDown(agent);
+    }
+
+    /// <summary>Lets all processes resume reading the log.</summary>
+    internal void ResumeReading()
+    {
+        foreach (SimAgent agent in Agents)
+        {
+            agent.Processes.ForEach(EventLog.Read);
+        }
+    }
+
+    private void StartIfDown(SimAgent agent)
+    {
+        if (!agent.IsUp && agent.Downs == 0)
+        {
+            Start(agent);
+        }
+    }
+
+    private void PlanWork(Rng rng, Rng controls, SimOptions options)
+    {
+        SimScale scale = options.Scale;
+        if (options.Scenario is { } scenario)
+        {
+            Campaigns = scenario.Campaigns.Count;
+            Activities = scenario.Campaigns.Sum(one => one.Entry.Graph.Activities.Count);
+            scenario.SetUp(this);
+            return;
+        }
+
+        if (options.Bag is { } bag)
+        {
+            Activities = scale.MaxActivities;
+            Campaigns = bag.EveryMicros == 0 ? 1 : Activities;
+            for (int i = 0; i < Campaigns; i++)
+            {
+                User.Plan(
+                    Workload.Bag(i, Activities / Campaigns, bag), bag.AtMicros + i * bag.EveryMicros);
+            }
+
+            return;
+        }
+
+        Campaigns = 1 + (int)rng.Below(3);
+        int activities = scale.MinActivities + (int)rng.Below(scale.MaxActivities - scale.MinActivities + 1);
+        bool hasControls = controls.Below(2) == 0;
+        int resumed = 0;
+        for (int i = 0; i < Campaigns; i++)
+        {
+            int share = i == Campaigns - 1 ? activities - Activities : activities / Campaigns;
+            share = Math.Max(1, share);
+            Activities += share;
+            LogEntry.CampaignSubmitted campaign = Workload.Draw(rng, i, share);
+            if (Runs.Resume is { } resume)
+            {
+                resumed += resume.Plan(campaign.Graph, 100_000 + rng.Below(10_000_000)) - 1;
+                continue;
+            }
+
+            campaign = hasControls ? QueueControls.AddTo(campaign, controls) : campaign;
+            User.Plan(campaign, 100_000 + rng.Below(10_000_000));
+        }
+
+        Campaigns += resumed;
+    }
+
+    private void OnStored(AgentInput.LogEntryRead entry)
+    {
+        Monitor.OnStored(entry);
+        ResumeReading();
+    }
+
+    private void Step(SimProcess process, AgentInput input)
+    {
+        Steps += input is AgentInput.Idle ? 0 : 1;
+        _outbox.Clear();
+        process.Core.Step(input, process.LocalNow, _outbox);
+        if (input is AgentInput.LogEntryRead entry)
+        {
+            Monitor.OnApplied(process, entry, _outbox.Effects);
+        }
+
+        foreach (Effect effect in _outbox.Effects)
+        {
+            Do(process, effect);
+        }
+    }
+
+    private void Do(SimProcess process, Effect effect)
+    {
+        Monitor.Overlay.OnEffect(process, effect, Clock.Now);
+        switch (effect)
+        {
+            case Effect.Send send:
+                Send(process, send);
+                break;
+            case Effect.Sign sign:
+                Sign(process, sign);
+                break;
+            case Effect.Append append:
+                Append(process, append);
+                break;
+            case Effect.Run run:
+                MuteFirst(process);
+                Monitor.OnRun(process, run.Order);
+                Runs.Start(process, run.Order);
+                break;
+            case Effect.Cancel cancel:
+                SimRuns.Cancel(process, cancel);
+                break;
+            case Effect.Preempt preempt:
+                Runs.Preempt(process, preempt);
+                break;
+            case Effect.Publish publish:
+                Monitor.OnPublish(process, publish);
+                break;
+            case Effect.Observe observe:
+                Monitor.OnObserved(process, observe.Event);
+                break;
+            case Effect.Stop stop:
+                Stop(process, stop.Reason);
+                break;
+            case Effect.LookUpData lookup:
+                Runs.LookUp(process, lookup);
+                break;
+            case Effect.Fetch fetch:
+                Runs.Fetch(process, fetch);
+                break;
+            case Effect.ComputeRings compute:
+                ComputeRings(process, compute.Task);
+                break;
+            case Effect.Discard:
+                break;
+            default:
+                throw Invariant.Unreachable(effect);
+        }
+    }
+
+    /// <summary>Sends a message. A Byzantine agent may alter, redirect, repeat or drop it.</summary>
+    internal void Send(SimProcess from, Effect.Send send)
+    {
+        IEnumerable<Effect.Send> messages = [send];
+        foreach (IByzantineBehaviour behaviour in from.Agent.Behaviours)
+        {
+            messages = [.. messages.SelectMany(message => behaviour.Rewrite(from, message))];
+        }
+
+        foreach (Effect.Send message in messages)
+        {
+            Monitor.OnSent(from, message);
+            if (_byName.TryGetValue(message.To, out SimAgent? to) && from.Self != default)
+            {
+                MemberKey self = from.Self;
+                Network.Send(
+                    from.Agent.Index,
+                    to.Index,
+                    message.Message,
+                    () => Receive(to, new AgentInput.Peer(self, message.Message)));
+            }
+        }
+    }
+
+    private static void Receive(SimAgent to, AgentInput.Peer message)
+    {
+        if (to.Process is { IsUp: true } process)
+        {
+            to.Behaviours.ForEach(behaviour => behaviour.OnReceived(process, message.Message));
+            process.Receive(message);
+        }
+    }
+
+    private void Sign(SimProcess process, Effect.Sign sign)
+    {
+        Monitor.OnSigned(process, sign.Draft);
+        AgentInput.Signed signed = new(sign.Draft, Signer.Sign(process.Agent.Id, sign.Statement));
+        Clock.After(20 + _rng.Below(200), () => process.Post(signed));
+    }
+
+    // The delay models one core of a small machine.
+    private void ComputeRings(SimProcess process, RingTask task)
+    {
+        AgentInput.RingsComputed computed = new(_rings.Finish(task));
+        long micros = 500 + (task.Rows.Count * (task.Proposal is null ? task.Steps / 5 : 100));
+        Clock.After(micros, () => process.Post(computed));
+    }
+
+    private void MuteFirst(SimProcess process)
+    {
+        if (MutesFirstRunner && process.Core.Queries.View.Members.Count == Agents.Count)
+        {
+            MutesFirstRunner = false;
+            process.Agent.Mutes++;
+            Monitor.Trace($"{process.Agent.Id} can no longer append");
+        }
+    }
+
+    // A Byzantine agent does not append the proof against itself.
+    private void Append(SimProcess process, Effect.Append append)
+    {
+        if (append.Event is not LogEntry.MemberBanned banned || banned.Proof.First.Voter.Agent != process.Agent.Id)
+        {
+            EventLog.Append(
+                process.Agent,
+                append.Event,
+                outcome => process.Post(new AgentInput.AppendCompleted(append.Number, outcome)));
+        }
+    }
+
+    // A supervisor restarts the agent.
+    private void Stop(SimProcess process, string reason)
+    {
+        Monitor.Trace($"{process.Agent.Id} process {process.Number} ends: {reason}");
+        if (process.Agent.HasZombie)
+        {
+            process.Agent.ZombieEndedAt = Clock.Now;
+        }
+
+        process.Kill();
+        if (process.Agent.Process == process)
+        {
+            Clock.After(SupervisorMicros, () => StartIfDown(process.Agent));
+        }
+    }
+}

@@ -1,0 +1,118 @@
+using Swarm.Simulation;
+using Swarm.Simulation.Disasters;
+using Swarm.Simulation.Faults;
+using Swarm.Simulation.Baselines;
+using Xunit;
+
+namespace Swarm.UnitTests.Core;
+
+/// <summary>
+/// Checks that the live-majority baselines are fair comparisons: without faults they run nearly every job once.
+/// </summary>
+public sealed class BaselineComparisonTests
+{
+    [Fact]
+    public void Without_faults_the_baseline_runs_nearly_every_job_once()
+    {
+        (int jobs, int twice, int never) = Count(hasFaults: false);
+
+        Assert.True((twice + never) * 500 < jobs, $"{twice} of {jobs} ran twice, {never} never");
+    }
+
+    [Fact]
+    public void A_partition_makes_the_baseline_run_jobs_twice()
+    {
+        (int jobs, int twice, _) = Count(hasFaults: true);
+
+        Assert.True(twice * 100 > jobs, $"only {twice} of {jobs} ran twice");
+    }
+
+    // Swarm waits when neither side has a quorum; the baselines run the job on both sides.
+    [Theory]
+    [InlineData("parted_3_of_10")]
+    [InlineData("parted_5_of_10")]
+    public void Only_Swarm_runs_nothing_twice_in_a_partition(string name)
+    {
+        ComparisonResult ours = Compare(name, Contender.Swarm);
+
+        Assert.Equal((0, 0), (ours.Lost, ours.Twice));
+        Assert.All(Baselines(name), other => Assert.NotEqual(0, other.Twice));
+    }
+
+    [Theory]
+    [InlineData("nothing")]
+    [InlineData("killed_3_of_10")]
+    public void Without_a_partition_all_contenders_run_each_job_once_and_Swarm_is_fastest(string name)
+    {
+        ComparisonResult ours = Compare(name, Contender.Swarm);
+
+        foreach (ComparisonResult other in Baselines(name))
+        {
+            Assert.Equal((0, 0), (other.Lost + ours.Lost, other.Twice + ours.Twice));
+            Assert.True(ours.SelectionMillis.Average() < other.SelectionMillis.Average());
+            Assert.True(ours.IdleSeconds.Average() < other.IdleSeconds.Average());
+        }
+    }
+
+    [Fact]
+    public void The_group_of_a_dead_coordinator_gets_its_work_from_the_co_parent()
+    {
+        LiveMajorityWorld world = Run(Contender.Hierarchy, new AgentFaults.Death(1_000_000, 0, 0));
+
+        Assert.Equal((world.Jobs, 0), CompletedRun.Count(world.CompletedRuns));
+        Assert.Equal(world.Agents - 1, world.CompletedRuns.DistinctBy(one => one.Agent).Count());
+    }
+
+    [Fact]
+    public void Work_of_a_failed_group_is_reassigned()
+    {
+        LiveMajorityWorld world = Run(
+            Contender.Hierarchy,
+            [.. Enumerable.Range(24, 6).Select(agent => new AgentFaults.Death(11_000_000, 0, agent))]);
+
+        Assert.Equal((world.Jobs, 0), CompletedRun.Count(world.CompletedRuns));
+        Assert.True(world.CompletedRuns[^1].AtMicros > 2 * LiveMajorityWorld.StuckMicros, "nothing waited for the monitor");
+    }
+
+    [Fact]
+    public void Two_tiers_send_fewer_messages_than_one_group_but_take_longer()
+    {
+        (LiveMajorityWorld flat, LiveMajorityWorld tiers) = (Run(Contender.SwarmPlus), Run(Contender.Hierarchy));
+
+        Assert.True(tiers.World.Network.Messages * 5 < flat.World.Network.Messages);
+        Assert.True(tiers.SelectionMicros.Average() > flat.SelectionMicros.Average());
+    }
+
+    // Five groups of six; all work is submitted after ten seconds.
+    private static LiveMajorityWorld Run(Contender rules, params Fault[] faults)
+    {
+        LiveMajorityWorld world = new(1, new Disaster("", 30, 300, (_, _) => faults).OptionsFor(1), rules);
+        world.Run();
+        return world;
+    }
+
+    private static IEnumerable<ComparisonResult> Baselines(string fault) =>
+        Enum.GetValues<Contender>().Except([Contender.Swarm]).Select(baseline => Compare(fault, baseline));
+
+    private static ComparisonResult Compare(string fault, Contender contender) =>
+        Comparison.Measure(Comparison.Faults().Single(one => one.Name == fault), contender, 1, Assert.Fail);
+
+    private static (int Jobs, int Twice, int Never) Count(bool hasFaults)
+    {
+        (int jobs, int twice, int never) = (0, 0, 0);
+        for (ulong seed = 1; seed <= 100; seed++)
+        {
+            LiveMajorityWorld world = new(
+                seed,
+                new SimOptions { Scale = SimScale.Schedule, Plan = hasFaults ? null : FaultPlan.None },
+                Contender.SwarmPlus);
+            world.Run();
+            (int done, int doubled) = CompletedRun.Count(world.CompletedRuns);
+            jobs += world.Jobs;
+            twice += doubled;
+            never += world.Jobs - done;
+        }
+
+        return (jobs, twice, never);
+    }
+}

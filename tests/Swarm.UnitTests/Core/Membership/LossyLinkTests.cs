@@ -1,0 +1,30 @@
+using Swarm.Simulation;
+using Swarm.Simulation.Disasters;
+using Swarm.Simulation.Faults;
+using Xunit;
+
+namespace Swarm.UnitTests.Core.Membership;
+
+/// <summary>Brief suspicions caused by lossy links remove no member.</summary>
+public sealed class LossyLinkTests
+{
+    private const long HourMicros = 3_600_000_000;
+    private const int Agents = 4;
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void An_hour_of_30_percent_message_loss_removes_no_member(ulong seed)
+    {
+        Disaster poor = new("poor_links", Agents, 20, (_, _) => [new LinkFaults.Loss(0, HourMicros, 300)])
+        {
+            LastsMicros = HourMicros,
+        };
+        Simulator run = new(seed, poor.OptionsFor(seed));
+
+        run.Run();
+
+        Assert.Equal(run.Campaigns, run.Completed);
+        Assert.Equal(0, run.Cuts);
+    }
+}

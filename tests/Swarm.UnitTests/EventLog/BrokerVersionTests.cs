@@ -1,0 +1,32 @@
+using NATS.Client.JetStream;
+using NATS.Client.JetStream.Models;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Core.Messages;
+using Xunit;
+
+namespace Swarm.UnitTests.EventLog;
+
+/// <summary>Differences between nats-server releases.</summary>
+public sealed class BrokerVersionTests
+{
+    [Theory]
+    [InlineData(429, 10167, true)]
+    [InlineData(409, 10158, true)]
+    [InlineData(400, 10060, false)]
+    public void A_transient_refusal_makes_the_append_retryable(int status, int code, bool isTransient) =>
+        Assert.Equal(
+            isTransient,
+            BrokerErrors.OutcomeOf(new NatsJSApiException(new ApiError { Code = status, ErrCode = code }))
+                is AppendOutcome.Unknown);
+
+    [Theory]
+    [InlineData("2.10.29", false)]
+    [InlineData("2.11.0", true)]
+    [InlineData("2.11.14", true)]
+    [InlineData("2.11.15", false)]
+    [InlineData("2.12.5-RC.1", true)]
+    [InlineData("2.12.6", false)]
+    [InlineData(null, false)]
+    public void Releases_that_bypass_publish_permissions_get_a_warning(string? version, bool warns) =>
+        Assert.Equal(warns, BrokerAdvisory.For(version) is not null);
+}

@@ -1,0 +1,146 @@
+using FsCheck;
+using FsCheck.Fluent;
+using Swarm.Agent.Wire;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Model;
+using Swarm.UnitTests.Protocol;
+
+namespace Swarm.UnitTests.Wire;
+
+/// <summary>Generators of every kind of log entry except submissions, which have their own encoding.</summary>
+internal static class LogEntryGenerators
+{
+    internal static Gen<LogEntry> All { get; } =
+        Gen.OneOf(
+            Founded, Joining, Leaving, Installed, Claimed, Present, Barred, Evicted, Cleared, Trusted,
+            Rings, Canceled, Retried, Assigned, Running, Finished, Activated, ActivitiesCanceled);
+
+    private static Gen<int> Protocols => Gen.Elements(ProtocolVersion.Oldest, ProtocolVersion.Latest, int.MaxValue);
+
+    private static Gen<LogEntry> Activated =>
+        Protocols.Select(protocol => (LogEntry)new LogEntry.ProtocolActivated(protocol));
+
+    private static Gen<LogEntry> Founded =>
+        from nonce in ValueGenerators.Digests
+        from endpoint in ValueGenerators.Texts
+        from offered in ValueGenerators.Offers
+        from key in ValueGenerators.PublicKeys
+        from rules in ValueGenerators.Rules
+        from trust in ValueGenerators.Texts
+        from protocol in Protocols
+        select (LogEntry)new LogEntry.Founded(nonce, rules, key, endpoint, offered)
+        {
+            Trust = trust,
+            Protocol = protocol,
+        };
+
+    private static Gen<LogEntry> Joining =>
+        from nonce in ValueGenerators.Digests
+        from endpoint in ValueGenerators.Texts
+        from offered in ValueGenerators.Offers.Resize(8).Where(one => MembershipCodec.Write(one).CalculateSize() < 200_000)
+        from key in ValueGenerators.PublicKeys
+        from before in ValueGenerators.Sequences
+        from protocol in Protocols
+        select (LogEntry)new LogEntry.Joining(nonce, key, endpoint, offered)
+        {
+            Previous = new Incarnation(before),
+            Protocol = protocol,
+        };
+
+    private static Gen<LogEntry> Leaving =>
+        ValueGenerators.Sequences.Select(sequence => (LogEntry)new LogEntry.Leaving(new Incarnation(sequence)));
+
+    private static Gen<LogEntry> Installed =>
+        from view in ValueGenerators.Views
+        from evidence in ValueGenerators.ViewVotes.ArrayOf()
+        from claim in ValueGenerators.Sequences
+        select (LogEntry)new LogEntry.ViewInstalled(view, evidence, claim);
+
+    private static Gen<LogEntry> Rings =>
+        from rings in ValueGenerators.RingProposals
+        from evidence in ValueGenerators.RingVotes.ArrayOf()
+        select (LogEntry)new LogEntry.RingsInstalled(rings, evidence);
+
+    private static Gen<LogEntry> Claimed =>
+        from epoch in ValueGenerators.Longs
+        from absent in ValueGenerators.Agents.ArrayOf()
+        select (LogEntry)new LogEntry.LossClaimed(epoch, absent);
+
+    private static Gen<LogEntry> Present =>
+        ValueGenerators.Sequences.Select(claim => (LogEntry)new LogEntry.LossRefuted(claim));
+
+    private static Gen<LogEntry> Barred =>
+        from first in ValueGenerators.Votes
+        from second in ValueGenerators.Votes
+        select (LogEntry)new LogEntry.MemberBanned(new EquivocationProof(first, second));
+
+    private static Gen<LogEntry> Evicted =>
+        from agent in ValueGenerators.Agents
+        from reason in ValueGenerators.Texts
+        select (LogEntry)new LogEntry.MemberEvicted(agent, reason);
+
+    private static Gen<LogEntry> Cleared =>
+        ValueGenerators.Agents.Select(agent => (LogEntry)new LogEntry.MemberCleared(agent));
+
+    private static Gen<LogEntry> Trusted =>
+        ValueGenerators.Texts.Select(list => (LogEntry)new LogEntry.TrustListUpdated(list));
+
+    private static Gen<LogEntry> Canceled =>
+        from campaign in ValueGenerators.Campaigns
+        from reason in ValueGenerators.Texts
+        select (LogEntry)new LogEntry.CampaignCanceled(campaign, reason);
+
+    private static Gen<LogEntry> ActivitiesCanceled =>
+        from campaign in ValueGenerators.Campaigns
+        from activities in ValueGenerators.Ints.ArrayOf()
+        from reason in ValueGenerators.Texts
+        select (LogEntry)new LogEntry.ActivitiesCanceled(campaign, activities, reason);
+
+    private static Gen<SavedCheckpoint?> Checkpoints =>
+        from digest in ValueGenerators.Digests
+        from checkpoint in Gen.Elements(
+            null, new SavedCheckpoint(OutputManifest.Of([new OutputFile("state", 1, digest, false)]), digest))
+        select checkpoint;
+
+    private static Gen<Provenance?> Provenances =>
+        from digest in ValueGenerators.Digests
+        from provenance in Gen.Elements(null, new Provenance([digest], null), new Provenance([], digest))
+        select provenance;
+
+    private static Gen<LogEntry> Retried =>
+        from campaign in ValueGenerators.Campaigns
+        from activities in ValueGenerators.Ints.ArrayOf()
+        select (LogEntry)new LogEntry.CampaignRetried(campaign, activities);
+
+    private static Gen<LogEntry> Assigned =>
+        from batch in ValueGenerators.Batches
+        from certificate in ValueGenerators.Certificates
+        select (LogEntry)new LogEntry.Assigned(certificate.Slot, batch, certificate);
+
+    private static Gen<LogEntry> Running =>
+        from author in ValueGenerators.Keys
+        from runs in Reports.ArrayOf()
+        select (LogEntry)new LogEntry.Running(author, runs);
+
+    private static Gen<LogEntry> Finished =>
+        from author in ValueGenerators.Keys
+        from runs in Results.ArrayOf()
+        select (LogEntry)new LogEntry.Finished(author, runs);
+
+    private static Gen<RunReport> Reports =>
+        from activity in ValueGenerators.Activities
+        from attempt in ValueGenerators.Attempts
+        from state in Gen.Elements(ActivityState.Assigned, ActivityState.StagingIn, ActivityState.Running)
+        from note in ValueGenerators.Texts
+        from checkpoint in Checkpoints
+        select new RunReport(activity, attempt, state, note) { Checkpoint = checkpoint };
+
+    private static Gen<RunResult> Results =>
+        from activity in ValueGenerators.Activities
+        from attempt in ValueGenerators.Attempts
+        from outcome in OutcomeGenerators.All
+        from checkpoint in Checkpoints
+        from provenance in Provenances
+        select new RunResult(activity, attempt, outcome) { Checkpoint = checkpoint, Provenance = provenance };
+}
