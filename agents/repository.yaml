@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=agent.schema.json
-# The agent beside an archive: results are published here. It has little to compute with and says so.
+# The agent beside an archive: results are published here. It has little computing power.
 #
 #   swarm agent start --config agents/repository.yaml --join 127.0.0.1:7411 --secret-file FILE
 
@@ -18,12 +18,12 @@ speed: 0.5
 grace: 00:00:10
 
 fabric:
-  # What `campaign.Transfer("publish", from: ..., to: "repository://published")` brings lies in ROOT/published.
+  # `campaign.Transfer("publish", from: ..., to: "repository://published")` writes to ROOT/published.
   # root: /srv/archive
   transferSlots: 8
 
 peers:
-  # A link that stays silent is pinged after pingDelay and given up pingLimit later; a poor line has more time.
+  # A silent link is pinged after pingDelay and reopened pingLimit later. A slow or lossy path gets more time.
   pingDelay: 00:00:01
   pingLimit: 00:00:02
   maxBackoff: 00:00:02

@@ -1,0 +1,84 @@
+site_name: Swarm
+site_description: Scientific workflows across several machines, without a central scheduler
+site_dir: artifacts/site
+use_directory_urls: false
+
+theme:
+  name: readthedocs
+  highlightjs: false   # it would be loaded from the internet
+
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+
+# The index of the decisions links to each record.
+not_in_nav: |
+  /design/decisions/0*.md
+
+nav:
+  - Home: index.md
+  - Tutorials:
+      - tutorials/first-campaign.md
+      - tutorials/sample-sheet.md
+      - tutorials/three-hosts.md
+      - tutorials/slurm.md
+  - Authors:
+      - authors/concepts.md
+      - authors/writing.md
+      - authors/running.md
+      - authors/local.md
+      - authors/sample-sheets.md
+      - authors/resume.md
+      - authors/scheduling.md
+      - authors/data.md
+      - authors/external-data.md
+      - authors/limits.md
+      - authors/batch.md
+      - authors/engines.md
+      - authors/wfformat.md
+  - Operators:
+      - operators/install.md
+      - operators/agents.md
+      - operators/network.md
+      - operators/security.md
+      - operators/certificates.md
+      - operators/authorisation.md
+      - operators/broker.md
+      - operators/external-broker.md
+      - operators/storage.md
+      - operators/movers.md
+      - operators/isolation.md
+      - operators/batch-sites.md
+      - operators/pilots.md
+      - operators/monitoring.md
+      - operators/upgrade.md
+      - operators/backup.md
+      - operators/troubleshooting.md
+      - operators/lab.md
+  - Reference:
+      - reference/cli.md
+      - reference/configuration.md
+      - reference/sdk.md
+      - reference/grpc.md
+      - reference/error-codes.md
+      - reference/exit-codes.md
+      - reference/metrics.md
+      - reference/plugins.md
+      - reference/plugin-protocol.md
+      - reference/plugin-api.md
+      - reference/glossary.md
+      - compatibility.md
+      - not-supported.md
+      - benchmarks.md
+  - Design:
+      - design/architecture.md
+      - design/protocol.md
+      - design/membership.md
+      - design/placement.md
+      - design/policies.md
+      - design/overlay.md
+      - design/simulation.md
+      - design/fault-testing.md
+      - design/decisions/README.md
