@@ -6,11 +6,11 @@
 #   ./bench.sh selection|sites --only PART,... [--json FILE]
 #                                   only the parts with such names, such as all4.batch1, references or daemons10
 #   ./bench.sh lab [--agents N] [--only join|sites] [--json FILE]
-#                                   with others than 30; only those that join at once, or only the rest (docs/lab.md)
+#                                   with others than 30; only those that join at once, or only the rest (docs/operators/lab.md)
 #   ./bench.sh overlay [--data FOLDER] [--json FILE]
-#                                   also on the measured latencies of a folder (docs/overlay.md)
+#                                   also on the measured latencies of a folder (docs/design/overlay.md)
 #   ./bench.sh faults [--seeds N] [--only NAME,...] [--jobs N] [--within SECONDS] [--again] [--json FILE]
-#                                   harms real daemons (docs/faults.md); goes on where it was interrupted
+#                                   harms real daemons (docs/design/fault-testing.md); goes on where it was interrupted
 #
 # Exit codes: 0 measured · 1 the build or a measurement failed · 2 wrong usage, or something is missing
 set -euo pipefail

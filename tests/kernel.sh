@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the tests of memory groups (GroupTests) as root on Debian's own kernel, which has groups of version 2, in an
+# Runs the tests of memory groups (CgroupTests) as root on Debian's own kernel, which has groups of version 2, in an
 # emulated machine that sees this one's files and changes none. For hosts whose own groups are others.
 #
 #   dotnet build tests/Swarm.IntegrationTests && tests/kernel.sh

@@ -4,7 +4,7 @@ namespace Swarm.Protocol;
 
 /// <summary>
 /// A capability that older agents lack. An agent lists its features in <c>AgentStatusReply.features</c>, and the SDK
-/// refuses to send a campaign or request that uses a feature missing from that list (docs/grpc.md).
+/// refuses to send a campaign or request that uses a feature missing from that list (docs/reference/grpc.md).
 /// </summary>
 /// <param name="Name">The name on the wire: lower case with hyphens, never changed or reused.</param>
 /// <param name="Description">What the user asked for, to complete "does not support …" in the error.</param>

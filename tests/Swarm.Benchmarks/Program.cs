@@ -14,7 +14,7 @@ using Swarm.Simulation.Disasters;
 // lab, selection and sites --only PART,...: only the parts whose names contain one of these.
 // lab --agents N: the number of agents (default 30).
 // overlay --data FOLDER: also use the measured latencies in a folder.
-// learn UPDATES: trains the overlay builder dgro-dqn (docs/overlay.md).
+// learn UPDATES: trains the overlay builder dgro-dqn (docs/design/overlay.md).
 if (args is ["learn", string count] && long.TryParse(count, CultureInfo.InvariantCulture, out long updates))
 {
     LearnCommand.Run(updates);
@@ -25,7 +25,8 @@ string[][] options = [.. args.Skip(1).Chunk(2)];
 string? OptionOf(string name) => options.FirstOrDefault(option => option[0] == name)?[^1];
 string? file = OptionOf("--json");
 string[] only = (OptionOf("--only") ?? "").Split(',');
-SortedDictionary<string, (string Says, Func<BenchmarkReport, CancellationToken, Task> Run)> groups = new(StringComparer.Ordinal)
+SortedDictionary<string, (string Says, Func<BenchmarkReport, CancellationToken, Task> Run)> groups =
+    new(StringComparer.Ordinal)
 {
     ["activities"] = ("real daemons: activities/s, overhead, latency, memory, against Dask, GNU parallel, snakemake",
         ActivitiesBenchmark.RunAsync),
@@ -49,7 +50,8 @@ SortedDictionary<string, (string Says, Func<BenchmarkReport, CancellationToken, 
         PoliciesBenchmark.RunAsync),
     ["selection"] = ("agreement alone: decisions/s against cryptography alone; ours and SWARM+ under the same faults",
         (figures, ct) => SelectionBenchmark.RunAsync(part => only.Any(part.Contains), figures, ct)),
-    ["disasters"] = ("virtual time: crashes, Byzantine members, loss, latency and pauses, fully checked", (figures, _) =>
+    ["disasters"] =
+        ("virtual time: crashes, Byzantine members, loss, latency and pauses, fully checked", (figures, _) =>
     {
         DisasterCommand.Measure(figures.Add, figures.WriteLine);
         return Task.CompletedTask;

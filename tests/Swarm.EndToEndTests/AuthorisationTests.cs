@@ -47,10 +47,12 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
 
         // Placed on an agent that does not allow her, it is refused with each agent's reason.
         CommandResult refused = await DispatchAsync("ann", "one", "--on", "a", "--within", "60");
-        refused.AssertRefused(NotFound, "a: the 'allow' of a names neither user ann", "b: the activity is placed on 'a'");
+        refused.AssertRefused(
+            NotFound, "a: the 'allow' of a names neither user ann", "b: the activity is placed on 'a'");
         (await DispatchAsync("ann", "one", "--within", "7200")).AssertRefused(NotFound, "at most 1 hours");
         (await DispatchAsync("bob", "one", "--within", "60"))
-            .AssertRefused(NotFound, "the 'allow' of a names neither user bob", "the 'allow' of b names neither user bob");
+            .AssertRefused(
+                NotFound, "the 'allow' of a names neither user bob", "the 'allow' of b names neither user bob");
         (await DispatchAsync("nobody", "one", "--within", "60")).AssertRefused(NotAllowed, "swarm ca user");
 
         // A plan reports the same, without running anything.
@@ -74,11 +76,14 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
         // Other users see that it exists, and no more.
         (await AsAsync("bob", "data", "get", $"{id}/one", Home.File("x"), "--agent", "b"))
             .AssertRefused(NotAllowed, "belongs to user ann", "operator");
-        (await AsAsync("bob", "activity", "logs", id, "one", "--agent", "a")).AssertRefused(NotAllowed, "belongs to user ann");
+        (await AsAsync("bob", "activity", "logs", id, "one", "--agent", "a"))
+            .AssertRefused(NotAllowed, "belongs to user ann");
         (await AsAsync("bob", "campaign", "retry", id, "--agent", "a")).AssertRefused(NotAllowed, "you are user bob");
         (await AsAsync("nobody", "data", "get", $"{id}/one", Home.File("x"), "--agent", "b")).AssertRefused(NotAllowed);
-        (await AsAsync("bob", "activity", "show", id, "one", "--agent", "a")).AssertRefused(NotAllowed, "you are user bob");
-        JsonElement asOtherUser = (await AsAsync("bob", "campaign", "show", id, "--agent", "a", "-o", "json")).AssertSuccess().Json;
+        (await AsAsync("bob", "activity", "show", id, "one", "--agent", "a"))
+            .AssertRefused(NotAllowed, "you are user bob");
+        JsonElement asOtherUser =
+            (await AsAsync("bob", "campaign", "show", id, "--agent", "a", "-o", "json")).AssertSuccess().Json;
         Assert.Equal(0, asOtherUser.GetProperty("published").GetArrayLength());
         await a.WaitForLogAsync("refused user bob at /swarm.v1.Control/RetryCampaign");
 
@@ -103,7 +108,8 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
         Assert.Contains("leads to the outputs", (await GetAsync("bob", $"a://{file}")).Error, StringComparison.Ordinal);
         Assert.False(File.Exists(Home.File("bob.txt")));
         (await DispatchAsync("bob", "one", "--reads", $"a://{path}")).AssertRefused(NotFound, "may read its outputs");
-        (await DispatchAsync("bob", "one", "--writes", $"a://campaigns/{id}/x")).AssertRefused(NotFound, "may write there");
+        (await DispatchAsync("bob", "one", "--writes", $"a://campaigns/{id}/x"))
+            .AssertRefused(NotFound, "may write there");
 
         Task<CommandResult> GetAsync(string user, string reference) =>
             AsAsync(user, "data", "get", reference, Home.File($"{user}.txt"), "--agent", "a");
@@ -133,10 +139,12 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
         await _swarm.WaitForViewAsync("a", "a", "b");
         string gate = Home.File("gate");
         string id = (await DispatchAsync(
-            "ann", $"while [ ! -e {gate} ]; do sleep 0.1; done; echo x", "--within", "60")).AssertSuccess().Output.Trim();
+            "ann", $"while [ ! -e {gate} ]; do sleep 0.1; done; echo x", "--within", "60")).AssertSuccess()
+                .Output.Trim();
 
         await KnownToAsync(id, "b");
-        (await AsAsync("bob", "campaign", "cancel", id, "--agent", "b")).AssertRefused(NotAllowed, "belongs to user ann");
+        (await AsAsync("bob", "campaign", "cancel", id, "--agent", "b"))
+            .AssertRefused(NotAllowed, "belongs to user ann");
         Assert.Equal("ann", (await ShownAsync(id)).GetProperty("owner").GetString());
         (await AsAsync("olga", "campaign", "cancel", id, "--agent", "a")).AssertSuccess();
         await Until.HoldsAsync(
@@ -152,10 +160,12 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
 
         (await AsAsync("olga", "ca", "revoke", "ann", "--user", "--why", "left the lab")).AssertSuccess();
         await a.WaitForLogAsync("trust list 2 is active");
-        (await DispatchAsync("ann", "one")).AssertRefused(NotAllowed, "certificate of user ann was revoked", "left the lab");
+        (await DispatchAsync("ann", "one"))
+            .AssertRefused(NotAllowed, "certificate of user ann was revoked", "left the lab");
         (await AsAsync("ann", "campaign", "retry", id, "--agent", "a")).AssertRefused(NotAllowed, "left the lab");
         (await AsAsync("ann", "agent", "list", "--agent", a.Endpoint)).AssertRefused(HostConfiguration, "left the lab");
-        await a.WaitForLogAsync("SubmitCampaign", "/Submit: the campaign is not accepted: the certificate of user ann was");
+        await a.WaitForLogAsync(
+            "SubmitCampaign", "/Submit: the campaign is not accepted: the certificate of user ann was");
 
         // The expiry is truncated to a whole second, and the certificate must still be valid once its issuance is
         // recorded.
@@ -204,7 +214,8 @@ public sealed class AuthorisationTests(TestPrograms programs, ITestOutputHelper 
     private async Task<TestAgent> StartAsync(string name, string allow, params string[] flags)
     {
         string[] issuer = _swarm.Agents.Count == 0 ? ["--issuer"] : [];
-        string token = (await AsAsync("olga", ["ca", "token", "--for", name, "-o", "quiet", .. issuer])).AssertSuccess().Output;
+        string token =
+            (await AsAsync("olga", ["ca", "token", "--for", name, "-o", "quiet", .. issuer])).AssertSuccess().Output;
         (await Home.RunWithInputAsync(token, "ca", "join", "-")).AssertSuccess();
         string config = Home.File($"{name}.yaml", $"name: {name}\n{(allow == "{}" ? "" : allow)}\n");
         return await _swarm.AddWithFlagsAsync(name, flags, config);

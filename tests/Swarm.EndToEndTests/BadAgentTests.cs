@@ -47,7 +47,8 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
     public async Task An_unknown_key_is_named_with_its_line_and_the_nearest_key()
     {
         string file = _home.File("agent.yaml", "name: a\nprot: 0\n");
-        (await StartAsync("--config", file)).AssertRefused(HostConfiguration, "agent.yaml:2", "'prot'", "did you mean 'port'");
+        (await StartAsync("--config", file))
+            .AssertRefused(HostConfiguration, "agent.yaml:2", "'prot'", "did you mean 'port'");
         AssertUntouched();
     }
 
@@ -59,7 +60,8 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
     [InlineData("cores: -1\n", "cores")]
     public async Task A_value_of_the_wrong_type_is_named(string yaml, string key)
     {
-        (await StartAsync("--config", _home.File("agent.yaml", "name: a\n" + yaml))).AssertRefused(HostConfiguration, key);
+        (await StartAsync("--config", _home.File("agent.yaml", "name: a\n" + yaml)))
+            .AssertRefused(HostConfiguration, key);
     }
 
     [Fact]
@@ -106,7 +108,8 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
             _home.Variables,
             _home.Folder);
         (await start.WaitAsync(TestHome.CommandTimeout))
-            .AssertRefused(HostConfiguration, "nats-server is not installed", "apt-get install nats-server", "pool.url");
+            .AssertRefused(
+                HostConfiguration, "nats-server is not installed", "apt-get install nats-server", "pool.url");
         await AssertStartsAsync();
     }
 
@@ -124,7 +127,8 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
         (await StartAsync("--name", "a", "--port", "0", "--state", "/proc/swarm-state"))
             .AssertRefused(HostConfiguration, "/proc/swarm-state", "--state");
         string file = _home.File("taken", "mine");
-        (await StartAsync("--name", "a", "--port", "0", "--state", file)).AssertRefused(HostConfiguration, file, "--state");
+        (await StartAsync("--name", "a", "--port", "0", "--state", file))
+            .AssertRefused(HostConfiguration, file, "--state");
         Assert.Equal("mine", File.ReadAllText(file));
         AssertUntouched();
     }
@@ -177,7 +181,8 @@ public sealed class BadAgentTests : IAsyncLifetime, IAsyncDisposable
     [InlineData(2, "campaign", "destroy")]
     [InlineData(2, "campaign", "list", "--nope")]
     [InlineData(2, "nonsense")]
-    public async Task A_command_without_an_agent_or_with_bad_usage_fails_cleanly(int exitCode, params string[] arguments)
+    public async Task A_command_without_an_agent_or_with_bad_usage_fails_cleanly(
+        int exitCode, params string[] arguments)
     {
         CommandResult refused = (await _home.RunAsync(arguments)).AssertRefused(exitCode);
         Assert.Contains("swarm", refused.Error, StringComparison.OrdinalIgnoreCase);

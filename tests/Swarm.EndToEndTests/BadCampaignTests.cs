@@ -39,7 +39,8 @@ public sealed class BadCampaignTests(TestPrograms programs, ITestOutputHelper ou
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
         foreach (string name in new[] { "two\nlines", "nul\\0l", "" })
         {
-            (await swarm.TryDispatchAsync("solo", null, name, "--noop", "one")).AssertRefused(Usage, "campaign", "name");
+            (await swarm.TryDispatchAsync("solo", null, name, "--noop", "one"))
+                .AssertRefused(Usage, "campaign", "name");
         }
 
         foreach (string id in new[] { "../up", "two\nlines", "a/b", "A id" })

@@ -42,10 +42,13 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
 
         // Remote commands need a user certificate.
         string remote = a.Endpoint;
-        (await Home.RunAsAsync("ann", "agent", "list", "--agent", remote)).AssertRefused(HostConfiguration, "swarm ca token --user");
+        (await Home.RunAsAsync("ann", "agent", "list", "--agent", remote))
+            .AssertRefused(HostConfiguration, "swarm ca token --user");
         string token = await TokenAsync("--for", "ann", "--user");
-        (await Home.RunWithInputAsync(token, "ca", "join", "-", "--state", Home.File("of-ann/swarm/user"))).AssertSuccess();
-        JsonElement list = (await Home.RunAsAsync("ann", "agent", "list", "--agent", remote, "-o", "json")).AssertSuccess().Json;
+        (await Home.RunWithInputAsync(token, "ca", "join", "-", "--state", Home.File("of-ann/swarm/user")))
+            .AssertSuccess();
+        JsonElement list =
+            (await Home.RunAsAsync("ann", "agent", "list", "--agent", remote, "-o", "json")).AssertSuccess().Json;
         Assert.Equal(2, list.GetArrayLength());
         (await Home.RunAsAsync("ann", "agent", "drain", "--agent", remote)).AssertRefused(NotAllowed, "operator");
 
@@ -70,7 +73,8 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     public async Task A_foreign_or_expired_certificate_is_refused_and_both_sides_say_why()
     {
         TestAgent a = await FoundAsync();
-        (await Home.RunWithInputAsync(await TokenAsync("--for", "old", "--good-for", "5s"), "ca", "join", "-")).AssertSuccess();
+        (await Home.RunWithInputAsync(await TokenAsync("--for", "old", "--good-for", "5s"), "ca", "join", "-"))
+            .AssertSuccess();
         (await Home.RunAsAsync("eve", "ca", "init")).AssertSuccess();
         CommandResult token = await Home.RunAsAsync(
             "eve", "ca", "token", "--for", "eve", "--folder", Home.File("of-eve/swarm/ca"), "-o", "quiet");
@@ -109,7 +113,8 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
             await StartAsync(pilot);
         }
 
-        (await Home.RunWithInputAsync(token, "ca", "join", "-", "--name", "p3")).AssertRefused(HostConfiguration, "was already used");
+        (await Home.RunWithInputAsync(token, "ca", "join", "-", "--name", "p3"))
+            .AssertRefused(HostConfiguration, "was already used");
         await _swarm.WaitForViewAsync("a", "a", "b", "p1", "p2");
         await RunsOnAsync("p1");
 
@@ -175,7 +180,8 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         (await Home.RunAsync("ca", "join", "swarm-join-nonsense")).AssertRefused(Usage, "swarm ca token");
         (await Home.RunAsync("ca", "token", "--valid", "soon")).AssertRefused(Usage, "15m");
         (await Home.RunAsync("ca", "token", "--for", "A B")).AssertRefused(Usage, "a-z");
-        (await Home.RunAsync("ca", "token", "--by", "nobody")).AssertRefused(HostConfiguration, "swarm ca token --issuer");
+        (await Home.RunAsync("ca", "token", "--by", "nobody"))
+            .AssertRefused(HostConfiguration, "swarm ca token --issuer");
         (await Home.RunAsync("ca", "revoke", "No Name")).AssertRefused(Usage, "swarm ca list");
         (await Home.RunAsync("ca", "rotate", "--finish")).AssertRefused(HostConfiguration, "swarm ca rotate");
 
@@ -228,7 +234,8 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
         await _swarm.WaitForViewAsync("loose", "loose", "other");
         string campaign = await RunsOnAsync("b");
         string document =
-            (await Home.RunAsync("campaign", "show", campaign, "--agent", "a", "--output", "json")).AssertSuccess().Output;
+            (await Home.RunAsync("campaign", "show", campaign, "--agent", "a", "--output", "json")).AssertSuccess()
+                .Output;
         await enough.CancelAsync();
         await watching;
 
@@ -326,7 +333,8 @@ public sealed class CaTests(TestPrograms programs, ITestOutputHelper output)
     private async Task<TestAgent> FoundAsync()
     {
         (await Home.RunAsync("ca", "init", "--title", "lab")).AssertSuccess();
-        string token = (await Home.RunAsync("ca", "token", "--issuer", "--for", "a", "-o", "quiet")).AssertSuccess().Output;
+        string token =
+            (await Home.RunAsync("ca", "token", "--issuer", "--for", "a", "-o", "quiet")).AssertSuccess().Output;
         (await Home.RunWithInputAsync(token, "ca", "join", "-")).AssertSuccess();
         int port = LoopbackPort.Reserve();
         return await StartAsync(

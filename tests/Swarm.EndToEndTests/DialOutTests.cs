@@ -48,7 +48,8 @@ public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output
         await _swarm.AddAsync(
             "far",
             new AgentLaunchOptions(Within, [], []),
-            "--set", $"listen={Inside}", "--set", $"through={Outside}:{port}", "--set", $"advertise={Outside}:{relayPort}");
+            "--set", $"listen={Inside}", "--set", $"through={Outside}:{port}", "--set",
+            $"advertise={Outside}:{relayPort}");
         await _swarm.WaitForCommonViewAsync("hub", "near", "far");
         await AssertUnreachableAsync(int.Parse(File.ReadAllText(Path.Combine(_swarm["far"].StateFolder, "port"))));
 
@@ -68,7 +69,8 @@ public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output
     {
         string link = $"{s_namespace}v";
         await LoopDisk.RunAsync("ip", "netns", "add", s_namespace);
-        await LoopDisk.RunAsync("ip", "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", s_namespace);
+        await LoopDisk.RunAsync(
+            "ip", "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", s_namespace);
         await LoopDisk.RunAsync("ip", "addr", "add", $"{Outside}/30", "dev", link);
         await LoopDisk.RunAsync("ip", "link", "set", link, "up");
         await LoopDisk.RunAsync("ip", "-n", s_namespace, "addr", "add", $"{Inside}/30", "dev", "eth0");
@@ -86,7 +88,8 @@ public sealed class DialOutTests(TestPrograms programs, ITestOutputHelper output
 
     private async Task EnrolAsync(string name, params string[] more)
     {
-        string token = (await Home.RunAsync(["ca", "token", "-o", "quiet", "--for", name, .. more])).AssertSuccess().Output;
+        string token =
+            (await Home.RunAsync(["ca", "token", "-o", "quiet", "--for", name, .. more])).AssertSuccess().Output;
         (await Home.RunWithInputAsync(token, "ca", "join", "-")).AssertSuccess();
     }
 }

@@ -46,7 +46,8 @@ public sealed class DiskFullTests(TestPrograms programs, ITestOutputHelper outpu
 
         string id = await swarm.DispatchAsync(
             "a", "moves on",
-            "--bash", "big", $"{swarm.RecordExecution}; head -c 64M /dev/zero > big", "--writes", "big", "--on", "tag:maker",
+            "--bash", "big", $"{swarm.RecordExecution}; head -c 64M /dev/zero > big", "--writes", "big", "--on",
+            "tag:maker",
             "--bash", "use", "[ $(wc -c < big) = 67108864 ]", "--reads", "big", "--on", "a");
         await swarm.Watch(id, "a").WaitForChangeAsync(
             change => (change.Activity, change.Attempt, change.Code) == ("big", 1, DiskFull),

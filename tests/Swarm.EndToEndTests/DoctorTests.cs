@@ -22,10 +22,10 @@ public sealed class DoctorTests
             ("nats-server", "bad", "apt-get install nats-server"),
             ("bwrap", "note", "apt-get install bubblewrap"),
             ("podman", "note", "apt-get install podman"),
-            ("plugin python", "note", "apt-get install python3"),
+            ("activities by python", "note", "apt-get install python3"),
             ("batch system", "note", "sbatch is not on PATH; install Slurm's commands"),
             ("pilots", "bad", "set 'pilots.by' to a working batch system"),
-            ("rsync-ssh transfers", "note", "apt-get install openssh-client"),
+            ("data by rsync-ssh", "note", "apt-get install openssh-client"),
         ];
         Assert.All(expected, one =>
         {
@@ -84,7 +84,7 @@ public sealed class DoctorTests
         [
             .. result.Json.GetProperty("checks").EnumerateArray()
                 .Select(check => (Text(check, "check"), Text(check, "verdict"), Text(check, "finding")))
-                .Where(check => check.Item1.StartsWith("plugin ", StringComparison.Ordinal)),
+                .Where(check => check.Item1.StartsWith("activities by ", StringComparison.Ordinal)),
         ];
 
         (string Name, string Verdict, string Says)[] expected =
@@ -96,7 +96,7 @@ public sealed class DoctorTests
             ("silent", "note", "exit code 3; last output: no beam"),
         ];
         Assert.Equal(
-            expected.Select(one => ($"plugin {one.Name}", one.Verdict)),
+            expected.Select(one => ($"activities by {one.Name}", one.Verdict)),
             checks.Select(check => (check.Item1, check.Item2)));
         Assert.All(expected.Zip(checks), pair =>
             Assert.Contains(pair.First.Says, pair.Second.Item3, StringComparison.Ordinal));

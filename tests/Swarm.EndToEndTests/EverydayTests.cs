@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace Swarm.EndToEndTests;
 
-/// <summary>The commands of docs/running.md, on the sample sheet example.</summary>
+/// <summary>The commands of docs/authors/running.md, on the sample sheet example.</summary>
 public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper output) : IClassFixture<TestPrograms>
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromMinutes(3);
@@ -41,9 +41,11 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.Equal(1, failed.ExitCode);
         Assert.Contains("'gc-s2' failed on a", failed.Output, StringComparison.Ordinal);
         Assert.Contains($"swarm activity logs {first}/gc-s2", failed.Output, StringComparison.Ordinal);
-        Assert.Equal("gc-s2", (await swarm.RunAsync("activity", "list", "--failed", "-o", "quiet")).AssertSuccess().Output);
+        Assert.Equal(
+            "gc-s2", (await swarm.RunAsync("activity", "list", "--failed", "-o", "quiet")).AssertSuccess().Output);
         Assert.StartsWith(
-            "[gc-s2] ", (await swarm.RunAsync("campaign", "logs", "--failed")).AssertSuccess().Output, StringComparison.Ordinal);
+            "[gc-s2] ", (await swarm.RunAsync("campaign", "logs", "--failed")).AssertSuccess().Output,
+            StringComparison.Ordinal);
 
         Directory.Delete(swarm.Home.File("reads/s2.fa"), recursive: true);
         File.Move(swarm.Home.File("s2.fa"), swarm.Home.File("reads/s2.fa"));

@@ -24,7 +24,8 @@ public sealed partial class ExampleAgentsTests(TestPrograms programs, ITestOutpu
 
         string id = await swarm.DispatchAsync(
             "hpc", "examples",
-            "--bash", "a", $"{swarm.RecordExecution}; echo one > one.txt", "--writes", "one.txt", "--on", "tag:instrument",
+            "--bash", "a", $"{swarm.RecordExecution}; echo one > one.txt", "--writes", "one.txt", "--on",
+            "tag:instrument",
             "--bash", "b", $"{swarm.RecordExecution}; cat one.txt > two.txt", "--reads", "a", "--writes", "two.txt",
             "--on", "hpc",
             "--bash", "c", $"{swarm.RecordExecution}; cat two.txt", "--reads", "b", "--on", "tag:archive");
@@ -37,7 +38,8 @@ public sealed partial class ExampleAgentsTests(TestPrograms programs, ITestOutpu
     public async Task The_edge_agent_joins_and_runs_work()
     {
         await using TestSwarm swarm = await StartAsync("instrument", "edge");
-        string id = await swarm.DispatchAsync("instrument", "edge", "--bash", "e", swarm.RecordExecution, "--on", "tag:camera");
+        string id =
+            await swarm.DispatchAsync("instrument", "edge", "--bash", "e", swarm.RecordExecution, "--on", "tag:camera");
         Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "edge")).State);
         Assert.Equal(["e 1 edge"], swarm.Executions());
     }

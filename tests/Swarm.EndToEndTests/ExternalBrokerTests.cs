@@ -20,7 +20,8 @@ public sealed partial class ExternalBrokerTests(TestPrograms programs, ITestOutp
         (await swarm.Home.RunAsync("ca", "init", "--title", "lab")).AssertSuccess();
         foreach (string name in (string[])["broker", "first", "hpc"])
         {
-            string token = (await swarm.Home.RunAsync("ca", "token", "--for", name, "-o", "quiet")).AssertSuccess().Output;
+            string token =
+                (await swarm.Home.RunAsync("ca", "token", "--for", name, "-o", "quiet")).AssertSuccess().Output;
             (await swarm.Home.RunWithInputAsync(token, "ca", "join", "-")).AssertSuccess();
         }
 
@@ -59,7 +60,8 @@ public sealed partial class ExternalBrokerTests(TestPrograms programs, ITestOutp
 
     private static string Configuration(TestHome home, int port)
     {
-        string manual = File.ReadAllText(Path.Combine(SwarmBinary.Repository, "docs", "operations.md"));
+        string manual =
+            File.ReadAllText(Path.Combine(SwarmBinary.Repository, "docs", "operators", "external-broker.md"));
         string user = UserInManual().Match(manual).Value;
         string[] granted =
         [

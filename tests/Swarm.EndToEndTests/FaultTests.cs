@@ -70,7 +70,8 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
             Signals.Continue(zombie.ProcessId);
             foreach (TestAgent other in others)
             {
-                await other.WaitForLogAsync($"the result of {id}/0, attempt 1, came too late and was refused (StaleFence)");
+                await other.WaitForLogAsync(
+                    $"the result of {id}/0, attempt 1, came too late and was refused (StaleFence)");
             }
         }
 
@@ -157,9 +158,11 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
         await swarm.WaitForCommonViewAsync("a", "b", "c");
         string id = await swarm.DispatchAsync(
             "a", "holder",
-            "--bash", "make", $"{swarm.RecordExecution}; echo made > made.txt", "--writes", "made.txt", "--on", "tag:maker",
+            "--bash", "make", $"{swarm.RecordExecution}; echo made > made.txt", "--writes", "made.txt", "--on",
+            "tag:maker",
             "--bash", "gate", $"{swarm.RecordExecution}; {swarm.WaitFor("go")}", "--on", "a",
-            "--bash", "use", $"{swarm.RecordExecution}; cat made.txt", "--reads", "make", "--after", "gate", "--on", "a");
+            "--bash", "use", $"{swarm.RecordExecution}; cat made.txt", "--reads", "make", "--after", "gate", "--on",
+            "a");
         CampaignWatcher watcher = swarm.Watch(id, "a");
         ChangeJson made = await watcher.WaitForChangeAsync(
             change => change.Activity == "make" && change.State == "Completed", s_limit, "the output is made");
@@ -173,7 +176,8 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
 
     private static Task<string> DispatchGatedAsync(TestSwarm swarm, string name) => swarm.DispatchAsync(
         "a", name,
-        "--bash", "work", $"{swarm.RecordExecution}; {swarm.WaitFor("go")}; echo $SWARM_AGENT > by.txt", "--writes", "by.txt",
+        "--bash", "work", $"{swarm.RecordExecution}; {swarm.WaitFor("go")}; echo $SWARM_AGENT > by.txt", "--writes",
+        "by.txt",
         "--bash", "next", $"{swarm.RecordExecution}; cat by.txt", "--reads", "work");
 
     private static async Task AssertZombieLeftNothingAsync(
@@ -187,7 +191,8 @@ public sealed class FaultTests(TestPrograms programs, ITestOutputHelper output) 
         JsonElement file = Assert.Single(places.EnumerateArray());
         Assert.DoesNotContain(
             zombie.Name, file.GetProperty("agents").EnumerateArray().Select(agent => agent.GetString()));
-        (await swarm.RunAsync("data", "get", $"{id}/work", swarm.Home.File("by.txt"), "--agent", zombie.Name)).AssertSuccess();
+        (await swarm.RunAsync("data", "get", $"{id}/work", swarm.Home.File("by.txt"), "--agent", zombie.Name))
+            .AssertSuccess();
         Assert.Equal($"{successor}\n", File.ReadAllText(swarm.Home.File("by.txt")));
 
         string shown = Path.Combine("data", "campaigns", id);

@@ -157,7 +157,8 @@ public sealed class LocalAgentTests : IAsyncLifetime
     private Task IsGoneAsync() => Until.HoldsAsync(() => Home.ProcessIds().Count == 0, s_limit, "the agent stops");
 
     private async Task<int> AgentProcessAsync() =>
-        (await RunAsync("agent", "status", "--local", "-o", "json")).AssertSuccess().Json.GetProperty("processId").GetInt32();
+        (await RunAsync("agent", "status", "--local", "-o", "json")).AssertSuccess().Json.GetProperty("processId")
+            .GetInt32();
 
     private string Campaign(string name, int seconds) => Home.File($"{name}.json", WorkflowText.Waiting(name, seconds));
 

@@ -25,7 +25,8 @@ public sealed class SlurmCampaignTests(TestPrograms programs, ITestOutputHelper 
             "--writes", "made.txt", "--by", "slurm", "--with", "nodes=1",
             "--bash", "use", "cat made.txt; echo $SLURM_JOB_NAME", "--reads", "make", "--by", "slurm");
         await swarm.WaitForRunsAsync("make", 1);
-        await Until.HoldsAsync(async () => await ProgressAsync() is "running as job 1 of Slurm on v1", s_limit, "it is told");
+        await Until.HoldsAsync(
+            async () => await ProgressAsync() is "running as job 1 of Slurm on v1", s_limit, "it is told");
 
         await agent.KillAsync();
         await agent.StartAsync();
@@ -37,7 +38,8 @@ public sealed class SlurmCampaignTests(TestPrograms programs, ITestOutputHelper 
         Assert.Equal("Completed", facts.State);
         Assert.Equal(2, facts.AttemptsOf("make"));
         Assert.Single(swarm.Executions());
-        Assert.Equal($"made\nswarm-{id}-1-1", (await swarm.RunAsync("activity", "logs", $"{id}/use")).AssertSuccess().Output);
+        Assert.Equal(
+            $"made\nswarm-{id}-1-1", (await swarm.RunAsync("activity", "logs", $"{id}/use")).AssertSuccess().Output);
 
         async Task<string?> ProgressAsync() =>
             (await swarm.JsonAsync("activity", "show", $"{id}/make")).GetProperty("progress").GetString();

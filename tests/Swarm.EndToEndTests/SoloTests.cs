@@ -59,7 +59,8 @@ public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) :
         JsonElement explained = await swarm.JsonAsync("activity", "explain", $"{id}/make");
         Assert.NotEmpty(explained.GetProperty("reasons").EnumerateArray());
         Assert.Contains(
-            "solo", (await swarm.RunAsync("data", "locate", $"{id}/make")).AssertSuccess().Output, StringComparison.Ordinal);
+            "solo", (await swarm.RunAsync("data", "locate", $"{id}/make")).AssertSuccess().Output,
+            StringComparison.Ordinal);
     }
 
     // Some daemons ignore SIGCHLD, and their children inherit that.
@@ -110,7 +111,8 @@ public sealed class SoloTests(TestPrograms programs, ITestOutputHelper output) :
         await using TestSwarm swarm = await TestSwarm.StartAsync(programs, output, "solo");
         string[] shape =
         [
-            "--", "again", "--bash", "one", $"{swarm.RecordExecution}; echo 1 > x", "--writes", "x", "--repeatable", "true",
+            "--", "again", "--bash", "one", $"{swarm.RecordExecution}; echo 1 > x", "--writes", "x", "--repeatable",
+            "true",
         ];
 
         // The program is already built, so this drops the arguments for 'dotnet run'.

@@ -16,7 +16,8 @@ public sealed class TrioTests(TestPrograms programs, ITestOutputHelper output) :
         string id = await swarm.DispatchAsync(
             "a", "moves",
             "--bash", "make", "seq 100000 > n.txt", "--writes", "n.txt", "--on", "b",
-            "--bash", "use", $"{swarm.RecordExecution}; sha256sum < n.txt > sum.txt", "--reads", "make", "--writes", "sum.txt",
+            "--bash", "use", $"{swarm.RecordExecution}; sha256sum < n.txt > sum.txt", "--reads", "make", "--writes",
+            "sum.txt",
             "--on", "c");
         CampaignJson facts = await swarm.WaitForEndAsync(id, "a");
         Assert.Equal("Completed", facts.State);
@@ -76,7 +77,8 @@ public sealed class TrioTests(TestPrograms programs, ITestOutputHelper output) :
         await swarm.AddAsync("c", "--record", recording);
         await swarm.WaitForCommonViewAsync("a", "b", "c");
         string id = await swarm.DispatchAsync(
-            "a", "recorded", "--bash", "one", swarm.RecordExecution, "--on", "c", "--bash", "two", swarm.RecordExecution, "--on", "b");
+            "a", "recorded", "--bash", "one", swarm.RecordExecution, "--on", "c", "--bash", "two",
+            swarm.RecordExecution, "--on", "b");
         Assert.Equal("Completed", (await swarm.WaitForEndAsync(id, "c")).State);
         (await swarm.RunAsync("agent", "stop", "c")).AssertSuccess();
         await swarm["c"].WaitForExitAsync(s_limit);

@@ -42,7 +42,8 @@ public sealed partial class TutorialTests
             }
             else if (block.Groups["kind"].Value == "text")
             {
-                steps[^1].Expected.AddRange(block.Groups["body"].Value.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+                steps[^1].Expected.AddRange(
+                    block.Groups["body"].Value.Split('\n', StringSplitOptions.RemoveEmptyEntries));
             }
         }
 

@@ -73,7 +73,8 @@ internal sealed class FaultRun : IAsyncDisposable
 
     /// <summary>Wraps a command so that it records its start and end.</summary>
     internal string Body(string does) =>
-        $"{ExecutionRecord.Shell(Swarm.ExecutionLog, "begin")}; {does} && {ExecutionRecord.Shell(Swarm.ExecutionLog, "end")}";
+        $"{ExecutionRecord.Shell(Swarm.ExecutionLog, "begin")}; {does} && "
+        + $"{ExecutionRecord.Shell(Swarm.ExecutionLog, "end")}";
 
     /// <summary>Submits a campaign, which must not be lost from then on.</summary>
     internal async Task<string> SubmitAsync(string agent, string name, params string[] shape)
@@ -186,7 +187,8 @@ internal sealed class FaultRun : IAsyncDisposable
 
     /// <summary>I6: waits until an agent lists another as suspected or lost.</summary>
     internal Task WaitUntilSuspectedAsync(string agent, string missed) => Until.HoldsAsync(
-        async () => (await Swarm.Home.RunAsync("agent", "list", "--agent", agent, "--output", "json")).AssertSuccess().Json
+        async () =>
+            (await Swarm.Home.RunAsync("agent", "list", "--agent", agent, "--output", "json")).AssertSuccess().Json
             .EnumerateArray().Any(one => one.GetProperty("agent").GetString() == missed
                 && one.GetProperty("state").GetString() is "suspected" or "lost"),
         s_limit,
@@ -205,7 +207,8 @@ internal sealed class FaultRun : IAsyncDisposable
     }
 
     /// <summary>The number of log entries that an agent has applied.</summary>
-    internal async Task<long> AppliedEntriesAsync(string agent) => (await StatusAsync(agent)).GetProperty("folded").GetInt64();
+    internal async Task<long> AppliedEntriesAsync(string agent) =>
+        (await StatusAsync(agent)).GetProperty("folded").GetInt64();
 
     /// <summary>The epoch of an agent's view.</summary>
     internal async Task<long> EpochAsync(string agent) => (await Observer.StatusAsync(agent)).Epoch;

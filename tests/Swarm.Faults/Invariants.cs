@@ -32,7 +32,8 @@ internal sealed class Invariants(FaultRun run)
                 _histories.TryAdd(id, history);
                 Assert.True(
                     _histories[id].SequenceEqual(history),
-                    $"I1: {names[0]} and {name} report different histories of {id}:\n{Differences(_histories[id], history)}");
+                    $"I1: {names[0]} and {name} report different histories of "
+                    + $"{id}:\n{Differences(_histories[id], history)}");
             }
 
             _facts[id] = await run.ShowAsync(id, names[0]);
@@ -118,7 +119,8 @@ internal sealed class Invariants(FaultRun run)
         {
             Assert.False(
                 hasResult && change.State == "Completed",
-                $"I1: {id}/{activity} is committed again in attempt {change.Attempt} although an earlier result is valid");
+                $"I1: {id}/{activity} is committed again in attempt {change.Attempt} although an earlier result is "
+                + "valid");
             hasResult = change.State == "Completed" || (hasResult && change.Code != InputMissing);
         }
 

@@ -27,7 +27,8 @@ internal static class Load
                 run.Body(
                     $"{Pause(run.Random)}; (echo \"$SWARM_ATTEMPT $SWARM_AGENT\"; seq 2000) > made{number}"),
                 "--writes", $"made{number}",
-                "--bash", $"use{number}", run.Body($"{Pause(run.Random)}; [ $(wc -l < made{number}) = 2001 ] || exit 9"),
+                "--bash", $"use{number}",
+                run.Body($"{Pause(run.Random)}; [ $(wc -l < made{number}) = 2001 ] || exit 9"),
                 "--reads", $"make{number}",
             ]);
         }

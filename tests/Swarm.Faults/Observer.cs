@@ -64,7 +64,8 @@ internal sealed class Observer(TestHome home, IDictionary<string, IReadOnlyList<
         catch (OperationCanceledException)
         {
             throw new TimeoutException(
-                $"not within {limit.TotalSeconds} s: {id} comes to its end at {agent}; last: {history.LastOrDefault()}");
+                $"not within {limit.TotalSeconds} s: {id} comes to its end at {agent}; last: "
+                + $"{history.LastOrDefault()}");
         }
         finally
         {

@@ -2,7 +2,8 @@ using System.Runtime.InteropServices;
 using Swarm.Faults;
 using Swarm.Faults.Scenarios;
 
-// --seeds N [--only NAME] ...: injects faults into real daemons and checks the invariants. See docs/faults.md.
+// --seeds N [--only NAME] ...: injects faults into real daemons and checks the invariants. See
+// docs/design/fault-testing.md.
 if (FaultOptions.Parse(args) is not { } options)
 {
     Console.Error.WriteLine(FaultOptions.Usage);

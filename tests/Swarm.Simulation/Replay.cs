@@ -116,9 +116,11 @@ public sealed class Replay(Stream recording, Action<string>? trace = null)
         }
 
         // A broadcast is printed once.
-        foreach (IGrouping<PeerMessage, Effect.Send> broadcast in notable.OfType<Effect.Send>().GroupBy(send => send.Message))
+        foreach (IGrouping<PeerMessage, Effect.Send> broadcast
+            in notable.OfType<Effect.Send>().GroupBy(send => send.Message))
         {
-            trace($"           -> send to {string.Join(' ', broadcast.Select(send => send.To))}: {TraceFormat.Of(broadcast.Key)}");
+            trace($"           -> send to {string.Join(' ', broadcast.Select(send => send.To))}: "
+                + $"{TraceFormat.Of(broadcast.Key)}");
         }
     }
 }

@@ -24,7 +24,8 @@ internal sealed class SwarmTelemetry : IDisposable
     internal SwarmTelemetry(IMeterFactory meters)
     {
         _meter = meters.Create(Name);
-        ActivitiesEnded = _meter.CreateCounter<long>("swarm.activities.ended", description: "Attempts that ended.");
+        ActivitiesEnded =
+            _meter.CreateCounter<long>("swarm.activities.ended", description: "Activities that reached a final state.");
         ActivityDuration = _meter.CreateHistogram<double>("swarm.activity.duration", "s", "How long attempts ran.");
         RoundDuration = _meter.CreateHistogram<double>("swarm.round.duration", "s", "Time from proposal to decision.");
         RoundTimeouts = _meter.CreateCounter<long>("swarm.round.timeouts", description: "Ballots that timed out.");

@@ -63,8 +63,8 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
             PluginReport report = await mover.ReportAsync(cancellationToken);
             string what = string.Join("; ", report.Findings);
             findings.Add(report.IsUsable
-                ? DoctorFinding.Ok($"{mover.Name} transfers", what)
-                : DoctorFinding.Note($"{mover.Name} transfers", what));
+                ? DoctorFinding.Ok($"data by {mover.Name}", what)
+                : DoctorFinding.Note($"data by {mover.Name}", what));
         }
 
         return findings;

@@ -29,7 +29,7 @@ internal sealed class SiteChecks(ResolvedAgentConfig config, CommandContext cont
             {
                 // A batch system that is installed but not responding gets a note.
                 bool isHealthy = report.IsUsable && (plugin is not IPilotHost || report.Findings.Count == 0);
-                string check = $"{(plugin is IPilotHost ? Batch : "plugin")} {plugin.Name}";
+                string check = $"{(plugin is IPilotHost ? Batch : "activities by")} {plugin.Name}";
                 findings.Add(isHealthy ? DoctorFinding.Ok(check, what) : DoctorFinding.Note(check, what));
             }
         }
@@ -58,7 +58,7 @@ internal sealed class SiteChecks(ResolvedAgentConfig config, CommandContext cont
             }
             catch (SwarmException unfit)
             {
-                wrong.Add(DoctorFinding.Error($"plugin {Printable.Of(some[0], 60)}", unfit.Message));
+                wrong.Add(DoctorFinding.Error($"activities by {Printable.Of(some[0], 60)}", unfit.Message));
             }
         }
 

@@ -6,7 +6,7 @@ namespace Swarm.Overlay.Learned;
 
 /// <summary>
 /// DGRO's learned construction (Wu and others, arXiv 2410.11142): builds rings link by link, choosing the link with the
-/// highest Q-value, from as many start nodes as the work budget allows. docs/overlay.md describes the training.
+/// highest Q-value, from as many start nodes as the work budget allows. docs/design/overlay.md describes the training.
 /// </summary>
 /// <param name="weights">The trained weights.</param>
 internal sealed class LearnedBuilder(PolicyWeights weights) : IOverlayBuilder

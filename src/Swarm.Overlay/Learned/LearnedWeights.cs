@@ -1,6 +1,6 @@
 namespace Swarm.Overlay.Learned;
 
-/// <summary>Learned in 95021 updates; docs/overlay.md says how to make it again.</summary>
+/// <summary>Learned in 95021 updates; docs/design/overlay.md says how to make it again.</summary>
 internal static class LearnedWeights
 {
     internal const string Digest = "65b340ee69ec8797ee6de8eb2cba9f8f5e7cff346b76a5b957559250430ce528";

@@ -16,7 +16,8 @@ internal sealed class PolicyWeights
     // With this limit, three layers' sums of 64 products with inputs up to 4,095 fit in 31 bits.
     private const int MaxWeight = 2047;
     private const int UnitBits = 9;
-    private const string Damaged = "the learned weights are damaged: regenerate them as described in docs/overlay.md";
+    private const string Damaged =
+        "the learned weights are damaged: regenerate them as described in docs/design/overlay.md";
     private const string Digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
     private readonly int[] _weights;

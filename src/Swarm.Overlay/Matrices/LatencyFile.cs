@@ -4,7 +4,8 @@ using Swarm.Core.Topology;
 namespace Swarm.Overlay.Matrices;
 
 /// <summary>
-/// Reads a matrix of latencies in milliseconds (docs/overlay.md). All problems are reported together, up to a limit.
+/// Reads a matrix of latencies in milliseconds (docs/design/overlay.md). All problems are reported together, up to a
+/// limit.
 /// </summary>
 internal sealed class LatencyFile
 {

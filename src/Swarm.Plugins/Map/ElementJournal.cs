@@ -108,7 +108,7 @@ internal sealed class ElementJournal : IDisposable
 
     // The elements can write to this folder, and a symlink that one leaves must not lead the agent out of a sandbox. So
     // the file is opened once, and never through a link. It is unbuffered, so a full disk is reported at once and a
-    // killed agent loses no entry. A power failure may: see EarlierElements.
+    // killed agent loses no entry. A power failure may: see MapResumeStore.
     private static FileStream OpenWithoutLink(string path)
     {
         bool isThere = new FileInfo(path) is { Exists: true, LinkTarget: null, Length: > 0 };

@@ -5,7 +5,7 @@ using CsvHelper.Configuration;
 
 namespace Swarm.Sdk.Sheets;
 
-/// <summary>Reads a sample sheet as spreadsheets and editors save it (docs/sample-sheets.md).</summary>
+/// <summary>Reads a sample sheet as spreadsheets and editors save it (docs/authors/sample-sheets.md).</summary>
 internal sealed partial class SheetReader(string name)
 {
     /// <summary>The maximum file size.</summary>

@@ -20,7 +20,8 @@ internal sealed class InboundPacketDrop : IAsyncDisposable
         DropAsync(processId, serverPort, "--tcp-flags", "PSH", "PSH");
 
     /// <summary>Drops ACKs too, so the process retransmits its first segments and the rest stays queued.</summary>
-    internal static Task<InboundPacketDrop> DropAllAsync(int processId, int serverPort) => DropAsync(processId, serverPort);
+    internal static Task<InboundPacketDrop> DropAllAsync(int processId, int serverPort) =>
+        DropAsync(processId, serverPort);
 
     public async ValueTask DisposeAsync()
     {

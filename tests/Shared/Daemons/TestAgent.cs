@@ -38,7 +38,8 @@ internal sealed partial class TestAgent(
     internal IReadOnlyList<string> Log => [.. Current.Output, .. Current.Error];
 
     /// <summary>The output across all restarts.</summary>
-    internal IReadOnlyList<string> FullLog => [.. _processes.SelectMany(process => process.Output.Concat(process.Error))];
+    internal IReadOnlyList<string> FullLog =>
+        [.. _processes.SelectMany(process => process.Output.Concat(process.Error))];
 
     private ChildProgram Current => _processes[^1];
 
@@ -59,7 +60,8 @@ internal sealed partial class TestAgent(
 
         string[] who = configuration is null ? ["--name", name] : ["--config", configuration];
         _processes.Add(home.Start(
-            launch ?? AgentLaunchOptions.Default, ["agent", "start", .. who, "--port", "0", .. launch?.Flags ?? [], .. flags]));
+            launch ?? AgentLaunchOptions.Default,
+            ["agent", "start", .. who, "--port", "0", .. launch?.Flags ?? [], .. flags]));
     }
 
     /// <summary>Waits until the agent reports that it is ready.</summary>
@@ -82,7 +84,8 @@ internal sealed partial class TestAgent(
     /// <summary>Waits until the current process has logged any of these fragments.</summary>
     internal Task WaitForLogAsync(params string[] anyOf) =>
         Until.HoldsAsync(
-            () => Log.Any(line => anyOf.Any(fragment => line.Contains(fragment, StringComparison.Ordinal))), s_logTimeout,
+            () => Log.Any(line => anyOf.Any(fragment => line.Contains(fragment, StringComparison.Ordinal))),
+            s_logTimeout,
             $"{name} says '{anyOf[0]}'");
 
     internal Task<CommandResult> WaitForExitAsync(TimeSpan limit) => Current.WaitAsync(limit);

@@ -134,7 +134,8 @@ internal sealed class TestSwarm : IAsyncDisposable
 
     /// <summary>Runs <c>swarm</c> against the first agent, unless the arguments name another.</summary>
     internal Task<CommandResult> RunAsync(params string[] arguments) =>
-        Home.RunAsync(arguments.Contains("--agent") || arguments[0] == "agent" ? arguments : [.. arguments, "--agent", Founder.Name]);
+        Home.RunAsync(arguments.Contains("--agent") || arguments[0] == "agent"
+            ? arguments : [.. arguments, "--agent", Founder.Name]);
 
     /// <summary>Runs <c>swarm</c> and parses its JSON output.</summary>
     internal async Task<JsonElement> JsonAsync(params string[] arguments) =>
@@ -185,7 +186,8 @@ internal sealed class TestSwarm : IAsyncDisposable
         await WaitUntilKnownAsync(campaign, agent);
         await Watch(campaign, agent).WaitForExitAsync(s_campaignTimeout);
         return new CampaignJson(
-            (await Home.RunAsync("campaign", "show", campaign, "--agent", agent, "--output", "json")).AssertSuccess().Json);
+            (await Home.RunAsync("campaign", "show", campaign, "--agent", agent, "--output", "json")).AssertSuccess()
+                .Json);
     }
 
     /// <summary>A shell command that appends the activity, attempt and agent to the execution log.</summary>
@@ -246,7 +248,8 @@ internal sealed class TestSwarm : IAsyncDisposable
     private async Task<HashSet<string>> ListedByAsync(string name)
     {
         string[] arguments = ["agent", "list", "--agent", name, "--output", "json"];
-        CommandResult list = await (_observer is null ? Home.RunAsync(arguments) : Home.RunAsAsync(_observer, arguments));
+        CommandResult list =
+            await (_observer is null ? Home.RunAsync(arguments) : Home.RunAsAsync(_observer, arguments));
         return list.ExitCode != 0
             ? []
             : [.. list.Json.EnumerateArray()

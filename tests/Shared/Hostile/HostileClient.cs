@@ -60,7 +60,8 @@ internal sealed class HostileClient : IDisposable
                 RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
             },
         };
-        return new HostileClient(handler, new Uri($"https://{endpoint}"), new HostileLink(endpoint, certificateContext), random);
+        return new HostileClient(
+            handler, new Uri($"https://{endpoint}"), new HostileLink(endpoint, certificateContext), random);
     }
 
     /// <summary>Creates a client for an agent's control socket.</summary>

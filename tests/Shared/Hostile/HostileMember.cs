@@ -99,7 +99,8 @@ internal sealed class HostileMember : IDisposable
             List<Task> all = [];
             for (int target = 0; target < _targets.Length; target++)
             {
-                PeerFrame[] frames = [.. Enumerable.Range(0, FramesInLink).Select(_ => Messages.Frame(MessagesPerFrame))];
+                PeerFrame[] frames =
+                    [.. Enumerable.Range(0, FramesInLink).Select(_ => Messages.Frame(MessagesPerFrame))];
                 all.Add(_links[target].LinkAsync(frames, ct));
                 Sent += FramesInLink * MessagesPerFrame;
             }
@@ -136,7 +137,8 @@ internal sealed class HostileMember : IDisposable
         {
             yield return _links[target].SendCorruptRequestAsync("Peer", Messages.Frame(1), ct);
             yield return _links[target].SendCorruptRequestAsync("Control", Messages.Frame(1), ct);
-            yield return _anonymous[target].SendCorruptRequestAsync(_random.Next(2) == 0 ? "Peer" : "Control", Messages.Frame(1), ct);
+            yield return _anonymous[target].SendCorruptRequestAsync(
+                _random.Next(2) == 0 ? "Peer" : "Control", Messages.Frame(1), ct);
             yield return _sockets[target].SendCorruptRequestAsync("Control", Messages.Frame(1), ct);
         }
 

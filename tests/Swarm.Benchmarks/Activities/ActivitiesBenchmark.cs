@@ -109,7 +109,8 @@ internal static class ActivitiesBenchmark
             ("parallel", () => ToolBaselines.ParallelAsync(Programs, ct)),
             ("true3_against_parallel", () => TrialAsync(swarm, Programs, True, ct)), figures);
         await Trials.CompareAsync(
-            ("snakemake", () => ToolBaselines.SnakemakeAsync(Few, ct)), ("true3_against_snakemake", () => TrialAsync(swarm, Few,
+            ("snakemake", () => ToolBaselines.SnakemakeAsync(Few, ct)),
+            ("true3_against_snakemake", () => TrialAsync(swarm, Few,
                 True, ct)), figures);
     }
 
@@ -129,7 +130,8 @@ internal static class ActivitiesBenchmark
     }
 
     private static async Task RateAsync(
-        string name, BenchSwarm swarm, int count, Action<Campaign, int> activity, BenchmarkReport figures, CancellationToken ct)
+        string name, BenchSwarm swarm, int count, Action<Campaign, int> activity, BenchmarkReport figures,
+        CancellationToken ct)
     {
         List<Trial> trials = [];
         for (int i = 0; i < 3; i++)
@@ -163,9 +165,11 @@ internal static class ActivitiesBenchmark
             results.Add(Stopwatch.GetElapsedTime(start).TotalMilliseconds);
         }
 
-        figures.Add($"{name}.submit_assigned_p50_ms", BenchmarkReport.Median(starts), "ms, sent to assigned in the log");
+        figures.Add(
+            $"{name}.submit_assigned_p50_ms", BenchmarkReport.Median(starts), "ms, sent to assigned in the log");
         figures.Add($"{name}.submit_assigned_p95_ms", BenchmarkReport.Quantile(starts, 0.95), "ms");
-        figures.Add($"{name}.submit_result_p50_ms", BenchmarkReport.Median(results), "ms, sent to result known, one /bin/true");
+        figures.Add(
+            $"{name}.submit_result_p50_ms", BenchmarkReport.Median(results), "ms, sent to result known, one /bin/true");
         figures.Add($"{name}.submit_result_p95_ms", BenchmarkReport.Quantile(results, 0.95), "ms");
         List<double> links = await ChainAsync(swarm, ct);
         figures.Add($"{name}.overhead_p50_ms", BenchmarkReport.Median(links), "ms, a no-op that waited for another");

@@ -18,7 +18,8 @@ internal static class Trials
 
     /// <summary>Runs the trials and records both rates and their ratio.</summary>
     internal static async Task CompareAsync(
-        (string Name, Func<Task<Trial>> Run) reference, (string Name, Func<Task<Trial>> Run) ours, BenchmarkReport figures)
+        (string Name, Func<Task<Trial>> Run) reference, (string Name, Func<Task<Trial>> Run) ours,
+        BenchmarkReport figures)
     {
         List<Trial> a = [await reference.Run()];
         List<Trial> b = [];
@@ -36,7 +37,8 @@ internal static class Trials
             "us CPU per activity");
         figures.Add($"{reference.Name}.spread", spread, "fastest to slowest trial");
         figures.Add($"{ours.Name}.rate", own, "activities/s");
-        figures.Add($"{ours.Name}.cpu_us", BenchmarkReport.Median([.. b.Select(trial => trial.CpuMicros)]), "us CPU per activity");
+        figures.Add($"{ours.Name}.cpu_us", BenchmarkReport.Median([.. b.Select(trial => trial.CpuMicros)]),
+            "us CPU per activity");
         if (spread > MaxSpread)
         {
             figures.WriteLine($"  {ours.Name}: no ratio, {reference.Name} was not steady");

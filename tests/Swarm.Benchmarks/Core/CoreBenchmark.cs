@@ -168,5 +168,6 @@ internal static class CoreBenchmark
         return (taken.TotalSeconds, GC.GetAllocatedBytesForCurrentThread() - bytes);
     }
 
-    private static double Of<T>(List<T> runs, Func<T, double> figure) => BenchmarkReport.Median([.. runs.Select(figure)]);
+    private static double Of<T>(List<T> runs, Func<T, double> figure) =>
+        BenchmarkReport.Median([.. runs.Select(figure)]);
 }

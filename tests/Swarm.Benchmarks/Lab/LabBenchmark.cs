@@ -121,7 +121,8 @@ internal static class LabBenchmark
         }
 
         figures.Add("lab.news.diameter_ms", diameter / 1000.0, "ms, the rings' diameter as computed");
-        figures.Add("lab.news.to_diameter", BenchmarkReport.Median(toDiameter), "of the diameter until all received it, the median");
+        figures.Add("lab.news.to_diameter", BenchmarkReport.Median(toDiameter),
+            "of the diameter until all received it, the median");
         figures.Add("lab.news.to_diameter_most", toDiameter.Max(), "of it at most");
         figures.Add("lab.news.ratio", BenchmarkReport.Median(ratios), "of the longest computed path, the median");
         figures.Add("lab.news.ratio_most", ratios.Max(), "of it at most");

@@ -90,7 +90,7 @@ internal static class LearnCommand
         File.WriteAllText(Source, $$""""
             namespace Swarm.Overlay.Learned;
 
-            /// <summary>Learned in {{training.Updates}} updates; docs/overlay.md says how to make it again.</summary>
+            /// <summary>Learned in {{training.Updates}} updates; docs/design/overlay.md says how to make it again.</summary>
             internal static class LearnedWeights
             {
                 internal const string Digest = "{{learned.Digest()}}";

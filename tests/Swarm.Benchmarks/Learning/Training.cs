@@ -144,7 +144,8 @@ internal sealed class Training
         }
 
         _network.Backpropagate(_taken, _values);
-        _adam.Step(_network.Weights, _network.Gradients, InitialLearningRate / (1 + (Updates / LearningRateHalfLife)), Updates + 1);
+        _adam.Step(_network.Weights, _network.Gradients, InitialLearningRate / (1 + (Updates / LearningRateHalfLife)),
+            Updates + 1);
         _target.SoftUpdate(_network, TargetUpdateRate);
     }
 

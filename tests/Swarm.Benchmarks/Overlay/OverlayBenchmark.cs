@@ -24,8 +24,10 @@ internal static class OverlayBenchmark
         WarmUp();
         DirectedBaselines.Run(figures);
         figures.WriteLine("");
-        figures.WriteLine("ratios to the lower bound, diameters where the aim is one; means of some draws, (the worst)");
-        figures.WriteLine($"  {"instance",-32} {"random",7} {"1 near",7} {"mixed",7} {"chord",7} {"perigee",7} {"dqn",7}"
+        figures.WriteLine(
+            "ratios to the lower bound, diameters where the aim is one; means of some draws, (the worst)");
+        figures.WriteLine(
+            $"  {"instance",-32} {"random",7} {"1 near",7} {"mixed",7} {"chord",7} {"perigee",7} {"dqn",7}"
             + "  ours");
         List<double[]> shorter = [];
         foreach (OverlayInstance instance in OverlayInstances.All(folder))
@@ -88,7 +90,8 @@ internal static class OverlayBenchmark
     }
 
     private static string FormatBudget(
-        OverlayInstance instance, int budget, IReadOnlyList<(double Value, double Seconds)> all, BenchmarkReport figures)
+        OverlayInstance instance, int budget, IReadOnlyList<(double Value, double Seconds)> all,
+        BenchmarkReport figures)
     {
         (int steps, double aim, double within) = instance.Budgets[budget];
         double mean = all.Average(one => one.Value);

@@ -25,7 +25,8 @@ internal sealed class PolicyTable(BenchmarkReport figures)
     {
         if (_rows.Count == 0)
         {
-            figures.WriteLine("makespan in seconds, median of the seeds; 'known': the agents know their links; 'Swarm': our "
+            figures.WriteLine(
+                "makespan in seconds, median of the seeds; 'known': the agents know their links; 'Swarm': our "
                 + "rule with perfect knowledge");
             figures.WriteLine($"{"",-32}{"ours",9}{"known",9} |"
                 + string.Concat(s_columns.Select(column => $"{column,14}")) + " | best central");

@@ -57,7 +57,8 @@ internal static class DecisionLatency
         }
     }
 
-    private static async Task CompareAsync(bool isReplicated, BenchmarkReport figures, CancellationToken cancellationToken)
+    private static async Task CompareAsync(
+        bool isReplicated, BenchmarkReport figures, CancellationToken cancellationToken)
     {
         figures.WriteLine(
             $"4 daemons with {(isReplicated ? "three brokers" : "one broker")}, in turn with etcd and JetStream, "
@@ -113,7 +114,8 @@ internal static class DecisionLatency
     {
         List<(double Selected, double Told)> first = await SelectAsync(swarm, Warm, cancellationToken);
         figures.Add(
-            $"{name}.first_{Each}_p50_ms", BenchmarkReport.Median([.. first.Take(Each).Select(one => one.Selected)]), "ms");
+            $"{name}.first_{Each}_p50_ms", BenchmarkReport.Median([.. first.Take(Each).Select(one => one.Selected)]),
+            "ms");
     }
 
     private static void AddAll(string name, List<(double Selected, double Told)> all, BenchmarkReport figures)

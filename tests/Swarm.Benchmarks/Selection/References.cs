@@ -8,7 +8,8 @@ namespace Swarm.Benchmarks.Selection;
 /// </summary>
 internal static class References
 {
-    internal static void Measure(Predicate<string> isWanted, BenchmarkReport figures, CancellationToken cancellationToken)
+    internal static void Measure(
+        Predicate<string> isWanted, BenchmarkReport figures, CancellationToken cancellationToken)
     {
         Dictionary<string, ComparisonResult> ours = [];
         foreach (ComparisonResult one in Comparison.Measure(harm => isWanted($"references.{harm}"), figures.WriteLine))
@@ -52,6 +53,7 @@ internal static class References
         }
     }
 
-    private static double Below(ComparisonResult ours, ComparisonResult pbft, Func<ComparisonResult, IReadOnlyList<double>> of) =>
+    private static double Below(
+        ComparisonResult ours, ComparisonResult pbft, Func<ComparisonResult, IReadOnlyList<double>> of) =>
         100 * (1 - (of(ours).Average() / of(pbft).Average()));
 }

@@ -58,7 +58,8 @@ internal static class SelectionBenchmark
         ];
     }
 
-    private static async Task MeasureAsync(SelectionCase one, BenchmarkReport figures, CancellationToken cancellationToken)
+    private static async Task MeasureAsync(
+        SelectionCase one, BenchmarkReport figures, CancellationToken cancellationToken)
     {
         List<SelectionLeg> legs = [];
         List<double> rounds = [];

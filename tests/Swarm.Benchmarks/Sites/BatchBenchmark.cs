@@ -60,7 +60,8 @@ internal static class BatchBenchmark
     /// <summary>Programs that take a second each, as the elements of one array.</summary>
     internal static async Task ArrayAsync(BenchmarkReport figures, CancellationToken ct)
     {
-        figures.WriteLine($"an array of {s_programs:N0} times a second on {Nodes} virtual nodes of Slurm, {Cores} cores");
+        figures.WriteLine(
+            $"an array of {s_programs:N0} times a second on {Nodes} virtual nodes of Slurm, {Cores} cores");
         await using SlurmCluster cluster = await SlurmCluster.StartAsync(Nodes);
         double array = await SlurmAsync(
             cluster, $"sbatch -Q -o /dev/null --array=0-{s_programs - 1} --wrap 'sleep 1'", ct);

@@ -60,8 +60,10 @@ internal static class DataBenchmark
         }
 
         figures.Add("files.native_per_s", SmallFiles / BenchmarkReport.Median(ours), "files/s, with digests");
-        figures.Add("files.rsync_per_s", SmallFiles / BenchmarkReport.Median(theirs), "files/s, rsync over ssh, without");
-        figures.Add("files.native_against_rsync", BenchmarkReport.Median(theirs) / BenchmarkReport.Median(ours), "(aim: 0.7)");
+        figures.Add(
+            "files.rsync_per_s", SmallFiles / BenchmarkReport.Median(theirs), "files/s, rsync over ssh, without");
+        figures.Add(
+            "files.native_against_rsync", BenchmarkReport.Median(theirs) / BenchmarkReport.Median(ours), "(aim: 0.7)");
     }
 
     private static async Task<(CampaignRun Run, TimeSpan Staging)> MoveAsync(

@@ -22,7 +22,8 @@ internal static class SitesBenchmark
 
     internal static async Task RunAsync(Predicate<string> isWanted, BenchmarkReport figures, CancellationToken ct)
     {
-        foreach ((string name, Func<BenchmarkReport, CancellationToken, Task> run) in s_parts.Where(one => isWanted(one.Name)))
+        foreach ((string name, Func<BenchmarkReport, CancellationToken, Task> run)
+            in s_parts.Where(one => isWanted(one.Name)))
         {
             try
             {

@@ -16,7 +16,8 @@ public sealed class InstallScriptTests(SourceBuild build)
         await using TestHome user = new();
         string folder = Path.Combine(build.Campaigns, "variant-calling");
 
-        (await build.RunAsync(user, [build.Command, "campaign", "run", $"{folder}/campaign.cs", "--local"])).AssertSuccess();
+        (await build.RunAsync(user, [build.Command, "campaign", "run", $"{folder}/campaign.cs", "--local"]))
+            .AssertSuccess();
         (await build.RunAsync(
             user, [build.Command, "data", "get", "repository://published/lambda.vcf", "--local"])).AssertSuccess();
 

@@ -76,7 +76,8 @@ public sealed class LibraryPackageTests(SourceBuild build)
               </ItemGroup>
             </Project>
             """);
-        (await build.RunAsync(user, ["dotnet", "build", "plugin", "-o", "built", "-warnaserror"], packages)).AssertSuccess();
+        (await build.RunAsync(user, ["dotnet", "build", "plugin", "-o", "built", "-warnaserror"], packages))
+            .AssertSuccess();
         Directory.CreateDirectory(user.File("config/swarm"));
         user.File("config/swarm/local.yaml", $"plugins: [{user.File("built/Copy.dll")}]");
         user.File("campaign.cs", $$"""
@@ -100,9 +101,11 @@ public sealed class LibraryPackageTests(SourceBuild build)
             return (await (await campaign.DispatchAsync()).Completion).Succeeded ? 0 : 1;
             """);
 
-        (await build.RunAsync(user, [build.Command, "campaign", "run", "campaign.cs", "--local"], packages)).AssertSuccess();
+        (await build.RunAsync(user, [build.Command, "campaign", "run", "campaign.cs", "--local"], packages))
+            .AssertSuccess();
 
-        (await build.RunAsync(user, [build.Command, "data", "get", "last/copy", "copy.txt", "--local"])).AssertSuccess();
+        (await build.RunAsync(user, [build.Command, "data", "get", "last/copy", "copy.txt", "--local"]))
+            .AssertSuccess();
         Assert.Equal("from localhost Canceled", File.ReadAllText(user.File("copy.txt")));
         Assert.True(Directory.Exists(user.File($"packages/swarm.sdk/{build.Version}")));
     }

@@ -31,7 +31,8 @@ internal sealed class SshServer : IAsyncDisposable
         foreach (string key in new[] { "host", "user" })
         {
             await using ChildProgram keygen = ChildProgram.Start(
-                ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", Path.Combine(folder, key)], AmbientEnvironment.Variables);
+                ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", Path.Combine(folder, key)],
+                AmbientEnvironment.Variables);
             (await keygen.WaitAsync(s_limit)).AssertSuccess();
         }
 

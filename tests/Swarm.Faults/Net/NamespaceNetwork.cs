@@ -165,7 +165,8 @@ internal sealed class NamespaceNetwork : IAsyncDisposable
             jetstream { store_dir: "{{Store}}" }
             """);
         _broker = ChildProgram.Start(
-            [.. Place(Pool).Prefix, RequiresToolAttribute.Find("nats-server")!, "-c", config], AmbientEnvironment.Variables);
+            [.. Place(Pool).Prefix, RequiresToolAttribute.Find("nats-server")!, "-c", config],
+            AmbientEnvironment.Variables);
         await Until.HoldsAsync(
             () => _broker.Error.Any(line => line.Contains("Server is ready", StringComparison.Ordinal)),
             s_limit,

@@ -19,7 +19,8 @@ internal sealed class ClockSkew : IFaultTest
 
     public string Name => "clock-skew";
 
-    public string Description => "one agent's clock is an hour ahead or behind, steps back 30 s in the middle, or runs at 1.5";
+    public string Description =>
+        "one agent's clock is an hour ahead or behind, steps back 30 s in the middle, or runs at 1.5";
 
     public string? GetSkipReason() => RequiresToolAttribute.GetSkipReason("nats-server")
         ?? (s_library is null ? "not installed: faketime (scripts/install.sh faults)" : null);
@@ -54,7 +55,8 @@ internal sealed class ClockSkew : IFaultTest
         await watcher.WaitForExitAsync(s_limit);
         ChangeJson[] troubles = [.. watcher.Changes.Where(change => change.Code != 0)];
         run.Measure("handed_back", troubles.Length);
-        Assert.All(troubles, change => Assert.Contains("synchronize the clocks", change.Message, StringComparison.Ordinal));
+        Assert.All(
+            troubles, change => Assert.Contains("synchronize the clocks", change.Message, StringComparison.Ordinal));
     }
 
     // A joiner refuses a certificate that is valid only in an hour, and names the remedy.

@@ -14,7 +14,8 @@ internal sealed class Duplicates : IFaultTest
 
     public string Name => "duplicates";
 
-    public string Description => "one campaign submitted 24 times at once by four agents, and again after every restart";
+    public string Description =>
+        "one campaign submitted 24 times at once by four agents, and again after every restart";
 
     public string? GetSkipReason() => RequiresToolAttribute.GetSkipReason("nats-server");
 
@@ -40,7 +41,8 @@ internal sealed class Duplicates : IFaultTest
             await run.Swarm[name].KillAsync();
             await run.Swarm[name].StartAsync();
             await run.Swarm.WaitForCommonViewAsync(names);
-            Assert.Equal(id, (await run.Swarm.TryDispatchAsync(name, id, ["same", .. shape])).AssertSuccess().Output.Trim());
+            Assert.Equal(
+                id, (await run.Swarm.TryDispatchAsync(name, id, ["same", .. shape])).AssertSuccess().Output.Trim());
             (await run.Swarm.TryDispatchAsync(name, id, ["same", "--bash", "other", "true"]))
                 .AssertRefused(Refusal, id);
         }

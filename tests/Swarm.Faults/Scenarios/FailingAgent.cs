@@ -33,7 +33,8 @@ internal sealed class FailingAgent(string name, string[] flags, string fails) : 
         string id = await run.SubmitAsync("a", name, [.. Enumerable.Range(0, Activities).SelectMany(number => (string[])
         [
             "--bash", $"t{number}",
-            $"{ExecutionRecord.Shell(run.Swarm.ExecutionLog, "begin")}; {fails} sleep {run.Random.Next(50, 250) / 1000.0:0.000}; "
+            $"{ExecutionRecord.Shell(run.Swarm.ExecutionLog, "begin")}; {fails} sleep "
+            + $"{run.Random.Next(50, 250) / 1000.0:0.000}; "
             + ExecutionRecord.Shell(run.Swarm.ExecutionLog, "end"),
             "--retry", "4",
         ])]);

@@ -22,7 +22,8 @@ internal sealed class LeaderKilled : IFaultTest
 
     public string Name => "leader-killed";
 
-    public string Description => "kill -9 of the leader of a broker of three, and at last of all three, while campaigns run";
+    public string Description =>
+        "kill -9 of the leader of a broker of three, and at last of all three, while campaigns run";
 
     public string? GetSkipReason() => RequiresToolAttribute.GetSkipReason("nats-server");
 

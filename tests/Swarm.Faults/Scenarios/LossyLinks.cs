@@ -48,7 +48,8 @@ internal sealed class LossyLinks : IFaultTest
         long begun = Stopwatch.GetTimestamp();
         await run.SubmitLoadAsync(others[0], "second");
         await Until.HoldsAsync(
-            async () => !(await run.Swarm.GetMembersAsync(others[0])).Contains(victim), s_limit, $"{victim} is left out");
+            async () => !(await run.Swarm.GetMembersAsync(others[0])).Contains(victim), s_limit,
+            $"{victim} is left out");
         run.Measure("left_out_after_s", Stopwatch.GetElapsedTime(begun).TotalSeconds);
         await run.WaitUntilSuspectedAsync(others[0], victim);
         Assert.True((await run.Swarm.GetMembersAsync(others[1])).IsSupersetOf(others), "a healthy agent was left out");

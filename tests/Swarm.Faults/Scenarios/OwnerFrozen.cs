@@ -15,7 +15,8 @@ internal sealed class OwnerFrozen : IFaultTest
 
     public string Name => "owner-frozen";
 
-    public string Description => "SIGSTOP of an agent whose programs run on, SIGCONT after another has committed its work";
+    public string Description =>
+        "SIGSTOP of an agent whose programs run on, SIGCONT after another has committed its work";
 
     public string? GetSkipReason() => RequiresToolAttribute.GetSkipReason("nats-server");
 

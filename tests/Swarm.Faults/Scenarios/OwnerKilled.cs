@@ -14,7 +14,8 @@ internal sealed class OwnerKilled : IFaultTest
 
     public string Name => "owner-killed";
 
-    public string Description => "kill -9 of agents in the middle of their work, founder included; their children live on";
+    public string Description =>
+        "kill -9 of agents in the middle of their work, founder included; their children live on";
 
     public string? GetSkipReason() => RequiresToolAttribute.GetSkipReason("nats-server");
 

@@ -16,7 +16,8 @@ internal sealed class Partition(string name, int withBroker) : IFaultTest
 
     public string Name => name;
 
-    public string Description => $"{withBroker} of four agents stay with the broker, the others are cut off; then it heals";
+    public string Description =>
+        $"{withBroker} of four agents stay with the broker, the others are cut off; then it heals";
 
     public string? GetSkipReason() => NamespaceNetwork.GetSkipReason();
 
@@ -41,7 +42,8 @@ internal sealed class Partition(string name, int withBroker) : IFaultTest
             $"{string.Join(", ", withLog)} go on by themselves");
         run.Measure("view_after_s", Stopwatch.GetElapsedTime(cut).TotalSeconds);
         long applied = await run.AppliedEntriesAsync(isolated[0]);
-        await Until.HoldsAsync(() => BegunBy(run, withLog) > begun, s_limit, "the side with the broker begins something");
+        await Until.HoldsAsync(
+            () => BegunBy(run, withLog) > begun, s_limit, "the side with the broker begins something");
         run.Measure("new_work_after_s", Stopwatch.GetElapsedTime(cut).TotalSeconds);
         await run.WaitUntilDisconnectedAsync(isolated);
         await run.EndsAsync(id, withLog[0], s_limit);

@@ -12,7 +12,8 @@ internal sealed class Poison : IFaultTest
 
     public string Name => "poison";
 
-    public string Description => "activities that fail by the hundred, ignore SIGTERM and fork, flood their log, or exhaust memory";
+    public string Description =>
+        "activities that fail by the hundred, ignore SIGTERM and fork, flood their log, or exhaust memory";
 
     public string? GetSkipReason() => RequiresToolAttribute.GetSkipReason("nats-server");
 

@@ -11,7 +11,8 @@ internal sealed class PowerCut : IFaultTest
 
     public string Name => "power-cut";
 
-    public string Description => "the disk of the founder with its broker, of an agent, or of both stops as at a power cut";
+    public string Description =>
+        "the disk of the founder with its broker, of an agent, or of both stops as at a power cut";
 
     public string? GetSkipReason() => LoopDisk.GetSkipReason();
 

@@ -69,7 +69,8 @@ internal sealed class WideArea(string file, int agents) : IFaultTest
             foreach (AgentEntry peer in (await run.Observer.AgentsAsync(name)).Where(peer => peer.RoundTrip.Ticks > 0))
             {
                 TimeSpan emulated = sites.Between(name, peer.Agent) + sites.Between(peer.Agent, name);
-                Assert.True(peer.RoundTrip >= emulated, $"{name} has {peer.Agent} {peer.RoundTrip} away, not {emulated}");
+                Assert.True(
+                    peer.RoundTrip >= emulated, $"{name} has {peer.Agent} {peer.RoundTrip} away, not {emulated}");
                 excess.Add(peer.RoundTrip - emulated);
             }
         }

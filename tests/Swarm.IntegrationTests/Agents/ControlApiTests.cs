@@ -290,7 +290,8 @@ public sealed class ControlApiTests(ControlApiTests.OneAgent shared) : IClassFix
         internal LiveSwarm? Swarm { get; private set; }
 
         public async Task InitializeAsync() =>
-            Swarm = RequiresToolAttribute.GetSkipReason("nats-server") is null ? await LiveSwarm.StartAsync("alpha") : null;
+            Swarm =
+                RequiresToolAttribute.GetSkipReason("nats-server") is null ? await LiveSwarm.StartAsync("alpha") : null;
 
         public async Task DisposeAsync() => await (Swarm?.DisposeAsync() ?? ValueTask.CompletedTask);
     }

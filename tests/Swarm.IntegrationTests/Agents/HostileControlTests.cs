@@ -60,7 +60,8 @@ public sealed class HostileControlTests
                 {
                     (string method, IMessage good) = random.GetItems(Requests(number, random), 1)[0];
                     byte[] bad = good is V1.SubmitRequest && random.Next(2) == 0
-                        ? good.ToByteArray() : MessageMutator.Mutate(good.ToByteArray(), good.Descriptor.Parser, random);
+                        ? good.ToByteArray()
+                        : MessageMutator.Mutate(good.ToByteArray(), good.Descriptor.Parser, random);
                     (StatusCode status, string detail) = await PostAsync(http, method, bad);
                     return ($"{method} {Convert.ToHexStringLower(bad)}", status, detail);
                 })));
@@ -158,7 +159,8 @@ public sealed class HostileControlTests
         {
             using HttpResponseMessage response = await http.SendAsync(request, limit.Token);
             await response.Content.ReadAsByteArrayAsync(limit.Token);
-            HttpHeaders headers = response.Headers.Contains("grpc-status") ? response.Headers : response.TrailingHeaders;
+            HttpHeaders headers =
+                response.Headers.Contains("grpc-status") ? response.Headers : response.TrailingHeaders;
             return (
                 Enum.Parse<StatusCode>(headers.GetValues("grpc-status").Single()),
                 headers.TryGetValues("grpc-message", out IEnumerable<string>? detail) ? detail.Single() : "");

@@ -68,7 +68,8 @@ public sealed class HostileMemberTests
     [InlineData(2500, 2500)]
     public async Task An_unavailable_manifest_does_not_hide_other_outputs(int count, int next)
     {
-        Skip.If(RequiresToolAttribute.GetSkipReason("nats-server") is not null, RequiresToolAttribute.GetSkipReason("nats-server"));
+        Skip.If(RequiresToolAttribute.GetSkipReason("nats-server") is not null,
+            RequiresToolAttribute.GetSkipReason("nats-server"));
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         LiveAgent alpha = swarm["alpha"];
         CampaignGraph graph = Orders.Graph(
@@ -95,7 +96,8 @@ public sealed class HostileMemberTests
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
         LiveAgent alpha = swarm["alpha"];
 
-        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => alpha.QueryAsync(core => core.Queries.Campaigns[7]));
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(
+            () => alpha.QueryAsync(core => core.Queries.Campaigns[7]));
 
         Assert.Equal(1, await alpha.QueryAsync(core => core.Queries.View.Members.Count));
     }

@@ -114,7 +114,8 @@ public sealed class UploadTests
     [SkippableFact]
     public async Task A_full_disk_refuses_an_upload_with_its_remedy()
     {
-        Skip.If(RequiresToolAttribute.GetSkipReason("nats-server") is not null, RequiresToolAttribute.GetSkipReason("nats-server"));
+        Skip.If(RequiresToolAttribute.GetSkipReason("nats-server") is not null,
+            RequiresToolAttribute.GetSkipReason("nats-server"));
         string place = Directory.CreateTempSubdirectory("swarm-tiny-").FullName;
         using TinyDisk disk = TinyDisk.Mount(place, megabytes: 16);
         await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");

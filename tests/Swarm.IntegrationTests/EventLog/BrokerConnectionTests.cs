@@ -96,7 +96,8 @@ public sealed class BrokerConnectionTests : ExternalBrokerTestBase
         await server.KillAsync();
         await server.RestartAsync();
         await Until.HoldsAsync(
-            () => Logged.Of(ReconnectFailed).Count(line => line.Contains("Authorization", StringComparison.Ordinal)) >= 3,
+            () => Logged.Of(ReconnectFailed)
+                .Count(line => line.Contains("Authorization", StringComparison.Ordinal)) >= 3,
             s_limit,
             "three attempts are refused");
         Allow(server.Folder, "mine");
@@ -174,7 +175,8 @@ public sealed class BrokerConnectionTests : ExternalBrokerTestBase
 
         // No pings, as when the client's write buffer is full.
         BrokerConnection connection = Keep(new BrokerConnection(
-            BrokerClients.AccessTo(server.Url), Alice, Logged, time, opts => opts with { PingInterval = TimeSpan.Zero }));
+            BrokerClients.AccessTo(server.Url), Alice, Logged, time,
+            opts => opts with { PingInterval = TimeSpan.Zero }));
         await connection.ConnectAsync(Ct);
         using CancellationTokenSource stop = new();
         Task guarding = new StallGuard(connection, Logged, time).RunAsync(stop.Token);

@@ -36,7 +36,8 @@ public sealed class JetStreamEventLogTests : EventLogContract
 
     public override async Task InitializeAsync()
     {
-        Skip.If(RequiresToolAttribute.GetSkipReason("nats-server") is not null, RequiresToolAttribute.GetSkipReason("nats-server"));
+        Skip.If(RequiresToolAttribute.GetSkipReason("nats-server") is not null,
+            RequiresToolAttribute.GetSkipReason("nats-server"));
         _state = new StateFolder(owner: Alice.Text);
         _broker = await _state.BrokerAsync();
         await _broker.StartAsync(Ct);

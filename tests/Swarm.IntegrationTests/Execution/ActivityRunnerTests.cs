@@ -145,7 +145,8 @@ public sealed class ActivityRunnerTests : IAsyncLifetime
     [InlineData("exit 3", ErrorCode.ExitCode, "exit code 3")]
     [InlineData("printf '\\033[31mred\\n' >&2; exit 1", ErrorCode.ExitCode, "exit code 1; stderr ends:\n\\x1b[31mred")]
     [InlineData("kill -9 $$", ErrorCode.Signal, "ended by signal 9 (SIGKILL)")]
-    public async Task A_failure_reports_the_exit_status_and_the_tail_of_the_output(string line, ErrorCode code, string message)
+    public async Task A_failure_reports_the_exit_status_and_the_tail_of_the_output(
+        string line, ErrorCode code, string message)
     {
         ActivityOutcome.Failed failed = await _site.Fail(Orders.Single(Orders.Sh("fail", line)));
 

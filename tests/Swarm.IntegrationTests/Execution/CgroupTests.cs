@@ -26,7 +26,7 @@ public sealed class CgroupTests : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
-    [RequiresGroups]
+    [RequiresCgroups]
     public void A_program_starts_in_a_cgroup_as_it_does_outside()
     {
         File.WriteAllText(Path.Combine(_folder, "input"), "what it reads\n");
@@ -42,7 +42,7 @@ public sealed class CgroupTests : IDisposable
             StringComparison.Ordinal);
     }
 
-    [RequiresGroups]
+    [RequiresCgroups]
     public void A_spawn_failure_returns_its_errno()
     {
         string text = Path.Combine(_folder, "text");
@@ -54,17 +54,18 @@ public sealed class CgroupTests : IDisposable
         Assert.False(cgroup.KillAll());
     }
 
-    [RequiresGroups]
+    [RequiresCgroups]
     public void KillAll_kills_every_process_in_the_cgroup()
     {
         using MemoryCgroupV2 cgroup = new(NewGroup());
-        Assert.Equal("\n", RunShell(cgroup, "setsid sh -c 'setsid sleep 300 & exec sleep 300' > /dev/null 2>&1 & echo"));
+        Assert.Equal(
+            "\n", RunShell(cgroup, "setsid sh -c 'setsid sleep 300 & exec sleep 300' > /dev/null 2>&1 & echo"));
 
         Assert.True(cgroup.KillAll());
         Assert.True(SpinWait.SpinUntil(() => !cgroup.KillAll(), TimeSpan.FromSeconds(20)));
     }
 
-    [RequiresGroups(WithMemory = true)]
+    [RequiresCgroups(WithMemory = true)]
     public void The_kernel_kills_a_process_over_the_limit_and_counts_the_kill()
     {
         using MemoryCgroupPool groups = new(isWanted: true);
@@ -74,7 +75,8 @@ public sealed class CgroupTests : IDisposable
         Assert.Equal(before, cgroup.Kills);
 
         // The shell says "Killed" before or after.
-        Assert.Contains("0\n", RunShell(cgroup, "head -c 100M /dev/zero | tail -c 100M | wc -c"), StringComparison.Ordinal);
+        Assert.Contains(
+            "0\n", RunShell(cgroup, "head -c 100M /dev/zero | tail -c 100M | wc -c"), StringComparison.Ordinal);
         Assert.Equal(before + 1, cgroup.Kills);
         groups.Return(cgroup);
     }

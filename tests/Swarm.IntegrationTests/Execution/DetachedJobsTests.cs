@@ -138,7 +138,8 @@ public sealed class DetachedJobsTests : IAsyncLifetime, IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_stopping_agent_releases_the_run_at_once_and_keeps_the_handle_if_canceling_fails(bool isUnreachable)
+    public async Task A_stopping_agent_releases_the_run_at_once_and_keeps_the_handle_if_canceling_fails(
+        bool isUnreachable)
     {
         TestSite site = Restart();
         _plugin.IsUnreachable = isUnreachable;

@@ -78,7 +78,8 @@ public sealed class EnclosureTests : IAsyncLifetime
         try
         {
             TestSite site = _net.Add("alpha");
-            RunOrder order = Orders.Single(SpecWith(CommonOptions.Sandbox, "yes", $"cat {key} > x || echo none > x") with
+            RunOrder order =
+                Orders.Single(SpecWith(CommonOptions.Sandbox, "yes", $"cat {key} > x || echo none > x") with
             {
                 Environment = new Dictionary<string, string> { ["HOME"] = "/nowhere" },
             });

@@ -171,6 +171,7 @@ public sealed class ConnectionTests(OwnTcpServer tcp, OwnTlsServer tls, OwnUnixS
     {
         using Socket client = await listener.AcceptAsync(TestTimeout.Seconds);
         await client.ReceiveAsync(new byte[1024], TestTimeout.Seconds);
-        await client.SendAsync("HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n"u8.ToArray(), TestTimeout.Seconds);
+        await client.SendAsync(
+            "HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n"u8.ToArray(), TestTimeout.Seconds);
     }
 }

@@ -6,7 +6,7 @@ namespace Swarm.IntegrationTests.Plugins;
 internal static class DocExample
 {
     /// <summary>The program whose first comment begins with a name.</summary>
-    internal static string Of(string name) => Of("docs/plugins.md", "bash", $"#!/bin/bash\n# {name}");
+    internal static string Of(string name) => Of("docs/reference/plugin-protocol.md", "bash", $"#!/bin/bash\n# {name}");
 
     /// <summary>Returns the code block of a page that has this language and starts with this text.</summary>
     internal static string Of(string path, string language, string prefix)

@@ -49,7 +49,8 @@ public sealed class FlowPluginTests : IAsyncLifetime
     [InlineData("beam>1.3,<1.26,other", "beam>1.3,<1.26 (there is 1.26.4), other (not installed)")]
     public async Task Versions_are_compared_with_and_without_the_packaging_module(string requires, string lacks)
     {
-        Skip.If(RequiresToolAttribute.GetSkipReason(s_python.Item2) is not null, RequiresToolAttribute.GetSkipReason(s_python.Item2));
+        Skip.If(RequiresToolAttribute.GetSkipReason(s_python.Item2) is not null,
+            RequiresToolAttribute.GetSkipReason(s_python.Item2));
         _site.Write("say.py", "open('x', 'w')");
         string packages = Path.GetDirectoryName(_site.WriteOutside("bare/packaging.py", "raise ImportError"))!;
         string beam = "beam-1.26.4.dist-info/METADATA";

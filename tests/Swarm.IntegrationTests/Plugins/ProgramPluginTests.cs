@@ -66,7 +66,8 @@ public sealed class ProgramPluginTests : IAsyncLifetime, IDisposable
         ActivityOutcome.Failed failed = await bad;
 
         Assert.Equal(ErrorCode.PluginFailed, failed.Code);
-        Assert.Contains($"did not report whether it accepts the activity: {expected}", failed.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"did not report whether it accepts the activity: {expected}", failed.Message, StringComparison.Ordinal);
         Assert.Equal(["describe", "check"], Calls());
     }
 

@@ -75,7 +75,8 @@ public sealed class EnrolmentWireTests : TlsTestBase
         SwarmException refused = await Assert.ThrowsAsync<SwarmException>(() => HostEnrolment.JoinAsync(
             new EnrolmentOrder(redirected, "bob", _swarm.NewState()), TimeProvider.System, Ct));
 
-        Assert.Contains("does not belong to the authority that the token names", refused.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "does not belong to the authority that the token names", refused.Message, StringComparison.Ordinal);
         Assert.Empty(_log.Of(EnrolmentRefused));
         await HostEnrolment.JoinAsync(new EnrolmentOrder(good, "bob", _swarm.NewState()), TimeProvider.System, Ct);
     }
@@ -119,7 +120,8 @@ public sealed class EnrolmentWireTests : TlsTestBase
         using EnrolmentKeys keys = new(IdentityFolder.OfAgent(selfSigned.NewState()), true, _log, TimeProvider.System);
         using EnrolmentClient caller = new(alice.Endpoint, new PeerOptions(), TimeProvider.System);
 
-        EnrolmentResult enrolled = await caller.EnrolAsync(AgentId.Parse("bob"), selfSigned.Secret, keys.Request("bob"), Ct);
+        EnrolmentResult enrolled =
+            await caller.EnrolAsync(AgentId.Parse("bob"), selfSigned.Secret, keys.Request("bob"), Ct);
 
         CertificateVerdict bob = keys.Save(enrolled, EnrolmentValidator.AuthorityOf(enrolled));
         Assert.Equal("agent bob", $"{bob.Who}");

@@ -66,7 +66,8 @@ public static class Comparison
 
         foreach (int percent in (int[])[1, 5, 20])
         {
-            yield return Scenario($"loss_{percent}_percent", _ => [new LinkFaults.Loss(0, Disaster.Forever, percent * 10)]);
+            yield return Scenario(
+                $"loss_{percent}_percent", _ => [new LinkFaults.Loss(0, Disaster.Forever, percent * 10)]);
         }
 
         yield return Scenario("killed_3_of_10", seed =>

@@ -8,7 +8,8 @@ namespace Swarm.Simulation.Byzantine;
 internal sealed class ByzantineSigner(SimWorld world)
 {
     /// <summary>Appends an entry as the agent.</summary>
-    internal void Write(SimProcess byzantine, LogEntry entry) => world.EventLog.Append(byzantine.Agent, entry, _ => { });
+    internal void Write(SimProcess byzantine, LogEntry entry) =>
+        world.EventLog.Append(byzantine.Agent, entry, _ => { });
 
     /// <summary>The quorum size in the agent's view.</summary>
     internal int QuorumSeenBy(SimProcess byzantine) =>

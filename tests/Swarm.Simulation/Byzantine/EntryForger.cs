@@ -101,7 +101,8 @@ internal sealed class EntryForger(SimWorld world, Rng rng)
             1 => members.Select(member => Stolen(own with { Voter = NonMember(member.Key) })),
             2 => members.Select(member => Stolen(
                 own with { Voter = member.Key, View = queries.View.DigestIn(queries.Swarm) })),
-            _ => members.Select(member => _signer.SignAs(byzantine.Agent.Id, byzantine, own with { Voter = member.Key })),
+            _ => members.Select(
+                member => _signer.SignAs(byzantine.Agent.Id, byzantine, own with { Voter = member.Key })),
         };
         return new LogEntry.ViewInstalled(view, [.. votes], 0);
     }

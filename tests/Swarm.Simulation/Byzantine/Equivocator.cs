@@ -14,7 +14,8 @@ namespace Swarm.Simulation.Byzantine;
 /// <param name="signer">Signs the altered messages.</param>
 /// <param name="twist">Derives the second batch; null for one with a different winner.</param>
 internal sealed class Equivocator(
-    int deceivedGroups, bool votesForAll, ByzantineSigner signer, Func<SimProcess, Batch, Batch>? twist = null) : IByzantineBehaviour
+    int deceivedGroups, bool votesForAll, ByzantineSigner signer, Func<SimProcess, Batch, Batch>? twist = null)
+        : IByzantineBehaviour
 {
     private readonly Dictionary<(Slot Slot, int Ballot), Fork> _forks = [];
 
@@ -95,7 +96,8 @@ internal sealed class Equivocator(
                     Batch = fork.OtherDigest,
                     Prepares =
                     [
-                        .. collected.Prepares.Select(vote => signer.Sign(sender, vote with { Batch = fork.OtherDigest })),
+                        .. collected.Prepares.Select(
+                            vote => signer.Sign(sender, vote with { Batch = fork.OtherDigest })),
                     ],
                 },
             }

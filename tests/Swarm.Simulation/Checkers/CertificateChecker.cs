@@ -35,7 +35,8 @@ internal sealed class CertificateChecker
                 SignedVote? made = assigned.Certificate.Commits.FirstOrDefault(vote =>
                     !_commits.Contains((vote.Slot, vote.Ballot, vote.Batch, vote.Voter))
                     && IsHonest(vote.Voter, world));
-                return made is null ? null : $"{made.Voter} never voted for the decision applied in slot {assigned.Slot}";
+                return made is null
+                    ? null : $"{made.Voter} never voted for the decision applied in slot {assigned.Slot}";
             case LogEntry.ViewInstalled installed:
                 ViewVote? cut = installed.Evidence.FirstOrDefault(vote =>
                     !_viewVotes.Contains((vote.View, vote.Voter)) && IsHonest(vote.Voter, world));

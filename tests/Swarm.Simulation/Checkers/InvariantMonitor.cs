@@ -151,7 +151,8 @@ internal sealed class InvariantMonitor(ulong seed, string replayArguments, Trans
         if (seen is AgentEvent.PeerMisbehaved misbehaved)
         {
             bool isByzantine = _world.Agents.Any(agent => agent.Id == misbehaved.Peer.Agent && agent.IsByzantine);
-            ThrowIfViolated(isByzantine ? null : $"{process.Agent.Id} accuses honest member {misbehaved.Peer}: {misbehaved.Why}");
+            ThrowIfViolated(
+                isByzantine ? null : $"{process.Agent.Id} accuses honest member {misbehaved.Peer}: {misbehaved.Why}");
         }
 
         CampaignChange? change = seen switch

@@ -41,7 +41,8 @@ internal sealed class LedgerChecker
 
         // In a large swarm only the first agents compare every time; the rest take turns.
         ulong index = (ulong)process.Agent.Index;
-        if (sequence % EveryEntries != 0 || (index >= AlwaysCompared && (sequence / EveryEntries + index) % AlwaysCompared != 0))
+        if (sequence % EveryEntries != 0
+            || (index >= AlwaysCompared && (sequence / EveryEntries + index) % AlwaysCompared != 0))
         {
             return null;
         }

@@ -186,7 +186,8 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
             ActivityState.Queued => OnQueued(activity, lifecycle, change),
             ActivityState.Assigned when IsCheck(entry, activity, lifecycle, change) =>
                 OnCheck(entry, activity, lifecycle, change),
-            ActivityState.Created when lifecycle.IsCheck && lifecycle.State.IsOpen() => OnCheckClosed(entry, activity, lifecycle),
+            ActivityState.Created when lifecycle.IsCheck && lifecycle.State.IsOpen() =>
+                OnCheckClosed(entry, activity, lifecycle),
             ActivityState.Assigned => OnAssigned(entry, activity, lifecycle, change),
             ActivityState.StagingIn or ActivityState.Running => OnRunning(entry, activity, change),
             ActivityState.Completed => OnCompleted(entry, activity, change),
@@ -215,7 +216,8 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
     }
 
     // The log assigns a reuse check by itself, without a decision.
-    private bool IsCheck(AgentInput.LogEntryRead entry, ActivityId activity, Lifecycle lifecycle, CampaignChange change) =>
+    private bool IsCheck(
+        AgentInput.LogEntryRead entry, ActivityId activity, Lifecycle lifecycle, CampaignChange change) =>
         MayReuse(activity) && lifecycle.State == ActivityState.Queued && lifecycle.ReadyMicros == _micros
         && !(entry.Event is LogEntry.Assigned assigned
             && assigned.Batch.Items.Any(item => item.Activity == activity && item.Attempt == change.Attempt));
@@ -223,7 +225,8 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
     private bool MayReuse(ActivityId activity) => _graphs[activity.Campaign] is var graph
         && (graph.Settings.ResumeFrom is not null || graph.Activities[activity.Index].IsRepeatable);
 
-    private string? OnCheck(AgentInput.LogEntryRead entry, ActivityId activity, Lifecycle lifecycle, CampaignChange change)
+    private string? OnCheck(
+        AgentInput.LogEntryRead entry, ActivityId activity, Lifecycle lifecycle, CampaignChange change)
     {
         MemberView view = entry.Event is LogEntry.ViewInstalled installed ? installed.View : _view;
         if (view.Find(change.Agent!.Value) is not { } checker)
@@ -260,7 +263,8 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
             || (lifecycle.State == ActivityState.Queued && graph.Parents(activity.Index).ToArray().Any(IsUnverified));
     }
 
-    private string? OnAssigned(AgentInput.LogEntryRead entry, ActivityId activity, Lifecycle lifecycle, CampaignChange change)
+    private string? OnAssigned(
+        AgentInput.LogEntryRead entry, ActivityId activity, Lifecycle lifecycle, CampaignChange change)
     {
         if (lifecycle.State != ActivityState.Queued || lifecycle.Attempt != change.Attempt
             || entry.Event is not LogEntry.Assigned assigned)
@@ -296,7 +300,8 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
     {
         bool holdsAnother = _lifecycles.Any(pair => pair.Key != activity && pair.Value.State.IsOpen()
             && pair.Value.Holder.Agent == winner && pair.Value.AgentsLost >= Suspicious);
-        return holdsAnother ? $"it is assigned to {winner}, which already holds another suspected poison activity" : null;
+        return holdsAnother
+            ? $"it is assigned to {winner}, which already holds another suspected poison activity" : null;
     }
 
     private string? OnRunning(AgentInput.LogEntryRead entry, ActivityId activity, CampaignChange change) =>
@@ -312,9 +317,11 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
     }
 
     // Released, failed, revoked, lost with its holder, or reopened because its output is lost or a user retried it.
-    private string? OnClosed(AgentInput.LogEntryRead entry, ActivityId activity, Lifecycle lifecycle, CampaignChange change)
+    private string? OnClosed(
+        AgentInput.LogEntryRead entry, ActivityId activity, Lifecycle lifecycle, CampaignChange change)
     {
-        if (entry.Event is LogEntry.CampaignRetried && lifecycle.State.IsFinal() && change.State == ActivityState.Created)
+        if (entry.Event is LogEntry.CampaignRetried && lifecycle.State.IsFinal()
+            && change.State == ActivityState.Created)
         {
             return null;
         }

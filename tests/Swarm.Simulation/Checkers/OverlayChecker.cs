@@ -60,7 +60,8 @@ internal sealed class OverlayChecker
                 or PeerMessage.RingsProposed or PeerMessage.RingsVoted
             } send when CountsBytes:
                 bool isBeat = send.Message is PeerMessage.Heartbeat;
-                int bytes = PeerCodec.Encode(send.Message).CalculateSize() + (isBeat ? DatagramOverhead : StreamOverhead);
+                int bytes =
+                    PeerCodec.Encode(send.Message).CalculateSize() + (isBeat ? DatagramOverhead : StreamOverhead);
                 Bytes += bytes;
                 ControlBytes += isBeat ? 0 : bytes;
                 break;
@@ -76,7 +77,8 @@ internal sealed class OverlayChecker
             Accusations.Add((rejected.Member.Agent.Text, rejected.Why));
             if (!world.Agents.Any(agent => agent.Id == rejected.Member.Agent && agent.IsByzantine))
             {
-                return $"{process.Agent.Id} accuses honest member {rejected.Member} of false overlay data: {rejected.Why}";
+                return $"{process.Agent.Id} accuses honest member {rejected.Member} of false overlay data: "
+                    + $"{rejected.Why}";
             }
         }
 

@@ -53,6 +53,7 @@ internal sealed class PipelineChecker(int depth)
             && earlier.Batch.Items.Any(item => proposal.Batch.Items.Any(
                 other => other.Activity == item.Activity && other.Attempt == item.Attempt)));
         opened.Add(proposal);
-        return twice is null ? null : $"{from.Self} proposes in slot {slot} an attempt that is in the open slot {twice.Slot}";
+        return twice is null
+            ? null : $"{from.Self} proposes in slot {slot} an attempt that is in the open slot {twice.Slot}";
     }
 }

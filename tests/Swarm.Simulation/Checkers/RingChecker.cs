@@ -21,7 +21,8 @@ internal sealed class RingChecker(ISimSigner signer)
         }
 
         return should == isApplied ? null
-            : $"rings {installed.Rings.Epoch}.{installed.Rings.Generation} {(isApplied ? "were applied" : "were ignored")}, "
+            : $"rings {installed.Rings.Epoch}.{installed.Rings.Generation} "
+                + $"{(isApplied ? "were applied" : "were ignored")}, "
                 + "which is wrong";
     }
 

@@ -12,7 +12,8 @@ internal static class DisasterList
 
     internal static IEnumerable<(Disaster Disaster, int Seeds)> All =>
     [
-        .. ByzantineMembers(), .. Kills(), .. Losses(), .. Sizes(), .. Distances(), .. Depths(), .. Stalls(), .. FastFailing(),
+        .. ByzantineMembers(), .. Kills(), .. Losses(), .. Sizes(), .. Distances(), .. Depths(), .. Stalls(),
+        .. FastFailing(),
         .. FalseBids(), .. Silence(),
     ];
 

@@ -113,7 +113,9 @@ internal sealed class DisasterTotals
             Identified += times.Banned.Exists(barred => barred.Agent == equivocator.Id) ? 1 : 0;
         }
 
-        SimAgent[] faulty = [.. world.Agents.Where(agent => agent.ForcedOutcomes.Count > 0 || agent.HadForcedOutcomes || agent.IsByzantine)];
+        SimAgent[] faulty =
+            [.. world.Agents.Where(
+                agent => agent.ForcedOutcomes.Count > 0 || agent.HadForcedOutcomes || agent.IsByzantine)];
         double all = world.Agents.Sum(agent => agent.Runs);
         _shares.Add(faulty.Sum(agent => agent.Runs) / Math.Max(1, all));
         double[] runs = [.. world.Agents.Except(faulty).Select(agent => (double)agent.Runs)];

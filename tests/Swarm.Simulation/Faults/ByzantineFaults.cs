@@ -28,7 +28,8 @@ public static class ByzantineFaults
     }
 
     /// <summary>It bids zero cost for everything.</summary>
-    public sealed record LyingBids(long AtMicros, long ForMicros, int Agent) : ByzantineFault(AtMicros, ForMicros, Agent)
+    public sealed record LyingBids(long AtMicros, long ForMicros, int Agent)
+        : ByzantineFault(AtMicros, ForMicros, Agent)
     {
         private protected override IByzantineBehaviour Make(ByzantineSigner signer) => new ZeroBids();
     }
@@ -40,7 +41,8 @@ public static class ByzantineFaults
     }
 
     /// <summary>It claims with each bid that it was passed over.</summary>
-    public sealed record Complaining(long AtMicros, long ForMicros, int Agent) : ByzantineFault(AtMicros, ForMicros, Agent)
+    public sealed record Complaining(long AtMicros, long ForMicros, int Agent)
+        : ByzantineFault(AtMicros, ForMicros, Agent)
     {
         private protected override IByzantineBehaviour Make(ByzantineSigner signer) => new FalseComplaints();
     }
@@ -109,13 +111,15 @@ public static class ByzantineFaults
     public sealed record Equivocation(long AtMicros, long ForMicros, int Agent, int Faces, bool VotesForAll)
         : ByzantineFault(AtMicros, ForMicros, Agent)
     {
-        private protected override IByzantineBehaviour Make(ByzantineSigner signer) => new Equivocator(Faces, VotesForAll, signer);
+        private protected override IByzantineBehaviour Make(ByzantineSigner signer) =>
+            new Equivocator(Faces, VotesForAll, signer);
     }
 
     /// <summary>The first proposer of the first bucket proposes only completed activities.</summary>
     public sealed record StaleFirstProposer(long AtMicros, long ForMicros) : FirstProposer(AtMicros, ForMicros)
     {
-        private protected override IByzantineBehaviour Make(ByzantineSigner signer) => new Equivocator(Lies.RecipientGroups.Count, false, signer, Stale);
+        private protected override IByzantineBehaviour Make(ByzantineSigner signer) =>
+            new Equivocator(Byzantine.RecipientGroups.Count, false, signer, Stale);
 
         private static Batch Stale(SimProcess byzantine, Batch batch)
         {
@@ -137,13 +141,15 @@ public static class ByzantineFaults
     }
 
     /// <summary>It votes for nothing.</summary>
-    public sealed record WithheldVotes(long AtMicros, long ForMicros, int Agent) : ByzantineFault(AtMicros, ForMicros, Agent)
+    public sealed record WithheldVotes(long AtMicros, long ForMicros, int Agent)
+        : ByzantineFault(AtMicros, ForMicros, Agent)
     {
         private protected override IByzantineBehaviour Make(ByzantineSigner signer) => new VoteWithholder();
     }
 
     /// <summary>It votes in the name of all others.</summary>
-    public sealed record ForgedVotes(long AtMicros, long ForMicros, int Agent) : ByzantineFault(AtMicros, ForMicros, Agent)
+    public sealed record ForgedVotes(long AtMicros, long ForMicros, int Agent)
+        : ByzantineFault(AtMicros, ForMicros, Agent)
     {
         private protected override IByzantineBehaviour Make(ByzantineSigner signer) => new VoteForger(signer);
     }

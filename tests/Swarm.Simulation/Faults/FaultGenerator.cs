@@ -23,7 +23,8 @@ internal sealed class FaultGenerator
 
     /// <summary>One factory for each kind of fault that applies to this swarm.</summary>
     internal IEnumerable<Func<Fault>> Factories =>
-        _map.Agents == 1 ? [.. AnySwarm] : _byzantine.Length == 0 ? [.. AnySwarm, .. MultiAgent] : [.. AnySwarm, .. MultiAgent, .. Byzantine];
+        _map.Agents == 1 ? [.. AnySwarm]
+            : _byzantine.Length == 0 ? [.. AnySwarm, .. MultiAgent] : [.. AnySwarm, .. MultiAgent, .. Byzantine];
 
     private IEnumerable<Func<Fault>> AnySwarm =>
     [

@@ -37,7 +37,8 @@ public sealed class MembershipRun(ulong seed, int agents, Action<string>? trace 
         int sizes = _swarm.Views.Select(view => view.View.Members.Count).Distinct().Count();
         _swarm.Rest(SettledMicros);
 
-        SimAgent[] faulty = [.. World.Agents.Where(agent => agent.Index % (agents / FaultyCount) == 1).Take(FaultyCount)];
+        SimAgent[] faulty =
+            [.. World.Agents.Where(agent => agent.Index % (agents / FaultyCount) == 1).Take(FaultyCount)];
         int views = _swarm.Views.Count;
         long faultAt = World.Clock.Now;
         foreach (SimAgent agent in faulty)

@@ -24,7 +24,8 @@ internal static class ExploreCommand
         int[] ranks = arguments.Has("--liar") ? [(int)arguments.Number("--liar", 0)]
             : options.IsAfterDecision ? [-1, 1, 2, 3] : [-1, 0, 1, 3];
         bool restarts = options.IsAfterDecision || arguments.Has("--restarts");
-        return ranks.All(rank => Explore(options with { ByzantineRank = rank, Restarts = restarts || rank < 0 }, write)) ? 0 : 1;
+        return ranks.All(rank => Explore(options with { ByzantineRank = rank, Restarts = restarts || rank < 0 }, write))
+            ? 0 : 1;
     }
 
     private static bool Explore(ExplorerOptions options, Action<string> write)
@@ -32,7 +33,8 @@ internal static class ExploreCommand
         Stopwatch watch = Stopwatch.StartNew();
         Explorer explorer = new(options);
         IReadOnlyList<string>? trace = explorer.Run();
-        string who = (options.ByzantineRank < 0 ? "no Byzantine member" : $"member {options.ByzantineRank} is Byzantine")
+        string who =
+            (options.ByzantineRank < 0 ? "no Byzantine member" : $"member {options.ByzantineRank} is Byzantine")
             + (options.Restarts ? ", one may restart" : "");
         write($"{who}, "
             + $"{options.LastBallot + 1} ballots: {explorer.States:N0} states, {explorer.MovesMade:N0} moves, "

@@ -37,7 +37,8 @@ internal sealed class Explorer
         _settling = new ObsoleteMessageReducer(_fixture, _messages);
         _safety = new SafetyChecker(_fixture, _messages, _locals, options);
         _byzantineMessages = options.ByzantineRank < 0 ? []
-            : [.. _messages.ByzantineVotes(options.ByzantineRank, options.LastBallot, Batches).Select(message => message.Id)];
+            : [.. _messages.ByzantineVotes(options.ByzantineRank, options.LastBallot, Batches)
+                .Select(message => message.Id)];
     }
 
     /// <summary>How many states of the whole committee were visited.</summary>
@@ -136,7 +137,8 @@ internal sealed class Explorer
                 continue;
             }
 
-            int[] deliverable = [.. state.Sent.Where(message => _messages.Messages[message].From != rank && !IsCommit(message))];
+            int[] deliverable =
+                [.. state.Sent.Where(message => _messages.Messages[message].From != rank && !IsCommit(message))];
             foreach (Move move in moves.From(state.Locals[rank], deliverable, _options.Restarts && !state.IsRestarted))
             {
                 MovesMade++;
@@ -167,12 +169,14 @@ internal sealed class Explorer
     private int[] ByzantineProposals(int ballot, SortedSet<int> sent)
     {
         ExploredMessage[] changes =
-            [.. sent.Select(message => _messages.Messages[message]).Where(message => message.Group == $"change {ballot}")];
+            [.. sent.Select(message => _messages.Messages[message])
+                .Where(message => message.Group == $"change {ballot}")];
         string key = $"{ballot}: {string.Join(' ', changes.Select(message => message.Id))}";
         if (!_proposals.TryGetValue(key, out int[]? messages))
         {
             _proposals[key] = messages =
-                [.. _messages.ByzantineProposals(_options.ByzantineRank, ballot, Batches, changes).Select(message => message.Id)];
+                [.. _messages.ByzantineProposals(_options.ByzantineRank, ballot, Batches, changes)
+                    .Select(message => message.Id)];
         }
 
         return messages;

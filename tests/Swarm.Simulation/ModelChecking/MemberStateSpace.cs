@@ -16,7 +16,8 @@ internal sealed class MemberStateSpace
     private readonly Dictionary<string, int> _byText = [];
     private readonly Dictionary<(int State, int Input), (int Next, int[] Said)> _steps = [];
 
-    internal MemberStateSpace(CommitteeFixture fixture, MessageTable messages, int rank, int lastBallot, Func<AgentId, string> twin)
+    internal MemberStateSpace(
+        CommitteeFixture fixture, MessageTable messages, int rank, int lastBallot, Func<AgentId, string> twin)
     {
         _fixture = fixture;
         _messages = messages;

@@ -24,7 +24,8 @@ internal sealed class MessageTable(CommitteeFixture committees, Func<AgentId, st
             int twinFrom = committees.Committee.Members.ToList().FindIndex(
                 member => member.Agent.Text == twin(committees.At(from).Agent));
             string other = $"{twinFrom} {message.GetType().Name} {_twin.Of(message)}";
-            interned = new ExploredMessage(_messages.Count, from, message, GroupOf(message), Hashes.Of(key), Hashes.Of(other));
+            interned =
+                new ExploredMessage(_messages.Count, from, message, GroupOf(message), Hashes.Of(key), Hashes.Of(other));
             _messages.Add(interned);
             _known[key] = interned;
         }
@@ -42,7 +43,8 @@ internal sealed class MessageTable(CommitteeFixture committees, Func<AgentId, st
         {
             for (int batch = 0; batch < batches; batch++)
             {
-                yield return Of(byzantine, new PeerMessage.VoteCast(Vote(byzantine, ballot, VotePhase.Prepare, batch), default));
+                yield return Of(
+                    byzantine, new PeerMessage.VoteCast(Vote(byzantine, ballot, VotePhase.Prepare, batch), default));
             }
 
             for (int batch = -1; ballot > 0 && batch < batches; batch++)
@@ -58,7 +60,8 @@ internal sealed class MessageTable(CommitteeFixture committees, Func<AgentId, st
     /// <summary>
     /// The proposals of a Byzantine proposer, with every usable subset of the real ballot changes as justification.
     /// </summary>
-    internal IEnumerable<ExploredMessage> ByzantineProposals(int byzantine, int ballot, int batches, IReadOnlyList<ExploredMessage> sent)
+    internal IEnumerable<ExploredMessage> ByzantineProposals(
+        int byzantine, int ballot, int batches, IReadOnlyList<ExploredMessage> sent)
     {
         List<IReadOnlyList<BallotChange>> justifications = ballot == 0 ? [[]]
             : [.. Subsets(sent.Where(interned => interned.Group == $"change {ballot}").ToList(), byzantine)];
@@ -92,7 +95,8 @@ internal sealed class MessageTable(CommitteeFixture committees, Func<AgentId, st
         }
     }
 
-    private static BallotChange ChangeOf(ExploredMessage interned) => ((PeerMessage.BallotChanged)interned.Message).Change;
+    private static BallotChange ChangeOf(ExploredMessage interned) =>
+        ((PeerMessage.BallotChanged)interned.Message).Change;
 
     private SignedVote Vote(int voter, int ballot, VotePhase phase, int batch) =>
         new(committees.Slot, ballot, phase, committees.Digests[batch], committees.At(voter), Signature);

@@ -7,14 +7,17 @@ namespace Swarm.Simulation.ModelChecking;
 /// Checks a state for safety: the sent votes decide at most one batch, and so do the members that receive them.
 /// </summary>
 internal sealed class SafetyChecker(
-    CommitteeFixture committees, MessageTable vocabulary, IReadOnlyList<MemberStateSpace?> locals, ExplorerOptions options)
+    CommitteeFixture committees, MessageTable vocabulary, IReadOnlyList<MemberStateSpace?> locals,
+    ExplorerOptions options)
 {
     private const int Quorum = 3;
 
     /// <summary>Returns the violation, or null.</summary>
     internal string? Check(GlobalState state)
     {
-        ExploredMessage[] votes = [.. state.Sent.Select(message => vocabulary.Messages[message]).Where(message => message.From != options.ByzantineRank)
+        ExploredMessage[] votes =
+            [.. state.Sent.Select(message => vocabulary.Messages[message])
+                .Where(message => message.From != options.ByzantineRank)
             .Where(message => message.Message is PeerMessage.VoteCast or PeerMessage.Proposal)];
         return VotesTwice(votes)
             ?? DecidedTwice(state, [.. votes.Where(message => VoteOf(message).Phase == VotePhase.Commit)]);
@@ -69,7 +72,8 @@ internal sealed class SafetyChecker(
     }
 
     // Whether a member decides after receiving these commits and the Byzantine member's.
-    private bool Decides(MemberStateSpace own, int state, int rank, IReadOnlyList<ExploredMessage> commits, (int Ballot, Digest Batch) what)
+    private bool Decides(MemberStateSpace own, int state, int rank, IReadOnlyList<ExploredMessage> commits,
+        (int Ballot, Digest Batch) what)
     {
         IEnumerable<ExploredMessage> received = commits.Where(message => message.From != rank);
         if (options.ByzantineRank >= 0)

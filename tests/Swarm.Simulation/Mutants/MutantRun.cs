@@ -50,7 +50,8 @@ internal sealed class MutantRun(string root, Mutant mutant, TimeSpan limit)
         File.Copy(Path.Combine(_folder, "bin", "Swarm.Core.dll"), Path.Combine(program, "Swarm.Core.dll"), true);
         Stopwatch watch = Stopwatch.StartNew();
         (int code, string output) =
-            await StartAsync(limit, $"exec {Path.Combine(program, "Swarm.Simulation.dll")} {SimulatorArguments()}", _folder);
+            await StartAsync(
+                limit, $"exec {Path.Combine(program, "Swarm.Simulation.dll")} {SimulatorArguments()}", _folder);
         IsFound = code == 1;
         string what = IsFound ? FirstFinding(output) : code == 0 ? "nothing" : output;
         string by = IsFound ? FoundBy(output) : "not found";

@@ -37,7 +37,8 @@ public static class OverlayCommand
             write($"{name}.news_ratio", all.Broadcasts.Max(gossip => (double)gossip.TookMicros / gossip.FarthestMicros),
                 "gossip time over the longest ring path");
             OverlayFigures fewer = new OverlayRun(seed, agents) { Deaths = agents / 10 }.Run();
-            write($"{name}.carried_over_ratio", (double)fewer.InitialMicros / fewer.TrueMicros, "when a tenth has died");
+            write($"{name}.carried_over_ratio", (double)fewer.InitialMicros / fewer.TrueMicros,
+                "when a tenth has died");
             OverlayFigures more = new OverlayRun(seed, agents) { Joins = agents / 10 }.Run();
             write($"{name}.joined_ratio", (double)more.InitialMicros / more.TrueMicros, "when a tenth has joined");
         }

@@ -161,7 +161,8 @@ public sealed class OverlayRun(ulong seed, int agents)
         _swarm.Rest(BroadcastMicros);
         if (Checker.ReceivedAt.Count != agents - 1)
         {
-            throw World.Monitor.Violation($"{Checker.ReceivedAt.Count} of {agents - 1} received the query of {process.Agent.Id}");
+            throw World.Monitor.Violation(
+                $"{Checker.ReceivedAt.Count} of {agents - 1} received the query of {process.Agent.Id}");
         }
 
         int[] distances = rings.ToGraph().DistancesFrom(rings.View.IndexOf(process.Agent.Id));

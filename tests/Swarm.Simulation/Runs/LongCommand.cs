@@ -18,7 +18,8 @@ internal static class LongCommand
         ulong range = (ulong)arguments.Number("--range", 500);
         long wanted = arguments.Number("--schedules", 100_000);
         DateTimeOffset end = TimeProvider.System.GetUtcNow().AddMinutes(arguments.Number("--minutes", 1_000_000));
-        List<SimulationTotals> done = File.Exists(file) ? [.. File.ReadLines(file).Select(SimulationTotals.OfLine)] : [];
+        List<SimulationTotals> done =
+            File.Exists(file) ? [.. File.ReadLines(file).Select(SimulationTotals.OfLine)] : [];
         for (ulong from = (ulong)arguments.Number("--from", 1);
             done.Sum(totals => totals.Schedules) < wanted && TimeProvider.System.GetUtcNow() < end;
             from += range)

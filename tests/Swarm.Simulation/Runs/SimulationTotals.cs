@@ -59,7 +59,8 @@ internal sealed class SimulationTotals
     internal static SimulationTotals Load(string? path, ulong from)
     {
         bool isThere = path is not null && File.Exists(path);
-        SimulationTotals? totals = isThere ? JsonSerializer.Deserialize<SimulationTotals>(File.ReadAllText(path!)) : null;
+        SimulationTotals? totals =
+            isThere ? JsonSerializer.Deserialize<SimulationTotals>(File.ReadAllText(path!)) : null;
         return totals is null ? new SimulationTotals { From = from, Next = from }
             : totals.From == from ? totals
             : throw new ArgumentException($"{path} holds runs from seed {totals.From}; pass --from {totals.From}");

@@ -58,7 +58,8 @@ public sealed class FleetWork
     {
         if (!_dataBytes.TryGetValue((producer, consumer), out long bytes))
         {
-            bytes = _instance.Tasks[consumer].Inputs.Intersect(_instance.Tasks[producer].Outputs).Sum(file => _sizes[file]);
+            bytes =
+                _instance.Tasks[consumer].Inputs.Intersect(_instance.Tasks[producer].Outputs).Sum(file => _sizes[file]);
             _dataBytes[(producer, consumer)] = bytes;
         }
 

@@ -56,7 +56,8 @@ internal sealed class IdleSwarm
             Rest(StepMicros);
             if (World.Clock.Now > end)
             {
-                throw World.Monitor.Violation($"timed out after {LongestMicros / 1_000_000} s waiting until the swarm {what}");
+                throw World.Monitor.Violation(
+                    $"timed out after {LongestMicros / 1_000_000} s waiting until the swarm {what}");
             }
         }
     }

@@ -98,7 +98,8 @@ internal sealed class SimResume(SimWorld world, Rng rng)
         if (world.Monitor.Protocol >= ProtocolVersion.CampaignControls
             && world.Agents.FirstOrDefault(agent => agent.IsUp && agent.Process!.Self != default) is { } through)
         {
-            world.EventLog.Append(through, new LogEntry.ActivitiesCanceled(campaign, activities, "not needed"), _ => { });
+            world.EventLog.Append(
+                through, new LogEntry.ActivitiesCanceled(campaign, activities, "not needed"), _ => { });
         }
     }
 }

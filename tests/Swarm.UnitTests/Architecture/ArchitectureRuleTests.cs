@@ -7,7 +7,8 @@ namespace Swarm.UnitTests.Architecture;
 public sealed class ArchitectureRuleTests
 {
     private static readonly Dictionary<string, ArchitectureRule> s_rules =
-        new[] { TaskRules.All, BoundaryRules.All, FolderRules.All, HygieneRules.All, DocumentationRules.All, LogRules.All }
+        new[] { TaskRules.All, BoundaryRules.All, FolderRules.All, HygieneRules.All, DocumentationRules.All,
+            LogRules.All }
         .SelectMany(rules => rules).ToDictionary(rule => rule.Name);
 
     public static TheoryData<string> Rules => [.. s_rules.Keys];

@@ -167,7 +167,8 @@ public sealed class AgentSettingsTests : IDisposable
         HostConfigurationException wrong = Assert.Throws<HostConfigurationException>(
             () => Read($"pool:\n  killGrace: {written}\n", [], []));
 
-        Assert.Contains($"agent.yaml:2: '{written}' is not a duration such as 90s", wrong.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            $"agent.yaml:2: '{written}' is not a duration such as 90s", wrong.Message, StringComparison.Ordinal);
     }
 
     [Fact]

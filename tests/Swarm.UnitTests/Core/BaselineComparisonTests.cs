@@ -71,7 +71,8 @@ public sealed class BaselineComparisonTests
             [.. Enumerable.Range(24, 6).Select(agent => new AgentFaults.Death(11_000_000, 0, agent))]);
 
         Assert.Equal((world.Jobs, 0), CompletedRun.Count(world.CompletedRuns));
-        Assert.True(world.CompletedRuns[^1].AtMicros > 2 * LiveMajorityWorld.StuckMicros, "nothing waited for the monitor");
+        Assert.True(
+            world.CompletedRuns[^1].AtMicros > 2 * LiveMajorityWorld.StuckMicros, "nothing waited for the monitor");
     }
 
     [Fact]

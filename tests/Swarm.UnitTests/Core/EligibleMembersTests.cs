@@ -30,7 +30,8 @@ public sealed class EligibleMembersTests
         _log.Run(graph, 0, members[2], s_refused);
 
         Assert.Equal(ActivityState.Failed, StateOf(graph));
-        Assert.Contains("partition 'gpu'", _log.State.Ledger.Find(graph.Id)!.RootCauseMessage, StringComparison.Ordinal);
+        Assert.Contains(
+            "partition 'gpu'", _log.State.Ledger.Find(graph.Id)!.RootCauseMessage, StringComparison.Ordinal);
     }
 
     [Theory]

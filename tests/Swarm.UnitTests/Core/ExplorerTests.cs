@@ -19,7 +19,8 @@ public sealed class ExplorerTests
     [InlineData(1, AgreementMode.Collector)]
     public void The_first_moves_of_a_slot_never_decide_two_values(int byzantine, AgreementMode mode)
     {
-        Explorer explorer = new(new ExplorerOptions { ByzantineRank = byzantine, Mode = mode, Restarts = byzantine < 0, States = 1_000 });
+        Explorer explorer = new(
+            new ExplorerOptions { ByzantineRank = byzantine, Mode = mode, Restarts = byzantine < 0, States = 1_000 });
 
         Assert.Null(explorer.Run());
         Assert.True(explorer.Depth >= 3, $"only {explorer.Depth} moves deep");

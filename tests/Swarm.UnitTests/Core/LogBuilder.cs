@@ -46,7 +46,8 @@ internal sealed class LogBuilder
 
     /// <summary>Appends a join request with the given capabilities.</summary>
     internal MemberKey Join(string name, Capabilities offer, Incarnation before = default) =>
-        AppendArrival(name, nonce => new LogEntry.Joining(nonce, KeyOf(name), $"{name}:1", offer) { Previous = before });
+        AppendArrival(
+            name, nonce => new LogEntry.Joining(nonce, KeyOf(name), $"{name}:1", offer) { Previous = before });
 
     /// <summary>Installs a view of the given members with the given votes.</summary>
     internal void Install(MemberKey[] votes, params MemberKey[] members)

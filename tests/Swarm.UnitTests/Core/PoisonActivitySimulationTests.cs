@@ -19,7 +19,8 @@ public sealed class PoisonActivitySimulationTests
     [InlineData(7, 0, true)]
     [InlineData(5, 2_000_000, false)]
     [InlineData(4, 6_000_000, true)]
-    public void A_poison_activity_fails_after_three_agents_and_the_rest_completes(int agents, long restartMicros, bool hasOtherFaults)
+    public void A_poison_activity_fails_after_three_agents_and_the_rest_completes(
+        int agents, long restartMicros, bool hasOtherFaults)
     {
         for (ulong seed = 1; seed <= 10; seed++)
         {
@@ -83,7 +84,8 @@ public sealed class PoisonActivitySimulationTests
         Assert.Equal(lives, twice[^1].Previous.Sequence > 0);
     }
 
-    private static int CrashedAgents(Simulator run) => run.World.Agents.Count(agent => agent.Started > 1 || !agent.IsUp);
+    private static int CrashedAgents(Simulator run) =>
+        run.World.Agents.Count(agent => agent.Started > 1 || !agent.IsUp);
 
     private static SimOptions OptionsFor(int agents, int[] poison, long restartMicros, bool hasOtherFaults) => new()
     {

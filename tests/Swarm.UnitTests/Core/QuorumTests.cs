@@ -20,7 +20,8 @@ public sealed class QuorumTests
         for (int n = 1; n <= 200; n++)
         {
             Quorum quorum = new(n);
-            Assert.True(2 * quorum.Size - n >= quorum.Faults + 1, $"n = {n}: two quorums may share only Byzantine members");
+            Assert.True(
+                2 * quorum.Size - n >= quorum.Faults + 1, $"n = {n}: two quorums may share only Byzantine members");
             Assert.True(n - quorum.Size >= quorum.Faults || n <= 3, $"n = {n}: {quorum.Faults} silent members block");
             Assert.True(3 * quorum.Faults < n);
         }

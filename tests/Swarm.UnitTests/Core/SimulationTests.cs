@@ -158,7 +158,8 @@ public sealed class SimulationTests
     public void A_broker_outage_causes_no_revocation()
     {
         FaultPlan plan = new(
-            [new BrokerFaults.Outage(500_000, 11_000_000), new BrokerFaults.Outage(18_000_000, 12_000_000)], 30_000_000);
+            [new BrokerFaults.Outage(500_000, 11_000_000), new BrokerFaults.Outage(18_000_000, 12_000_000)],
+            30_000_000);
         for (ulong seed = 1; seed <= 20; seed++)
         {
             Simulator simulator = new(seed, s_healthy with { Plan = plan });

@@ -65,7 +65,8 @@ public sealed class UserRequestTests
     [Fact]
     public void Only_an_operator_can_clear_an_evicted_member()
     {
-        Assert.Null(Read(new LogEntry.MemberEvicted(s_byzantine, "it lies") { Requester = By(User("ann", "operator"), 5) }));
+        Assert.Null(
+            Read(new LogEntry.MemberEvicted(s_byzantine, "it lies") { Requester = By(User("ann", "operator"), 5) }));
 
         Assert.NotNull(Read(new LogEntry.MemberCleared(s_byzantine) { Requester = By(User("bob"), 6) }));
         Assert.NotNull(Read(new LogEntry.MemberCleared(s_byzantine) { Requester = By(CampaignOwner.Anonymous, 6) }));

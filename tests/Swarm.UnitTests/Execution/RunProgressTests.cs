@@ -10,7 +10,8 @@ namespace Swarm.UnitTests.Execution;
 public sealed class RunProgressTests
 {
     private readonly FakeTimeProvider _time = new();
-    private readonly Channel<(ActivityState State, string Note)> _reports = Channel.CreateBounded<(ActivityState, string)>(
+    private readonly Channel<(ActivityState State, string Note)> _reports =
+        Channel.CreateBounded<(ActivityState, string)>(
         100);
 
     [Fact]

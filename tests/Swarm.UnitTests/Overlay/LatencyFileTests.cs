@@ -67,7 +67,8 @@ public sealed class LatencyFileTests
     [InlineData("s,A,B\nA,0,1\nA,0,1", "two rows for 'A'")]
     public void An_ambiguous_cell_is_refused_without_advice_that_does_not_help(string text, string reason)
     {
-        string message = Assert.Throws<FormatException>(() => LatencyFile.Read(new StringReader(text), s_repairing)).Message;
+        string message =
+            Assert.Throws<FormatException>(() => LatencyFile.Read(new StringReader(text), s_repairing)).Message;
 
         Assert.Contains(reason, message);
         Assert.DoesNotContain("--mend", message);

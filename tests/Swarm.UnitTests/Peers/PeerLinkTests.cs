@@ -43,7 +43,8 @@ public sealed class PeerLinkTests
     public void An_unreachable_peer_is_retried_about_once_a_minute_over_a_day()
     {
         int attempts = 0;
-        for (TimeSpan outage = TimeSpan.Zero; outage < TimeSpan.FromDays(1); outage += PeerLink.Backoff(outage, s_longest))
+        for (TimeSpan outage = TimeSpan.Zero; outage < TimeSpan.FromDays(1); outage += PeerLink.Backoff(
+            outage, s_longest))
         {
             attempts++;
         }

@@ -144,7 +144,8 @@ public sealed class CampaignTests : IDisposable
             "'No Id' is not a valid campaign id", "activity 'a': '|' needs a shell", "'../up' leaves its root",
             "'/abs' is an absolute path", "'missing.txt', which is not beside the campaign file",
             "comes after 'stranger', an activity of another campaign", "its name is taken by another activity",
-            "it needs -1 cores", "'2 loaves' is not a valid memory size", "'two words' is not a valid placement", "names no folder",
+            "it needs -1 cores", "'2 loaves' is not a valid memory size", "'two words' is not a valid placement",
+            "names no folder",
             "is in a position where it cannot be replaced by a path", "the dependencies form a cycle: ",
         ];
         Assert.All(expected, words => Assert.Contains(words, all));

@@ -106,7 +106,7 @@ public sealed class FakeControl : IAsyncDisposable
     /// </summary>
     public Dictionary<string, ActivityReply> Activities { get; } = [];
 
-    /// <summary>What <c>ActivityLogs</c> answers.</summary>
+    /// <summary>What <c>ActivityLogReader</c> answers.</summary>
     public List<LogChunk> Logs { get; } = [];
 
     /// <summary>What <c>ListAgents</c> answers.</summary>

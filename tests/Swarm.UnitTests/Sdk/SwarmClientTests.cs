@@ -145,7 +145,8 @@ public sealed class SwarmClientTests : IAsyncLifetime
         _agent.LosesSubmissions = true;
         using SwarmClient client = _agent.Connect();
 
-        SwarmException lost = await Assert.ThrowsAsync<SwarmException>(() => campaign.DispatchAsync(client, TimeoutToken()));
+        SwarmException lost =
+            await Assert.ThrowsAsync<SwarmException>(() => campaign.DispatchAsync(client, TimeoutToken()));
 
         Assert.Equal(ErrorCode.PeerUnreachable, lost.Code);
         Assert.Contains("Campaign c1 may have been accepted", lost.Message);
@@ -159,7 +160,8 @@ public sealed class SwarmClientTests : IAsyncLifetime
         campaign.Noop("a");
         using SwarmClient client = SwarmClient.Connect([Dead()]);
 
-        SwarmException lost = await Assert.ThrowsAsync<SwarmException>(() => campaign.DispatchAsync(client, TimeoutToken()));
+        SwarmException lost =
+            await Assert.ThrowsAsync<SwarmException>(() => campaign.DispatchAsync(client, TimeoutToken()));
 
         Assert.DoesNotContain("accepted", lost.Message);
     }

@@ -406,7 +406,8 @@ public sealed class EnrolmentTests : IDisposable
     private string State(string name) => Path.Combine(_swarm.Folder, "state", name);
 
     private Task<string> TokenAsync(string? name, PrincipalKind kind = PrincipalKind.Agent, int days = 7) =>
-        EnrolmentAdmin.OfAuthority(_swarm.Ca, _swarm.Time).NewTokenAsync(TokenRequestFor(name, kind, _swarm.Ca, days), default);
+        EnrolmentAdmin.OfAuthority(_swarm.Ca, _swarm.Time)
+            .NewTokenAsync(TokenRequestFor(name, kind, _swarm.Ca, days), default);
 
     private Task<EnrolmentReport> JoinAsync(string token, string name, string? state = null) =>
         HostEnrolment.JoinAsync(new EnrolmentOrder(token, name, state ?? State(name)), _swarm.Time, default);

@@ -58,7 +58,8 @@ public sealed class PilotLaunchFilesTests : IDisposable
         };
         PilotLaunchFiles files = new(options, _swarm.Folder, "127.0.0.1:7411", _swarm.Time);
 
-        string[] settings = File.ReadAllLines(files.Write(new SettingsAlone(), AgentId.Parse("hpc-p1"), isPermanent: false));
+        string[] settings =
+            File.ReadAllLines(files.Write(new SettingsAlone(), AgentId.Parse("hpc-p1"), isPermanent: false));
 
         Assert.Contains("Execution:SandboxHides:1=/shared/state", settings);
         Assert.Contains("Execution:SandboxHides:2=/shared/data", settings);

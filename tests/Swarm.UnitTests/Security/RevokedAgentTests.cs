@@ -23,7 +23,8 @@ public sealed class RevokedAgentTests : IDisposable
         AgentIdentity alice = await _swarm.EnrolAsync("alice", PrincipalKind.Issuer);
         using ECDsa key = CertificateKeys.New();
         EnrolmentToken token = EnrolmentToken.Parse(
-            await EnrolmentAdmin.OfAgent(_swarm.StateOf("alice"), _swarm.Time)!.NewTokenAsync(NewTokenRequest(), default));
+            await EnrolmentAdmin.OfAgent(_swarm.StateOf("alice"), _swarm.Time)!.NewTokenAsync(
+                NewTokenRequest(), default));
         CertificateVerdict first = Validate(await alice.Issuer!.EnrolAsync(token.Secret, Request(key), default));
         Assert.Null(first.Reason);
 

@@ -47,7 +47,8 @@ public sealed class UserAuthenticatorTests : IDisposable
         AssertError("is unsigned", ErrorOf(authenticator, ann with { Proof = null }));
         AssertError("names bob as its owner", ErrorOf(authenticator, ann with { Name = "bob" }));
         AssertError("names ann as its owner", ErrorOf(authenticator, ann with { Groups = ["founder"] }));
-        AssertError("signature of user ann is invalid", authenticator.Authenticate(ann.Proof!, Digest.Of("x"u8)).VerificationError);
+        AssertError("signature of user ann is invalid",
+            authenticator.Authenticate(ann.Proof!, Digest.Of("x"u8)).VerificationError);
         OwnerProof cut = ann.Proof! with { Signature = ann.Proof!.Signature[..63] };
         Assert.NotNull(authenticator.Authenticate(cut, s_body).VerificationError);
         OwnerProof garbage = ann.Proof with { Certificates = [new byte[] { 1, 2, 3 }] };
@@ -62,8 +63,10 @@ public sealed class UserAuthenticatorTests : IDisposable
         X509Certificate2 foreign = other.Issue(new(other.Authority.Bundle.Swarm, PrincipalKind.User, "ann"));
         X509Certificate2 agent = _swarm.Issue(_swarm.AgentOf("hpc"));
 
-        AssertError("not issued by this swarm's authority", authenticator.Authenticate(Prove(foreign, s_body), s_body).VerificationError);
-        AssertError("only users may own campaigns", authenticator.Authenticate(Prove(agent, s_body), s_body).VerificationError);
+        AssertError("not issued by this swarm's authority",
+            authenticator.Authenticate(Prove(foreign, s_body), s_body).VerificationError);
+        AssertError(
+            "only users may own campaigns", authenticator.Authenticate(Prove(agent, s_body), s_body).VerificationError);
     }
 
     [Fact]
@@ -76,7 +79,8 @@ public sealed class UserAuthenticatorTests : IDisposable
 
         Assert.Equal("bob", authenticator.Authenticate(Prove(plain, s_body, delegation), s_body).Name);
         Assert.Contains(
-            "swarm ca user", authenticator.Authenticate(Prove(withGroups, s_body, delegation), s_body).VerificationError,
+            "swarm ca user",
+            authenticator.Authenticate(Prove(withGroups, s_body, delegation), s_body).VerificationError,
             StringComparison.Ordinal);
     }
 
@@ -119,7 +123,8 @@ public sealed class UserAuthenticatorTests : IDisposable
         long then = Now;
 
         Assert.Equal(
-            "ann", authenticator.Authenticate([ann.RawDataMemory], "/swarm.v1.Control/CancelCampaign", then, signature).Name);
+            "ann",
+            authenticator.Authenticate([ann.RawDataMemory], "/swarm.v1.Control/CancelCampaign", then, signature).Name);
         Assert.NotNull(
             authenticator.Authenticate([ann.RawDataMemory], "/swarm.v1.Control/RetryCampaign", then, signature)
                 .VerificationError);
@@ -134,7 +139,8 @@ public sealed class UserAuthenticatorTests : IDisposable
             StringComparison.Ordinal);
     }
 
-    private static void AssertError(string expected, string? error) => Assert.Contains(expected, error, StringComparison.Ordinal);
+    private static void AssertError(string expected, string? error) =>
+        Assert.Contains(expected, error, StringComparison.Ordinal);
 
     private long Now => (_swarm.Time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
 

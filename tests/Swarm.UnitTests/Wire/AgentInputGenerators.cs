@@ -93,7 +93,8 @@ internal static class AgentInputGenerators
         from number in ValueGenerators.Longs
         from digest in ValueGenerators.Digests
         from size in ValueGenerators.Longs
-        from made in Gen.OneOf(ValueGenerators.Activities.Select(one => (ActivityId?)one), Gen.Constant<ActivityId?>(null))
+        from made in Gen.OneOf(
+            ValueGenerators.Activities.Select(one => (ActivityId?)one), Gen.Constant<ActivityId?>(null))
         select (AgentInput)new AgentInput.DataRequested(
             new DataRequest(number, digest, null, size) { Producer = made });
 

@@ -225,7 +225,8 @@ public sealed class LogEntryCodecTests
     [InlineData(-1, 1, "index is -1")]
     [InlineData(1, 0, "attempt is 0")]
     [InlineData(1, int.MinValue, "attempt is -2147483648")]
-    public void An_assignment_with_an_invalid_number_is_refused(int index, int attempt, string expected) => RefusesBatch(
+    public void An_assignment_with_an_invalid_number_is_refused(int index, int attempt, string expected) =>
+        RefusesBatch(
         batch =>
         {
             batch.Index.Add(index);

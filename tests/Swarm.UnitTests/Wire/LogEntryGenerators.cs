@@ -38,7 +38,8 @@ internal static class LogEntryGenerators
     private static Gen<LogEntry> Joining =>
         from nonce in ValueGenerators.Digests
         from endpoint in ValueGenerators.Texts
-        from offered in ValueGenerators.Offers.Resize(8).Where(one => MembershipCodec.Write(one).CalculateSize() < 200_000)
+        from offered in ValueGenerators.Offers.Resize(8)
+            .Where(one => MembershipCodec.Write(one).CalculateSize() < 200_000)
         from key in ValueGenerators.PublicKeys
         from before in ValueGenerators.Sequences
         from protocol in Protocols

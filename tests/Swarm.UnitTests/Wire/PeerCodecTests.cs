@@ -33,7 +33,8 @@ public sealed class PeerCodecTests
     public void Corrupt_messages_throw_only_documented_exceptions() => Check.One(
         Config.QuickThrowOnFailure.WithMaxTest(2000),
         Prop.ForAll(
-            Damage.To(PeerMessageGenerators.All.Select(message => PeerCodec.Encode(message).ToByteArray())).ToArbitrary(),
+            Damage.To(PeerMessageGenerators.All.Select(message => PeerCodec.Encode(message).ToByteArray()))
+                .ToArbitrary(),
             bytes =>
             {
                 if (TryParse(bytes) is { } envelope)

@@ -10,7 +10,8 @@ internal static class PeerMessageGenerators
 {
     internal static Gen<PeerMessage> All { get; } =
         Gen.OneOf(
-            Heartbeat, Suspected, BidSubmitted, Proposal, VoteCast, PreparesCollected, BallotChanged, ViewProposed, DataQuery,
+            Heartbeat, Suspected, BidSubmitted, Proposal, VoteCast, PreparesCollected, BallotChanged, ViewProposed,
+            DataQuery,
             DataReply, LatencyReport, RingsProposed, RingsVoted, Gossiped);
 
     /// <summary>The messages that carry their sender's signature.</summary>

@@ -26,7 +26,8 @@ internal sealed class LogSubjects
         {
             throw new SwarmException(
                 ErrorCode.BrokerRefused,
-                $"'{Printable.Of(swarm)}' is not a valid log name: pool.name must be 1 to {PoolOptions.MaxNameLength} letters and "
+                $"'{Printable.Of(swarm)}' is not a valid log name: pool.name must be 1 to {PoolOptions.MaxNameLength} "
+                + "letters and "
                 + "digits");
         }
 

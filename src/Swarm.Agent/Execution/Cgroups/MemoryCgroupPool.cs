@@ -76,7 +76,7 @@ internal sealed class MemoryCgroupPool(bool isWanted) : IDisposable
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            // MemoryWatch then enforces the limit by polling.
+            // MemoryMonitor then enforces the limit by polling.
             cgroup?.Dispose();
             return null;
         }

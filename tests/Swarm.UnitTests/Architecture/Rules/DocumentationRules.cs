@@ -24,7 +24,8 @@ internal static class DocumentationRules
             ],
         },
         new("Documentation links resolve", tree => tree.Files
-            .Where(file => file.Path.EndsWith(".md", StringComparison.Ordinal)).SelectMany(file => BrokenLinks(tree, file)))
+            .Where(file => file.Path.EndsWith(".md", StringComparison.Ordinal))
+            .SelectMany(file => BrokenLinks(tree, file)))
         {
             Bad = ArchitectureRule.Samples(
                 "docs/a.md", "[b](b.md)", "[b](../../c)", "![p](p.png)", "[b](a.md#nothing)", "[b](#c)"),

@@ -67,7 +67,9 @@ internal static class FolderRules
             .Where(node => node is IdentifierNameSyntax or QualifiedNameSyntax or MemberAccessExpressionSyntax
                 && node.GetFirstToken().GetPreviousToken().Text != "." && node.Span.Length < 100)
             .Select(node => node.ToString()).Distinct()
-            .Select(name => scopes.Select(scope => NamespaceDeclaring(scope + name)).FirstOrDefault(found => found != null));
+            .Select(
+                name =>
+                    scopes.Select(scope => NamespaceDeclaring(scope + name)).FirstOrDefault(found => found != null));
         return imported.Concat(named.OfType<string>()).Distinct();
 
         string? NamespaceDeclaring(string fullName) =>

@@ -39,7 +39,8 @@ internal static class LogRules
         {
             Bad =
             [
-                .. ArchitectureRule.Samples("src/A.cs", "class A { [LoggerMessage(1)] void F(); }", "log.LogError(e, \"x\");"),
+                .. ArchitectureRule.Samples(
+                    "src/A.cs", "class A { [LoggerMessage(1)] void F(); }", "log.LogError(e, \"x\");"),
                 .. ArchitectureRule.Samples("src/Log.cs", "log.LogInformation(\"x\");", "log.LogWarning($\"{x}\");"),
             ],
             Good =

@@ -9,8 +9,10 @@ internal static class TaskRules
     private static readonly Dictionary<string, string> s_mayStart = new()
     {
         ["src/Swarm.Agent/Loop/AgentLoop.cs"] = "the one deciding thread; the host awaits it",
-        ["src/Swarm.Agent/Execution/Spawning/ChildWatcher.cs"] = "waits in epoll for programs; Dispose ends and joins it",
-        ["src/Swarm.Agent/Execution/Cgroups/MemoryCgroupV1.cs"] = "starts programs in a group; Dispose ends and joins it",
+        ["src/Swarm.Agent/Execution/Spawning/ChildWatcher.cs"] =
+            "waits in epoll for programs; Dispose ends and joins it",
+        ["src/Swarm.Agent/Execution/Cgroups/MemoryCgroupV1.cs"] =
+            "starts programs in a group; Dispose ends and joins it",
     };
 
     public static IReadOnlyList<ArchitectureRule> All { get; } =
@@ -50,7 +52,8 @@ internal static class TaskRules
             Good =
             [
                 .. ArchitectureRule.Samples("src/Swarm.Sdk/A.cs", "await a.ConfigureAwait(false);"),
-                .. ArchitectureRule.Samples("src/A.cs", "await a.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);"),
+                .. ArchitectureRule.Samples(
+                    "src/A.cs", "await a.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);"),
             ],
         },
         // Benchmarks are exempt: they measure an idle agent over real time.

@@ -42,7 +42,8 @@ public sealed class WorkAuthorizerTests
     {
         SoloSwarm solo = new(allow: new([new(["ann"])]));
 
-        solo.Submit(new CampaignOwner(owner, []) { VerificationError = verificationError }, "theirs", activities: 5_000);
+        solo.Submit(
+            new CampaignOwner(owner, []) { VerificationError = verificationError }, "theirs", activities: 5_000);
         solo.Submit(s_ann, "mine");
         solo.Pass(10 * Second);
 

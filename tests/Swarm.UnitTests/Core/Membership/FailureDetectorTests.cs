@@ -98,7 +98,8 @@ public sealed class FailureDetectorTests
     [Theory]
     [InlineData(5, true)]
     [InlineData(1, false)]
-    public void A_joiner_detects_inbound_loss_before_it_reads_the_view_that_admits_it(int receivesEvery, bool hasInboundLoss)
+    public void A_joiner_detects_inbound_loss_before_it_reads_the_view_that_admits_it(
+        int receivesEvery, bool hasInboundLoss)
     {
         MemberKey self = s_view.Members[0].Key;
         MemberView before = new(s_view.Epoch, [.. s_view.Members.Skip(1)], [], s_view.BucketBits);

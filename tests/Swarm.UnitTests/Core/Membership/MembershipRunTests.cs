@@ -22,7 +22,8 @@ public sealed class MembershipRunTests
     [InlineData(MembershipFault.FlipFlop, 1, SoonMicros)]
     [InlineData(MembershipFault.PoorVoice, 1, SlowlyMicros)]
     [InlineData(MembershipFault.PoorEars, 1, SlowlyMicros)]
-    public void One_view_removes_the_faulty_members_and_no_healthy_one(MembershipFault harm, int harmed, long soonMicros)
+    public void One_view_removes_the_faulty_members_and_no_healthy_one(
+        MembershipFault harm, int harmed, long soonMicros)
     {
         // Random losses make the time vary by seed: 10.4 to 15.4 s in twelve seeds of PoorEars.
         MembershipFigures[] runs =

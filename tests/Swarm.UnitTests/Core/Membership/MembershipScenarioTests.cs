@@ -4,8 +4,8 @@ using Xunit;
 namespace Swarm.UnitTests.Core.Membership;
 
 /// <summary>
-/// The test scenarios of Rapid and memberlist (docs/membership.md): agents join and fail, and the remaining ones agree
-/// on the view. They run at 17 sites in virtual time.
+/// The test scenarios of Rapid and memberlist (docs/design/membership.md): agents join and fail, and the remaining ones
+/// agree on the view. They run at 17 sites in virtual time.
 /// </summary>
 public sealed class MembershipScenarioTests
 {

@@ -14,7 +14,8 @@ public sealed class LifetimeMonitorTests
         LifetimeMonitor monitor = new(new LifetimeRules(At(100), null));
         Assert.Null(monitor.GetLeaveReason(isMember: true, isBusy: false, isDisconnected: false, At(99)));
         Assert.Equal(
-            "it reached the end of its lifetime", monitor.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: false, At(100)));
+            "it reached the end of its lifetime",
+            monitor.GetLeaveReason(isMember: true, isBusy: true, isDisconnected: false, At(100)));
     }
 
     [Fact]

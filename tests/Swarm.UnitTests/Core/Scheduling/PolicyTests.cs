@@ -68,7 +68,8 @@ public sealed class PolicyTests
         SchedulingFixtures.AgentSpec slow = s_idle with { SpeedPermille = 250 };
         WorkerCapacity fast = SchedulingFixtures.Worker(1, new SchedulingFixtures.AgentSpec(1, 1000, 1, 0, 0));
         Candidate[] candidates =
-            [SchedulingFixtures.Candidate(SchedulingFixtures.Worker(0, slow), slow, work), SchedulingFixtures.Candidate(fast, s_idle, work)];
+            [SchedulingFixtures.Candidate(SchedulingFixtures.Worker(0, slow), slow, work),
+                SchedulingFixtures.Candidate(fast, s_idle, work)];
 
         Assert.Equal(1, policy.Choose(work, candidates));
         fast.Take(new Resources(1000), 3_000_000);
@@ -95,11 +96,16 @@ public sealed class PolicyTests
         Assert.Equal(
             [0, 1, 2, 0, 1, 2],
             Enumerable.Range(0, 6).Select(i => Choose(turns, fleet, SchedulingFixtures.Work(graph, i))));
-        SchedulingFixtures.AgentSpec[] uneven = [s_idle with { Busy = 2 }, s_idle with { SpeedPermille = 500, MoveMicros = 3_000_000 }];
+        SchedulingFixtures.AgentSpec[] uneven =
+            [s_idle with { Busy = 2 }, s_idle with { SpeedPermille = 500, MoveMicros = 3_000_000 }];
         Assert.Equal(1, Choose(new FcfsPolicy(), uneven, SchedulingFixtures.Work(graph, 0)));
         Assert.Equal(1, Choose(new SjfPolicy(), uneven, SchedulingFixtures.Work(graph, 0)));
-        Assert.True(new SjfPolicy().Urgency(SchedulingFixtures.Work(graph, 0)) > new SjfPolicy().Urgency(SchedulingFixtures.Work(graph, 1)));
-        Assert.True(new FcfsPolicy().Urgency(SchedulingFixtures.Work(graph, 0)) > new FcfsPolicy().Urgency(SchedulingFixtures.Work(graph, 1)));
+        Assert.True(
+            new SjfPolicy().Urgency(SchedulingFixtures.Work(graph, 0)) > new SjfPolicy()
+                .Urgency(SchedulingFixtures.Work(graph, 1)));
+        Assert.True(
+            new FcfsPolicy().Urgency(SchedulingFixtures.Work(graph, 0)) > new FcfsPolicy()
+                .Urgency(SchedulingFixtures.Work(graph, 1)));
     }
 
     [Fact]
@@ -109,7 +115,9 @@ public sealed class PolicyTests
         for (ulong seed = 0; seed < 20; seed++)
         {
             Assert.Equal(
-                1, Choose(SchedulingFixtures.Policy(PolicyKind.Sparrow, fleet, seed), fleet, SchedulingFixtures.Work(SchedulingFixtures.Bag(1), 0)));
+                1,
+                Choose(SchedulingFixtures.Policy(PolicyKind.Sparrow, fleet, seed), fleet,
+                    SchedulingFixtures.Work(SchedulingFixtures.Bag(1), 0)));
         }
     }
 
@@ -125,7 +133,8 @@ public sealed class PolicyTests
         Assert.Equal(expected, SwarmPlusCost.Of(work, SchedulingFixtures.Candidates([s_idle], work)[0]), 9);
         SchedulingFixtures.AgentSpec half = s_idle with { Busy = 1 };
         Assert.Equal(
-            expected * (1 + Math.Pow(0.5, 1.5)), SwarmPlusCost.Of(work, SchedulingFixtures.Candidates([half], work)[0]), 9);
+            expected * (1 + Math.Pow(0.5, 1.5)), SwarmPlusCost.Of(work, SchedulingFixtures.Candidates([half], work)[0]),
+            9);
     }
 
     [Fact]
@@ -134,7 +143,9 @@ public sealed class PolicyTests
         SchedulingFixtures.AgentSpec[] fleet = [s_idle with { Busy = 2 }, s_idle with { Busy = 2 }, s_idle];
         CampaignGraph graph = SchedulingFixtures.Bag(1);
         int cheap = Enumerable.Range(0, 100).Count(
-            seed => Choose(SchedulingFixtures.Policy(PolicyKind.Snow, fleet, (ulong)seed), fleet, SchedulingFixtures.Work(graph, 0)) == 2);
+            seed =>
+                Choose(SchedulingFixtures.Policy(PolicyKind.Snow, fleet, (ulong)seed), fleet,
+                    SchedulingFixtures.Work(graph, 0)) == 2);
         Assert.InRange(cheap, 95, 100);
     }
 

@@ -183,7 +183,8 @@ public sealed class ByzantineMemberTests
         return forgeries.Select(forgery => packet with { Message = forgery });
     }
 
-    private static LoopbackPacket CommitFor(Loopback swarm, LoopbackPacket packet, SignedVote vote, byte batch) => packet with
+    private static LoopbackPacket CommitFor(Loopback swarm, LoopbackPacket packet, SignedVote vote, byte batch) =>
+        packet with
     {
         Message = new PeerMessage.VoteCast(
             Sign(swarm, vote with { Phase = VotePhase.Commit, Batch = Digest.Of([batch]) }), default),

@@ -38,11 +38,13 @@ public sealed class ExtremeValueTests : IDisposable
     public void A_ballot_change_to_the_maximum_ballot_is_not_followed()
     {
         CoreQueries queries = Byzantine.Core.Queries;
-        BallotChange change = new(new Slot(queries.View.Epoch, 0, 0), int.MaxValue, null, [], Byzantine.Core.Self, default);
+        BallotChange change =
+            new(new Slot(queries.View.Epoch, 0, 0), int.MaxValue, null, [], Byzantine.Core.Self, default);
         PeerMessage.BallotChanged message =
             new(change with { Signature = Byzantine.Key.Sign(Statement.Of(change, queries.Swarm)) }, null);
         _swarm.WhenSubmitted = () => Assert.All(
-            _swarm.Agents[..2], other => Assert.True(_swarm.Arrive(new LoopbackPacket(Byzantine.Core.Self, other.Id, message))));
+            _swarm.Agents[..2],
+            other => Assert.True(_swarm.Arrive(new LoopbackPacket(Byzantine.Core.Self, other.Id, message))));
 
         AssertWorkGoesOn();
     }

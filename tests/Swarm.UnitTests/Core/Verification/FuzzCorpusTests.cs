@@ -24,7 +24,8 @@ public sealed class FuzzCorpusTests
     {
         if (Environment.GetEnvironmentVariable("SWARM_REWRITE") == "1")
         {
-            File.WriteAllLines(CorpusPath, Collect().Select(kept => $"{Convert.ToBase64String(kept.Value)} {kept.Key}"));
+            File.WriteAllLines(
+                CorpusPath, Collect().Select(kept => $"{Convert.ToBase64String(kept.Value)} {kept.Key}"));
         }
 
         string[][] corpus = [.. File.ReadLines(CorpusPath).Select(line => line.Split(' ', 2))];

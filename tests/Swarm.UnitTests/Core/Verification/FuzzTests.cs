@@ -66,7 +66,8 @@ public sealed class FuzzTests
             captured.Add(PeerCodec.Encode(packet.Message).ToByteArray());
             for (int i = 0; i < MutationsPerMessage && mutated < MaxMutatedMessages; i++, mutated++)
             {
-                byte[] bytes = MessageMutator.Mutate(captured[random.Next(captured.Count)], PeerEnvelope.Parser, random);
+                byte[] bytes =
+                    MessageMutator.Mutate(captured[random.Next(captured.Count)], PeerEnvelope.Parser, random);
                 onMutated(bytes);
                 AgentId to = swarm.Agents[random.Next(4)].Id;
                 unreadable += to == byzantine.Agent || TrySend(swarm, byzantine, to, bytes) ? 0 : 1;
@@ -78,7 +79,8 @@ public sealed class FuzzTests
 
         Assert.True(unreadable > 0);
         Assert.True(swarm.Agents.Sum(agent => agent.Filter.Forged) > 0);
-        Assert.All(swarm.Agents.SelectMany(agent => agent.Rejections), line => Assert.StartsWith($"{byzantine}:", line));
+        Assert.All(
+            swarm.Agents.SelectMany(agent => agent.Rejections), line => Assert.StartsWith($"{byzantine}:", line));
         Assert.All(
             swarm.Seen.OfType<AgentEvent.PeerMisbehaved>(), seen => Assert.Equal(byzantine, seen.Peer));
         Assert.Empty(swarm.Seen.OfType<AgentEvent.MemberBanned>());
