@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Swarm.Cli.Help;
+using Swarm.Cli.Insight;
 using Swarm.Cli.Local;
 
 namespace Swarm.Cli;
@@ -72,6 +73,12 @@ internal static class SwarmCommands
                 Ca.ListCommand.Create(binder), Ca.RevokeCommand.Create(binder), Ca.RotateCommand.Create(binder)),
             Completion.CompletionCommand.Create(binder),
         };
+        foreach ((string group, Command command) in DashboardCommands.Create(binder)
+            .Concat(AnalysisCommands.Create(binder)).Concat(ProvenanceCommands.Create(binder)))
+        {
+            (group.Length == 0 ? root : root.Subcommands.Single(noun => noun.Name == group)).Add(command);
+        }
+
         return HelpWithExamples.AddTo(root);
     }
 

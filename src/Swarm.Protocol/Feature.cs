@@ -53,6 +53,10 @@ internal sealed record Feature(string Name, string Description)
         {
             IsUsedByRequest = request => request is V1.CancelActivitiesRequest,
         },
+        new("history", "the dashboard and campaign analysis")
+        {
+            IsUsedByRequest = request => request is V1.TraceRequest or V1.AssignmentRequest or V1.SwarmHistoryRequest,
+        },
         .. CampaignControls,
     ];
 

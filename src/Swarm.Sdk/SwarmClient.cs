@@ -32,6 +32,9 @@ public sealed class SwarmClient : IDisposable
     /// <summary>The address of the agent in use, as the user wrote it.</summary>
     public string Agent => _link.Name;
 
+    /// <summary>For calls that are not part of the public API.</summary>
+    internal FailoverConnection Connection => _link;
+
     /// <summary>Creates a client without connecting yet.</summary>
     /// <param name="agents">
     /// Comma-separated names, sockets or <c>host:port</c> of agents of one swarm; the client fails over between them.

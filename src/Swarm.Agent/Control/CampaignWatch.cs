@@ -59,6 +59,10 @@ internal sealed class CampaignWatch
     internal IReadOnlyList<CampaignChange> HistoryOf(ActivityId activity) =>
         _histories.GetValueOrDefault(activity.Campaign)?.Of(activity.Index) ?? [];
 
+    /// <summary>Up to <paramref name="count"/> changes after a number.</summary>
+    internal IReadOnlyList<CampaignChange> Slice(CampaignId campaign, long after, int count) =>
+        count == 0 ? [] : _histories[campaign].From(after, count).Slice;
+
     /// <summary>The latest change of one activity, or null.</summary>
     internal CampaignChange? LastOf(ActivityId activity) =>
         _histories.GetValueOrDefault(activity.Campaign)?.LastOf(activity.Index);

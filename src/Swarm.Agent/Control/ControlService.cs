@@ -19,6 +19,7 @@ internal sealed class ControlService(
     MemberRequestHandler members,
     OverlayRequestHandler overlay,
     ActivityListing listing,
+    HistoryRequestHandler history,
     ReadBarrier barrier,
     ControlAuthenticator callers) : V1.Control.ControlBase
 {
@@ -106,6 +107,16 @@ internal sealed class ControlService(
 
     public override Task<V1.TransfersReply> Transfers(V1.TransfersRequest request, ServerCallContext context) =>
         HandleAsync(context, request.Campaign, (_, token) => data.TransfersAsync(request, token));
+
+    public override Task<V1.TraceReply> ReadTrace(V1.TraceRequest request, ServerCallContext context) =>
+        HandleAsync(context, request.Campaign, (caller, token) => history.ReadTraceAsync(request, caller, token));
+
+    public override Task<V1.AssignmentReply> ShowAssignment(V1.AssignmentRequest request, ServerCallContext context) =>
+        HandleAsync(context, request.Campaign, (_, token) => history.ShowAssignmentAsync(request, token));
+
+    public override Task<V1.SwarmHistoryReply> SwarmHistory(
+        V1.SwarmHistoryRequest request, ServerCallContext context) =>
+        HandleAsync(context, (_, token) => history.ReadSwarmHistoryAsync(token));
 
     public override Task<V1.AgentStatusReply> AgentStatus(V1.AgentStatusRequest request, ServerCallContext context) =>
         HandleAsync(context, (_, token) => agents.StatusAsync(token));

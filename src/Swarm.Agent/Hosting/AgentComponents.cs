@@ -121,6 +121,8 @@ internal static class AgentComponents
             provider.Get<CampaignWatch>(), provider.Get<SwarmTelemetry>(), provider.Logger<AgentEventObserver>())
         {
             RosterChanged = provider.Get<MembershipObserver>().OnMembershipChanged,
+            RoundDecided = provider.Get<MembershipObserver>().OnRoundDecided,
+            MemberBanned = provider.Get<MembershipObserver>().OnMemberBanned,
             ActivityChanged = provider.Get<ActivityRunner>().OnChange,
         })
         .AddSingleton<EffectRunner>()
@@ -129,6 +131,8 @@ internal static class AgentComponents
 
     private static void AddControl(IServiceCollection services, AgentOptions options) => services
         .AddSingleton<CampaignWatch>()
+        .AddSingleton<SwarmJournal>()
+        .AddSingleton<HistoryRequestHandler>()
         .AddSingleton(provider => CreateProcessState(provider, options))
         .AddSingleton<ActivityLogReader>()
         .AddSingleton<RemoteLogReader>()
@@ -176,6 +180,7 @@ internal static class AgentComponents
             OpenBlob = fabric.ServeBlob,
             OpenSmall = fabric.ServeSmall,
             StoreReplica = (digest, sizeBytes, token) => fabric.StoreReplicaAsync(digest, sizeBytes, token),
+            ReadBids = provider.Get<HistoryRequestHandler>().ReadBidsAsync,
             OpenLogs = provider.Get<ActivityRequestHandler>().Pieces,
         };
         return new PeerService(provider.Get<PeerIdentity>(), handlers, provider.Logger<PeerService>(), provider.Time());

@@ -1,3 +1,4 @@
+using Swarm.Agent.Control;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Runtime;
@@ -16,7 +17,8 @@ internal sealed class LogFeed(
     CachingVerifier signatures,
     PeerMessageFilter peerMessages,
     OrderAuthenticator logTrust,
-    UserAuthenticator users)
+    UserAuthenticator users,
+    SwarmJournal journal)
 {
     private readonly LogEntryVerifier _entries = new(signatures);
 
@@ -41,6 +43,7 @@ internal sealed class LogFeed(
             peerMessages.SetKeys(_entries.Keys);
         }
 
+        journal.OnEntry(verified);
         return verified.Event is LogEntry.CampaignSubmitted submitted
             ? verified with { Event = users.Check(submitted, verified.BrokerMicros) } : verified;
     }

@@ -3,19 +3,22 @@ using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Loop;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Runtime;
 using Swarm.Core;
 using Swarm.Core.Views;
 
 namespace Swarm.Agent.Hosting;
 
-/// <summary>Updates the peer links and the <see cref="SwarmDirectory"/> when an agent joins or leaves.</summary>
+/// <summary>Updates the peer links, the directory and the journal from the core's events.</summary>
 internal sealed class MembershipObserver(
     RecordedCore recorded,
     PeerIdentity identity,
     GrpcPeerTransport peers,
     SwarmDirectory directory,
     ActivityRunner runner,
-    CampaignWatch watch)
+    CampaignWatch watch,
+    SwarmJournal journal,
+    ICoreReader reader)
 {
     /// <summary>Runs on the event loop. A member that advertises a malformed address gets no link.</summary>
     internal void OnMembershipChanged()
@@ -32,5 +35,11 @@ internal sealed class MembershipObserver(
         }
 
         peers.Link(reachable);
+        journal.OnMembershipChanged(core.Queries);
     }
+
+    internal void OnMemberBanned() => journal.OnMembershipChanged(recorded.Core.Queries);
+
+    internal void OnRoundDecided(long latencyMicros) =>
+        journal.OnRoundDecided(recorded.Core.Queries.EstimateBrokerMicros(reader.Now), latencyMicros);
 }

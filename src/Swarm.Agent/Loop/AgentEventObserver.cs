@@ -23,6 +23,11 @@ internal sealed class AgentEventObserver(
     /// <summary>Called for each state change of an activity.</summary>
     internal Action<CampaignChange>? ActivityChanged { get; set; }
 
+    /// <summary>Called with the latency of each round that this agent decided, in microseconds.</summary>
+    internal Action<long>? RoundDecided { get; set; }
+
+    internal Action? MemberBanned { get; set; }
+
     internal void OnEvent(AgentEvent agentEvent)
     {
         switch (agentEvent)
@@ -52,6 +57,7 @@ internal sealed class AgentEventObserver(
                 break;
             case AgentEvent.RoundDecided decided:
                 telemetry.RoundDuration.Record(decided.Micros / 1e6);
+                RoundDecided?.Invoke(decided.Micros);
                 SwarmTelemetry.Decided(decided.Slot, decided.Items, decided.Micros);
                 Log.RoundDecided(logger, decided.Slot, decided.Ballot, decided.Items, decided.Micros);
                 break;
@@ -87,6 +93,7 @@ internal sealed class AgentEventObserver(
                 Log.PeerMisbehaved(logger, misbehaved.Peer.ToString(), misbehaved.Why);
                 break;
             case AgentEvent.MemberBanned barred:
+                MemberBanned?.Invoke();
                 Log.MemberBarred(
                     logger, barred.Proof.First.Voter.ToString(), barred.Proof.First.Slot, barred.Proof.First.Ballot);
                 break;

@@ -174,6 +174,15 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
         }
     }
 
+    /// <summary>Asks a peer for the bids that it had as the proposer of an attempt.</summary>
+    /// <exception cref="SwarmException">The agent is unreachable or refuses.</exception>
+    internal async Task<BidsReply> BidsAsync(
+        AgentId peer, string endpoint, BidsRequest request, CancellationToken cancellationToken)
+    {
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(peer, endpoint);
+        return await lease.Connection.BidsAsync(request, cancellationToken);
+    }
+
     /// <summary>Exchanges trust lists with a peer, so that both have the newer one.</summary>
     /// <exception cref="SwarmException">The agent is unreachable or refuses.</exception>
     internal async Task ShareTrustAsync(KnownPeer peer, CancellationToken cancellationToken)

@@ -155,6 +155,19 @@ internal sealed class PeerConnection : IDisposable
         }
     }
 
+    /// <summary>Asks the peer for the bids that it had as the proposer of an attempt.</summary>
+    internal async Task<BidsReply> BidsAsync(BidsRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await Client.BidsAsync(request, WithDeadline(cancellationToken));
+        }
+        catch (RpcException e)
+        {
+            throw Explain(e);
+        }
+    }
+
     /// <summary>Translates a failed call into a user-facing exception.</summary>
     internal SwarmException Explain(RpcException failed)
     {

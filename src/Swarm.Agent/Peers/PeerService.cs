@@ -91,6 +91,9 @@ internal sealed class PeerService : Peer.PeerBase
         PeerLogsRequest request, IServerStreamWriter<LogChunk> responseStream, ServerCallContext context) =>
         responseStream.WriteAllAsync(LogsAsync(request, context), context.CancellationToken);
 
+    public override Task<BidsReply> Bids(BidsRequest request, ServerCallContext context) =>
+        _handlers.ReadBids(request, context.CancellationToken);
+
     private Status? Authorize(HttpContext call)
     {
         ConnectionAuthState.In(call.ConnectionItems())?.HasRequests = true;

@@ -1,3 +1,5 @@
+using Swarm.Cli.Insight;
+
 namespace Swarm.Cli.Help;
 
 /// <summary>The examples in each command's help and in the CLI reference. A test parses every one of them.</summary>
@@ -56,6 +58,9 @@ internal static class CommandExamples
         "swarm ca rotate",
         "swarm ca rotate --finish",
         "swarm completion bash",
+        .. DashboardCommands.Examples,
+        .. AnalysisCommands.Examples,
+        .. ProvenanceCommands.Examples,
     ];
 
     /// <summary>The examples of a command such as <c>swarm agent start</c>, or the first few of a group.</summary>

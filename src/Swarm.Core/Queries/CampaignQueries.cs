@@ -48,6 +48,9 @@ public sealed class CampaignQueries
     /// <summary>The checkpoints that are no longer needed.</summary>
     public IEnumerable<OutputManifest> SupersededCheckpoints => _campaign.Checkpoints.Superseded;
 
+    /// <summary>The size of an activity's outputs; 0 unless it is completed.</summary>
+    public long OutputBytes(int index) => _campaign.Activities[index].Outputs?.TotalBytes ?? 0;
+
     public ActivitySnapshot Activity(int index)
     {
         ActivityRecord record = _campaign.Activities[index];

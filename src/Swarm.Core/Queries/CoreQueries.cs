@@ -127,6 +127,10 @@ public sealed class CoreQueries
         .Where(campaign => !campaign.IsFinal)
         .Sum(campaign => campaign.Activities.Count(record => record.State.IsOpen() && record.Holder == member));
 
+    /// <summary>The bids that this agent had as the proposer of a recent assignment.</summary>
+    public IReadOnlyList<RecordedBid> BidsFor(ActivityId activity, Attempt attempt) =>
+        _scheduler.Recent.Of(activity, attempt);
+
     /// <summary>A campaign, or null.</summary>
     public CampaignQueries? Find(CampaignId id) =>
         _state.Ledger.Find(id) is { } campaign ? new CampaignQueries(campaign) : null;

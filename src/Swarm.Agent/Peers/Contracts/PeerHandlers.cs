@@ -29,4 +29,8 @@ internal sealed record PeerHandlers
 
     /// <summary>Streams a task's output; null if it did not run here or the output is no longer stored.</summary>
     internal required Func<PeerLogQuery, CancellationToken, IAsyncEnumerable<TaskOutputChunk>?> OpenLogs { get; init; }
+
+    /// <summary>Returns the bids that this agent had as the proposer of an attempt.</summary>
+    internal Func<Protocol.V1.BidsRequest, CancellationToken, Task<Protocol.V1.BidsReply>> ReadBids { get; init; } =
+        (_, _) => Task.FromResult(new Protocol.V1.BidsReply());
 }

@@ -24,13 +24,16 @@ internal sealed class AuctionScheduler(
     private long _readySeen;
     private long _readyAnswered;
 
+    /// <summary>The bids behind the latest assignments that this agent proposed.</summary>
+    internal RecentBids Recent { get; } = new();
+
     /// <summary>Marks the bids for recomputation.</summary>
     internal void Invalidate() => _isDirty = true;
 
     /// <summary>Marks the bids for recomputation if an applied entry affects this member or made work ready.</summary>
-    internal void OnApplied(ApplyResult news, MemberKey self)
+    internal void OnApplied(ApplyResult applied, MemberKey self)
     {
-        _isDirty |= news.AffectsBidsOf(self, bids.BidsForAll) || state.Ledger.Ready.Revision != _readySeen;
+        _isDirty |= applied.AffectsBidsOf(self, bids.BidsForAll) || state.Ledger.Ready.Revision != _readySeen;
         _readySeen = state.Ledger.Ready.Revision;
     }
 
@@ -90,6 +93,7 @@ internal sealed class AuctionScheduler(
         }
 
         Resources needs = campaign.Spec(activity.Index).Resources;
+        _collectors.GetValueOrDefault(bucket)?.Record(activity, winner.Agent, Recent);
         _collectors.GetValueOrDefault(bucket)?.OnOpened(activity, winner, needs);
         _sent.GetValueOrDefault(bucket)?.OnOpened(winner == self, needs.MilliCores);
         if (winner == self)

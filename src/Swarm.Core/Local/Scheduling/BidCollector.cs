@@ -100,6 +100,19 @@ internal sealed class BidCollector(CoreSettings settings, ReplicatedState state)
         _collected.Remove(activity);
     }
 
+    /// <summary>Keeps the winner's bid for an activity and the first few others, to explain the assignment.</summary>
+    internal void Record(ActivityId activity, AgentId winner, RecentBids recent)
+    {
+        int others = 0;
+        foreach ((AgentId bidder, ReceivedBid offer) in _offers)
+        {
+            if (offer.Record(activity) is { } bid && (bidder == winner || ++others < RecentBids.MaxBidders))
+            {
+                recent.Add(bid);
+            }
+        }
+    }
+
     /// <summary>Builds the next batch; null if nothing can be assigned yet.</summary>
     /// <param name="bucket">The bucket.</param>
     /// <param name="open">

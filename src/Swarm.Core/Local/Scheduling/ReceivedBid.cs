@@ -40,6 +40,11 @@ internal sealed class ReceivedBid
 
     internal MemberKey Member => _member.Key;
 
+    /// <summary>Its terms for an activity as the bidder stated them; null if it has none.</summary>
+    internal RecordedBid? Record(ActivityId activity) =>
+        _items.TryGetValue(activity, out BidItem item)
+            ? new RecordedBid(_member.Agent, Bid.BudgetMilliCores, item) : null;
+
     internal Bid Bid { get; }
 
     internal IEnumerable<ActivityId> Activities => _items.Keys;

@@ -7,7 +7,8 @@ namespace Swarm.UnitTests.Architecture.Rules;
 /// <summary>The folders of the daemon's projects are layers: their dependencies form no cycle.</summary>
 internal static class FolderRules
 {
-    private static readonly string[] s_layered = ["src/Swarm.Core", "src/Swarm.Overlay", "src/Swarm.Agent"];
+    private static readonly string[] s_layered =
+        ["src/Swarm.Core", "src/Swarm.Overlay", "src/Swarm.Agent", "src/Swarm.Analysis"];
 
     public static IReadOnlyList<ArchitectureRule> All { get; } =
     [

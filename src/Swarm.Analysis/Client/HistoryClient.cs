@@ -1,0 +1,148 @@
+using Swarm.Analysis.Traces;
+using Swarm.Sdk;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Analysis.Client;
+
+/// <summary>Reads history through a client, with its user's rights and its failover between agents.</summary>
+public static class HistoryClient
+{
+    private const int FiguresPerChange = 10;
+
+    /// <summary>Reads a campaign, named by an id, an id prefix, a name or <c>last</c>.</summary>
+    public static async Task<CampaignTrace> ReadTraceAsync(
+        this SwarmClient client, string campaign, CancellationToken cancellationToken)
+    {
+        List<ActivityDefinition> activities = [];
+        List<ActivityKind> kinds = [];
+        V1.TraceReply reply;
+        do
+        {
+            reply = await ReadPageAsync(client, campaign, activities.Count, 0, cancellationToken);
+            campaign = reply.Summary.Id;
+            Decode(reply.Activities ?? new V1.ActivityColumnPage(), kinds, activities);
+        }
+        while (activities.Count < reply.Summary.Activities);
+
+        CampaignTrace trace = new(campaign, reply.Summary.Name, activities)
+        {
+            Owner = reply.Summary.Owner,
+            ResumedFrom = reply.Summary.ResumedFrom,
+        };
+        return await client.RefreshAsync(trace, cancellationToken);
+    }
+
+    /// <summary>Brings a trace up to date by reading only the changes that it lacks.</summary>
+    public static async Task<CampaignTrace> RefreshAsync(
+        this SwarmClient client, CampaignTrace trace, CancellationToken cancellationToken)
+    {
+        List<V1.ChangeColumnPage> pages = [];
+        long read = trace.LastChange;
+        long? goal = null;
+        V1.TraceReply reply;
+        do
+        {
+            reply = await ReadPageAsync(client, trace.Id, trace.Activities.Count, read, cancellationToken);
+            pages.Add(reply.Changes);
+            read += reply.Changes.Activities.Count;
+
+            // A busy campaign always has newer changes.
+            goal ??= reply.Summary.LastChange;
+        }
+        while (read < goal && reply.Changes.Activities.Count > 0);
+
+        trace = trace with { NowMicros = Math.Max(trace.NowMicros, reply.NowMicros), HasMessages = reply.HasMessages };
+        return read == trace.LastChange ? trace : trace.With(pages.SelectMany(Decode));
+    }
+
+    public static async Task<SwarmHistory> ReadSwarmHistoryAsync(
+        this SwarmClient client, CancellationToken cancellationToken)
+    {
+        V1.SwarmHistoryReply reply = await client.Connection.CallAsync(
+            (control, request, options) => control.SwarmHistoryAsync(request, options),
+            new V1.SwarmHistoryRequest(),
+            cancellationToken);
+        return new SwarmHistory(
+            [.. reply.Members.Select(
+                one => new SwarmHistory.MemberEvent(one.BrokerMicros, one.Agent, one.Kind, one.Detail))],
+            [
+                .. reply.Decisions.Select(one => new SwarmHistory.Interval(
+                    one.StartMicros, one.Decisions, one.Assignments, one.MeanLatencyMicros, one.MaxLatencyMicros)),
+            ],
+            reply.NowMicros);
+    }
+
+    /// <summary>The assignment of an attempt, or of the latest for 0; null if it was not assigned.</summary>
+    public static async Task<Assignment?> ReadAssignmentAsync(
+        this SwarmClient client, string campaign, int activity, int attempt, CancellationToken cancellationToken)
+    {
+        V1.AssignmentReply reply = await client.Connection.CallAsync(
+            (control, request, options) => control.ShowAssignmentAsync(request, options),
+            new V1.AssignmentRequest { Campaign = campaign, Activity = $"@{activity}", Attempt = attempt },
+            cancellationToken);
+        return reply.Attempt == 0 ? null : new Assignment(
+            reply.Attempt,
+            reply.Agent,
+            reply.Decision is not { } decided ? null : new Assignment.Decision(
+                decided.LogSequence, decided.Slot, decided.Ballot, decided.Batch, decided.Assignments,
+                [.. decided.Voters], decided.Author),
+            [
+                .. reply.Bids.Select(bid =>
+                    new Assignment.Bid(bid.Agent, bid.BudgetMilliCores, bid.MoveMicros, bid.RunMicros, bid.ShipMicros)),
+            ]);
+    }
+
+    private static Task<V1.TraceReply> ReadPageAsync(
+        SwarmClient client, string campaign, int fromActivity, long afterChange, CancellationToken cancellationToken) =>
+        client.Connection.CallAsync(
+            (control, request, options) => control.ReadTraceAsync(request, options),
+            new V1.TraceRequest { Campaign = campaign, FromActivity = fromActivity, AfterChange = afterChange },
+            cancellationToken);
+
+    private static void Decode(
+        V1.ActivityColumnPage page, List<ActivityKind> kinds, List<ActivityDefinition> activities)
+    {
+        kinds.AddRange(page.NewKinds.Select(kind => new ActivityKind(kind.Name, kind.Plugin)));
+        int[] parents = [.. page.Parents];
+        Resources previous = Resources.OneCore;
+        for (int i = 0, at = 0; i < page.Names.Count; at += page.ParentCounts[i++])
+        {
+            Resources needs = new(page.MilliCores[i], page.MemoryBytes[i], page.Gpus[i]);
+            activities.Add(
+                new ActivityDefinition(page.Names[i], kinds[page.Kinds[i]], parents[at..(at + page.ParentCounts[i])])
+            {
+                Needs = previous = needs == previous ? previous : needs,
+                TimeLimitMicros = page.TimeLimitMicros[i],
+                ExpectedMicros = page.ExpectedMicros[i],
+            });
+        }
+    }
+
+    private static IEnumerable<TraceChange> Decode(V1.ChangeColumnPage page)
+    {
+        long micros = 0;
+        for (int i = 0, message = 0, figures = 0; i < page.Activities.Count; i++)
+        {
+            micros += page.Micros[i];
+            string agent = page.Agents[i] < 0 ? "" : page.AgentNames[page.Agents[i]];
+            bool hasMessage = message < page.MessagePositions.Count && page.MessagePositions[message] == i;
+            int at = figures < page.FigurePositions.Count && page.FigurePositions[figures] == i
+                ? FiguresPerChange * figures++ : -1;
+            yield return new TraceChange(
+                micros, page.Activities[i], (ActivityState)page.States[i], page.Attempts[i], agent)
+            {
+                Code = (ErrorCode)page.Codes[i],
+                Message = hasMessage ? page.Messages[message++] : null,
+                Figures = at < 0 ? null : FiguresAt(page.Figures, at),
+                OutputBytes = at < 0 ? 0 : page.Figures[at + 8],
+            };
+        }
+    }
+
+    private static RunFigures FiguresAt(Google.Protobuf.Collections.RepeatedField<long> values, int at) =>
+        new(values[at], values[at + 1], values[at + 2], values[at + 3])
+        {
+            Usage = new ProgramUsage(values[at + 4], values[at + 5], values[at + 6], values[at + 7]),
+            IsReused = values[at + 9] != 0,
+        };
+}

@@ -1,0 +1,17 @@
+namespace Swarm.Analysis.Traces;
+
+/// <summary>The part of an activity's definition that statistics and charts need.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Kind">Its group of like activities.</param>
+/// <param name="Parents">The indexes of the activities that it depends on.</param>
+public sealed record ActivityDefinition(string Name, ActivityKind Kind, IReadOnlyList<int> Parents)
+{
+    /// <summary>The resources that its first attempt requests.</summary>
+    public Resources Needs { get; init; } = Resources.OneCore;
+
+    /// <summary>Its time limit; 0 for none.</summary>
+    public long TimeLimitMicros { get; init; }
+
+    /// <summary>The run time that its author declared; 0 for none.</summary>
+    public long ExpectedMicros { get; init; }
+}

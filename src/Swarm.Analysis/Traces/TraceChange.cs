@@ -1,0 +1,14 @@
+namespace Swarm.Analysis.Traces;
+
+/// <summary>One change of an activity, or of the campaign if <paramref name="Activity"/> is -1.</summary>
+public readonly record struct TraceChange(
+    long Micros, int Activity, ActivityState State, int Attempt = 1, string Agent = "")
+{
+    public ErrorCode Code { get; init; }
+
+    public string? Message { get; init; }
+
+    public RunFigures? Figures { get; init; }
+
+    public long OutputBytes { get; init; }
+}

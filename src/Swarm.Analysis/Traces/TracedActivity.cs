@@ -1,0 +1,83 @@
+namespace Swarm.Analysis.Traces;
+
+/// <summary>An activity with its state and attempts.</summary>
+public sealed class TracedActivity
+{
+    private TracedAttempt[] _attempts = [];
+
+    internal TracedActivity(int index, ActivityDefinition definition) => (Index, Definition) = (index, definition);
+
+    public int Index { get; }
+
+    public ActivityDefinition Definition { get; }
+
+    public string Name => Definition.Name;
+
+    public ActivityState State { get; private set; }
+
+    /// <summary>When it entered its state; 0 if it has not changed since the submission.</summary>
+    public long SinceMicros { get; private set; }
+
+    /// <summary>
+    /// The code of its latest change, which for a skipped or canceled activity belongs to no attempt.
+    /// </summary>
+    public ErrorCode Code { get; private set; }
+
+    /// <summary>The message of its latest change.</summary>
+    public string Message { get; private set; } = "";
+
+    /// <summary>Its attempts, oldest first.</summary>
+    public IReadOnlyList<TracedAttempt> Attempts => _attempts;
+
+    public TracedAttempt? Latest => _attempts.Length == 0 ? null : _attempts[^1];
+
+    /// <summary>Whether it completed with an earlier result, without running.</summary>
+    public bool IsReused => State == ActivityState.Completed && Latest?.Figures?.IsReused == true;
+
+    internal TracedActivity Copy() => (TracedActivity)MemberwiseClone();
+
+    internal void Apply(in TraceChange change)
+    {
+        if (change.State == ActivityState.Assigned)
+        {
+            long ready = State == ActivityState.Queued ? SinceMicros : change.Micros;
+            _attempts = [.. _attempts, new TracedAttempt(change.Attempt, change.Agent, ready, change.Micros)];
+        }
+        else if (Latest is { IsOpen: true } open)
+        {
+            _attempts = [.. _attempts.AsSpan(..^1), Advance(open, change)];
+        }
+
+        (State, SinceMicros, Code, Message) = (change.State, change.Micros, change.Code, change.Message ?? "");
+    }
+
+    private static TracedAttempt Advance(TracedAttempt open, in TraceChange change)
+    {
+        if (change.State is ActivityState.StagingIn or ActivityState.Running)
+        {
+            return change.State == ActivityState.Running
+                ? open with { State = change.State, RunningMicros = change.Micros }
+                : open with { State = change.State, StagingMicros = change.Micros };
+        }
+
+        // Short phases are never reported, so the agent's own measurements place them, counting back from the result.
+        (long staging, long running) = (open.StagingMicros, open.RunningMicros);
+        if (change.Figures is { } figures && (figures.RunMicros > 0 || figures.StagingMicros > 0 || running == 0))
+        {
+            running = Math.Max(open.AssignedMicros, change.Micros - figures.KeepMicros - figures.RunMicros);
+            staging = Math.Max(open.AssignedMicros, running - figures.StagingMicros);
+        }
+
+        return open with
+        {
+            State = change.State,
+            StagingMicros = staging,
+            RunningMicros = running,
+            EndedMicros = change.Micros,
+            Code = change.Code,
+            Message = change.Message ?? "",
+            Figures = change.Figures,
+            OutputBytes = change.OutputBytes,
+        };
+    }
+}

@@ -1,0 +1,39 @@
+namespace Swarm.Analysis.Traces;
+
+/// <summary>
+/// One attempt that was assigned to an agent. Times are broker time in microseconds since 1970, in the order of the
+/// properties; a phase that was not reached has 0. The attempt waits until <see cref="StagingMicros"/>, fetches inputs
+/// until <see cref="RunningMicros"/>, and runs and stores outputs until <see cref="EndedMicros"/>.
+/// </summary>
+public sealed record TracedAttempt(int Number, string Agent, long ReadyMicros, long AssignedMicros)
+{
+    public long StagingMicros { get; init; }
+
+    public long RunningMicros { get; init; }
+
+    public long EndedMicros { get; init; }
+
+    /// <summary>
+    /// Completed, Failed, Canceled or Skipped once it has ended, or Created if it was requeued without a result.
+    /// </summary>
+    public ActivityState State { get; init; } = ActivityState.Assigned;
+
+    public ErrorCode Code { get; init; }
+
+    /// <summary>Why it did not succeed. Empty unless the reader is the campaign's owner or an operator.</summary>
+    public string Message { get; init; } = "";
+
+    /// <summary>What its agent measured; null while it is open, and if its agent reported nothing.</summary>
+    public RunFigures? Figures { get; init; }
+
+    public long OutputBytes { get; init; }
+
+    public bool IsOpen => EndedMicros == 0;
+
+    /// <summary>When it began to use its agent; 0 if the log does not show that it did.</summary>
+    public long StartedMicros => StagingMicros > 0 ? StagingMicros : RunningMicros;
+
+    /// <summary>The time for which it has used its agent.</summary>
+    public long BusyMicros(long nowMicros) =>
+        StartedMicros == 0 ? 0 : Math.Max(0, (IsOpen ? nowMicros : EndedMicros) - StartedMicros);
+}

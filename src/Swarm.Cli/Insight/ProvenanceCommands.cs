@@ -1,0 +1,12 @@
+using System.CommandLine;
+
+namespace Swarm.Cli.Insight;
+
+/// <summary>The commands for provenance, with their help examples.</summary>
+internal static class ProvenanceCommands
+{
+    internal static IReadOnlyList<string> Examples { get; } = [];
+
+    /// <summary>Each command with the name of its group; empty for the top level.</summary>
+    internal static IEnumerable<(string Group, Command Command)> Create(CommandBinder binder) => [];
+}
