@@ -28,6 +28,6 @@ USER swarm
 WORKDIR /var/lib/swarm
 VOLUME /var/lib/swarm
 STOPSIGNAL SIGTERM
-# Agents start children of children: init collects them.
+# An init process reaps the orphaned descendants of activities.
 ENTRYPOINT ["tini", "--", "swarm"]
 CMD ["--help"]

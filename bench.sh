@@ -44,5 +44,5 @@ for order in "publish src/Swarm.Cli -o artifacts/swarm" "build tests/$program -c
   dotnet "${words[@]}" -nologo -v quiet -clp:NoSummary >&2 || { echo "bench.sh: dotnet $order failed" >&2; exit 1; }
 done
 echo "$(nproc) cores, $(awk '/MemTotal/ {printf "%.0f GiB", $2 / 1048576}' /proc/meminfo), $(uname -sr), .NET $(dotnet --version)" >&2
-[ -n "${1:-}" ] || [ $program = Swarm.Faults ] || echo "faults       real daemons under kills, partitions, bad disks and clocks: what must hold holds"
+[ -n "${1:-}" ] || [ $program = Swarm.Faults ] || echo "faults       real daemons under kills, partitions, disk and clock faults, with the invariants checked"
 exec dotnet exec "artifacts/bin/$program/release/$program.dll" "$@"

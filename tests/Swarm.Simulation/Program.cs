@@ -1,9 +1,9 @@
+using Swarm.Simulation.Baselines;
 using Swarm.Simulation.Disasters;
-using Swarm.Simulation.ModelChecking;
 using Swarm.Simulation.Membership;
+using Swarm.Simulation.ModelChecking;
 using Swarm.Simulation.Mutants;
 using Swarm.Simulation.Overlays;
-using Swarm.Simulation.Baselines;
 using Swarm.Simulation.Runs;
 using Swarm.Simulation.Scenarios;
 

@@ -245,7 +245,7 @@ public sealed class NatsJSContext
         }
         catch (NatsException e)
         {
-            // The client has no time limit of its own, so "no response" can only mean that nobody listens.
+            // The client has no time limit of its own, so "no response" can only mean that there is no responder.
             return new(e.InnerException switch
             {
                 OfficialJS.NatsJSPublishNoResponseException => new NatsNoRespondersException(),

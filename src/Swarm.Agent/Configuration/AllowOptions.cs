@@ -70,7 +70,7 @@ public sealed record AllowOptions
         foreach (string owner in Owners.Where(owner => !IsOwner(owner)))
         {
             yield return $"'{key}.owners' has '{Printable.Of(owner, 60)}'; a user or '@GROUP' is written in a-z, 0-9, "
-                + "'-' and '_', and '*' is everybody";
+                + "'-' and '_', and '*' matches every user";
         }
 
         foreach (string root in Data.Where(root => NormalizeFolder(root) is null))

@@ -56,17 +56,17 @@ internal static partial class ScriptHints
         string line = FirstLineOf(path);
         bool hasInterpreter = line.StartsWith("#!", StringComparison.Ordinal);
         bool isShell = path.EndsWith(".sh", StringComparison.Ordinal) || ShellLine().IsMatch(line);
-        if (!name.Contains('/') && (hasInterpreter || facts.IsExecutable) && !line.EndsWith('\r') && Says(NotFound()))
+        if (!name.Contains('/') && (hasInterpreter || facts.IsExecutable) && !line.EndsWith('\r') && Mentions(NotFound()))
         {
             return NotOnPath(name);
         }
 
         bool isProgram = hasInterpreter || name.StartsWith("./", StringComparison.Ordinal);
-        return isProgram && !facts.IsExecutable && Says(Denied()) ? NotExecutable(name)
+        return isProgram && !facts.IsExecutable && Mentions(Denied()) ? NotExecutable(name)
             : line.EndsWith('\r') && (isShell || (hasInterpreter && NotStarted().IsMatch(message))) ? Crlf(name)
             : null;
 
-        bool Says(Regex symptom) => message.Split(name).Skip(1).Any(symptom.IsMatch);
+        bool Mentions(Regex symptom) => message.Split(name).Skip(1).Any(symptom.IsMatch);
     }
 
     private static string FirstLineOf(string path)

@@ -68,9 +68,9 @@ internal sealed class SiteChecks(ResolvedAgentConfig config, CommandContext cont
     private DoctorFinding Pilots(string by, List<DoctorFinding> findings) =>
         !findings.Any(one => one.Check == $"{Batch} {by}")
             ? DoctorFinding.Error("pilots", $"'{by}' is not available here: set 'pilots.by' to a working batch system")
-            : EnrolmentAdmin.OfIssuer(config.StateFolder, context.Time) is { } desk
-                ? desk.Report.NotAfter > context.Time.GetUtcNow()
-                    ? DoctorFinding.Ok("pilots", $"{config.Name} can enrol pilots until {desk.Report.NotAfter:u}")
+            : EnrolmentAdmin.OfIssuer(config.StateFolder, context.Time) is { } admin
+                ? admin.Report.NotAfter > context.Time.GetUtcNow()
+                    ? DoctorFinding.Ok("pilots", $"{config.Name} can enrol pilots until {admin.Report.NotAfter:u}")
                     : DoctorFinding.Error("pilots", $"the delegation of {config.Name} has expired: {Remedy}")
                 : DoctorFinding.Note(
                     "pilots", $"{config.Name} can enrol pilots if it founds its own swarm; otherwise {Remedy}");

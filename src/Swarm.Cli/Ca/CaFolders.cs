@@ -23,7 +23,7 @@ internal sealed class CaFolders(CommandContext context)
     /// because other hosts can reach it; else the CA.
     /// </summary>
     /// <exception cref="SwarmException">There is none.</exception>
-    internal (EnrolmentAdmin Desk, string? Agent) Find(IssuerSelector choice)
+    internal (EnrolmentAdmin Admin, string? Agent) Find(IssuerSelector choice)
     {
         if (choice.Agent is { } name)
         {

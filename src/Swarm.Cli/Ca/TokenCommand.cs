@@ -126,12 +126,12 @@ internal static class TokenCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         CaOptions.RequireNames(options.Groups.Append(options.Name));
-        (EnrolmentAdmin desk, string? agent) = new CaFolders(context).Find(options.Issuer);
+        (EnrolmentAdmin admin, string? agent) = new CaFolders(context).Find(options.Issuer);
         string place = agent is null
-            ? desk.Report.Folder : await AddressOfAsync(agent, options, context, cancellationToken);
+            ? admin.Report.Folder : await AddressOfAsync(agent, options, context, cancellationToken);
         TimeSpan lifetime = options.CertificateLifetime
             ?? (options.Kind == PrincipalKind.Issuer ? s_delegationLifetime : s_certificateLifetime);
-        string token = await desk.NewTokenAsync(
+        string token = await admin.NewTokenAsync(
             new TokenRequest(options.Kind, options.Name, options.Valid, lifetime, place)
             {
                 Groups = options.Groups,

@@ -33,5 +33,5 @@ public sealed record CampaignOwner(string Name, IReadOnlyList<string> Groups)
 
     public bool IsInGroup(string group) => Groups.Contains(group, StringComparer.Ordinal);
 
-    public override string ToString() => IsNamed ? $"user {Name}" : "nobody";
+    public override string ToString() => IsNamed ? $"user {Name}" : "an anonymous user";
 }

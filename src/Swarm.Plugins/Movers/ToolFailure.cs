@@ -12,7 +12,7 @@ internal static class ToolFailure
     private const string FullDisk = "the destination disk is full or over quota: free some space there";
 
     // Order matters: a tool prints the cause first, and the lost connection afterwards.
-    private static readonly (string Said, ErrorCode Code, string Remedy)[] s_knownErrors =
+    private static readonly (string Output, ErrorCode Code, string Remedy)[] s_knownErrors =
     [
         ("Host key verification failed", ErrorCode.PeerRefused,
             "the host's key is unknown or has changed: ask its operator, then correct the agent's "

@@ -1,5 +1,5 @@
-using Swarm.IntegrationTests.Staging;
 using Swarm.IntegrationTests.Movers;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Protocol.V1;
 using Xunit;

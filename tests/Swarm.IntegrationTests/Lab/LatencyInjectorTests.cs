@@ -5,8 +5,8 @@ using Swarm.Agent.Lab;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Links;
 using Swarm.Core.Messages;
-using Swarm.IntegrationTests.Security;
 using Swarm.IntegrationTests.Peers;
+using Swarm.IntegrationTests.Security;
 using Swarm.Protocol.V1;
 using Xunit;
 

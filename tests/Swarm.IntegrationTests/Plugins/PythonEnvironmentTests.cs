@@ -1,6 +1,6 @@
 using Swarm.Core.Messages;
-using Swarm.IntegrationTests.Staging;
 using Swarm.IntegrationTests.Movers;
+using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Xunit;
 using static Swarm.IntegrationTests.Staging.Orders;

@@ -212,7 +212,7 @@ internal sealed class LifecycleChecker(Func<ActivityId, bool> isLimited)
         lifecycle.ReadyMicros = _micros;
         lifecycle.IsCheck = false;
         return change.Attempt > lifecycle.Opened && change.Attempt >= lifecycle.Attempt
-            ? null : $"an attempt is ready anew, though {lifecycle.Opened} was opened";
+            ? null : $"an attempt is ready again, though {lifecycle.Opened} was opened";
     }
 
     // The log assigns a reuse check by itself, without a decision.

@@ -3,8 +3,8 @@ using Swarm.Core.Messages;
 using Swarm.Core.Queries;
 using Swarm.Core.State.Overlay;
 using Swarm.Core.Topology;
-using Swarm.Simulation.Checkers;
 using Swarm.Simulation.Byzantine;
+using Swarm.Simulation.Checkers;
 using Swarm.Simulation.World;
 
 namespace Swarm.Simulation.Overlays;

@@ -4,8 +4,8 @@ using Swarm.Core.Policies;
 using Swarm.Core.Primitives;
 using Swarm.Core.Settings;
 using Swarm.Core.Views;
-using Swarm.Simulation.Checkers;
 using Swarm.Simulation.Byzantine;
+using Swarm.Simulation.Checkers;
 
 namespace Swarm.Simulation.World;
 

@@ -26,8 +26,8 @@ public sealed class CommandTests : IAsyncLifetime
 
     [Theory]
     [InlineData("--nonsense", "--nonsense")]
-    [InlineData("campaign explode", "'swarm campaign' has no 'explode'.")]
-    [InlineData("agent strat --name a", "'swarm agent' has no 'strat'; did you mean 'start'?")]
+    [InlineData("campaign explode", "'swarm campaign' has no command 'explode'.")]
+    [InlineData("agent strat --name a", "'swarm agent' has no command 'strat'; did you mean 'start'?")]
     [InlineData("campaign show --limit many", "many")]
     [InlineData("campaign list --output xml", "xml")]
     [InlineData("campaign", "Required command")]

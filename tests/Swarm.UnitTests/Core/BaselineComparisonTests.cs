@@ -1,7 +1,7 @@
 using Swarm.Simulation;
+using Swarm.Simulation.Baselines;
 using Swarm.Simulation.Disasters;
 using Swarm.Simulation.Faults;
-using Swarm.Simulation.Baselines;
 using Xunit;
 
 namespace Swarm.UnitTests.Core;

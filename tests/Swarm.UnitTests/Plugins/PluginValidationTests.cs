@@ -11,7 +11,7 @@ public sealed class PluginValidationTests
     [Theory]
     [InlineData("map", "a\n1\t2", "x", "element 0 does not have one value")]
     [InlineData("map", "learning-rate\n1", "{learning-rat}", "its elements have {learning-rate}, {index}")]
-    [InlineData("map", "a\n1", "{b} {c}", "asks for {b}, {c}; its elements have {a}, {index}")]
+    [InlineData("map", "a\n1", "{b} {c}", "uses {b}, {c}; its elements have {a}, {index}")]
     [InlineData("dask", "a", "x", "it has 0 elements")]
     public void An_invalid_map_is_reported_with_the_remedy(string plugin, string each, string word, string expected)
     {

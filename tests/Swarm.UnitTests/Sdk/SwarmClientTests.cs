@@ -149,7 +149,7 @@ public sealed class SwarmClientTests : IAsyncLifetime
             await Assert.ThrowsAsync<SwarmException>(() => campaign.DispatchAsync(client, TimeoutToken()));
 
         Assert.Equal(ErrorCode.PeerUnreachable, lost.Code);
-        Assert.Contains("Campaign c1 may have been accepted", lost.Message);
+        Assert.Contains("Campaign c1 may still have been accepted", lost.Message);
         Assert.Contains("--id c1", lost.Message);
     }
 

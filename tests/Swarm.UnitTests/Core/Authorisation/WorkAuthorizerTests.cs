@@ -78,7 +78,7 @@ public sealed class WorkAuthorizerTests
         solo.Pass(10 * Second);
 
         Assert.Equal(["first", "others"], solo.Runs.Select(run => run.Activity.Campaign.Text));
-        Assert.Contains("it keeps 10 bytes of user ann's outputs", RefusalOf(solo, "second"), StringComparison.Ordinal);
+        Assert.Contains("it stores 10 bytes of user ann's outputs", RefusalOf(solo, "second"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class RingProposalTests
     }
 
     [Theory]
-    [InlineData("view", "view 7")]
+    [InlineData("view", "the current view is 7")]
     [InlineData("fewer", "1 rings instead of 2")]
     [InlineData("doubled", "twice")]
     [InlineData("missing", "19 nodes, not 20")]
