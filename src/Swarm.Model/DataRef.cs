@@ -127,8 +127,7 @@ public abstract record DataRef
     /// <summary>Describes a digest mismatch. Returns null if the digest matches or none was specified.</summary>
     public string? WhyNot(Digest found) => Digest is not { } expected || expected == found ? null
         : $"'{Printable.Of((this with { Digest = null }).Redacted)}' has the digest {found}, not {expected}: it "
-            + "changed, "
-            + "or the campaign names another file";
+            + "changed, or the campaign names another file";
 
     /// <summary>Parses a reference.</summary>
     /// <exception cref="FormatException">The text is not a valid reference.</exception>
@@ -140,8 +139,7 @@ public abstract record DataRef
                 ? ParseLocation(text[..mark]) with { Digest = expected }
             : throw new FormatException(
                 $"'{Printable.Of(Redact(text), 200)}' does not end in a valid digest: write 64 hexadecimal digits "
-                + "after "
-                + $"'{DigestMark}'");
+                + $"after '{DigestMark}'");
     }
 
     private static DataRef ParseLocation(string? text)

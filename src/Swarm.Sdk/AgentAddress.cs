@@ -27,8 +27,7 @@ public sealed record AgentAddress(string Text, Uri Uri)
             : throw new SwarmException(
                 ErrorCode.BadReference,
                 $"The socket path '{Printable.Of(full)}' is longer than the {MaxSocketPathBytes} bytes the kernel "
-                    + "allows; "
-                + "use a shorter folder.");
+                    + "allows; use a shorter folder.");
     }
 
     /// <summary>The address as the user wrote it.</summary>

@@ -181,8 +181,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
             throw new SwarmException(
                 ErrorCode.BrokerUnavailable,
                 $"the broker {_location.Broker.Address} cannot be reached ({e.Message}): start it, or name another "
-                + "with "
-                + "pool.url",
+                + "with pool.url",
                 e);
         }
     }

@@ -183,8 +183,7 @@ internal sealed class LogStreams(
             throw new SwarmException(
                 ErrorCode.BrokerRefused,
                 $"the broker {location.Broker.Address} holds the log '{location.Swarm}' of another swarm: name one of "
-                + "its "
-                + "agents with --join, or set pool.name to found another swarm there");
+                + "its agents with --join, or set pool.name to found another swarm there");
         }
     }
 

@@ -165,8 +165,7 @@ internal sealed class EventLogService(
             ?? throw new SwarmException(
                 ErrorCode.PeerUnreachable,
                 $"agent {host} runs the broker and is not currently in the swarm, so new agents cannot get access: "
-                + "start "
-                    + "it");
+                + "start it");
         await peers.JoinAsync(known.Endpoint, cancellationToken);
     }
 }

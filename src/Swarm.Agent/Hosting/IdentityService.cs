@@ -125,8 +125,7 @@ internal sealed class IdentityService(AgentOptions options, ILoggerFactory logge
             throw new SwarmException(
                 ErrorCode.PeerRefused,
                 $"the agent would listen on '{options.Listen}', beyond this host, and its swarm has only a "
-                + "self-generated "
-                + "authority: create one with 'swarm ca init', enrol this agent with 'swarm ca token' "
+                + "self-generated authority: create one with 'swarm ca init', enrol this agent with 'swarm ca token' "
                 + "and 'swarm ca join', or listen on 127.0.0.1 and let other hosts connect through an ssh tunnel");
         }
     }

@@ -56,8 +56,7 @@ internal sealed class PilotLaunchFiles(AgentOptions options, string folder, stri
             ?? throw new SwarmException(
                 ErrorCode.PeerRefused,
                 $"agent {options.Name} may not enrol others: run 'swarm ca delegate {options.Name}' where the "
-                + "authority's "
-                + "folder is, or give it a token from 'swarm ca token --issuer'");
+                + "authority's folder is, or give it a token from 'swarm ca token --issuer'");
         TokenRequest order = new(PrincipalKind.Agent, null, s_tokenValid, _pilots.Walltime + s_tokenValid, endpoint)
         {
             Uses = Math.Clamp(2 * _pilots.Max, 1, TokenRequest.MaxUses),

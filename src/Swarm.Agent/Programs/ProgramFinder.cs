@@ -87,8 +87,7 @@ internal static class ProgramFinder
             : interpreter.EndsWith('\r')
             ? ScriptHints.Crlf(process.FileName)
             : $"'{Show(process.FileName)}' names in its #! line the interpreter '{Show(interpreter)}', which does not "
-                + "exist "
-                + "here; fix that line or install it on this agent";
+                + "exist here; fix that line or install it on this agent";
     }
 
     private static string? InterpreterOf(string path)

@@ -34,8 +34,7 @@ internal static class ProgramArguments
                let meant = Nearest(token.Value, known)
                where meant is not null
                select $"Warning: '{Printable.Of(token.Value.Split('=')[0], 60)}' is passed to the campaign program. "
-                   + "Did "
-                   + $"you mean '{meant}'? Put the program's arguments after '--' to silence this.",
+                   + $"Did you mean '{meant}'? Put the program's arguments after '--' to silence this.",
         ];
     }
 

@@ -51,8 +51,7 @@ internal static class YamlLimits
                     var copy = anchors.TryGetValue(alias.Value, out var defined) ? defined
                         : throw new HostConfigurationException(
                             $"{file}:{next.Start.Line}: the alias '*{Model.Printable.Of(alias.Value.Value, 40)}' has "
-                            + "no "
-                            + "complete anchor before it. Put quotes around a value that starts with '*'.");
+                            + "no complete anchor before it. Put quotes around a value that starts with '*'.");
                     (nodes, characters) = (nodes + copy.Nodes, characters + copy.Characters);
                     deepest = Math.Max(deepest, open.Count + copy.Depth);
                     break;

@@ -50,8 +50,7 @@ internal static class GetCommand
             context.Terminal.WriteMessage(written.Count == 0
                 ? NoResults(summary.Id, context)
                 : $"Warning: only {summary.Completed} of the campaign's {summary.Activities} activities have "
-                    + "completed, "
-                    + "so these results may be incomplete.");
+                    + "completed, so these results may be incomplete.");
             if (written.Count == 0)
             {
                 return ExitCode.NotFound;

@@ -43,8 +43,7 @@ internal sealed class LabState
         {
             throw new HostConfigurationException(
                 $"There is an agent '{taken}' on this machine that is not part of a lab. Give the lab a state folder "
-                + "of its "
-                + "own with XDG_STATE_HOME, or rename the sites.");
+                + "of its own with XDG_STATE_HOME, or rename the sites.");
         }
 
         OwnerOnly.CreateFolder(_folder);

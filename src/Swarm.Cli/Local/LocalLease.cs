@@ -177,8 +177,7 @@ internal sealed class LocalLease : IAsyncDisposable
             throw new SwarmException(
                 ErrorCode.NotReady,
                 $"The local agent is not ready after {Units.Span(StartTimeout)}. See 'swarm agent logs --local'; stop "
-                + "it "
-                + "with 'swarm agent stop --local --now'.");
+                + "it with 'swarm agent stop --local --now'.");
         }
         catch (OperationCanceledException) when (child is { HasExited: false })
         {

@@ -81,8 +81,7 @@ internal sealed class GlobusClient(GlobusOptions options, HttpTransport transpor
             throw new SwarmException(
                 ErrorCode.NotAllowed,
                 $"Globus requires a consent that this agent cannot give ({problem}): let an administrator of the "
-                + "collection "
-                + $"allow {options.ClientId}@clients.auth.globus.org there, for {string.Join(' ', wanted)}");
+                + $"collection allow {options.ClientId}@clients.auth.globus.org there, for {string.Join(' ', wanted)}");
         }
     }
 

@@ -186,8 +186,7 @@ internal sealed class GlobusMover(GlobusOptions options, HttpTransport transport
             : throw new SwarmException(
                 ErrorCode.BadReference,
                 $"'{Printable.Of(remote.ToString())}' does not have the form globus://COLLECTION/path, with the "
-                + "collection's "
-                + "id of 36 characters");
+                + "collection's id of 36 characters");
     }
 
     /// <summary>Converts a local path to its path in this machine's collection.</summary>

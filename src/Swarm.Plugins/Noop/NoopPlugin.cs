@@ -112,8 +112,7 @@ internal sealed class NoopPlugin : IActivityPlugin
                 {
                     problems.Add(
                         $"the option {Printable.Of(key)}={Printable.Of(value)} is invalid; the options are "
-                        + "sleep=SECONDS, "
-                        + "fail=CODE, fail-times=N and bytes=N[,N…]");
+                        + "sleep=SECONDS, fail=CODE, fail-times=N and bytes=N[,N…]");
                 }
             }
 

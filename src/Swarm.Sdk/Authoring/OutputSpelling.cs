@@ -16,10 +16,8 @@ internal static class OutputSpelling
 
     private static readonly FrozenSet<string> s_fileTypes = (
         "txt csv tsv json jsonl xml yaml yml toml md html pdf log err dat bin gz bgz bz2 xz zst zip tar tgz png jpg "
-        + "jpeg "
-        + "gif svg tif tiff mp4 fa fna faa fasta fq fastq fai sam bam bai cram crai vcf bcf tbi csi bed gff gtf h5 "
-        + "hdf5 "
-        + "h5ad nc nxs fits root npy npz pkl pt rds mat pdb cif mrc xyz xlsx ipynb py sh").Split(' ')
+        + "jpeg gif svg tif tiff mp4 fa fna faa fasta fq fastq fai sam bam bai cram crai vcf bcf tbi csi bed gff gtf "
+        + "h5 hdf5 h5ad nc nxs fits root npy npz pkl pt rds mat pdb cif mrc xyz xlsx ipynb py sh").Split(' ')
         .Select(type => "." + type).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>One problem for each such reference.</summary>

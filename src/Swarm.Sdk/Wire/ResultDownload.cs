@@ -26,8 +26,7 @@ internal sealed class ResultDownload(SwarmClient client, string folder)
             : throw new SwarmException(
                 ErrorCode.InputMissing,
                 $"The outputs of {_missing.Count} of {_missing.Count + _written.Count} activities are not available; "
-                + "the "
-                + $"others were saved in '{folder}'. Start the agents that hold them and fetch again.\n  "
+                + $"the others were saved in '{folder}'. Start the agents that hold them and fetch again.\n  "
                 + string.Join("\n  ", _missing.Values.Take(MaxNamed)));
     }
 

@@ -165,8 +165,7 @@ internal sealed class ResumingWatch(FailoverConnection link, string campaign, lo
             throw new SwarmException(
                 ErrorCode.NotReady,
                 $"{name} has read {summary.LastChange} of {_highestSeen} changes of campaign {campaign} and is not "
-                + "catching up. "
-                + "Use another agent, or check this one with 'swarm agent doctor'.");
+                + "catching up. Use another agent, or check this one with 'swarm agent doctor'.");
         }
 
         return CampaignMapper.Of(summary.State).IsFinal() && summary.LastChange <= _last;

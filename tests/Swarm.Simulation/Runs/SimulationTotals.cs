@@ -145,8 +145,7 @@ internal sealed class SimulationTotals
     {
         StringBuilder text = new();
         text.AppendLine($"seeds {From} to {Next - 1}: {Schedules} schedules and {Short} shorter runs, "
-            + $"{RealSigned} with real signatures, "
-            + $"{Failures.Count} failed");
+            + $"{RealSigned} with real signatures, {Failures.Count} failed");
         text.AppendLine($"{Steps:N0} steps, {Messages:N0} messages, {Activities:N0} activities in {Attempts:N0} "
             + $"attempts, {Decisions:N0} decisions, {Early:N0} slots opened early, {Entries:N0} entries, "
             + $"{Cuts:N0} members removed");

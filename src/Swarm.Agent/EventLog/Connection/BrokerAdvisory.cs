@@ -9,7 +9,6 @@ public static class BrokerAdvisory
         Version.TryParse(version?.Split('-')[0], out Version? number)
         && number is { Major: 2, Minor: 11, Build: < 15 } or { Major: 2, Minor: 12, Build: < 6 }
             ? $"nats-server {number} ignores publish permissions when it traces a message, so one agent can have "
-                + "entries "
-                + "stored under another's name; upgrade to 2.11.15, 2.12.6 or later"
+                + "entries stored under another's name; upgrade to 2.11.15, 2.12.6 or later"
             : null;
 }

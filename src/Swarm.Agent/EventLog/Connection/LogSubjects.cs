@@ -27,8 +27,7 @@ internal sealed class LogSubjects
             throw new SwarmException(
                 ErrorCode.BrokerRefused,
                 $"'{Printable.Of(swarm)}' is not a valid log name: pool.name must be 1 to {PoolOptions.MaxNameLength} "
-                + "letters and "
-                + "digits");
+                + "letters and digits");
         }
 
         Stream = $"SWARM_LOG_{swarm}";

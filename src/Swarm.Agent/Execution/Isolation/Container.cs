@@ -109,8 +109,7 @@ internal abstract class Container(
             is { Key: { } several })
         {
             return $"its variable '{Printable.Of(several, 60)}' has several lines, which containers do not support; "
-                + "read "
-                + "them from an input";
+                + "read them from an input";
         }
 
         if (image.Paths.Count != 1 || !File.Exists(image.Paths[0]))

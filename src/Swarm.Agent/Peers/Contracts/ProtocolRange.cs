@@ -28,8 +28,7 @@ internal sealed class ProtocolRange
         string other = $"agent {Printable.Of(peer)} is version {Printable.Of(version)}";
         return supported < Active
             ? $"{other} with protocol {supported}, this agent is version {PeerVersion.Text} and its swarm uses "
-                + "protocol "
-                + $"{Active}: update that one"
+                + $"protocol {Active}: update that one"
             : active > Highest
                 ? $"{other} with protocol {active}, this agent is version {PeerVersion.Text} with protocol {Highest}: "
                     + "update this one"

@@ -43,8 +43,7 @@ public static class HostEnrolment
             throw new SwarmException(
                 ErrorCode.PeerRefused,
                 $"'{order.Folder}' belongs to user {present}: name another folder for {order.Name} (--state, or --to "
-                + "with "
-                + "'swarm ca user'), and point XDG_DATA_HOME at it to use it, or remove this one");
+                + "with 'swarm ca user'), and point XDG_DATA_HOME at it to use it, or remove this one");
         }
 
         using EnrolmentKeys keys = new(folder, token.Kind == PrincipalKind.Issuer, NullLogger.Instance, time);
@@ -97,8 +96,7 @@ public static class HostEnrolment
             throw new SwarmException(
                 ErrorCode.PeerRefused,
                 $"'{folder.Folder}' belongs to the swarm {Printable.Of(present.Title, 60)}, but the token is for "
-                + "another swarm or "
-                + "a new authority: name another --state folder, or remove this one");
+                + "another swarm or a new authority: name another --state folder, or remove this one");
         }
     }
 }

@@ -84,8 +84,7 @@ internal sealed class CertificateIssuer(
         {
             throw Refuse(
                 $"the issuing certificate expires at {authority.NotAfter:u}, no later than the one to renew: the "
-                + "operator "
-                + "must renew it with 'swarm ca token --issuer'");
+                + "operator must renew it with 'swarm ca token --issuer'");
         }
 
         CertificateFacts own = presented.Chain[0];

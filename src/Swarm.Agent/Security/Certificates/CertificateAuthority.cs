@@ -95,8 +95,7 @@ internal sealed class CertificateAuthority : IDisposable
             throw new SwarmException(
                 ErrorCode.PeerRefused,
                 $"the issuing certificate expired at {NotAfter:u}: renew it with 'swarm ca token --issuer' by the "
-                + "operator "
-                + "and 'swarm ca join' here");
+                + "operator and 'swarm ca join' here");
         }
 
         Invariant.That(IsRoot || who.Kind != PrincipalKind.Issuer, "a delegation is given by the authority alone");

@@ -83,8 +83,7 @@ internal sealed class AgentIdentity : IDisposable
             throw new SwarmException(
                 ErrorCode.PeerRefused,
                 $"the certificate in '{folder.Folder}' belongs to {current.Verdict.Who}, not to agent {agent}: start "
-                + "it with "
-                + "that name, or enrol this one with 'swarm ca join'");
+                + "it with that name, or enrol this one with 'swarm ca join'");
         }
 
         Log.Identified(log, who.ToString(), trust.Bundle.Title, current.Verdict.Chain[0].NotAfter);

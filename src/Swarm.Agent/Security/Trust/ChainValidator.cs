@@ -30,8 +30,7 @@ internal sealed class ChainValidator(TrustBundle trust, TimeProvider time)
         {
             (true, _) => CertificateVerdict.Refused(
                 $"the certificate {NameOf(leaf)} was not issued by this swarm's authority ({trust.Swarm[..8]}): enrol "
-                + "with "
-                + "'swarm ca join' and a token from this swarm's operator"),
+                + "with 'swarm ca join' and a token from this swarm's operator"),
             (_, false) when problems == X509ChainStatusFlags.NotTimeValid => OutOfTime(certificates, at),
             (_, false) => CertificateVerdict.Refused($"the certificate {NameOf(leaf)} is invalid ({problems})"),
             _ when certificates.Length == 1 => CertificateVerdict.Refused(
@@ -47,8 +46,7 @@ internal sealed class ChainValidator(TrustBundle trust, TimeProvider time)
         return CertificateVerdict.Refused(
             first.NotBefore.ToUniversalTime() > now
                 ? $"the certificate {NameOf(first)} is not valid until {first.NotBefore.ToUniversalTime():u}: "
-                    + "synchronize the "
-                    + "clocks of both sides"
+                    + "synchronize the clocks of both sides"
                 : $"the certificate {NameOf(first)} expired at {first.NotAfter.ToUniversalTime():u}: enrol it again "
                     + "with 'swarm ca join'");
     }
@@ -75,8 +73,7 @@ internal sealed class ChainValidator(TrustBundle trust, TimeProvider time)
             ? new CertificateVerdict(facts, CertificateKeys.DigestOf(certificates[0]), Reason: null) { Groups = groups }
             : CertificateVerdict.Refused(
                 $"the certificate {NameOf(certificates[0])} has groups, which only the authority may grant, not a "
-                + "delegated "
-                + "issuer: get another with 'swarm ca user' where the authority's folder is");
+                + "delegated issuer: get another with 'swarm ca user' where the authority's folder is");
     }
 
     private X509ChainPolicy Policy(X509Certificate2Collection intermediates, DateTimeOffset at)

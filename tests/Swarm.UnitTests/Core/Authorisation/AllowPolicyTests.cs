@@ -202,8 +202,7 @@ public sealed class AllowPolicyTests
         Assert.Null(CampaignPermissions.GetRefusalReason(operating, CampaignOwner.Anonymous, "cancel it"));
         Assert.Equal(
             "the campaign belongs to user ann, and only its owner or a member of the group 'operator' may cancel it; "
-            + "you are "
-            + "user bob",
+            + "you are user bob",
             CampaignPermissions.GetRefusalReason(s_bob, s_ann, "cancel it"));
         Assert.Contains("swarm ca user", CampaignPermissions.GetRefusalReason(CampaignOwner.Anonymous, s_ann, "x"),
             StringComparison.Ordinal);
