@@ -57,6 +57,11 @@ internal static class SwarmCommands
                 binder.WithLocal(Data.LocateCommand.Create(binder)),
                 binder.WithLocal(Data.TransfersCommand.Create(binder))),
             Group(
+                "pool", "Replicate, inspect, back up and restore the swarm's log",
+                Pool.StatusCommand.Create(binder), Pool.ReplicateCommand.CreateReplicate(binder),
+                Pool.ReplicateCommand.CreateReplace(binder), Pool.BackupCommand.CreateBackup(binder),
+                Pool.BackupCommand.CreateRestore(binder)),
+            Group(
                 "overlay", "Inspect and benchmark the ring overlay",
                 Overlay.ShowCommand.Create(binder), Overlay.BenchCommand.Create(binder)),
             Group(

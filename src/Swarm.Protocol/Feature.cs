@@ -57,6 +57,10 @@ internal sealed record Feature(string Name, string Description)
         {
             IsUsedByRequest = request => request is V1.TraceRequest or V1.AssignmentRequest or V1.SwarmHistoryRequest,
         },
+        new("replication", "replicating and backing up the log")
+        {
+            IsUsedByRequest = request => request is V1.PoolStatusRequest or V1.ChangeReplicasRequest or V1.BackupRequest,
+        },
         .. CampaignControls,
     ];
 

@@ -35,6 +35,9 @@ public sealed class SwarmClient : IDisposable
     /// <summary>For calls that are not part of the public API.</summary>
     internal FailoverConnection Connection => _link;
 
+    /// <summary>The calls about the log's replicas and backups.</summary>
+    internal PoolClient Pool => new(_link);
+
     /// <summary>Creates a client without connecting yet.</summary>
     /// <param name="agents">
     /// Comma-separated names, sockets or <c>host:port</c> of agents of one swarm; the client fails over between them.

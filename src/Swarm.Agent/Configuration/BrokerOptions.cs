@@ -3,7 +3,7 @@ namespace Swarm.Agent.Configuration;
 /// <summary>Settings of the embedded broker. Ignored when <c>pool.url</c> names an external broker.</summary>
 public sealed record BrokerOptions
 {
-    /// <summary>The nats-server to run. Default: the first on PATH, else /usr/sbin/nats-server.</summary>
+    /// <summary>The nats-server to run. Default: the one installed beside swarm, else the first on PATH, else /usr/sbin/nats-server.</summary>
     public string? Executable { get; init; }
 
     /// <summary>
@@ -11,6 +11,18 @@ public sealed record BrokerOptions
     /// reused.
     /// </summary>
     public int? Port { get; init; }
+
+    /// <summary>
+    /// The port at which agents reach this agent's replica of the log. It is read when the agent becomes a replica, and
+    /// must differ from <see cref="Port"/>. Default: a free one.
+    /// </summary>
+    public int? ReplicaPort { get; init; }
+
+    /// <summary>
+    /// The port at which the other replicas reach this agent's. It is read when the agent becomes a replica. Default: a
+    /// free one.
+    /// </summary>
+    public int? RoutePort { get; init; }
 
     /// <summary>
     /// Whether to start even if acknowledged writes cannot be proven to survive a power cut. Default false: losing an

@@ -13,10 +13,18 @@ internal sealed class AgentProcessState
     internal required string Socket { get; init; }
 
     /// <summary>The broker's URL, without credentials.</summary>
-    internal required string BrokerUrl { get; init; }
+    internal required Func<string> BrokerUrl { get; init; }
 
     /// <summary>Whether the broker is a child process of this agent.</summary>
-    internal required bool OwnsBroker { get; init; }
+    internal required Func<bool> OwnsBroker { get; init; }
+
+    /// <summary>The number of agents that keep a copy of the log; 0 for an external broker.</summary>
+    internal required Func<int> LogCopies { get; init; }
+
+    internal required bool HasOperatorCa { get; init; }
+
+    /// <summary>Keeps the process alive until the result is disposed.</summary>
+    internal required Func<IDisposable> DelayExit { get; init; }
 
     /// <summary>A description of what the broker's acknowledgement guarantees.</summary>
     internal required string Durability { get; init; }

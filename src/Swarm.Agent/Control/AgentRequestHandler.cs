@@ -63,8 +63,9 @@ internal sealed class AgentRequestHandler(
         reply.MemoryBytes = process.WorkingSet64;
         reply.UptimeMicros = (long)time.GetElapsedTime(state.StartedAt).TotalMicroseconds;
         reply.Socket = state.Socket;
-        reply.Broker = state.BrokerUrl;
-        reply.OwnsBroker = state.OwnsBroker;
+        reply.Broker = state.BrokerUrl();
+        reply.OwnsBroker = state.OwnsBroker();
+        reply.LogCopies = state.LogCopies();
         reply.Durability = state.Durability;
         reply.Lab = state.Lab;
         reply.Quarantined = store.Quarantined.Count;

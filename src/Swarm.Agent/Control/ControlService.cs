@@ -20,6 +20,7 @@ internal sealed class ControlService(
     OverlayRequestHandler overlay,
     ActivityListing listing,
     HistoryRequestHandler history,
+    PoolRequestHandler pool,
     ReadBarrier barrier,
     ControlAuthenticator callers) : V1.Control.ControlBase
 {
@@ -132,6 +133,26 @@ internal sealed class ControlService(
 
     public override Task<V1.StopReply> Stop(V1.StopRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: false, token => agents.StopAsync(request, token));
+
+    public override Task<V1.PoolStatusReply> PoolStatus(V1.PoolStatusRequest request, ServerCallContext context) =>
+        HandleAsync(context, (_, token) => pool.StatusAsync(token));
+
+    public override Task<V1.ReplicaSet> ChangeReplicas(V1.ChangeReplicasRequest request, ServerCallContext context) =>
+        OperateAsync(context, affectsSwarm: true, token => pool.ChangeAsync(request, token));
+
+    public override Task<V1.GrantDelegationReply> GrantDelegation(V1.GrantDelegationRequest request, ServerCallContext context) =>
+        OperateAsync(context, affectsSwarm: true, token => pool.GrantAsync(request, token));
+
+    public override Task Backup(
+        V1.BackupRequest request, IServerStreamWriter<V1.BackupChunk> responseStream, ServerCallContext context) =>
+        OperateAsync(context, affectsSwarm: true, async token =>
+        {
+            await responseStream.WriteAllAsync(pool.BackupAsync(token), token);
+            return true;
+        });
+
+    public override Task<V1.RestoreReply> Restore(IAsyncStreamReader<V1.BackupChunk> requestStream, ServerCallContext context) =>
+        OperateAsync(context, affectsSwarm: true, token => pool.RestoreAsync(requestStream.ReadAllAsync(token), token));
 
     public override Task<V1.EvictReply> Evict(V1.EvictRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: true, token => members.EvictAsync(request, token));

@@ -33,6 +33,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
     private BrokerBlobStore? _blobs;
     private LogReader? _reader;
     private Task _guarding = Task.CompletedTask;
+    private CancellationTokenSource? _diskGuard;
     private int _unacknowledged;
     private volatile bool _disposed;
 
@@ -58,6 +59,13 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
     /// <summary>How many entries could not be read.</summary>
     internal long Malformed => _reader?.Malformed ?? 0;
 
+    /// <summary>The agent that ran the single broker when this agent started; null if there was none.</summary>
+    internal AgentId? Host => _location.Broker.Host;
+
+    internal BrokerConnection Connection => _connection;
+
+    internal LogSubjects Subjects => _subjects;
+
     private BrokerBlobStore Blobs => _blobs ?? throw NotStarted();
 
     /// <summary>Connects, then creates the streams (the founder) or opens them (other agents).</summary>
@@ -76,9 +84,49 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
         }
 
         // Monitor the disk of a local broker, or the connection to a remote one.
-        _guarding = _location.Broker.StoreFolder is { } store
-            ? new DiskSpaceGuard(_streams, store, _log, _time).RunAsync(_closing.Token)
-            : new StallGuard(_connection, _log, _time).RunAsync(_closing.Token);
+        if (_location.Broker.StoreFolder is null)
+        {
+            _guarding = new StallGuard(_connection, _log, _time).RunAsync(_closing.Token);
+        }
+        else
+        {
+            ResumeWrites();
+        }
+    }
+
+    /// <summary>Makes this agent's own single broker refuse appends, also across its restarts.</summary>
+    internal async Task PauseWritesAsync(CancellationToken cancellationToken)
+    {
+        await (_diskGuard?.CancelAsync() ?? Task.CompletedTask);
+        await _guarding.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _streams.SetWritableAsync(false, cancellationToken);
+    }
+
+    /// <summary>Starts the guard of the broker's disk, which accepts appends again if there is space.</summary>
+    internal void ResumeWrites()
+    {
+        if (!_disposed)
+        {
+            _diskGuard?.Dispose();
+            _diskGuard = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
+            _guarding = new DiskSpaceGuard(_streams, _location.Broker.StoreFolder!, _log, _time).RunAsync(_diskGuard.Token);
+        }
+    }
+
+    /// <summary>The log's size and servers; null while it has no leader that answers.</summary>
+    internal async Task<LogState?> DescribeAsync(CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource timeout = new(QueryTimeout, _time);
+        using CancellationTokenSource either =
+            CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return IsConnected ? await _streams.DescribeAsync(either.Token) : null;
+        }
+        catch (Exception e) when (e is NatsException || IsTimeout(e, timeout))
+        {
+            return null;
+        }
     }
 
     /// <inheritdoc/>
@@ -167,10 +215,11 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
         await _closing.CancelAsync();
         await _guarding.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await _connection.DisposeAsync();
+        _diskGuard?.Dispose();
         _closing.Dispose();
     }
 
-    private async Task ConnectAsync(CancellationToken cancellationToken)
+    internal async Task ConnectAsync(CancellationToken cancellationToken)
     {
         try
         {

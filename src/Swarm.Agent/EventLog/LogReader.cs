@@ -93,7 +93,8 @@ internal sealed class LogReader(
                 yield return entry;
             }
 
-            bool atEnd = msg.Sequence >= start.LastSeq || msg.Pending == 0;
+            // A consumer on a lagging replica has nothing pending before the end, so only accepted gaps rely on that.
+            bool atEnd = msg.Sequence >= start.LastSeq || (msg.Pending == 0 && options.AcceptGapsUpTo > 0);
             if (atEnd && missingHead > 0)
             {
                 RequireAccepted(1, missingHead);

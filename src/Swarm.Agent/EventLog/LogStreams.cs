@@ -87,6 +87,19 @@ internal sealed class LogStreams(
         }
     }
 
+    /// <summary>The log's size and servers; null if a follower answered because there is no leader.</summary>
+    internal async Task<LogState?> DescribeAsync(CancellationToken cancellationToken)
+    {
+        StreamInfo info = await InfoOfAsync(subjects.Stream, cancellationToken);
+        StreamInfo blobs = await InfoOfAsync(subjects.BlobStream, cancellationToken);
+        bool isClustered = info.Config.NumReplicas > 1;
+        return isClustered && info.Cluster?.Leader is null or "" ? null : new LogState(
+            (long)info.State.LastSeq,
+            info.State.Bytes + blobs.State.Bytes,
+            isClustered ? info.Cluster!.Leader! : "",
+            [.. (info.Cluster?.Replicas ?? []).Select(peer => (peer.Name, !peer.Offline, (long)peer.Lag))]);
+    }
+
     private async Task CreateLogAsync(CancellationToken cancellationToken)
     {
         StreamConfig found = await GetOrCreateAsync(LogConfig(), cancellationToken);

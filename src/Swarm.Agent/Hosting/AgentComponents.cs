@@ -13,6 +13,7 @@ using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Programs;
+using Swarm.Agent.Replication;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Security.Signing;
@@ -77,6 +78,14 @@ internal static class AgentComponents
         }
 
         services
+            .AddSingleton<ReplicaDirectory>()
+            .AddSingleton<ReplicaOffers>()
+            .AddSingleton<ReplicaRegistration>()
+            .AddSingleton<LogHosting>()
+            .AddSingleton<LogBackups>()
+            .AddSingleton<ReplicationController>()
+            .AddSingleton<ReplicationFeed>()
+            .AddSingleton<PoolRequestHandler>()
             .AddSingleton(provider => provider.Get<EventLogService>().EventLog)
             .AddAlias<IEventLog, JetStreamEventLog>()
             .AddSingleton(provider => new GrpcPeerTransport(
@@ -176,7 +185,7 @@ internal static class AgentComponents
         {
             Receive = provider.Get<PeerMessageFilter>().Receive,
             Welcome = () => directory.Current is { } known ? log.Welcome(known) : null,
-            AdmitAsync = (caller, token) => log.Broker?.AdmitAsync(caller, token) ?? Task.CompletedTask,
+            AdmitAsync = provider.Get<LogHosting>().AdmitAsync,
             OpenBlob = fabric.ServeBlob,
             OpenSmall = fabric.ServeSmall,
             StoreReplica = (digest, sizeBytes, token) => fabric.StoreReplicaAsync(digest, sizeBytes, token),
@@ -238,6 +247,8 @@ internal static class AgentComponents
     private static AgentProcessState CreateProcessState(IServiceProvider provider, AgentOptions options)
     {
         EventLogService log = provider.Get<EventLogService>();
+        LogHosting hosting = provider.Get<LogHosting>();
+        ReplicaDirectory replicas = provider.Get<ReplicaDirectory>();
         AgentLifetime lifetime = provider.Get<AgentLifetime>();
         AgentEventObserver observer = provider.Get<AgentEventObserver>();
         PilotService pilots = provider.Get<PilotService>();
@@ -248,8 +259,11 @@ internal static class AgentComponents
         {
             StartedAt = lifetime.StartedAt,
             Socket = options.Socket,
-            BrokerUrl = log.Location.Broker.Address,
-            OwnsBroker = log.Broker is not null,
+            BrokerUrl = () => log.Address,
+            OwnsBroker = () => hosting.Standalone is not null || hosting.Replica is not null,
+            LogCopies = () => replicas.Current.Replicas.Count is > 0 and int count ? count : log.EventLog.Host is null ? 0 : 1,
+            HasOperatorCa = !provider.Credentials().Trust.Bundle.IsThrowaway,
+            DelayExit = lifetime.DelayExit,
             Durability = log.Location.Broker.Durability.Text,
             Lab = provider.GetService<LabNetwork>()?.Text ?? "",
             ClockAhead = log.EventLog.ClockAheadAsync,
@@ -260,7 +274,7 @@ internal static class AgentComponents
                 ("early", verifier.TooEarly + earlyInCore), ("unsent", outgoing.Dropped),
             ],
             EntriesIgnored = () => observer.EntriesIgnored,
-            GetStopRefusal = token => log.Broker?.GetStopRefusalAsync(token) ?? Task.FromResult<string?>(null),
+            GetStopRefusal = token => hosting.GetStopRefusalAsync(log.EventLog, token),
             StopRequested = lifetime.RequestStop,
             Pilots = () => pilots.Fleet?.Statuses ?? [],
         };

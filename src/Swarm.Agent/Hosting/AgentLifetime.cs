@@ -12,6 +12,7 @@ internal sealed class AgentLifetime(TimeProvider time) : IDisposable
     private readonly CancellationTokenSource _interrupted = new();
     private readonly TaskSet _watchers = new();
     private ShutdownRequest? _request;
+    private int _holds;
 
     /// <summary>The timestamp at which the agent began to start.</summary>
     internal long StartedAt { get; } = time.GetTimestamp();
@@ -43,6 +44,33 @@ internal sealed class AgentLifetime(TimeProvider time) : IDisposable
     /// <summary>Ends the agent when a task that should run forever ends.</summary>
     internal void Supervise(Task task) => EndAfter(task, () => Task.FromResult(InterruptedReason));
 
+    /// <summary>The same for a task that is canceled when it is no longer needed.</summary>
+    internal void SuperviseUntilCanceled(Task task) => _watchers.Start(async () =>
+    {
+        await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (task.Exception is { } failure)
+        {
+            _ended.TrySetException(failure.InnerExceptions);
+        }
+    });
+
+    /// <summary>Keeps the process alive, whatever fails meanwhile, until the result is disposed.</summary>
+    internal IDisposable DelayExit()
+    {
+        Interlocked.Increment(ref _holds);
+        return new Hold(this);
+    }
+
+    /// <summary>Waits for every <see cref="DelayExit"/>, and a moment more for its reply to be sent.</summary>
+    internal async Task WhenExitAllowedAsync()
+    {
+        for (bool wasHeld = Volatile.Read(ref _holds) > 0; wasHeld;)
+        {
+            wasHeld = Volatile.Read(ref _holds) > 0;
+            await Task.Delay(TimeSpan.FromMilliseconds(500), time);
+        }
+    }
+
     /// <summary>Stops the agent when the task yields a reason.</summary>
     internal void StopWhen(Task<string> reason) => EndAfter(reason, () => reason);
 
@@ -62,4 +90,9 @@ internal sealed class AgentLifetime(TimeProvider time) : IDisposable
         await ((Task)outcome).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _ended.TrySetFromTask(outcome);
     });
+
+    private sealed class Hold(AgentLifetime lifetime) : IDisposable
+    {
+        public void Dispose() => Interlocked.Decrement(ref lifetime._holds);
+    }
 }

@@ -43,6 +43,7 @@ public static class AgentServices
 
         // They start in this order, followed by the web server. They stop in reverse, followed by the web server.
         services.AddDeferred<IdentityService>();
+        services.AddDeferred<ReplicationService>();
         services.AddDeferred<EventLogService>();
         services.AddDeferred<PluginService>();
         services.AddDeferred<PilotService>();
@@ -79,11 +80,13 @@ public static class AgentServices
         catch
         {
             // A child broker would otherwise keep running with no agent that knows of it.
-            await host.Services.GetServices<IHostedService>().OfType<DeferredService<EventLogService>>().Single()
+            await host.Services.GetServices<IHostedService>().OfType<DeferredService<ReplicationService>>().Single()
                 .StoppingAsync(CancellationToken.None);
             throw;
         }
 
+        await ((Task)lifetime.Ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await lifetime.WhenExitAllowedAsync();
         await lifetime.Ended;
         await host.StopAsync(CancellationToken.None);
     }

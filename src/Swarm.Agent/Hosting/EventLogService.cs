@@ -10,25 +10,33 @@ using Swarm.Agent.Lab;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Peers.Enrolment;
+using Swarm.Agent.Replication;
 using Swarm.Agent.Security.Identity;
 using Swarm.Agent.Security.Tls;
 
 namespace Swarm.Agent.Hosting;
 
 /// <summary>
-/// Connects to the swarm's log: at the broker that <c>pool.url</c> names, at the one that a member reports, or at a
-/// child process that this agent starts as the founder.
+/// Connects to the swarm's log: at the broker that <c>pool.url</c> names, at the one that a member reports, at the
+/// replicas, or at a child process that this agent starts as the founder.
 /// </summary>
 internal sealed class EventLogService(
     AgentOptions options,
     PeerIdentity identity,
     GrpcPeerTransport peers,
+    ReplicaDirectory replicas,
+    ReplicaRegistration registration,
+    LogHosting hosting,
+    LogBackups backups,
     AgentLifetime lifetime,
     ILoggerFactory loggers,
     TimeProvider time,
     LabNetwork? lab = null) : IHostedService, IAsyncDisposable
 {
     private const int MarkBytes = 8;
+
+    // After a power cut, a replica waits for the hosts of the others to boot.
+    private static readonly TimeSpan s_quorumTimeout = TimeSpan.FromMinutes(5);
 
     private readonly SeedFile _seeds = new(options.State);
     private JetStreamEventLog? _eventLog;
@@ -44,54 +52,68 @@ internal sealed class EventLogService(
     /// <summary>Whether this agent founds the swarm if the log is empty.</summary>
     internal bool MayFound { get; private set; }
 
-    /// <summary>The child broker, or null if another agent or the operator runs the broker.</summary>
-    internal BrokerProcess? Broker { get; private set; }
+    /// <summary>The addresses at which the log is or may soon be.</summary>
+    internal string Address => Location.Broker.CurrentUrls?.Invoke() is { Count: > 0 } urls && replicas.Current.Servers().Count > 0
+        ? string.Join(',', urls) : Location.Broker.Address;
 
     /// <inheritdoc/>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        if (hosting.Replica is not null)
+        {
+            // It may have been replaced while it was down.
+            await registration.RegisterAsync(all: true, cancellationToken);
+        }
+
         IReadOnlyList<string> seeds = options.Join.Count > 0 ? options.Join : _seeds.Read();
-        bool isFounder = seeds.Count == 0 && options.Pool.Url is null;
-        LogLocation location = isFounder ? LocationAt(await StartBrokerAsync(cancellationToken))
-            : options.Pool.Url is { } url ? LocationAt(ConfiguredBroker(url))
-            : await AskSeedsAsync(seeds, cancellationToken);
+        bool isReplica = hosting.IsReplicated && replicas.Current.Servers().Any(server => server.Agent == options.Name);
+        bool isFounder = seeds.Count == 0 && options.Pool.Url is null && !hosting.IsReplicated;
+        LogLocation location = options.Pool.Url is { } url ? LocationAt(ConfiguredBroker(url))
+            : isReplica ? OwnReplica()
+            : isFounder ? LocationAt(Movable(await StartBrokerAsync(cancellationToken)))
+            : await AskSeedsAsync(
+                [.. seeds.Union(replicas.Current.Servers().Select(server => server.Endpoint)).Except([options.Endpoint])],
+                cancellationToken);
         _location = location;
+        hosting.LogName = location.Swarm;
         _eventLog = new JetStreamEventLog(options.Pool, WithLabLatency(location), loggers, time);
         MayFound = isFounder || options.Pool.Url is not null;
         await SeedRetry.TryAsync(
             [location.Broker.Address],
             async _ =>
             {
+                if (backups.HasUnfinishedRestore)
+                {
+                    await _eventLog.ConnectAsync(cancellationToken);
+                    await backups.FinishRestoreAsync(_eventLog, cancellationToken);
+                }
+
                 await _eventLog.StartAsync(MayFound, cancellationToken);
                 return location;
             },
             time,
-            cancellationToken);
-        Log.PoolFound(
-            loggers.CreateLogger<EventLogService>(), location.Broker.Address, location.Broker.Durability.Text);
-        if (Broker is not null)
-        {
-            lifetime.Supervise(Broker.Watching);
-        }
+            cancellationToken,
+            hosting.Replica is null ? null : s_quorumTimeout);
+        Log.PoolFound(loggers.CreateLogger<EventLogService>(), Address, location.Broker.Durability.Text);
     }
 
-    /// <summary>Stops the child broker, unless other agents use it and the stop request does not include it.</summary>
-    public Task StopAsync(CancellationToken cancellationToken) =>
-        Broker?.StopAsync(lifetime.Request?.WithBroker ?? false, cancellationToken) ?? Task.CompletedTask;
+    // The connection stays open until disposal, and ReplicationService stops the servers.
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         await (_eventLog?.DisposeAsync() ?? default);
         await (Interlocked.Exchange(ref _labRelay, null)?.DisposeAsync() ?? default);
-        await (Broker?.DisposeAsync() ?? default);
     }
 
     /// <summary>The reply that tells a joiner where the log and the members are.</summary>
     internal PeerWelcome Welcome(KnownSwarm known) =>
         new(options.Id, known.Swarm, Location.Broker.Url, Location.Broker.Token, Location.Swarm, known.Members)
         {
-            BrokerHost = Location.Broker.Host,
+            BrokerHost = hosting.IsReplicated ? null : Location.Broker.Host,
+            Replicas = replicas.Current.AsOfMicros > 0 ? replicas.Current : null,
+            RunsReplica = hosting.Replica is not null,
         };
 
     private LogLocation WithLabLatency(LogLocation location)
@@ -103,7 +125,7 @@ internal sealed class EventLogService(
         }
 
         _labRelay = new LabRelay(lab, host.Text, new Uri(location.Broker.Url), time);
-        return location with { Broker = location.Broker with { Url = _labRelay.Url } };
+        return location with { Broker = location.Broker with { Url = _labRelay.Url, CurrentUrls = null } };
     }
 
     private LogLocation LocationAt(BrokerAccess access) =>
@@ -118,8 +140,35 @@ internal sealed class EventLogService(
         BrokerOptions broker = options.Broker with { AcceptDataLoss = options.AcceptDataLoss };
         string host = options.Endpoint[..options.Endpoint.LastIndexOf(':')];
         BrokerEndpoint endpoint = new(identity.Credentials, IPAddress.Parse(options.Listen), host, options.Pool.Name);
-        Broker = new BrokerProcess(broker, options.State, endpoint, loggers.CreateLogger<BrokerProcess>(), time);
-        return await Broker.StartAsync(cancellationToken);
+        hosting.Standalone = new BrokerProcess(broker, options.State, endpoint, loggers.CreateLogger<BrokerProcess>(), time);
+        BrokerAccess access = await hosting.Standalone.StartAsync(cancellationToken);
+        lifetime.SuperviseUntilCanceled(hosting.Standalone.Watching);
+        return access;
+    }
+
+    private LogLocation OwnReplica() => new(
+        Movable(new BrokerAccess("", null, hosting.Replica?.Process.Access?.Durability ?? BrokerDurability.ReportedBy(options.Id))),
+        hosting.LogName,
+        options.Id);
+
+    // Follows the log from a single broker to the replicas, and from one replica to another. A server that does not hold
+    // the log refuses agents, so all candidates can be tried.
+    private BrokerAccess Movable(BrokerAccess single)
+    {
+        IReadOnlyList<string> Urls() =>
+        [
+            .. single.Host is null || hosting.IsReplicated ? [] : new[] { single.Url },
+            .. replicas.Current.Servers().OrderBy(server => server.Agent != options.Name).Select(server => server.Url()),
+        ];
+
+        return single with
+        {
+            Url = single.Host is null ? string.Join(',', Urls()) : single.Url,
+            CurrentUrls = Urls,
+            Secure = BrokerTls.Secure(
+                identity.Credentials,
+                name => name == single.Host?.Text || replicas.Current.Servers().Any(server => server.Agent == name)),
+        };
     }
 
     private BrokerAccess ConfiguredBroker(string url)
@@ -137,7 +186,15 @@ internal sealed class EventLogService(
             seeds,
             async seed =>
             {
+                if (hosting.Replica is { IsOpen: true } && replicas.Current.Servers().Any(server => server.Agent == options.Name))
+                {
+                    // The log was moved to the cluster while this agent was down.
+                    return OwnReplica();
+                }
+
                 PeerWelcome welcome = await peers.JoinAsync(seed, cancellationToken);
+                replicas.Adopt(welcome.Replicas);
+                await registration.RegisterAsync(all: false, cancellationToken);
                 await RegisterAtBrokerAsync(welcome, cancellationToken);
                 _seeds.Write(
                     [.. welcome.Members.Select(member => member.Endpoint).Where(one => one != options.Endpoint)
@@ -148,7 +205,8 @@ internal sealed class EventLogService(
                     Host = welcome.BrokerHost,
                     Secure = BrokerTls.Secure(identity.Credentials, welcome.BrokerHost),
                 };
-                return new LogLocation(access, welcome.Log, options.Id);
+                bool isExternal = welcome.BrokerHost is null && replicas.Current.Servers().Count == 0;
+                return new LogLocation(isExternal ? access : Movable(access), welcome.Log, options.Id);
             },
             time,
             cancellationToken);

@@ -18,7 +18,8 @@ internal sealed class LogFeed(
     PeerMessageFilter peerMessages,
     OrderAuthenticator logTrust,
     UserAuthenticator users,
-    SwarmJournal journal)
+    SwarmJournal journal,
+    ReplicationFeed replication)
 {
     private readonly LogEntryVerifier _entries = new(signatures);
 
@@ -28,7 +29,11 @@ internal sealed class LogFeed(
             AgentId.TryParse(name, out AgentId agent) ? _entries.Keys.NewestKeyOf(agent)?.Fingerprint : null;
         await foreach (AgentInput input in eventLog.ReadAsync(0, cancellationToken))
         {
-            await mailbox.PostAsync(input is AgentInput.LogEntryRead entry ? Verify(entry) : input, cancellationToken);
+            AgentInput verified = input is AgentInput.LogEntryRead entry ? Verify(entry) : input;
+            if (!replication.Consumes(verified))
+            {
+                await mailbox.PostAsync(verified, cancellationToken);
+            }
         }
     }
 

@@ -270,6 +270,8 @@ internal sealed class PeerConnection : IDisposable
                 host, ModelCodec.Decode(entered.Swarm), entered.BrokerUrl, token, entered.Log, members)
             {
                 BrokerHost = entered.BrokerHost.Length == 0 ? null : AgentId.Parse(entered.BrokerHost),
+                Replicas = entered.Replicas,
+                RunsReplica = entered.RunsReplica,
             };
         }
         catch (FormatException e)

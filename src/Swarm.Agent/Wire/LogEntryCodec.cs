@@ -161,6 +161,16 @@ internal static class LogEntryCodec
         EntryCase.TrustListUpdated trusted => new PoolEntry { Trusted = new Raw.Trusted { List = trusted.List } },
         EntryCase.ActivitiesCanceled canceled => new PoolEntry { ActivitiesCanceled = RunEntryCodec.Write(canceled) },
         EntryCase.CampaignRetried retried => new PoolEntry { CampaignRetried = RunEntryCodec.Write(retried) },
+        EntryCase.ReplicasRequested requested => new PoolEntry
+        {
+            ReplicasRequested = new Protocol.V1.ReplicasRequested
+            {
+                Agents = { requested.Agents.Select(agent => agent.Text) },
+                Asker = OwnerCodec.Write(requested.Requester),
+            },
+        },
+        EntryCase.ReplicaReported reported =>
+            new PoolEntry { ReplicaReport = UnsafeByteOperations.UnsafeWrap(reported.Report) },
         EntryCase.Assigned assigned => new PoolEntry { Assigned = RunEntryCodec.Write(assigned) },
         EntryCase.Running running => new PoolEntry { Running = RunEntryCodec.Write(running) },
         EntryCase.Finished finished => new PoolEntry { Finished = RunEntryCodec.Write(finished) },
@@ -195,6 +205,12 @@ internal static class LogEntryCodec
         },
         Kind.ActivitiesCanceled => RunEntryCodec.Read(entry.ActivitiesCanceled),
         Kind.CampaignRetried => RunEntryCodec.Read(entry.CampaignRetried),
+        Kind.ReplicasRequested =>
+            new EntryCase.ReplicasRequested([.. entry.ReplicasRequested.Agents.Select(name => AgentId.Parse(name))])
+            {
+                Requester = OwnerCodec.Read(entry.ReplicasRequested.Asker),
+            },
+        Kind.ReplicaReport => new EntryCase.ReplicaReported(entry.ReplicaReport.Memory),
         Kind.Assigned => RunEntryCodec.Read(entry.Assigned),
         Kind.Running => RunEntryCodec.Read(entry.Running),
         Kind.Finished => RunEntryCodec.Read(entry.Finished),

@@ -34,6 +34,7 @@ internal sealed class HostChecks(ResolvedAgentConfig config, CommandContext cont
         await DotnetAsync(cancellationToken),
         Clock(),
         await new BrokerClockCheck(config, context).RunAsync(cancellationToken),
+        .. File.Exists(config.Socket) ? await LogCopiesCheck.RunAsync(config, context, cancellationToken) : [],
         Memory(HostLimits.MemoryGroups, HostLimits.HasVersion2Alone),
         await OptionalAsync("bwrap", "bubblewrap", "activities that ask for a sandbox", cancellationToken),
         await ContainersAsync(cancellationToken),

@@ -121,6 +121,16 @@ public abstract record LogEntry
         public override string SignedText => $"evict {Agent}";
     }
 
+    /// <summary>An operator asks for the log to be on these agents. The agent handles it; the core never sees it.</summary>
+    public sealed record ReplicasRequested(IReadOnlyList<AgentId> Agents) : UserRequest
+    {
+        /// <inheritdoc/>
+        public override string SignedText => $"replicate {string.Join(' ', Agents)}";
+    }
+
+    /// <summary>A step of a change of the log's replicas. The agent handles it; the core never sees it.</summary>
+    public sealed record ReplicaReported(ReadOnlyMemory<byte> Report) : LogEntry;
+
     /// <summary>An operator lifts an agent's ban or eviction.</summary>
     public sealed record MemberCleared(AgentId Agent) : UserRequest
     {

@@ -9,4 +9,8 @@ namespace Swarm.Sdk.Views;
 /// How far the broker's clock is ahead of the agent's, negative if it is behind; null while the broker is unreachable.
 /// </param>
 public sealed record BrokerStatus(
-    string Address, bool IsOwn, string Durability, bool IsConnected, TimeSpan? ClockAhead);
+    string Address, bool IsOwn, string Durability, bool IsConnected, TimeSpan? ClockAhead)
+{
+    /// <summary>The number of agents that keep a copy of the log; 0 for an external broker or an older agent.</summary>
+    public int LogCopies { get; init; }
+}

@@ -23,7 +23,10 @@ internal static class AgentMapper
             wire.OwnsBroker,
             wire.Durability,
             wire.BrokerConnected,
-            wire.HasBrokerAheadMicros ? CampaignMapper.Span(wire.BrokerAheadMicros) : null),
+            wire.HasBrokerAheadMicros ? CampaignMapper.Span(wire.BrokerAheadMicros) : null)
+        {
+            LogCopies = wire.LogCopies,
+        },
         wire.Running,
         wire.Queued,
         ModelCodec.Decode(wire.Offered ?? new()),

@@ -16,6 +16,9 @@ internal sealed record BrokerConfig(
 
     private const int MaxMemoryBytes = 256 * 1024 * 1024;
 
+    /// <summary>The cluster settings of a replica; null for a single broker.</summary>
+    internal ClusterConfig? Cluster { get; init; }
+
     /// <summary>Renders the nats-server configuration file.</summary>
     internal string Render(BrokerFiles files) =>
         string.Create(CultureInfo.InvariantCulture, $$"""
@@ -34,12 +37,37 @@ internal sealed record BrokerConfig(
         tls {
           cert_file: {{Quote(Endpoint.Identity.Folder.CertificateFile)}}
           key_file: {{Quote(Endpoint.Identity.Folder.KeyFile)}}
-          ca_file: {{Quote(Endpoint.Identity.Folder.RootsFile)}}
+          ca_file: {{Quote(Cluster is null ? Endpoint.Identity.Folder.RootsFile : files.ClientRoots)}}
           verify_and_map: true
           timeout: 5
         }
         accounts {
-        {{Endpoint.Render(Users)}}}
+        {{Endpoint.Render(Users, Cluster)}}{{SystemAccount()}}}
+            {{Routes()}}
+        """);
+
+    private string SystemAccount() =>
+        Cluster is null ? "" : $"  SYS {{ users: [{{ user: \"{Cluster.System.User}\" }}] }}\n";
+
+    // Swarm certificates name no host, so "insecure" turns the host name check off. Both ends of a route accept only
+    // the pinned keys, which also keeps out every other certificate of the swarm's CA.
+    private string Routes() => Cluster is null ? "" : string.Create(CultureInfo.InvariantCulture, $$"""
+        system_account: SYS
+        cluster {
+          name: swarm
+          listen: {{Quote(new System.Net.IPEndPoint(Endpoint.Listen, Cluster.RoutePort).ToString())}}
+          advertise: {{Quote($"{Endpoint.Host}:{Cluster.RoutePort}")}}
+          no_advertise: true
+          routes: [{{Cluster.Routes}}]
+          tls {
+            cert_file: {{Quote(Endpoint.Identity.Folder.CertificateFile)}}
+            key_file: {{Quote(Endpoint.Identity.Folder.KeyFile)}}
+            ca_file: {{Quote(Endpoint.Identity.Folder.RootsFile)}}
+            insecure: true
+            pinned_certs: [{{Cluster.Pins}}]
+            timeout: 5
+          }
+        }
 
         """);
 

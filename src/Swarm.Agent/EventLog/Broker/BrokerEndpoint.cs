@@ -18,6 +18,9 @@ internal sealed record BrokerEndpoint(AgentIdentity Identity, IPAddress Listen, 
     /// <summary>The hosting agent.</summary>
     internal AgentId Owner => Identity.Agent;
 
+    /// <summary>The current cluster settings of a replica; null for a single broker.</summary>
+    internal Func<ClusterConfig>? Cluster { get; init; }
+
     internal string UrlOf(int port) => $"tls://{Host}:{port}";
 
     /// <summary>
@@ -28,11 +31,16 @@ internal sealed record BrokerEndpoint(AgentIdentity Identity, IPAddress Listen, 
     /// to an API subject acts as a command. Agents therefore get a separate account without the JetStream API, and
     /// replies stay in the requester's account.
     /// </remarks>
-    internal string Render(IReadOnlyList<BrokerUser> users)
+    internal string Render(IReadOnlyList<BrokerUser> users, ClusterConfig? cluster = null)
     {
         LogSubjects subjects = new(Log);
-        ILookup<bool, string> entries =
-            users.ToLookup(user => user.Agent == Owner.Text, user => RenderUser(subjects, user));
+
+        // On a replica the hosting agent is a user like any other, and administers the log with another certificate.
+        ILookup<bool, string> entries = cluster is null
+            ? users.ToLookup(user => user.Agent == Owner.Text, user => RenderUser(subjects, user, user.Agent == Owner.Text))
+            : users.Where(_ => cluster.IsOpen).Select(user => (IsAdmin: false, Text: RenderUser(subjects, user, isHost: false)))
+                .Append((IsAdmin: true, Text: $$"""{ user: "{{cluster.Admin.User}}" }"""))
+                .ToLookup(user => user.IsAdmin, user => user.Text);
         IReadOnlyList<string> services = BrokerPermissions.Services(subjects);
         IReadOnlyList<string> pulls = BrokerPermissions.Pulls(subjects);
         IEnumerable<string> exports = services.Select(one => $$"""{ service: "{{one}}" }""")
@@ -57,12 +65,12 @@ internal sealed record BrokerEndpoint(AgentIdentity Identity, IPAddress Listen, 
             """;
     }
 
-    private string RenderUser(LogSubjects subjects, BrokerUser user)
+    private string RenderUser(LogSubjects subjects, BrokerUser user, bool isHost)
     {
         AgentId agent = AgentId.Parse(user.Agent);
         string name = CertificateNames.OfKey(Identity.Trust.Bundle.Swarm, new Digest(Convert.FromHexString(user.Key)));
         string publish = QuotedList(
-            agent == Owner
+            isHost
                 ? BrokerPermissions.PublishOfHost(subjects, agent) : BrokerPermissions.Publish(subjects, agent));
         string subscribe = QuotedList(BrokerPermissions.Subscribe(agent));
         return $$"""{ user: "{{name}}", permissions: { publish: [{{publish}}], subscribe: [{{subscribe}}] } }""";

@@ -43,6 +43,7 @@ internal sealed record BrokerExecutable(string Path, Version Version)
     private static string? Search() =>
         (Environment.GetEnvironmentVariable("PATH") ?? "")
             .Split(':', StringSplitOptions.RemoveEmptyEntries)
+            .Prepend(AppContext.BaseDirectory)
             .Append("/usr/sbin")
             .Select(folder => System.IO.Path.Combine(folder, Name))
             .FirstOrDefault(File.Exists);

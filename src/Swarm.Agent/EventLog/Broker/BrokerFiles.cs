@@ -10,9 +10,9 @@ internal sealed class BrokerFiles
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    internal BrokerFiles(string stateFolder)
+    internal BrokerFiles(string stateFolder, string name = "broker")
     {
-        Folder = Path.Combine(Path.GetFullPath(stateFolder), "broker");
+        Folder = Path.Combine(Path.GetFullPath(stateFolder), name);
         if (Folder.Any(char.IsControl))
         {
             throw new SwarmException(
@@ -22,6 +22,9 @@ internal sealed class BrokerFiles
     }
 
     internal string Folder { get; }
+
+    /// <summary>The certificates that a replica's server trusts for its clients.</summary>
+    internal string ClientRoots => Path.Combine(Folder, "client-roots.pem");
 
     /// <summary>The JetStream store.</summary>
     internal string Store => Path.Combine(Folder, "js");
@@ -46,6 +49,14 @@ internal sealed class BrokerFiles
     private string LegacyStreams => Path.Combine(Store, "jetstream", "$G");
 
     private string Streams => Path.Combine(Store, "jetstream", BrokerEndpoint.LogAccount);
+
+    /// <summary>The files of a replica. An agent that becomes a replica again starts with an empty store.</summary>
+    internal static BrokerFiles OfReplica(string stateFolder, long sinceMicros) => new(stateFolder, $"replica-{sinceMicros}");
+
+    /// <summary>The files of the single broker and of every replica in a state folder.</summary>
+    internal static IEnumerable<BrokerFiles> AllIn(string stateFolder) =>
+        (Directory.Exists(stateFolder) ? Directory.GetDirectories(stateFolder, "replica-*") : [])
+            .Select(folder => new BrokerFiles(stateFolder, Path.GetFileName(folder))).Prepend(new BrokerFiles(stateFolder));
 
     /// <summary>Creates the directories.</summary>
     /// <exception cref="SwarmException">They cannot be created or written.</exception>
@@ -84,6 +95,8 @@ internal sealed class BrokerFiles
     internal int Port() => int.Parse(ReadOrChoose("port", () => $"{FreePort.Find()}"));
 
     internal void WriteConfig(string text) => WritePrivately(Config, text);
+
+    internal void WriteClientRoots(string text) => WritePrivately(ClientRoots, text);
 
     /// <summary>The process id the server wrote last, or null.</summary>
     internal int? Pid() =>

@@ -24,6 +24,9 @@ internal sealed class BrokerLauncher(
     /// <summary>Queries the running server.</summary>
     internal BrokerProbe Probe { get; } = new(files);
 
+    /// <summary>The cluster settings in the configuration that was written last.</summary>
+    internal ClusterConfig? Cluster { get; private set; }
+
     private BrokerExecutable Executable => _executable ?? throw new InvalidOperationException("prepare it first");
 
     private string Url => endpoint.UrlOf(Port);
@@ -150,10 +153,17 @@ internal sealed class BrokerLauncher(
             $"the broker did not reload its user list: {files.LastLogLine()} (full log in '{files.LogFile}')");
     }
 
-    private void WriteConfig(IReadOnlyList<BrokerUser> users) =>
-        files.WriteConfig(
-            new BrokerConfig(endpoint, Port, Executable.SupportsSyncAlways, options.MaxStoreBytes, users)
-                .Render(files));
+    private void WriteConfig(IReadOnlyList<BrokerUser> users)
+    {
+        Cluster = endpoint.Cluster?.Invoke();
+        if (Cluster is not null)
+        {
+            files.WriteClientRoots($"{File.ReadAllText(endpoint.Identity.Folder.RootsFile)}\n{Cluster.Admin.Pem}{Cluster.System.Pem}");
+        }
+
+        BrokerConfig config = new(endpoint, Port, Executable.SupportsSyncAlways, options.MaxStoreBytes, users) { Cluster = Cluster };
+        files.WriteConfig(config.Render(files));
+    }
 
     private BrokerDurability Plan()
     {
@@ -185,7 +195,7 @@ internal sealed class BrokerLauncher(
             return "it stores the log in the agents' account";
         }
 
-        if (!await BrokerProbe.AcceptsAsync(Url, endpoint.Identity, time, cancellationToken))
+        if (endpoint.Cluster is null && !await BrokerProbe.AcceptsAsync(Url, endpoint.Identity, time, cancellationToken))
         {
             return "it rejects this agent's certificate";
         }

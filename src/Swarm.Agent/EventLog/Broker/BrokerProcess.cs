@@ -41,9 +41,15 @@ internal sealed class BrokerProcess : IAsyncDisposable
     internal BrokerProcess(
         BrokerOptions options, string stateFolder, BrokerEndpoint endpoint, ILogger<BrokerProcess> log,
         TimeProvider time)
+        : this(options, new BrokerFiles(stateFolder), endpoint, log, time)
+    {
+    }
+
+    internal BrokerProcess(
+        BrokerOptions options, BrokerFiles files, BrokerEndpoint endpoint, ILogger<BrokerProcess> log, TimeProvider time)
     {
         _options = options;
-        _files = new BrokerFiles(stateFolder);
+        _files = files;
         _endpoint = endpoint;
         _users = new BrokerUsers(_files.Users, endpoint.Identity.Trust);
         _log = log;
@@ -129,6 +135,10 @@ internal sealed class BrokerProcess : IAsyncDisposable
             : [];
         return [.. clients.Where(name => name != _endpoint.Owner.Text)];
     }
+
+    /// <summary>Reloads the server now if its configuration is outdated. A failure is retried in the background.</summary>
+    internal Task RefreshAsync(CancellationToken cancellationToken) =>
+        _server is { HasEnded: false } server ? FollowTrustAsync(server, cancellationToken) : Task.CompletedTask;
 
     /// <summary>The reason not to stop the broker while other clients use it; null if there are none.</summary>
     internal async Task<string?> GetStopRefusalAsync(CancellationToken cancellationToken)
@@ -281,6 +291,7 @@ internal sealed class BrokerProcess : IAsyncDisposable
 
     private bool IsUpToDate(bool recountUsers) =>
         _isConfigCurrent
+        && _launcher.Cluster == _endpoint.Cluster?.Invoke()
         && _loaded.Trust == _endpoint.Identity.Trust.Bundle.Version
         && _loaded.Certificate == _endpoint.Identity.Fingerprint
         && !(recountUsers && _users.ValidUsers().Count != _loaded.Users);

@@ -6,17 +6,29 @@ public static class OrphanedBroker
     private static readonly TimeSpan s_stopTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The process id of the broker in an agent's state folder; null if none is running.</summary>
-    public static int? Find(string stateFolder)
+    public static int? Find(string stateFolder) => BrokerFiles.AllIn(stateFolder).Select(files =>
     {
-        using ServerProcess? server = ServerProcess.TryAdopt(new BrokerFiles(stateFolder));
+        using ServerProcess? server = ServerProcess.TryAdopt(files);
         return server?.Pid;
-    }
+    }).FirstOrDefault(pid => pid is not null);
 
     /// <summary>Stops the broker even if it has clients, killing it after 10 s, and waits for it to exit.</summary>
     /// <exception cref="SwarmException">The process survived SIGKILL.</exception>
     public static async Task EndAsync(string stateFolder, TimeProvider time, CancellationToken cancellationToken)
     {
-        using ServerProcess? server = ServerProcess.TryAdopt(new BrokerFiles(stateFolder));
+        foreach (BrokerFiles files in BrokerFiles.AllIn(stateFolder))
+        {
+            await EndAsync(files, time, cancellationToken);
+        }
+    }
+
+    /// <summary>Stops the single broker, and leaves a replica running.</summary>
+    internal static Task EndStandaloneAsync(string stateFolder, TimeProvider time, CancellationToken cancellationToken) =>
+        EndAsync(new BrokerFiles(stateFolder), time, cancellationToken);
+
+    private static async Task EndAsync(BrokerFiles files, TimeProvider time, CancellationToken cancellationToken)
+    {
+        using ServerProcess? server = ServerProcess.TryAdopt(files);
         await (server?.StopAsync(s_stopTimeout, time, cancellationToken) ?? Task.CompletedTask);
     }
 }

@@ -30,6 +30,9 @@ internal sealed class BrokerAddresses
         }
     }
 
+    /// <summary>Replaces the list at each attempt, for a broker that can move.</summary>
+    internal Func<IReadOnlyList<string>>? Moving { get; init; }
+
     /// <summary>How many addresses there are.</summary>
     internal int Count => _addresses.Length;
 
@@ -47,6 +50,12 @@ internal sealed class BrokerAddresses
     /// </remarks>
     internal (string Host, int Port) Next((string Host, int Port) chosen)
     {
+        if (Moving?.Invoke() is { Count: > 0 } urls)
+        {
+            Uri next = Parse(urls[_current = (_current + 1) % urls.Count]);
+            return (next.Host, next.Port);
+        }
+
         string scheme = Array.Find(_addresses, one => (one.Host, one.Port) == chosen)?.Scheme
             ?? (_addresses.All(one => one.Scheme == "tls") ? "tls" : "nats");
         do

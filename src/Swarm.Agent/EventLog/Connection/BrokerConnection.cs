@@ -50,7 +50,7 @@ internal sealed class BrokerConnection : IAsyncDisposable
     {
         Logger = log;
         Time = time;
-        _addresses = new BrokerAddresses(broker.Url, broker.Token);
+        _addresses = new BrokerAddresses(broker.Url, broker.Token) { Moving = broker.CurrentUrls };
         NatsOpts opts = OptionsOf(broker, self);
         Client = new NatsConnection(adjust?.Invoke(opts) ?? opts)
         {
@@ -250,7 +250,7 @@ internal sealed class BrokerConnection : IAsyncDisposable
         TlsOpts = new NatsTlsOpts
         {
             // "Auto" would require TLS as soon as there is a client certificate. "Prefer" does for tls:// addresses.
-            Mode = broker.Host is null ? TlsMode.Prefer : TlsMode.Require,
+            Mode = broker is { Host: null, CurrentUrls: null } ? TlsMode.Prefer : TlsMode.Require,
             ConfigureClientAuthentication = broker.Secure,
         },
         SocketConnectionFactory = _sockets,

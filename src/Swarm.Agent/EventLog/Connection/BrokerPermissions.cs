@@ -31,7 +31,7 @@ internal static class BrokerPermissions
     /// The subjects the broker's host may publish to. It may manage streams, but not write under another agent's name.
     /// </summary>
     internal static IReadOnlyList<string> PublishOfHost(LogSubjects subjects, AgentId agent) =>
-        [subjects.AllOf(agent), $"$O.{subjects.Blobs}.>", $"{Api}>"];
+        [subjects.AllOf(agent), $"$O.{subjects.Blobs}.>", $"{Api}>", "$JS.SNAPSHOT.>"];
 
     /// <summary>The subjects an agent may subscribe to: its own inbox.</summary>
     internal static IReadOnlyList<string> Subscribe(AgentId agent) => [$"{InboxOf(agent)}.>"];

@@ -86,6 +86,7 @@ internal sealed class LogSubjects
         LogEntry.TrustListUpdated => "trusted",
         LogEntry.CampaignCanceled or LogEntry.ActivitiesCanceled => "cancel",
         LogEntry.CampaignRetried => "retry",
+        LogEntry.ReplicasRequested or LogEntry.ReplicaReported => "replicas",
         LogEntry.Assigned => "assigned",
         LogEntry.Running => "running",
         LogEntry.Finished => "finished",

@@ -22,6 +22,7 @@ internal sealed class OrderedReader : IAsyncDisposable
     private PullSubscription? _pulls;
     private string? _consumer;
     private ulong _last;
+    private (ulong Sequence, long Micros) _lastRead;
 
     /// <summary>Prepares to read.</summary>
     /// <param name="broker">The connection.</param>
@@ -54,6 +55,7 @@ internal sealed class OrderedReader : IAsyncDisposable
             {
                 Delivery next = await _pulls!.NextAsync(cancellationToken);
                 _last = next.Sequence;
+                _lastRead = (next.Sequence, next.Micros);
                 return next;
             }
             catch (NatsException e)
@@ -146,6 +148,19 @@ internal sealed class OrderedReader : IAsyncDisposable
         INatsJSStream stream = await _broker.QueryAsync(
             token => _broker.JetStream.GetStreamAsync(_stream, cancellationToken: token), cancellationToken, timeout);
         RequireUpTo(stream.Info, _last);
+        if (_filter is not null || _lastRead.Sequence != _last || _last < stream.Info.State.FirstSeq || _last == 0)
+        {
+            return;
+        }
+
+        // A backup may have replaced the stream, which others have filled up again since.
+        StreamMsgGetResponse stored = await _broker.QueryAsync(
+            token => stream.GetAsync(new StreamMsgGetRequest { Seq = _last }, token), cancellationToken, timeout);
+        long micros = (stored.Message.Time - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
+        if (Math.Abs(micros - _lastRead.Micros) > 1)
+        {
+            throw new NatsJSException($"entry {_last} of stream {_stream} is not the one that was read: a backup was restored");
+        }
     }
 
     private async ValueTask<ulong> CreateAsync(TimeSpan timeout, CancellationToken cancellationToken)

@@ -54,6 +54,8 @@ internal sealed class PeerHandshakeHandler(PeerIdentity identity, PeerHandlers h
             BrokerToken = welcome.BrokerToken ?? "",
             BrokerHost = welcome.BrokerHost?.Text ?? "",
             Log = welcome.Log,
+            Replicas = welcome.Replicas,
+            RunsReplica = welcome.RunsReplica,
         };
         reply.Members.AddRange(welcome.Members.OrderBy(member => member.Key.Agent).Select(member => new KnownMember
         {

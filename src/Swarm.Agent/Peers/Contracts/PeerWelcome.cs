@@ -15,6 +15,12 @@ internal sealed record PeerWelcome(
     /// </summary>
     internal AgentId? BrokerHost { get; init; }
 
+    /// <summary>The replicas of the log, as far as the sender knows.</summary>
+    internal Protocol.V1.ReplicaSet? Replicas { get; init; }
+
+    /// <summary>Whether the sender runs a replica, which now admits the receiver.</summary>
+    internal bool RunsReplica { get; init; }
+
     /// <summary>Omits the token.</summary>
     public override string ToString() => $"welcome of {Host} to {Swarm.Short}";
 }

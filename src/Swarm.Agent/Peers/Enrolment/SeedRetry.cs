@@ -12,7 +12,7 @@ internal static class SeedRetry
     /// <summary>Calls <paramref name="ask"/> for each seed until one succeeds.</summary>
     /// <exception cref="SwarmException">All seeds refuse, or none responds in time.</exception>
     internal static async Task<T> TryAsync<T>(
-        IReadOnlyList<string> seeds, Func<string, Task<T>> ask, TimeProvider time, CancellationToken cancellationToken)
+        IReadOnlyList<string> seeds, Func<string, Task<T>> ask, TimeProvider time, CancellationToken cancellationToken, TimeSpan? timeout = null)
     {
         long began = time.GetTimestamp();
         ResiliencePipeline rounds = new ResiliencePipelineBuilder { TimeProvider = time }
@@ -20,7 +20,7 @@ internal static class SeedRetry
             {
                 ShouldHandle = new PredicateBuilder().Handle<SwarmException>(refusal =>
                     refusal.Code is ErrorCode.BrokerUnavailable or ErrorCode.PeerUnreachable or ErrorCode.NotReady
-                    && time.GetElapsedTime(began) <= s_timeout),
+                    && time.GetElapsedTime(began) <= (timeout ?? s_timeout)),
                 MaxRetryAttempts = int.MaxValue,
                 Delay = s_pause,
             })

@@ -24,6 +24,9 @@ internal sealed class CertificateIssuer(
     /// </summary>
     internal Func<string, Digest?> RegisteredKeyOf { get; set; } = _ => null;
 
+    /// <summary>Whether this issuer may renew the certificates of another agent's delegation.</summary>
+    internal Func<string, bool> SharesIssuanceWith { get; set; } = _ => false;
+
     internal bool CanDelegate => authority.IsRoot;
 
     /// <summary>When the signing certificate expires.</summary>
@@ -94,7 +97,8 @@ internal sealed class CertificateIssuer(
         return new EnrolmentResult(text, Delegation: null, trust());
     }
 
-    // A certificate must not escape the revocation of its delegation by renewing elsewhere. Two exceptions: the
+    // A certificate must not escape the revocation of its delegation by renewing elsewhere. Three exceptions: the replicas
+    // of the log stand in for each other, the
     // delegation's holder is revoked by name regardless of issuer, and with a throwaway CA all agents enrol by the
     // secret and delegations are never renewed.
     private bool IsFromOtherDelegation(CertificateVerdict presented, [NotNullWhen(true)] out string? above)
@@ -103,6 +107,7 @@ internal sealed class CertificateIssuer(
         return above is not null
             && above != authority.Delegate
             && above != presented.Who!.Name
+            && !SharesIssuanceWith(above)
             && !SignedTrust.Parse(trust()).Bundle.IsThrowaway;
     }
 
@@ -114,6 +119,10 @@ internal sealed class CertificateIssuer(
         return issuances.ReadCertificates().FirstOrDefault(one => one.Serial == own.Serial)?.Valid
             ?? (isCut ? DefaultValidity : own.NotAfter - own.IssuedAt);
     }
+
+    /// <summary>Issues a delegation to an agent whose request the caller has authenticated.</summary>
+    internal Task<string> DelegateAsync(string agent, byte[] request, TimeSpan valid, CancellationToken cancellationToken) =>
+        IssueAsync(new Principal(authority.Swarm, PrincipalKind.Issuer, agent), KeyOf(request), valid, [], cancellationToken);
 
     public void Dispose() => authority.Dispose();
 

@@ -67,6 +67,9 @@ internal sealed class AgentIdentity : IDisposable
     /// <summary>Looks up the key that the swarm has on record for an agent name. Used during enrolment.</summary>
     internal Func<string, Digest?> RegisteredKeyOf { get; set; } = _ => null;
 
+    /// <summary>Whether this agent may renew the certificates that another agent issued.</summary>
+    internal Func<string, bool> SharesIssuanceWith { get; set; } = _ => false;
+
     /// <summary>Whether the certificate is due for renewal.</summary>
     internal bool IsRenewalDue => _time.GetUtcNow() >= _current.RenewAt;
 
@@ -174,6 +177,7 @@ internal sealed class AgentIdentity : IDisposable
         {
             CertificateIssuer? issuer = Folder.OpenIssuer(Trust, _log, _time);
             issuer?.RegisteredKeyOf = name => RegisteredKeyOf(name);
+            issuer?.SharesIssuanceWith = name => SharesIssuanceWith(name);
             _delegation = new Delegation(issuer, stamp);
         }
         catch (SwarmException e)

@@ -23,4 +23,22 @@ internal static class BrokerTls
                 (host is null && errors == SslPolicyErrors.None) || check.Accepts(sender, certificate, chain, errors);
             return ValueTask.CompletedTask;
         };
+
+    /// <summary>The same for a broker that any of some agents may host.</summary>
+    internal static Func<SslClientAuthenticationOptions, ValueTask> Secure(AgentIdentity identity, Func<string, bool> isHost) =>
+        async options =>
+        {
+            await Secure(identity, identity.Agent)(options);
+            ServerCertificateValidator check = ServerCertificateValidator.OfMember(identity.Trust, expected: null);
+            options.RemoteCertificateValidationCallback = (sender, certificate, chain, errors) =>
+                check.Accepts(sender, certificate, chain, errors) && isHost(check.Result!.Who!.Name);
+        };
+
+    /// <summary>The same for an administrative connection to this agent's own server.</summary>
+    internal static Func<SslClientAuthenticationOptions, ValueTask> Secure(AgentIdentity identity, LocalCertificate client) =>
+        async options =>
+        {
+            await Secure(identity, identity.Agent)(options);
+            options.ClientCertificateContext = client.Context;
+        };
 }

@@ -26,6 +26,7 @@ internal static class LogRules
         ["src/Swarm.Plugins/"] = 2000,
         [Agent + "EventLog/Connection/"] = 3000,
         [Agent + "Rpc/"] = 3100,
+        [Agent + "Replication/"] = 3200,
     };
 
     public static IReadOnlyList<ArchitectureRule> All { get; } =

@@ -1,0 +1,142 @@
+using System.Runtime.CompilerServices;
+using Google.Protobuf;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.Replication;
+using Swarm.Agent.Runtime;
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Control;
+
+/// <summary>Answers requests about the log's replicas and backups.</summary>
+internal sealed class PoolRequestHandler(
+    AgentOptions options,
+    ICoreReader reader,
+    SubmissionHandler submissions,
+    JetStreamEventLog log,
+    ReplicaDirectory directory,
+    LogHosting hosting,
+    LogBackups backups,
+    AgentProcessState process,
+    TimeProvider time)
+{
+    private const int ChunkBytes = 256 << 10;
+    private const int MaxDelegationLength = 8192;
+
+    private static readonly TimeSpan s_applyTimeout = TimeSpan.FromSeconds(20);
+
+    internal async Task<V1.PoolStatusReply> StatusAsync(CancellationToken cancellationToken)
+    {
+        V1.PoolStatusReply reply = new()
+        {
+            Replicas = directory.Current,
+            Host = hosting.IsReplicated ? "" : log.Host?.Text ?? "",
+            IsExternal = options.Pool.Url is not null || (log.Host is null && !hosting.IsReplicated),
+            HasOperatorCa = process.HasOperatorCa,
+        };
+        if (await log.DescribeAsync(cancellationToken) is { } state)
+        {
+            reply.IsAvailable = true;
+            reply.Leader = state.Leader;
+            reply.LastSequence = state.LastSequence;
+            reply.SizeBytes = state.SizeBytes;
+            reply.Followers.AddRange(state.Followers.Select(follower =>
+                new V1.PoolStatusReply.Types.Follower { Server = follower.Name, IsOnline = follower.IsOnline, Lag = follower.Lag }));
+        }
+
+        return reply;
+    }
+
+    /// <summary>Appends a request for a set of replicas, and returns once it is applied.</summary>
+    internal async Task<V1.ReplicaSet> ChangeAsync(V1.ChangeReplicasRequest request, CancellationToken cancellationToken)
+    {
+        V1.ReplicaSet before = directory.Current;
+        (MemberView view, int protocol) =
+            await reader.QueryAsync((core, _) => (core.Queries.View, core.Queries.Protocol), cancellationToken);
+        string? absent = request.Agents.FirstOrDefault(name =>
+            !before.HasReplica(name) && !(AgentId.TryParse(name, out AgentId agent) && view.Find(agent) is not null));
+        string? problem = options.Pool.Url is not null || (log.Host is null && !hosting.IsReplicated)
+                ? "the log is on an external broker: replicate it there and set pool.replicas"
+            : protocol < ProtocolVersion.CampaignControls
+                ? $"the swarm uses protocol {protocol}: upgrade every agent, and remove agreement.maxProtocol"
+            : before.GetRefusalReason(request.Agents) ?? (absent is not null
+                ? $"'{Printable.Of(absent, 60)}' is not a running member; 'swarm agent list' shows them"
+            : before.Replicas.Count == 0 && !request.Agents.Contains(log.Host?.Text)
+                ? $"{log.Host} runs the broker and must be one of the first replicas; afterwards 'swarm pool replace "
+                    + $"{log.Host} NEW' retires it"
+            : null);
+        if (problem is not null)
+        {
+            throw new SwarmException(ErrorCode.BadReference, problem);
+        }
+
+        await submissions.AppendAsync(
+            new LogEntry.ReplicasRequested([.. request.Agents.Select(name => AgentId.Parse(name))]), request.Order,
+            cancellationToken);
+        using CancellationTokenSource timeout = new(s_applyTimeout, time);
+        using CancellationTokenRegistration link = cancellationToken.Register(timeout.Cancel);
+        for (Task changed = directory.Changed; ; changed = directory.Changed)
+        {
+            V1.ReplicaSet set = directory.Current;
+            if (set.AsOfMicros > before.AsOfMicros && set.Change?.RequestMicros is var id
+                && (id is null || id != before.Change?.RequestMicros))
+            {
+                return set;
+            }
+
+            await changed.WaitAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+            if (timeout.IsCancellationRequested)
+            {
+                throw new SwarmException(
+                    ErrorCode.BrokerRefused, "the request had no effect; 'swarm pool status' shows the current state");
+            }
+        }
+    }
+
+    internal async Task<V1.GrantDelegationReply> GrantAsync(V1.GrantDelegationRequest request, CancellationToken cancellationToken)
+    {
+        if (request.Certificate.Length is 0 or > MaxDelegationLength)
+        {
+            throw new SwarmException(ErrorCode.BadReference, "the delegation must be one PEM certificate");
+        }
+
+        V1.ReplicaReport report = new() { Delegation = request.Certificate };
+        await submissions.AppendAsync(new LogEntry.ReplicaReported(report.ToByteArray()), cancellationToken);
+        return new V1.GrantDelegationReply();
+    }
+
+    internal async IAsyncEnumerable<V1.BackupChunk> BackupAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await using Stream file = await backups.TakeAsync(log, cancellationToken);
+        byte[] buffer = new byte[ChunkBytes];
+        while (await file.ReadAsync(buffer, cancellationToken) is > 0 and int length)
+        {
+            yield return new V1.BackupChunk { Content = ByteString.CopyFrom(buffer, 0, length) };
+        }
+    }
+
+    internal async Task<V1.RestoreReply> RestoreAsync(IAsyncEnumerable<V1.BackupChunk> chunks, CancellationToken cancellationToken)
+    {
+        // This agent's own reader fails when the log is replaced, which would end the process halfway.
+        using IDisposable hold = process.DelayExit();
+        LogBackup restored = await backups.RestoreAsync(
+            log,
+            async file =>
+            {
+                bool force = false;
+                await foreach (V1.BackupChunk chunk in chunks)
+                {
+                    force |= chunk.Force;
+                    await file.WriteAsync(chunk.Content.Memory, cancellationToken);
+                }
+
+                return force;
+            },
+            cancellationToken);
+        return new V1.RestoreReply { LastSequence = restored.Streams[0].LastSequence, PreviousLog = backups.SafetyFile };
+    }
+}

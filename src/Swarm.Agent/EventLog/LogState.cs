@@ -1,0 +1,9 @@
+namespace Swarm.Agent.EventLog;
+
+/// <summary>The size of the log, and its servers if it is on a cluster.</summary>
+/// <param name="LastSequence">The sequence of its last entry.</param>
+/// <param name="SizeBytes">The size of one copy, with the object store.</param>
+/// <param name="Leader">The server that accepts appends; empty for a single broker.</param>
+/// <param name="Followers">The other servers, with the number of entries by which each lags.</param>
+internal sealed record LogState(
+    long LastSequence, long SizeBytes, string Leader, IReadOnlyList<(string Name, bool IsOnline, long Lag)> Followers);

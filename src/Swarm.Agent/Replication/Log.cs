@@ -1,0 +1,22 @@
+using Microsoft.Extensions.Logging;
+
+namespace Swarm.Agent.Replication;
+
+/// <summary>The log messages of this folder.</summary>
+internal static partial class Log
+{
+    [LoggerMessage(3200, LogLevel.Information, "replication: {Step}")]
+    internal static partial void ReplicationStep(ILogger log, string step);
+
+    [LoggerMessage(3201, LogLevel.Warning, "replication: {Reason}")]
+    internal static partial void ReplicationStepFailed(ILogger log, string reason);
+
+    [LoggerMessage(3202, LogLevel.Information, "this agent's replica serves the log at {Url}")]
+    internal static partial void ReplicaOpened(ILogger log, string url);
+
+    [LoggerMessage(3203, LogLevel.Information, "this agent is no longer a replica; {Folder} can be deleted")]
+    internal static partial void ReplicaRetired(ILogger log, string folder);
+
+    [LoggerMessage(3204, LogLevel.Warning, "replacing the log with the backup of {Created:u}, which ends at entry {Last}")]
+    internal static partial void Restoring(ILogger log, DateTimeOffset created, long last);
+}

@@ -1,0 +1,161 @@
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.EventLog.Broker;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Security.Certificates;
+using Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Replication;
+
+/// <summary>
+/// The servers that this agent runs: the founder's single broker, a replica of the cluster, both while the log moves
+/// from one to the other, or neither.
+/// </summary>
+internal sealed class LogHosting(
+    AgentOptions options, PeerIdentity identity, ReplicaDirectory directory, ILoggerFactory loggers, TimeProvider time)
+    : IAsyncDisposable
+{
+    private readonly string _movedFile = Path.Combine(options.State, "broker", "replicated");
+    private readonly string _nameFile = Path.Combine(options.State, "log.name");
+    private readonly ILogger _log = loggers.CreateLogger<LogHosting>();
+    private volatile BrokerProcess? _standalone;
+    private volatile ReplicaServer? _replica;
+
+    /// <summary>Taken by whatever copies or replaces the streams, so that only one does at a time.</summary>
+    internal SemaphoreSlim Maintenance { get; } = new(1);
+
+    internal BrokerProcess? Standalone { get => _standalone; set => _standalone = value; }
+
+    internal ReplicaServer? Replica => _replica;
+
+    /// <summary>The name of the swarm's log, which a replica needs before it can ask a peer.</summary>
+    internal string LogName { get; set; } = "";
+
+    /// <summary>Whether this agent's single broker has handed the log to the cluster, which cannot be undone.</summary>
+    internal bool HasMovedLog => File.Exists(_movedFile);
+
+    /// <summary>Whether the log is on the cluster, as far as this agent knows.</summary>
+    internal bool IsReplicated => directory.Current.Replicas.Count > 0 || HasMovedLog || Replica?.IsOpen == true;
+
+    /// <summary>Called with the supervision loop of a server that has started; it faults only because of a bug.</summary>
+    internal Action<Task>? ServerStarted { get; set; }
+
+    /// <summary>The point of no return of replication. The single broker is never started again.</summary>
+    internal void CommitMove() => DurableFile.Replace(_movedFile, "The log is on the replicas; this store is stale.\n");
+
+    /// <summary>Starts or stops this agent's replica, as the current replica set demands.</summary>
+    /// <exception cref="SwarmException">The server cannot be started.</exception>
+    internal async Task ReconcileAsync(CancellationToken cancellationToken)
+    {
+        Replica? wanted = directory.Save().Servers().FirstOrDefault(replica => replica.Agent == options.Name);
+        if (Replica is { } running && running.Self.SinceMicros != wanted?.SinceMicros)
+        {
+            await StopReplicaAsync(cancellationToken);
+            Log.ReplicaRetired(_log, running.Folder);
+            if (!running.IsOpen)
+            {
+                Directory.Delete(running.Folder, recursive: true);
+            }
+        }
+
+        if (Replica is not null || wanted is null)
+        {
+            return;
+        }
+
+        if (LogName.Length > 0)
+        {
+            DurableFile.Replace(_nameFile, LogName);
+        }
+
+        LogName = File.Exists(_nameFile) ? await File.ReadAllTextAsync(_nameFile, cancellationToken) : options.Pool.Name;
+        ReplicaServer server = new(wanted, LogName, options, identity.Credentials, directory, loggers, time);
+        try
+        {
+            await server.StartAsync(cancellationToken);
+        }
+        catch
+        {
+            await server.Process.StopAsync(evenIfUsed: true, CancellationToken.None);
+            await server.DisposeAsync();
+            throw;
+        }
+
+        _replica = server;
+        ServerStarted?.Invoke(server.Process.Watching);
+    }
+
+    /// <summary>Lets an authenticated agent connect to this agent's servers.</summary>
+    internal async Task AdmitAsync(CertificateVerdict caller, CancellationToken cancellationToken)
+    {
+        foreach (BrokerProcess server in new[] { Standalone, Replica?.Process }.OfType<BrokerProcess>())
+        {
+            try
+            {
+                await server.AdmitAsync(caller, cancellationToken);
+            }
+            catch (ObjectDisposedException)
+            {
+                // The server was retired meanwhile.
+            }
+        }
+    }
+
+    /// <summary>Why stopping this agent would make the log unavailable to others; null if it would not.</summary>
+    internal async Task<string?> GetStopRefusalAsync(JetStreamEventLog log, CancellationToken cancellationToken)
+    {
+        if (Standalone is { } single)
+        {
+            return await single.GetStopRefusalAsync(cancellationToken);
+        }
+
+        if (Replica is null || await log.DescribeAsync(cancellationToken) is not { } state)
+        {
+            return null;
+        }
+
+        string[] others = [.. state.Followers.Where(one => one.IsOnline).Select(one => one.Name).Append(state.Leader).Except([options.Name])];
+        return others.Length > (state.Followers.Count + 1) / 2 ? null
+            : $"without this agent's replica the log loses its quorum, and the swarm pauses: start the replicas that are "
+                + "down, or pass --with-broker";
+    }
+
+    /// <summary>Stops the single broker for good, after <see cref="CommitMove"/>.</summary>
+    internal async Task RetireStandaloneAsync(CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _standalone, null) is { } server)
+        {
+            await server.StopAsync(evenIfUsed: true, cancellationToken);
+            await server.DisposeAsync();
+        }
+
+        // An earlier process of this agent may have left it running.
+        await OrphanedBroker.EndStandaloneAsync(options.State, time, cancellationToken);
+    }
+
+    /// <summary>Stops a replica after handing over its leadership, and a single broker unless others use it.</summary>
+    internal async Task StopAsync(bool evenIfUsed, CancellationToken cancellationToken)
+    {
+        await StopReplicaAsync(cancellationToken);
+        await (Standalone?.StopAsync(evenIfUsed, cancellationToken) ?? Task.CompletedTask);
+    }
+
+    /// <summary>Leaves the servers running, for the next process of this agent to adopt.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await (Interlocked.Exchange(ref _replica, null)?.DisposeAsync() ?? default);
+        await (Standalone?.DisposeAsync() ?? default);
+    }
+
+    private async Task StopReplicaAsync(CancellationToken cancellationToken)
+    {
+        if (Interlocked.Exchange(ref _replica, null) is { } server)
+        {
+            await server.StepDownAsync(cancellationToken);
+            await server.Process.StopAsync(evenIfUsed: true, cancellationToken);
+            await server.DisposeAsync();
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using Google.Protobuf;
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog.Broker;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Security.Administration;
+using Swarm.Agent.Security.Tls;
+using Swarm.Agent.Wire;
+using Swarm.Protocol.V1;
+using ErrorCode = Swarm.Model.ErrorCode;
+
+namespace Swarm.Agent.Replication;
+
+/// <summary>Checks whether this host can be a replica, and describes its server.</summary>
+internal sealed class ReplicaOffers(AgentOptions options, PeerIdentity identity, ILogger<ReplicaOffers> logger)
+{
+    // The oldest release on which the steps of replication were verified.
+    private static readonly Version s_minimumVersion = new(2, 10, 23);
+
+    /// <summary>An offer, or the problem that prevents one.</summary>
+    internal async Task<ReplicaReport> MakeAsync(long requestMicros, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return new ReplicaReport { RequestMicros = requestMicros, Offer = await DescribeAsync(requestMicros, cancellationToken) };
+        }
+        catch (SwarmException refused)
+        {
+            return new ReplicaReport { RequestMicros = requestMicros, Problem = refused.Message };
+        }
+    }
+
+    private async Task<Replica> DescribeAsync(long requestMicros, CancellationToken cancellationToken)
+    {
+        if (options.Through is not null || options.Shift.For is not null || options.Lab.Latencies is not null)
+        {
+            throw Refuse("a pilot, a lab agent or an agent behind a relay cannot be a replica: name another agent");
+        }
+
+        BrokerExecutable executable =
+            await BrokerExecutable.FindAsync(options.Broker.Executable, options.Broker.StartLimit, cancellationToken);
+        if (executable.Version < s_minimumVersion)
+        {
+            throw Refuse(
+                $"replication needs nats-server {s_minimumVersion} or later, and '{executable.Path}' is "
+                + $"{executable.Version}: run install.sh again, which fetches Debian 13's, or install one from "
+                + "nats.io and name it in broker.executable");
+        }
+
+        if (!options.AcceptDataLoss && DurableFolder.GetVolatileReason(options.State) is { } reason)
+        {
+            throw Refuse($"its copy would not survive a power cut ({reason}): move the state folder to a local disk");
+        }
+
+        int clientPort = PortOf(options.Broker.ReplicaPort, "broker.replicaPort", 0);
+        (byte[] request, Core.Authorisation.OwnerProof proof) = DelegationRequests.Create(identity.Credentials, logger);
+        Replica offer = new()
+        {
+            Agent = options.Name,
+            Endpoint = options.Endpoint,
+            ClientPort = clientPort,
+            RoutePort = PortOf(options.Broker.RoutePort, "broker.routePort", clientPort),
+            KeyPin = LocalCertificate.PinOf(identity.Credentials),
+            SinceMicros = requestMicros,
+            Version = executable.Version.ToString(),
+            DelegationRequest = ByteString.CopyFrom(request),
+            DelegationProof = OwnerCodec.Write(proof),
+        };
+        return ReplicaSets.IsWellFormed(offer) ? offer
+            : throw Refuse($"'{Printable.Of(options.Endpoint)}' cannot be the address of a replica: set 'advertise'");
+    }
+
+    private static int PortOf(int? configured, string key, int taken)
+    {
+        if (configured is { } port)
+        {
+            return port is > 0 and <= ushort.MaxValue && port != taken && FreePort.IsFree(port)
+                ? port : throw Refuse($"port {port} is in use or invalid: choose another for {key}");
+        }
+
+        return Enumerable.Range(0, 10).Select(_ => FreePort.Find()).First(free => free != taken);
+    }
+
+    private static SwarmException Refuse(string reason) => new(ErrorCode.BrokerUnavailable, reason);
+}

@@ -1,0 +1,51 @@
+using System.Collections.Concurrent;
+using Swarm.Agent.Peers;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Replication;
+
+/// <summary>
+/// Presents this agent's certificate to every replica, because each server admits only the agents that have done so,
+/// and learns from their replies whether the replicas have changed.
+/// </summary>
+internal sealed class ReplicaRegistration(PeerIdentity identity, GrpcPeerTransport peers, ReplicaDirectory directory)
+{
+    private readonly ConcurrentDictionary<string, (long Since, Model.Digest Certificate)> _admitted = new();
+
+    /// <summary>Registers with the replicas that lack the current certificate.</summary>
+    /// <param name="all">Whether to ask the others too.</param>
+    /// <param name="cancellationToken">Ends the calls.</param>
+    /// <returns>Whether all have it now.</returns>
+    internal async Task<bool> RegisterAsync(bool all, CancellationToken cancellationToken) =>
+        (await Task.WhenAll(directory.Current.Servers()
+            .Where(replica => replica.Agent != identity.Self.Text
+                && (all || _admitted.GetValueOrDefault(replica.Agent) != (replica.SinceMicros, identity.Credentials.Fingerprint)))
+            .Select(replica => RegisterAsync(replica, cancellationToken)))).All(isAdmitted => isAdmitted);
+
+    private async Task<bool> RegisterAsync(Replica replica, CancellationToken cancellationToken)
+    {
+        Model.Digest certificate = identity.Credentials.Fingerprint;
+        try
+        {
+            PeerWelcome welcome = await peers.JoinAsync(replica.Endpoint, cancellationToken);
+            if (welcome.Host.Text != replica.Agent)
+            {
+                return false;
+            }
+
+            directory.Adopt(welcome.Replicas);
+            if (welcome.RunsReplica)
+            {
+                _admitted[replica.Agent] = (replica.SinceMicros, certificate);
+            }
+
+            return welcome.RunsReplica;
+        }
+        catch (Exception e) when (e is SwarmException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        {
+            // The replica is down; the others serve this agent meanwhile.
+            return false;
+        }
+    }
+}

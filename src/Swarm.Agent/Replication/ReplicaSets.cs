@@ -1,0 +1,131 @@
+using Google.Protobuf;
+using Swarm.Agent.Peers.Contracts;
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+using Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Replication;
+
+/// <summary>
+/// The rules by which log entries change the <see cref="ReplicaSet"/>. They are pure, so all agents agree on the
+/// replicas. The core never sees these entries.
+/// </summary>
+internal static class ReplicaSets
+{
+    private const int MaxFormer = 64;
+    private const int MaxOfferBytes = 32 << 10;
+    private const int MaxProblemLength = 600;
+    private const int PinLength = 64;
+
+    /// <summary>The change in progress once every new replica has made its offer; otherwise null.</summary>
+    internal static ReplicaChange? Agreed(this ReplicaSet set) =>
+        set.Change is { Problem: "" } change && change.Offers.Count == change.Agents.Count ? change : null;
+
+    /// <summary>The servers that should run: the replicas and those of an agreed change.</summary>
+    internal static IReadOnlyList<Replica> Servers(this ReplicaSet set) =>
+        [.. set.Replicas.Concat(set.Agreed()?.Offers ?? []).DistinctBy(replica => replica.Agent)];
+
+    internal static bool HasReplica(this ReplicaSet set, string agent) =>
+        set.Replicas.Any(replica => replica.Agent == agent);
+
+    internal static string Host(this Replica replica) => replica.Endpoint[..replica.Endpoint.LastIndexOf(':')];
+
+    internal static string Url(this Replica replica) => $"tls://{replica.Host()}:{replica.ClientPort}";
+
+    /// <summary>Why a request for these replicas is invalid in this state; null if it is valid.</summary>
+    internal static string? GetRefusalReason(this ReplicaSet set, IReadOnlyList<string> agents) =>
+        agents.Distinct().Count() != agents.Count ? "an agent is named twice"
+        : agents.Count is not (3 or 5) ? $"a log has three or five replicas, not {agents.Count}"
+        : set.Replicas.Count == 0 && set.Agreed() is not null
+            ? "the log is being replicated already; 'swarm pool status' shows the progress"
+        : set.Replicas.Count > 0 && (agents.Count != set.Replicas.Count || agents.Count(set.HasReplica) < agents.Count - 1)
+            ? $"the log is on {string.Join(", ", set.Replicas.Select(replica => replica.Agent))} already; change one "
+                + "replica at a time with 'swarm pool replace OLD NEW'"
+        : null;
+
+    /// <summary>The state after an authenticated entry; the same object if the entry has no effect.</summary>
+    internal static ReplicaSet Apply(this ReplicaSet set, AgentInput.LogEntryRead entry)
+    {
+        ReplicaSet? next = entry.BrokerMicros <= set.AsOfMicros ? null : entry.Event switch
+        {
+            LogEntry.ReplicasRequested requested => Apply(set, requested, entry.BrokerMicros),
+            LogEntry.ReplicaReported reported when Parse(reported) is { } report => Apply(set, report, entry.Author.Text),
+            _ => null,
+        };
+        next?.AsOfMicros = entry.BrokerMicros;
+        return next ?? set;
+    }
+
+    /// <summary>The content of a report; null if it is malformed.</summary>
+    internal static ReplicaReport? Parse(LogEntry.ReplicaReported entry)
+    {
+        try
+        {
+            return entry.Report.Length > MaxOfferBytes ? null : ReplicaReport.Parser.ParseFrom(entry.Report.Span);
+        }
+        catch (InvalidProtocolBufferException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Whether a replica's fields are safe to put into a server's configuration and into paths.</summary>
+    internal static bool IsWellFormed(Replica replica) =>
+        AgentId.TryParse(replica.Agent, out _) && PeerAddress.IsValid(replica.Endpoint)
+        && replica.Endpoint.All(c => char.IsAsciiLetterOrDigit(c) || ".:-_[]".Contains(c))
+        && replica is { ClientPort: > 0 and <= ushort.MaxValue, RoutePort: > 0 and <= ushort.MaxValue }
+        && replica.KeyPin.Length == PinLength && replica.KeyPin.All(char.IsAsciiHexDigitLower);
+
+    private static ReplicaSet? Apply(ReplicaSet set, LogEntry.ReplicasRequested requested, long micros)
+    {
+        string[] agents = [.. requested.Agents.Select(agent => agent.Text)];
+        if (requested.Requester is not { User.VerificationError: null } requester
+            || !(requester == Requester.Local || requester.User.IsInGroup(Core.Authorisation.CampaignOwner.Operators))
+            || (requester.AtMicros != 0 && requester.AtMicros <= set.OrderMicros)
+            || set.GetRefusalReason(agents) is not null)
+        {
+            return null;
+        }
+
+        ReplicaSet next = set.Clone();
+        next.OrderMicros = requester.AtMicros;
+        next.Change = agents.All(set.HasReplica) ? null : new ReplicaChange
+        {
+            RequestMicros = micros,
+            Agents = { agents },
+            Offers = { set.Replicas.Where(replica => agents.Contains(replica.Agent)) },
+        };
+        return next;
+    }
+
+    private static ReplicaSet? Apply(ReplicaSet set, ReplicaReport report, string author)
+    {
+        if (set.Change is not { Problem: "" } change || change.RequestMicros != report.RequestMicros
+            || !change.Agents.Contains(author))
+        {
+            return null;
+        }
+
+        ReplicaSet next = set.Clone();
+        switch (report.KindCase)
+        {
+            case ReplicaReport.KindOneofCase.Offer when report.Offer.Agent == author && IsWellFormed(report.Offer)
+                && report.Offer.SinceMicros == change.RequestMicros && change.Offers.All(offer => offer.Agent != author):
+                next.Change.Offers.Add(report.Offer);
+                return next;
+            case ReplicaReport.KindOneofCase.Problem:
+                next.Change.Problem = $"{author}: {Printable.Of(report.Problem, MaxProblemLength)}";
+                return next;
+            case ReplicaReport.KindOneofCase.Completed when set.Agreed() is not null:
+                next.Former.Clear();
+                next.Former.AddRange(set.Former.Concat(set.Replicas.Select(replica => replica.Agent))
+                    .Except(change.Agents).TakeLast(MaxFormer));
+                next.Replicas.Clear();
+                next.Replicas.AddRange(change.Offers.OrderBy(offer => offer.Agent, StringComparer.Ordinal));
+                next.Change = null;
+                return next;
+            default:
+                return null;
+        }
+    }
+}

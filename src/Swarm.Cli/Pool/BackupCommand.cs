@@ -1,0 +1,90 @@
+using System.CommandLine;
+using Swarm.Cli.Output;
+using Swarm.Model;
+using Swarm.Sdk;
+
+namespace Swarm.Cli.Pool;
+
+/// <summary><c>swarm pool backup</c> and <c>restore</c>.</summary>
+internal static class BackupCommand
+{
+    internal static Command CreateBackup(CommandBinder binder)
+    {
+        Argument<FileInfo> file = new("FILE") { Description = "The backup to write; it contains every user's campaigns" };
+        return binder.Bind(
+            new Command("backup", "Save the log of a running swarm. The agent must have a copy of the log") { file },
+            parsed => parsed.GetRequiredValue(file),
+            BackupAsync);
+    }
+
+    internal static Command CreateRestore(CommandBinder binder)
+    {
+        Argument<FileInfo> file = new Argument<FileInfo>("FILE") { Description = "A file from 'swarm pool backup'" }
+            .AcceptExistingOnly();
+        Option<bool> force = new("--force")
+        {
+            Description = "Discard everything that has happened since the backup; without it the file is only verified",
+        };
+        return binder.Bind(
+            new Command("restore", "Replace the log with a backup. Every agent then exits, and must be started again")
+            {
+                file, force,
+            },
+            parsed => (File: parsed.GetRequiredValue(file), Force: parsed.GetValue(force)),
+            (options, context, cancellationToken) => RestoreAsync(options.File, options.Force, context, cancellationToken));
+    }
+
+    private static async Task<int> BackupAsync(FileInfo file, CommandContext context, CancellationToken cancellationToken)
+    {
+        if (Directory.Exists(file.FullName) || file.Directory is not { Exists: true })
+        {
+            throw new SwarmException(
+                ErrorCode.BadReference, $"'{file.FullName}' cannot be written. Name a file in a folder that exists.");
+        }
+
+        using SwarmClient client = context.Connect();
+
+        // An earlier backup of the same name is replaced only by a complete one.
+        string draft = $"{file.FullName}.{Environment.ProcessId}.draft";
+        try
+        {
+            FileStreamOptions options = new()
+            {
+                Mode = FileMode.CreateNew,
+                Access = FileAccess.Write,
+                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+            };
+            await using (FileStream destination = new(draft, options))
+            {
+                await client.Pool.BackupAsync(destination, cancellationToken);
+                destination.Flush(flushToDisk: true);
+            }
+
+            File.Move(draft, file.FullName, overwrite: true);
+        }
+        finally
+        {
+            File.Delete(draft);
+        }
+
+        context.Output.Write(new Report()
+            .Field("file", "backup", file.FullName)
+            .Field("sizeBytes", "size", Cell.Bytes(new FileInfo(file.FullName).Length))
+            .WithQuiet(file.FullName));
+        return ExitCode.Done;
+    }
+
+    private static async Task<int> RestoreAsync(
+        FileInfo file, bool force, CommandContext context, CancellationToken cancellationToken)
+    {
+        using SwarmClient client = context.Connect();
+        await using FileStream backup = file.OpenRead();
+        (long lastSequence, string previousLog) = await client.Pool.RestoreAsync(backup, force, cancellationToken);
+        context.Output.Write(new Report()
+            .Field("lastSequence", "entries", Cell.Of(lastSequence))
+            .Field("previousLog", "previous log saved as", previousLog)
+            .WithQuiet($"{lastSequence}"));
+        context.Terminal.WriteMessage("The agents exit because their log has changed. Start them again, unless systemd does.");
+        return ExitCode.Done;
+    }
+}

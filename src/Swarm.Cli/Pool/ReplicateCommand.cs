@@ -1,0 +1,150 @@
+using System.CommandLine;
+using Swarm.Agent.Security.Administration;
+using Swarm.Cli.Ca;
+using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Cli.Pool;
+
+/// <summary>
+/// <c>swarm pool replicate</c> and <c>replace</c>. Both request a set of replicas and follow the agents' work, which
+/// continues if the command is interrupted.
+/// </summary>
+internal static class ReplicateCommand
+{
+    private static readonly TimeSpan s_defaultDelegation = TimeSpan.FromDays(90);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_offerTimeout = TimeSpan.FromSeconds(90);
+
+    private sealed record Options(Func<PoolStatus, string[]> Agents, TimeSpan Delegation, string? Authority);
+
+    internal static Command CreateReplicate(CommandBinder binder)
+    {
+        Argument<string[]> agents = new("AGENT")
+        {
+            Description = "Three or five running agents, including the one that runs the broker",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        return Bind(
+            binder,
+            new Command(
+                "replicate",
+                "Keep the log on three or five agents, so that the swarm survives the loss of any host. Writes pause "
+                + "while the log is copied. Run it again to renew the replicas' delegations") { agents },
+            parsed => _ => parsed.GetRequiredValue(agents));
+    }
+
+    internal static Command CreateReplace(CommandBinder binder)
+    {
+        Argument<string> old = new("OLD") { Description = "The replica to retire, running or not" };
+        Argument<string> next = new("NEW") { Description = "The running agent that takes its place" };
+        return Bind(
+            binder,
+            new Command("replace", "Replace a dead or retiring replica of the log") { old, next },
+            parsed => status => Replace(status, parsed.GetRequiredValue(old), parsed.GetRequiredValue(next)));
+    }
+
+    private static Command Bind(CommandBinder binder, Command command, Func<ParseResult, Func<PoolStatus, string[]>> agents)
+    {
+        Option<TimeSpan> lifetime =
+            CaOptions.Span("--good-for", "Lifetime of the replicas' delegations, if the swarm has a CA", s_defaultDelegation);
+        Option<string?> folder = CaOptions.Folder();
+        command.Add(lifetime);
+        command.Add(folder);
+        return binder.Bind(
+            command, parsed => new Options(agents(parsed), parsed.GetValue(lifetime), parsed.GetValue(folder)), RunAsync);
+    }
+
+    private static string[] Replace(PoolStatus status, string old, string next)
+    {
+        string[] replicas = [.. status.Copies.Select(copy => copy.Agent)];
+        string? problem = !status.IsReplicated ? "The log is not replicated. Run 'swarm pool replicate A B C' first."
+            : !replicas.Contains(old) ? $"'{Printable.Of(old, 60)}' is not a replica. The replicas are {string.Join(", ", replicas)}."
+            : replicas.Contains(next) ? $"{next} is a replica already. Name another agent."
+            : null;
+        return problem is null
+            ? [.. replicas.Select(name => name == old ? next : name)] : throw new SwarmException(ErrorCode.BadReference, problem);
+    }
+
+    private static async Task<int> RunAsync(Options options, CommandContext context, CancellationToken cancellationToken)
+    {
+        using SwarmClient client = context.Connect();
+        PoolStatus status = await client.Pool.StatusAsync(cancellationToken);
+        string[] agents = options.Agents(status);
+        PoolStatus.Change? change = status.Pending is { Problem: "" } running && running.Agents.Order().SequenceEqual(agents.Order())
+            ? running : await client.Pool.ChangeAsync(agents, cancellationToken);
+        if (change is not null)
+        {
+            context.Terminal.WriteMessage(
+                $"Moving the log to {string.Join(", ", agents)}. This continues if you interrupt the command; "
+                + "'swarm pool status' shows the result.");
+            status = await FollowAsync(client, change, context.Time, cancellationToken);
+        }
+
+        if (status.HasOperatorCa)
+        {
+            await DelegateAsync(client, status, options, context, cancellationToken);
+        }
+
+        context.Output.Write(StatusCommand.ReportOf(status));
+        return ExitCode.Done;
+    }
+
+    private static async Task<PoolStatus> FollowAsync(
+        SwarmClient client, PoolStatus.Change change, TimeProvider time, CancellationToken cancellationToken)
+    {
+        long began = time.GetTimestamp();
+        while (true)
+        {
+            PoolStatus status = await client.Pool.StatusAsync(cancellationToken);
+            if (status is { Pending: null, IsAvailable: true, IsReplicated: true }
+                && status.Copies.Select(copy => copy.Agent).Order().SequenceEqual(change.Agents.Order()))
+            {
+                return status;
+            }
+
+            string? problem = status.Pending is not { } pending || pending.Id < change.Id ? null
+                : pending.Id > change.Id ? "another request has replaced this one"
+                : pending.Problem.Length > 0 ? pending.Problem
+                : pending.Silent.Count > 0 && time.GetElapsedTime(began) > s_offerTimeout
+                    ? $"{string.Join(", ", pending.Silent)} did not answer: start or upgrade it, or name another agent"
+                : null;
+            if (problem is not null)
+            {
+                throw new SwarmException(ErrorCode.BrokerRefused, $"The replicas were not changed. {problem}.");
+            }
+
+            await Task.Delay(s_pollInterval, time, cancellationToken);
+        }
+    }
+
+    private static async Task DelegateAsync(
+        SwarmClient client, PoolStatus status, Options options, CommandContext context, CancellationToken cancellationToken)
+    {
+        string authority = Path.GetFullPath(options.Authority ?? new CaFolders(context).Authority);
+        string names = string.Join(' ', status.Copies.Select(copy => copy.Agent));
+        if (options.Authority is null && !Directory.Exists(authority))
+        {
+            context.Terminal.WriteMessage(
+                "Warning: the CA is not on this host, so the replicas cannot enrol agents or renew their certificates "
+                + $"yet. Run 'swarm pool replicate {names}' where it is, or add --folder DIR.");
+            return;
+        }
+
+        foreach (PoolStatus.Copy copy in status.Copies)
+        {
+            if (copy.Delegation is { } wanted)
+            {
+                string certificate = await DelegationRequests.GrantAsync(
+                    authority, copy.Agent, wanted.Request, wanted.Certificates, wanted.Signature, options.Delegation,
+                    context.Time, cancellationToken);
+                await client.Pool.GrantAsync(certificate, cancellationToken);
+            }
+        }
+
+        context.Terminal.WriteMessage(
+            $"The replicas may enrol and renew agents until {context.Time.GetUtcNow() + options.Delegation:yyyy-MM-dd}. "
+            + $"To extend that, run 'swarm pool replicate {names}' again.");
+    }
+}

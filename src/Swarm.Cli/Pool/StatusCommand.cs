@@ -1,0 +1,66 @@
+using System.CommandLine;
+using Swarm.Cli.Output;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Cli.Pool;
+
+/// <summary><c>swarm pool status</c>: shows the log's replicas, leader, lag and size.</summary>
+internal static class StatusCommand
+{
+    /// <summary>The warning while the log has one copy.</summary>
+    internal const string OneCopy =
+        "the log has one copy: the swarm pauses while its host is down, and loses it with that disk; see "
+        + "'swarm pool replicate --help'";
+
+    internal static Command Create(CommandBinder binder) => binder.Bind(
+        new Command("status", "Show the log's replicas, leader, lag and size"),
+        _ => 0,
+        async (_, context, cancellationToken) =>
+        {
+            using SwarmClient client = context.Connect();
+            PoolStatus status = await client.Pool.StatusAsync(cancellationToken);
+            context.Output.Write(ReportOf(status));
+            return status.IsAvailable ? ExitCode.Done : ExitCode.Unreachable;
+        });
+
+    internal static Report ReportOf(PoolStatus status) => new Report()
+        .Field("kind", "log", status.IsExternal ? "external" : status.IsReplicated ? "replicated" : "single")
+        .Field("available", "available", status.IsAvailable ? Cell.Of(true) : new Cell(false, "no", Tone.Bad))
+        .Field("leader", "leader", status.Copies.FirstOrDefault(copy => copy.Role is "leader" or "single")?.Agent ?? "")
+        .Field("lastSequence", "entries", Cell.Of(status.LastSequence))
+        .Field("sizeBytes", "size", Cell.Bytes(status.SizeBytes))
+        .Table("replicas", "copies", Grid.Of(
+            status.Copies,
+            new Column<PoolStatus.Copy>("agent", "agent", copy => Cell.Of(copy.Agent)),
+            new("role", "role", copy => Cell.Of(copy.Role, copy.Role is "offline" or "unknown" ? Tone.Bad : Tone.Plain)),
+            new("lag", "lag", copy => Cell.Count(copy.Lag), IsNumber: true),
+            new("address", "address", copy => Cell.Of(copy.Address)),
+            new("routePort", "route port", copy => Cell.Count(copy.RoutePort), IsNumber: true)))
+        .Lines("warnings", "warnings", [.. Warnings(status)], Tone.Bad)
+        .WithQuiet(status.Copies.Select(copy => copy.Agent));
+
+    private static IEnumerable<string> Warnings(PoolStatus status)
+    {
+        if (status is { IsExternal: false, IsReplicated: false })
+        {
+            yield return OneCopy;
+        }
+
+        if (!status.IsAvailable)
+        {
+            yield return "the log does not answer: start the broker's host, or a majority of the replicas";
+        }
+
+        foreach (PoolStatus.Copy copy in status.Copies.Where(copy => copy.Role == "offline" && status.IsReplicated))
+        {
+            yield return $"{copy.Agent} is offline: start it, or run 'swarm pool replace {copy.Agent} NEW'";
+        }
+
+        if (status.Pending is { } change)
+        {
+            yield return $"the change to {string.Join(", ", change.Agents)} "
+                + (change.Problem.Length > 0 ? $"failed: {change.Problem}" : "is in progress");
+        }
+    }
+}

@@ -1,0 +1,33 @@
+namespace Swarm.Sdk.Views;
+
+/// <summary>Where the swarm's log is stored.</summary>
+/// <param name="Copies">The single broker's host or the replicas; for an external cluster, its servers.</param>
+/// <param name="IsExternal">Whether the operator runs the broker.</param>
+/// <param name="IsAvailable">Whether the log has a leader that answers.</param>
+/// <param name="LastSequence">The sequence of its last entry.</param>
+/// <param name="SizeBytes">The size of one copy.</param>
+internal sealed record PoolStatus(
+    IReadOnlyList<PoolStatus.Copy> Copies, bool IsExternal, bool IsAvailable, long LastSequence, long SizeBytes)
+{
+    /// <summary>The latest request for other replicas, unless it was carried out.</summary>
+    internal Change? Pending { get; init; }
+
+    /// <summary>Whether the log is on agents' replicas.</summary>
+    internal bool IsReplicated { get; init; }
+
+    /// <summary>Whether the swarm has an operator's CA, so that replicas need delegations from it.</summary>
+    internal bool HasOperatorCa { get; init; }
+
+    /// <summary>One server. Its role is "single", "leader", "follower", "offline" or "unknown".</summary>
+    internal sealed record Copy(string Agent, string Role, long Lag, string Address, int RoutePort, string Version)
+    {
+        internal DelegationRequest? Delegation { get; init; }
+    }
+
+    /// <summary>A certificate signing request, and the signature of its agent with that agent's certificates.</summary>
+    internal sealed record DelegationRequest(
+        byte[] Request, IReadOnlyList<ReadOnlyMemory<byte>> Certificates, ReadOnlyMemory<byte> Signature);
+
+    /// <summary>The wanted replicas, those that have not answered yet, and why the change failed, if it did.</summary>
+    internal sealed record Change(long Id, IReadOnlyList<string> Agents, IReadOnlyList<string> Silent, string Problem);
+}

@@ -1,0 +1,97 @@
+using Google.Protobuf;
+using Grpc.Core;
+using Swarm.Protocol.V1;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Sdk.Wire;
+
+/// <summary>The calls behind <c>swarm pool</c>.</summary>
+internal sealed class PoolClient(FailoverConnection connection)
+{
+    internal async Task<PoolStatus> StatusAsync(CancellationToken cancellationToken)
+    {
+        PoolStatusReply reply = await connection.CallAsync(
+            (c, r, o) => c.PoolStatusAsync(r, o), new PoolStatusRequest(), cancellationToken).ConfigureAwait(false);
+        IEnumerable<PoolStatus.Copy> copies = reply.Replicas.Replicas.Count > 0
+            ? reply.Replicas.Replicas.Select(replica => CopyOf(reply, replica))
+            : reply.Host.Length > 0 ? [new PoolStatus.Copy(reply.Host, "single", 0, "", 0, "")]
+            : reply.Followers.Select(follower => follower.Server).Prepend(reply.Leader).Where(name => name.Length > 0)
+                .Select(name => CopyOf(reply, new Replica { Agent = name }));
+        return new PoolStatus([.. copies], reply.IsExternal, reply.IsAvailable, reply.LastSequence, reply.SizeBytes)
+        {
+            Pending = ChangeOf(reply.Replicas),
+            IsReplicated = reply.Replicas.Replicas.Count > 0,
+            HasOperatorCa = reply.HasOperatorCa,
+        };
+    }
+
+    /// <summary>Requests these replicas. Returns the change, or null if they are the replicas already.</summary>
+    internal async Task<PoolStatus.Change?> ChangeAsync(IReadOnlyList<string> agents, CancellationToken cancellationToken)
+    {
+        ChangeReplicasRequest request =
+            new() { Agents = { agents }, Order = connection.ProveOrder($"replicate {string.Join(' ', agents)}") };
+        return ChangeOf(
+            await connection.CallAsync((c, r, o) => c.ChangeReplicasAsync(r, o), request, cancellationToken).ConfigureAwait(false));
+    }
+
+    internal Task GrantAsync(string certificate, CancellationToken cancellationToken) => connection.CallAsync(
+        (c, r, o) => c.GrantDelegationAsync(r, o), new GrantDelegationRequest { Certificate = certificate }, cancellationToken);
+
+    internal async Task BackupAsync(Stream destination, CancellationToken cancellationToken)
+    {
+        await connection.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await foreach (BackupChunk chunk in connection
+                .ReadAsync((c, r, o) => c.Backup(r, o), new BackupRequest(), cancellationToken).ConfigureAwait(false))
+            {
+                await destination.WriteAsync(chunk.Content.Memory, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw RpcErrors.Of(failure, connection.Name);
+        }
+    }
+
+    internal async Task<(long LastSequence, string PreviousLog)> RestoreAsync(
+        Stream backup, bool force, CancellationToken cancellationToken)
+    {
+        await StatusAsync(cancellationToken).ConfigureAwait(false);
+        using AsyncClientStreamingCall<BackupChunk, RestoreReply> call =
+            connection.Current.Restore(cancellationToken: cancellationToken);
+        try
+        {
+            byte[] buffer = new byte[Upload.ChunkBytes];
+            while (await backup.ReadAsync(buffer, cancellationToken).ConfigureAwait(false) is > 0 and int length)
+            {
+                BackupChunk chunk = new() { Content = ByteString.CopyFrom(buffer, 0, length), Force = force };
+                await call.RequestStream.WriteAsync(chunk, cancellationToken).ConfigureAwait(false);
+            }
+
+            await call.RequestStream.CompleteAsync().ConfigureAwait(false);
+            RestoreReply reply = await call.ResponseAsync.ConfigureAwait(false);
+            return (reply.LastSequence, reply.PreviousLog);
+        }
+        catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw RpcErrors.Of(failure, connection.Name);
+        }
+    }
+
+    private static PoolStatus.Change? ChangeOf(ReplicaSet set) => set.Change is not { } change ? null : new(
+        change.RequestMicros, change.Agents, [.. change.Agents.Except(change.Offers.Select(offer => offer.Agent))], change.Problem);
+
+    private static PoolStatus.Copy CopyOf(PoolStatusReply reply, Replica replica)
+    {
+        PoolStatusReply.Types.Follower? follower = reply.Followers.FirstOrDefault(one => one.Server == replica.Agent);
+        string role = !reply.IsAvailable ? "unknown" : reply.Leader == replica.Agent ? "leader"
+            : follower is { IsOnline: true } ? "follower" : "offline";
+        string address = replica.ClientPort == 0 ? "" : $"{replica.Endpoint[..(replica.Endpoint.LastIndexOf(':') + 1)]}{replica.ClientPort}";
+        return new PoolStatus.Copy(replica.Agent, role, follower?.Lag ?? 0, address, replica.RoutePort, replica.Version)
+        {
+            Delegation = replica.DelegationProof is not { } proof ? null : new(
+                replica.DelegationRequest.ToByteArray(), [.. proof.Certificates.Select(one => one.Memory)], proof.Signature.Memory),
+        };
+    }
+}
