@@ -1,0 +1,95 @@
+using System.Text;
+using Swarm.Analysis.Findings;
+using Swarm.Analysis.Traces;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Analysis.Client;
+
+/// <summary>Gathers what the analysis needs beyond the trace, with a bounded number of calls.</summary>
+public static class AnalysisContextReader
+{
+    private const int MaxExplained = 24;
+    private const int MaxInspected = 8;
+    private const int TailLines = 200;
+    private const int MaxTailBytes = 64 * 1024;
+
+    private static readonly TimeSpan s_timeLimit = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// Reads the context. A part that the caller may not read, or that does not arrive within five seconds, is omitted.
+    /// </summary>
+    public static async Task<AnalysisContext> ReadAnalysisContextAsync(
+        this SwarmClient client, CampaignTrace trace, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(s_timeLimit);
+        async Task<T?> TryAsync<T>(Func<CancellationToken, Task<T>> read)
+            where T : class
+        {
+            try
+            {
+                return await read(limit.Token);
+            }
+            catch (Exception failure) when (failure is SwarmException or OperationCanceledException)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                return null;
+            }
+        }
+
+        async Task<Dictionary<int, T>> EachAsync<T>(
+            IEnumerable<TracedActivity> activities, Func<string, CancellationToken, Task<T>> read)
+            where T : class
+        {
+            (int Index, T? Value)[] all = await Task.WhenAll(activities.Select(
+                async one => (one.Index, await TryAsync(token => read($"@{one.Index}", token)))));
+            return all.Where(one => one.Value is not null).ToDictionary(one => one.Index, one => one.Value!);
+        }
+
+        Task<AgentRoster?> roster = TryAsync(token => client.AgentsAsync(all: true, token));
+        Task<SwarmHistory?> history = TryAsync(client.ReadSwarmHistoryAsync);
+        Task<AgentStatus?> status = TryAsync(client.StatusAsync);
+        Task<Dictionary<int, IReadOnlyList<string>>> explanations = EachAsync(
+            StallRule.Sample(trace).Take(MaxExplained),
+            async (activity, token) => (await client.ExplainActivityAsync(trace.Id, activity, token)).Reasons);
+        TracedActivity[] failed = !trace.HasMessages ? [] :
+        [
+            .. trace.Activities.Where(one => one.State == ActivityState.Failed).OrderBy(one => one.SinceMicros)
+                .DistinctBy(one => (one.Definition.Kind, one.Code)).Take(MaxInspected),
+        ];
+        Task<Dictionary<int, string>> commands = EachAsync(
+            failed,
+            async (activity, token) =>
+                ShellWords.Join((await client.ShowActivityAsync(trace.Id, activity, token)).Command));
+        Task<Dictionary<int, string>> tails = EachAsync(
+            failed.Where(one => one.Code == ErrorCode.ExitCode
+                && FailureClassifier.Of(one.Code, one.Message).Rule == FailureRule.ExitCode),
+            (activity, token) => ReadTailAsync(client, new LogQuery(trace.Id, activity, TailLines: TailLines), token));
+
+        await Task.WhenAll(roster, history, status, explanations, commands, tails);
+        return new AnalysisContext
+        {
+            Agents = (await roster)?.Agents ?? [],
+            MemberEvents = (await history)?.Members ?? [],
+            IsLogConnected = (await status)?.Broker.IsConnected ?? true,
+            Explanations = await explanations,
+            Commands = await commands,
+            LogTails = await tails,
+        };
+    }
+
+    // The two streams are kept apart, so that their lines are not mixed.
+    private static async Task<string> ReadTailAsync(SwarmClient client, LogQuery query, CancellationToken token)
+    {
+        List<byte>[] streams = [[], []];
+        await foreach (LogPiece piece in client.LogsAsync(query, token))
+        {
+            List<byte> bytes = streams[piece.IsError ? 1 : 0];
+            bytes.AddRange(piece.Content.Span);
+            bytes.RemoveRange(0, Math.Max(0, bytes.Count - MaxTailBytes));
+        }
+
+        return string.Join('\n', streams.Select(bytes => Encoding.UTF8.GetString([.. bytes]).TrimEnd()));
+    }
+}

@@ -1,0 +1,35 @@
+using System.Collections.ObjectModel;
+using Swarm.Analysis.Statistics;
+using Swarm.Analysis.Traces;
+using Swarm.Sdk.Views;
+
+namespace Swarm.Analysis.Findings;
+
+/// <summary>What the rules use beyond the trace. Every part is optional. Tables are keyed by activity index.</summary>
+public sealed record AnalysisContext
+{
+    public static AnalysisContext Empty { get; } = new();
+
+    public IReadOnlyList<AgentEntry> Agents { get; init; } = [];
+
+    public IReadOnlyList<SwarmHistory.MemberEvent> MemberEvents { get; init; } = [];
+
+    /// <summary>Whether the agent that was asked reaches the log.</summary>
+    public bool IsLogConnected { get; init; } = true;
+
+    /// <summary>The agent's explanations of some activities that wait.</summary>
+    public IReadOnlyDictionary<int, IReadOnlyList<string>> Explanations { get; init; } =
+        ReadOnlyDictionary<int, IReadOnlyList<string>>.Empty;
+
+    /// <summary>The end of the output of some failed activities.</summary>
+    public IReadOnlyDictionary<int, string> LogTails { get; init; } = ReadOnlyDictionary<int, string>.Empty;
+
+    /// <summary>The commands of some failed activities.</summary>
+    public IReadOnlyDictionary<int, string> Commands { get; init; } = ReadOnlyDictionary<int, string>.Empty;
+
+    public IReadOnlyDictionary<ActivityKind, KindBaseline> Baselines { get; init; } =
+        ReadOnlyDictionary<ActivityKind, KindBaseline>.Empty;
+
+    /// <summary>What a suggested command needs to reach the same swarm, such as <c> --local</c>.</summary>
+    public string AgentFlag { get; init; } = "";
+}

@@ -1,0 +1,118 @@
+using Swarm.Analysis.Statistics;
+using Swarm.Analysis.Traces;
+using Swarm.Sdk;
+
+namespace Swarm.Analysis.Findings;
+
+/// <summary>The inputs of one analysis, with the wording, commands and graph queries that its rules share.</summary>
+internal sealed class AnalysisScope(CampaignTrace trace, AnalysisContext context)
+{
+    private const int MaxListed = 4;
+    private const int MaxLineLength = 400;
+
+    private readonly int[] _visited = new int[trace.Activities.Count];
+    private int _search;
+
+    internal CampaignTrace Trace => trace;
+
+    internal AnalysisContext Context => context;
+
+    internal long Now => trace.UntilMicros;
+
+    /// <summary>Untrusted text as one line, without the queries of URLs.</summary>
+    internal static string Line(string text) => Printable.Of(DataRef.Redact(text.Trim()), MaxLineLength);
+
+    internal static string Quoted(string name) => $"'{Printable.Of(name, Names.MaxActivityName)}'";
+
+    internal static string List(IReadOnlyCollection<string> items) =>
+        string.Join(", ", items.Take(MaxListed).Select(item => Printable.Of(item, 2 * Names.MaxActivityName)))
+        + (items.Count > MaxListed ? $" and {items.Count - MaxListed} more" : "");
+
+    /// <summary>One activity by its name, or several by their number and kinds.</summary>
+    internal string Subject(IReadOnlyList<int> activities) => activities.Count == 1
+        ? Quoted(trace.Activities[activities[0]].Name)
+        : $"{Quantities.Activities(activities.Count)} ({Describe(activities)})";
+
+    /// <summary>A consequence such as "2 activities were skipped: a, b"; none without activities.</summary>
+    internal IEnumerable<Consequence> Effect(IReadOnlyList<int> activities, string singular, string plural) =>
+        activities.Count == 0 ? [] :
+        [
+            new Consequence(
+                $"{Quantities.Activities(activities.Count)} {(activities.Count == 1 ? singular : plural)}: "
+                + Describe(activities),
+                activities),
+        ];
+
+    /// <summary>Adds to a finding the activities that were skipped or still wait because of the given ones.</summary>
+    internal Finding WithBlocked(Finding finding, IReadOnlyList<int> causes)
+    {
+        _search++;
+        List<int> reached = [.. causes];
+        reached.ForEach(index => _visited[index] = _search);
+        for (int at = 0; at < reached.Count; at++)
+        {
+            IReadOnlyList<int> children = trace.ChildrenOf(reached[at]);
+            for (int i = 0; i < children.Count; i++)
+            {
+                if (_visited[children[i]] != _search && IsBlocked(trace.Activities[children[i]]))
+                {
+                    _visited[children[i]] = _search;
+                    reached.Add(children[i]);
+                }
+            }
+        }
+
+        ILookup<bool, int> blocked =
+            reached.Skip(causes.Count).Order().ToLookup(index => trace.Activities[index].State.IsFinal());
+        return finding with
+        {
+            Blocked = reached.Count - causes.Count,
+            Consequences =
+            [
+                .. finding.Consequences,
+                .. Effect([.. blocked[true]], "was skipped", "were skipped"),
+                .. Effect([.. blocked[false]], "cannot start", "cannot start"),
+            ],
+        };
+    }
+
+    internal static bool IsBlocked(TracedActivity activity) =>
+        activity.State is ActivityState.Skipped or ActivityState.Created;
+
+    /// <summary>A command that reaches the swarm in the same way as the analysis.</summary>
+    internal NextStep Step(string text, string arguments) => new(text, $"swarm {arguments}{context.AgentFlag}");
+
+    internal NextStep ActivityStep(string text, string verb, TracedActivity activity, string options = "")
+    {
+        // A name that looks like an index, or that cannot be printed, is replaced by the index.
+        string name = activity.Name.StartsWith('@') || activity.Name.Any(char.IsControl)
+            ? $"@{activity.Index}" : activity.Name;
+        return Step(text, $"activity {verb} {ShellWords.Quote($"{trace.Id}/{name}")}{options}");
+    }
+
+    internal NextStep LogsStep(TracedActivity activity, TracedAttempt attempt) => ActivityStep(
+        "Read its output", "logs", activity,
+        ReferenceEquals(attempt, activity.Latest) && activity.State.IsFinal() ? "" : $" --attempt {attempt.Number}");
+
+    /// <summary>A command about one agent, which is run on that agent's host.</summary>
+    internal static NextStep HostStep(string text, string verb, string agent, string options = "") => new(
+        $"{text}, on its host", $"swarm agent {verb} {ShellWords.Quote(Printable.Of(agent))}{options}");
+
+    internal NextStep RetryStep(string text) => Step(text, $"campaign retry {ShellWords.Quote(trace.Id)}");
+
+    internal NextStep ResumeStep() => Step(
+        "Run the corrected campaign, reusing what succeeded",
+        $"campaign run FILE --resume {ShellWords.Quote(trace.Id)}");
+
+    private string Describe(IReadOnlyList<int> activities)
+    {
+        if (activities.Count <= MaxListed)
+        {
+            return List([.. activities.Select(index => trace.Activities[index].Name)]);
+        }
+
+        var kinds = activities.Select(index => trace.Activities[index]).GroupBy(one => one.Definition.Kind).ToList();
+        return kinds.Count == 1 ? Printable.Of(kinds[0].Key.Name, Names.MaxActivityName) : List(
+            [.. kinds.Select(kind => kind.Count() == 1 ? kind.First().Name : $"{kind.Count()} of {kind.Key.Name}")]);
+    }
+}

@@ -1,0 +1,124 @@
+using Swarm.Analysis.Statistics;
+using Swarm.Analysis.Traces;
+
+namespace Swarm.Analysis.Findings;
+
+/// <summary>
+/// Finds agents on which activities fail that succeed elsewhere. It applies a likelihood-ratio test (G-test) to the 2×2
+/// table of failures and successes on the agent and on all others, over the kinds that ran on both sides.
+/// </summary>
+internal static class BadAgentRule
+{
+    internal const string Id = "bad-agent";
+
+    // The 1% point of the chi-squared distribution with one degree of freedom.
+    private const double Significance = 6.63;
+    private const int MinFailures = 3;
+    private const int MaxCandidates = 20;
+
+    internal static List<Finding> Find(AnalysisScope scope, List<Setback> setbacks, OutcomeTable successes)
+    {
+        // An activity that fails on several agents and never succeeds says nothing about any of them.
+        Setback[] failures =
+        [
+            .. setbacks.Where(one => !one.IsExplained && one.Attempt is not null
+                && one.Activity.Code != ErrorCode.Quarantined
+                && (one.Activity.State == ActivityState.Completed
+                    ? one.Activity.Latest!.Agent != one.Agent : !HasFailedElsewhere(one))),
+        ];
+        if (failures.Length == 0 || successes.Kinds.Count == 0)
+        {
+            return [];
+        }
+
+        Setback[] distinct = [.. failures.DistinctBy(one => (one.Activity.Index, one.Agent))];
+        Dictionary<ActivityKind, int> failedByKind =
+            distinct.CountBy(one => one.Activity.Definition.Kind).ToDictionary();
+        int agents = successes.Kinds.Values.SelectMany(runs => runs.ByAgent.Keys)
+            .Union(distinct.Select(one => one.Agent)).Count();
+        List<Finding> findings = [];
+        foreach (IGrouping<string, Setback> own in distinct.GroupBy(one => one.Agent)
+            .Where(own => own.Count() > 1).OrderByDescending(own => own.Count()).Take(MaxCandidates))
+        {
+            (int failedHere, int passedHere, int failedElsewhere, int passedElsewhere) = (0, 0, 0, 0);
+            HashSet<ActivityKind> compared = [];
+            foreach ((ActivityKind kind, int failed) in own.CountBy(one => one.Activity.Definition.Kind))
+            {
+                int passed = successes[kind].ByAgent.GetValueOrDefault(own.Key);
+                if (successes[kind].Total > passed)
+                {
+                    compared.Add(kind);
+                    (failedHere, passedHere) = (failedHere + failed, passedHere + passed);
+                    failedElsewhere += failedByKind[kind] - failed;
+                    passedElsewhere += successes[kind].Total - passed;
+                }
+            }
+
+            // Testing many agents needs a stricter threshold for the same rate of false alarms.
+            bool isProven = own.All(one => one.Activity.State == ActivityState.Completed) && passedHere == 0;
+            if (failedHere >= (isProven ? 2 : MinFailures) && failedHere >= passedHere
+                && (long)failedHere * (failedElsewhere + passedElsewhere)
+                    >= 3L * failedElsewhere * (failedHere + passedHere)
+                && G(failedHere, passedHere, failedElsewhere, passedElsewhere)
+                    >= Significance + (2 * Math.Log(Math.Max(1, agents / 2.0))))
+            {
+                findings.Add(Describe(
+                    scope,
+                    own.Key,
+                    [.. failures.Where(one => one.Agent == own.Key && compared.Contains(one.Activity.Definition.Kind))],
+                    $"{failedHere} of {failedHere + passedHere} activities failed on it, and {failedElsewhere} of "
+                    + $"{failedElsewhere + passedElsewhere} of the same kinds on other agents."));
+            }
+        }
+
+        return findings;
+    }
+
+    private static bool HasFailedElsewhere(Setback setback) => setback.Activity.Attempts.Count > 1
+        && setback.Activity.Attempts.Any(other => other.Agent != setback.Agent
+            && other.Outcome() is AttemptOutcome.Failed or AttemptOutcome.Requeued
+            && other.Code is not (ErrorCode.AgentLost or ErrorCode.Draining or ErrorCode.NoProgress));
+
+    private static double G(double a, double b, double c, double d)
+    {
+        static double Entropy(params double[] counts) => counts.Sum(count => count > 0 ? count * Math.Log(count) : 0);
+        return 2 * (Entropy(a, b, c, d) - Entropy(a + b, c + d, a + c, b + d) + Entropy(a + b + c + d));
+    }
+
+    private static Finding Describe(AnalysisScope scope, string agent, Setback[] setbacks, string comparison)
+    {
+        Array.ForEach(setbacks, setback => setback.IsExplained = true);
+        Setback first = setbacks.GroupBy(one => one.Diagnosis.Rule).MaxBy(group => group.Count())!.First();
+        int[] failed = Setback.ActivitiesOf(setbacks.Where(setback => setback.IsFinal));
+        int[] recovered = Setback.ActivitiesOf(setbacks.Where(one => one.Activity.State == ActivityState.Completed));
+        Finding finding = new(
+            Id,
+            failed.Length > 0 ? Severity.Error : Severity.Warning,
+            $"Agent {AnalysisScope.Quoted(agent)} fails activities that succeed on other agents: "
+            + first.Diagnosis.Rule.Problem)
+        {
+            Origin = FaultOrigin.Agent,
+            Agent = agent,
+            Evidence = first.EvidenceOf(first.Diagnosis),
+            Details = [comparison],
+            Activities = Setback.ActivitiesOf(setbacks.Prepend(first)),
+            Attempt = first.Attempt!.Number,
+            Command = AnalysisScope.Line(scope.Context.Commands.GetValueOrDefault(first.Activity.Index, "")),
+            Micros = setbacks[0].Micros,
+            WastedAttempts = setbacks.Length,
+            BadputMicros = setbacks.Sum(setback => setback.BadputMicros),
+            Consequences =
+            [
+                .. scope.Effect(failed, "failed there", "failed there"),
+                .. scope.Effect(recovered, "succeeded on another agent", "succeeded on another agent"),
+            ],
+            NextSteps =
+            [
+                scope.LogsStep(first.Activity, first.Attempt),
+                AnalysisScope.HostStep("Stop giving the agent work until it is repaired", "drain", agent),
+                .. failed.Length == 0 ? [] : new[] { scope.RetryStep("Then run the failed activities again") },
+            ],
+        };
+        return scope.WithBlocked(finding, failed);
+    }
+}

@@ -1,0 +1,55 @@
+using Swarm.Analysis.Statistics;
+using Swarm.Analysis.Traces;
+
+namespace Swarm.Analysis.Findings;
+
+/// <summary>Finds the root causes of a campaign's failures and delays. Equal inputs give equal results.</summary>
+public static class CampaignAnalyzer
+{
+    public static CampaignAnalysis Analyze(CampaignTrace trace, AnalysisContext context)
+    {
+        AnalysisScope scope = new(trace, context);
+        List<Setback> setbacks = Setback.Of(trace);
+        OutcomeTable successes = new(trace);
+        List<RunSample> runs = RunSamples.Of(scope);
+        List<Finding> slowAgents = SlowAgentRule.Find(scope, runs);
+
+        // The rules about agents come first and mark the setbacks that they account for.
+        List<Finding> findings = LostAgentRule.Find(scope, setbacks);
+        findings.AddRange(BadAgentRule.Find(scope, setbacks, successes));
+        findings.AddRange(new FailedActivityRule(scope, successes).Find(setbacks));
+        findings.AddRange(CanceledRule.Find(scope));
+        findings.AddRange(StallRule.Find(scope));
+        findings.AddRange(slowAgents);
+        findings.AddRange(StragglerRule.Find(scope, runs, [.. slowAgents.SelectMany(finding => finding.Activities)]));
+
+        Finding[] ordered =
+        [
+            .. findings.OrderByDescending(finding => finding.Severity)
+                .ThenBy(finding => finding.Rule == FailedActivityRule.Others)
+                .ThenByDescending(finding => finding.Blocked)
+                .ThenBy(finding => finding.Micros)
+                .Select((finding, index) => finding with { Id = $"F{index + 1}" }),
+        ];
+        return new CampaignAnalysis(Summarize(trace, ordered), ordered);
+    }
+
+    private static string Summarize(CampaignTrace trace, Finding[] findings)
+    {
+        ActivityCounts counts = trace.Activities.Aggregate(default(ActivityCounts), (sum, one) => sum.Plus(one));
+        string states = Join(
+            (counts.Completed, "completed"), (counts.Reused, "reused"), (counts.Failed, "failed"),
+            (counts.Canceled, "canceled"), (counts.Skipped, "skipped"), (counts.Running, "running"),
+            (counts.Queued, "queued"), (counts.Waiting, "waiting"));
+        (int, string) Of(Severity severity, string noun) =>
+            findings.Count(finding => finding.Severity == severity) is var count && count == 1
+                ? (count, noun) : (count, noun + "s");
+        string found =
+            Join(Of(Severity.Error, "root cause"), Of(Severity.Warning, "warning"), Of(Severity.Info, "note"));
+        return $"{Quantities.Activities(counts.Total)}: {states}. "
+            + (findings.Length == 0 ? "No problems were found." : $"Found {found}.");
+    }
+
+    private static string Join(params (int Count, string What)[] parts) => string.Join(
+        ", ", parts.Where(part => part.Count > 0).Select(part => Quantities.Count(part.Count, part.What, part.What)));
+}

@@ -1,0 +1,197 @@
+using Swarm.Analysis.Statistics;
+using Swarm.Analysis.Traces;
+
+namespace Swarm.Analysis.Findings;
+
+/// <summary>Reports the failures that no agent accounts for, once for each cause.</summary>
+internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable successes)
+{
+    internal const string Others = "other-failures";
+
+    private const int MaxFailureFindings = 20;
+    private const int MaxRetryFindings = 5;
+
+    internal List<Finding> Find(List<Setback> setbacks)
+    {
+        // An activity is described by its last setback, and charged for all of them.
+        List<Setback>?[] open = new List<Setback>?[scope.Trace.Activities.Count];
+        foreach (Setback setback in setbacks.Where(setback => !setback.IsExplained))
+        {
+            (open[setback.Activity.Index] ??= new List<Setback>(1)).Add(setback);
+        }
+
+        ILookup<bool, Setback> last = setbacks
+            .Where(setback => open[setback.Activity.Index]?[^1] == setback).ToLookup(setback => setback.IsFinal);
+        return
+        [
+            .. Describe(FailureGrouping.Of(scope.Trace, last[true]), MaxFailureFindings, open),
+            .. Describe(FailureGrouping.Of(scope.Trace, last[false]), MaxRetryFindings, open),
+        ];
+    }
+
+    private IEnumerable<Finding> Describe(List<List<Setback>> groups, int max, List<Setback>?[] open)
+    {
+        IEnumerable<Finding> findings = groups.Take(max).Select(group => Describe(group, open));
+        if (groups.Count > max)
+        {
+            findings = findings.Append(DescribeOthers([.. groups.Skip(max).SelectMany(group => group)]));
+        }
+
+        return findings.Select(finding =>
+        {
+            Setback[] all = [.. finding.Activities.SelectMany(index => open[index]!)];
+            finding = finding with
+            {
+                Micros = all.Min(setback => setback.Micros),
+                WastedAttempts = all.Count(setback => setback.Attempt is not null),
+                BadputMicros = all.Sum(setback => setback.BadputMicros),
+            };
+            return finding.Severity == Severity.Error ? scope.WithBlocked(finding, finding.Activities) : finding;
+        });
+    }
+
+    private Finding DescribeOthers(Setback[] rest) => new(
+        Others,
+        rest[0].IsFinal ? Severity.Error : Severity.Warning,
+        $"{scope.Subject(Setback.ActivitiesOf(rest))} {(rest[0].IsFinal ? "failed" : "had failed attempts")} "
+        + "in other ways")
+    {
+        Evidence = rest[0].EvidenceOf(rest[0].Diagnosis),
+        Activities = Setback.ActivitiesOf(rest),
+        Agent = rest[0].Agent,
+        Attempt = rest[0].Attempt?.Number ?? 0,
+        NextSteps = rest[0].IsFinal
+            ? [scope.Step("List the failed activities", $"activity list {scope.Trace.Id} --state failed")]
+            : [scope.ActivityStep("See the attempts of the first", "show", rest[0].Activity)],
+    };
+
+    private Finding Describe(List<Setback> group, List<Setback>?[] open)
+    {
+        Setback first = group.Find(one => scope.Context.LogTails.ContainsKey(one.Activity.Index)) ?? group[0];
+        TracedActivity activity = first.Activity;
+        Diagnosis diagnosis = first.IsFinal && scope.Context.LogTails.TryGetValue(activity.Index, out string? tail)
+            ? FailureClassifier.Refine(first.Diagnosis, tail) : first.Diagnosis;
+        FailureRule rule = diagnosis.Rule;
+        int[] activities = Setback.ActivitiesOf(group.Prepend(first));
+        (FaultOrigin origin, string verdict) = Locate(rule, group, open);
+        string verb = first.IsFinal ? "failed"
+            : group.All(one => one.Activity.State == ActivityState.Completed) ? "succeeded only after a failed attempt"
+            : activities.Length == 1 ? "had a failed attempt" : "had failed attempts";
+        string problem = rule == FailureRule.ExitCode && diagnosis.Status.Length > 0 ? diagnosis.Status
+            : rule.Problem + (diagnosis.Status.Length > 0 ? $" ({diagnosis.Status})" : "");
+        return new Finding(
+            rule.Id, first.IsFinal ? Severity.Error : Severity.Warning,
+            $"{scope.Subject(activities)} {verb}: {problem}")
+        {
+            Origin = origin,
+            Evidence = first.EvidenceOf(diagnosis),
+            Details = [.. Details(first, rule).Prepend(verdict).Where(sentence => sentence.Length > 0)],
+            Activities = activities,
+            Attempt = first.Attempt?.Number ?? 0,
+            Agent = first.Agent,
+            Command = AnalysisScope.Line(scope.Context.Commands.GetValueOrDefault(activity.Index, "")),
+            NextSteps = [.. Steps(first, rule, group)],
+        };
+    }
+
+    private (FaultOrigin Origin, string Verdict) Locate(FailureRule rule, List<Setback> group, List<Setback>?[] open)
+    {
+        string[] agents =
+        [
+            .. group.SelectMany(one => open[one.Activity.Index]!)
+                .Where(one => one.Agent.Length > 0 && one.Diagnosis.Rule == group[0].Diagnosis.Rule)
+                .Select(one => one.Agent).Distinct().Order(StringComparer.Ordinal),
+        ];
+        if (rule.Origin != FaultOrigin.Undetermined || agents.Length == 0)
+        {
+            return (rule.Origin, "");
+        }
+
+        if (agents.Length > 1)
+        {
+            return (FaultOrigin.Activity,
+                $"The same failure occurred on {agents.Length} agents ({AnalysisScope.List(agents)}), so no single "
+                + "agent is at fault.");
+        }
+
+        string agent = AnalysisScope.Quoted(agents[0]);
+        if (rule == FailureRule.DiskFull)
+        {
+            return (FaultOrigin.Agent, "");
+        }
+
+        if (rule == FailureRule.OutOfMemory || rule == FailureRule.TimedOut)
+        {
+            return (FaultOrigin.Activity, "");
+        }
+
+        OutcomeTable.KindRuns runs = successes[group[0].Activity.Definition.Kind];
+        int here = runs.ByAgent.GetValueOrDefault(agents[0]);
+        return !group[0].IsFinal ? (FaultOrigin.Undetermined, "")
+            : here > 0 ? (FaultOrigin.Activity,
+                $"Agent {agent} completed {Quantities.Activities(here)} of the same kind, so the cause is probably in "
+                + "the activity or its input.")
+            : runs.Total > 0 ? (FaultOrigin.Undetermined,
+                $"This kind succeeded only on other agents than {agent}; a retry shows whether that agent is at fault.")
+            : (FaultOrigin.Undetermined, "");
+    }
+
+    private IEnumerable<string> Details(Setback first, FailureRule rule)
+    {
+        if (!scope.Trace.HasMessages)
+        {
+            yield return "Only the campaign's owner and operators can see the message.";
+        }
+
+        if (rule == FailureRule.MissingOutput && first.Message.Split('\n') is [_, var created, ..]
+            && !created.StartsWith("workspace kept", StringComparison.Ordinal) && created.Length > 0)
+        {
+            yield return AnalysisScope.Line($"{char.ToUpperInvariant(created[0])}{created[1..]}.");
+        }
+
+        // A step that succeeds without output makes its reader fail, with a message that does not point to it.
+        foreach (TracedActivity parent in first.Activity.Definition.Parents.Select(i => scope.Trace.Activities[i])
+            .Where(
+                parent => parent.Latest is { OutputBytes: 0 } attempt && attempt.Outcome() == AttemptOutcome.Succeeded
+                && successes[parent.Definition.Kind] is var runs && 2 * runs.WithOutput > runs.Total).Take(1))
+        {
+            yield return $"It depends on {AnalysisScope.Quoted(parent.Name)}, which succeeded with empty outputs, "
+                + "unlike most activities of its kind.";
+        }
+    }
+
+    private IEnumerable<NextStep> Steps(Setback first, FailureRule rule, List<Setback> group)
+    {
+        yield return first.Attempt is { Figures.RunMicros: > 0 } attempt && first.Code != ErrorCode.CannotStart
+            ? scope.LogsStep(first.Activity, attempt)
+            : scope.ActivityStep("See its inputs and attempts", "show", first.Activity);
+        yield return new NextStep(Advice(first.Activity.Definition, rule, group));
+        if (first.IsFinal)
+        {
+            yield return rule.ChangesCampaign
+                ? scope.ResumeStep() : scope.RetryStep("If the campaign itself needs no change, retry it");
+        }
+    }
+
+    private string Advice(ActivityDefinition definition, FailureRule rule, List<Setback> group)
+    {
+        OutcomeTable.KindRuns siblings = successes[definition.Kind];
+        KindBaseline? baseline = scope.Context.Baselines.GetValueOrDefault(definition.Kind);
+        long memory = Math.Max(
+            Math.Max(siblings.PeakMemoryBytes, baseline?.PeakMemoryBytes ?? 0),
+            group.Max(one => Math.Max(
+                one.Activity.Definition.Needs.MemoryBytes, one.Attempt?.Figures?.Usage.PeakMemoryBytes ?? 0)));
+        long time = Math.Max(
+            Math.Max(siblings.LongestMicros, baseline?.P95RunMicros ?? 0),
+            group.Max(one => Math.Max(
+                one.Activity.Definition.TimeLimitMicros,
+                (one.Attempt?.RunMicros(0) ?? 0) / 1_000_000 * 1_000_000)));
+        return rule == FailureRule.OutOfMemory && memory > 0
+                ? $"{rule.Advice}, for example "
+                    + ResourceAdvisor.NeedsCall(
+                        definition.Needs with { MemoryBytes = ResourceAdvisor.MemoryFor(memory) })
+            : rule == FailureRule.TimedOut && time > 0
+                ? $"{rule.Advice}, for example {ResourceAdvisor.WithinCall(ResourceAdvisor.TimeLimitFor(time))}"
+            : rule.Advice;
+    }
+}

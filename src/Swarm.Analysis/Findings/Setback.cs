@@ -1,0 +1,88 @@
+using Swarm.Analysis.Statistics;
+using Swarm.Analysis.Traces;
+
+namespace Swarm.Analysis.Findings;
+
+/// <summary>An attempt that failed or was requeued, or the failure of an activity that had no open attempt.</summary>
+internal sealed class Setback
+{
+    private const string RequeuedPrefix = "; last: ";
+
+    private Diagnosis? _diagnosis;
+
+    private Setback(TracedActivity activity, TracedAttempt? attempt, bool isFinal)
+    {
+        (Activity, Attempt, IsFinal) = (activity, attempt, isFinal);
+        (Code, Message) = attempt is null ? (activity.Code, activity.Message) : (attempt.Code, attempt.Message);
+        if (Code == ErrorCode.TooManyReleases)
+        {
+            // The ledger keeps only the message of the last requeue, whose code is that of an earlier one.
+            string last = Message = Message.IndexOf(RequeuedPrefix, StringComparison.Ordinal) is >= 0 and int at
+                ? Message[(at + RequeuedPrefix.Length)..] : Message;
+            TracedAttempt[] requeued = [.. activity.Attempts.Where(one => one.Outcome() == AttemptOutcome.Requeued)];
+            Code = (requeued.LastOrDefault(one => one.Message == last) ?? requeued.LastOrDefault())?.Code
+                ?? (attempt is null ? ErrorCode.InputMissing : Code);
+        }
+    }
+
+    internal TracedActivity Activity { get; }
+
+    internal TracedAttempt? Attempt { get; }
+
+    /// <summary>Whether the activity has failed permanently with it.</summary>
+    internal bool IsFinal { get; }
+
+    /// <summary>The underlying cause, also for an activity that was requeued too often.</summary>
+    internal ErrorCode Code { get; }
+
+    internal string Message { get; }
+
+    internal string Agent => Attempt?.Agent ?? "";
+
+    internal long Micros => Attempt?.EndedMicros ?? Activity.SinceMicros;
+
+    internal long BadputMicros => Attempt?.BusyMicros(0) ?? 0;
+
+    /// <summary>Whether a finding accounts for it already.</summary>
+    internal bool IsExplained { get; set; }
+
+    internal Diagnosis Diagnosis => _diagnosis ??= FailureClassifier.Of(
+        Code,
+        Message,
+        Activity.Definition.Needs.MemoryBytes is > 0 and long limit
+            && Attempt?.Figures?.Usage.PeakMemoryBytes >= 0.95 * limit);
+
+    /// <summary>The diagnosis's evidence, or the error code for a reader who may not see messages.</summary>
+    internal string EvidenceOf(Diagnosis diagnosis) =>
+        diagnosis.Evidence.Length > 0 ? AnalysisScope.Line(diagnosis.Evidence) : $"error code {Code}";
+
+    /// <summary>The setbacks of a campaign, oldest first.</summary>
+    internal static List<Setback> Of(CampaignTrace trace)
+    {
+        List<Setback> all = [];
+        foreach (TracedActivity activity in trace.Activities)
+        {
+            bool hasFailed = activity.State == ActivityState.Failed;
+            for (int i = 0; i < activity.Attempts.Count; i++)
+            {
+                TracedAttempt attempt = activity.Attempts[i];
+                if (attempt.Outcome() is AttemptOutcome.Failed or AttemptOutcome.Requeued)
+                {
+                    bool isLast = i == activity.Attempts.Count - 1 && attempt.State == ActivityState.Failed;
+                    all.Add(new Setback(activity, attempt, hasFailed && isLast));
+                }
+            }
+
+            if (hasFailed && activity.Latest?.State != ActivityState.Failed)
+            {
+                all.Add(new Setback(activity, null, true));
+            }
+        }
+
+        return [.. all.OrderBy(setback => setback.Micros)];
+    }
+
+    /// <summary>The distinct activities of some setbacks, in their order.</summary>
+    internal static int[] ActivitiesOf(IEnumerable<Setback> setbacks) =>
+        [.. setbacks.Select(setback => setback.Activity.Index).Distinct()];
+}

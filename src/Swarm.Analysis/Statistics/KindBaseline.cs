@@ -1,0 +1,10 @@
+namespace Swarm.Analysis.Statistics;
+
+/// <summary>What earlier campaigns measured for a kind of activity.</summary>
+/// <param name="Runs">The number of runs behind the figures.</param>
+/// <param name="PeakMemoryBytes">A high percentile of the peak memory; 0 if it was not measured.</param>
+public sealed record KindBaseline(int Runs, long MedianRunMicros, long P95RunMicros, long PeakMemoryBytes)
+{
+    /// <summary>A campaign with fewer runs of a kind relies on its baseline.</summary>
+    internal const int EnoughRuns = 5;
+}

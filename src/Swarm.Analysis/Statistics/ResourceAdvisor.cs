@@ -1,0 +1,148 @@
+using System.Globalization;
+using Swarm.Analysis.Traces;
+
+namespace Swarm.Analysis.Statistics;
+
+/// <summary>Compares the requests of a kind of activity with its use, and suggests better ones.</summary>
+internal static class ResourceAdvisor
+{
+    private const long Mebibyte = 1 << 20;
+    private const long NotableMemoryBytes = 256 * Mebibyte;
+    private const long MinMeasuredRunMicros = 1_000_000;
+    private const double Headroom = 1.5;
+
+    internal static ResourceUse Of(
+        ActivityKind kind, IReadOnlyList<TracedActivity> activities, KindBaseline? baseline, long nowMicros)
+    {
+        (int cores, long memory, int gpus, long limit) = (0, 0, 0, 0);
+        (long peak, long longest, int runs, bool ranOutOfMemory, bool timedOut) = (0, 0, 0, false, false);
+        List<long> used = [];
+        foreach (TracedActivity activity in activities)
+        {
+            Resources needs = activity.Definition.Needs;
+            (cores, gpus) = (Math.Max(cores, needs.MilliCores), Math.Max(gpus, needs.Gpus));
+            memory = Math.Max(memory, needs.MemoryBytes);
+            limit = Math.Max(limit, activity.Definition.TimeLimitMicros);
+            foreach (TracedAttempt attempt in activity.Attempts)
+            {
+                ranOutOfMemory |= attempt.Code == ErrorCode.OutOfMemory;
+                timedOut |= attempt.Code == ErrorCode.TimedOut;
+                peak = Math.Max(peak, attempt.Figures?.Usage.PeakMemoryBytes ?? 0);
+                if (attempt.Outcome() == AttemptOutcome.Succeeded)
+                {
+                    runs++;
+                    longest = Math.Max(longest, attempt.RunMicros(nowMicros));
+                    if (attempt.Figures is { RunMicros: >= MinMeasuredRunMicros, Usage.CpuMicros: > 0 } figures)
+                    {
+                        used.Add((long)Math.Min(1e9, 1000.0 * figures.Usage.CpuMicros / figures.RunMicros));
+                    }
+                }
+            }
+        }
+
+        ResourceUse use = new(kind, new Resources(cores, memory, gpus), limit)
+        {
+            UsedMilliCores = (int)Distribution.Of(used).P95,
+            PeakMemoryBytes = peak,
+            LongestRunMicros = longest,
+        };
+        baseline = runs < KindBaseline.EnoughRuns ? baseline : null;
+        List<string> reasons = [];
+        Resources suggested = new(
+            Cores(use, reasons), Memory(use, baseline, ranOutOfMemory, runs > 0, reasons), gpus);
+        long time = TimeLimit(use, baseline, timedOut, reasons);
+        return reasons.Count == 0 ? use : use with
+        {
+            Suggested = suggested == use.Requested ? null : suggested,
+            SuggestedTimeLimitMicros = time,
+            Suggestion = $"{string.Join("; ", reasons)}: use {(suggested == use.Requested ? "" : NeedsCall(suggested))}"
+                + (time > 0 ? WithinCall(time) : ""),
+        };
+    }
+
+    /// <summary>The SDK call that makes a request.</summary>
+    internal static string NeedsCall(Resources needs)
+    {
+        string memory = needs.MemoryBytes % (1024 * Mebibyte) == 0
+            ? $"{needs.MemoryBytes >> 30}GiB" : $"{(needs.MemoryBytes + Mebibyte - 1) / Mebibyte}MiB";
+        return string.Create(CultureInfo.InvariantCulture, $".Needs(cores: {needs.Cores:0.###}")
+            + (needs.MemoryBytes > 0 ? $", memory: \"{memory}\"" : "")
+            + (needs.Gpus > 0 ? $", gpus: {needs.Gpus})" : ")");
+    }
+
+    /// <summary>The SDK call that sets a time limit.</summary>
+    internal static string WithinCall(long micros) => micros % 60_000_000 == 0
+        ? $".Within(TimeSpan.FromMinutes({micros / 60_000_000}))"
+        : $".Within(TimeSpan.FromSeconds({(micros + 999_999) / 1_000_000}))";
+
+    /// <summary>A request with headroom above a peak, as a round number.</summary>
+    internal static long MemoryFor(long peakBytes)
+    {
+        double wanted = Math.Min(peakBytes * Headroom, 1L << 60);
+        long step = (wanted > 4096 * Mebibyte ? 1024 : wanted > 512 * Mebibyte ? 256 : 32) * Mebibyte;
+        return (long)Math.Ceiling(wanted / step) * step;
+    }
+
+    /// <summary>A limit of twice a run time, in whole seconds or minutes.</summary>
+    internal static long TimeLimitFor(long runMicros)
+    {
+        double wanted = Math.Min(2.0 * runMicros, 1L << 60);
+        long step = wanted > 120_000_000 ? 60_000_000 : 1_000_000;
+        return (long)Math.Ceiling(wanted / step) * step;
+    }
+
+    private static int Cores(ResourceUse use, List<string> reasons)
+    {
+        (int requested, int used) = (use.Requested.MilliCores, use.UsedMilliCores);
+        int fitting = Math.Max(1, (int)Math.Ceiling((used - 100) / 1000.0)) * 1000;
+        bool isIdle = used > 0 && used <= requested / 2 && fitting < requested;
+        if (!isIdle && !(used >= requested * Headroom && used - requested >= 500))
+        {
+            return requested;
+        }
+
+        reasons.Add(string.Create(
+            CultureInfo.InvariantCulture, $"uses {used / 1000.0:0.0#} cores and requests {use.Requested.Cores:0.###}"));
+        return fitting;
+    }
+
+    private static long Memory(
+        ResourceUse use, KindBaseline? baseline, bool ranOut, bool hasSucceeded, List<string> reasons)
+    {
+        long requested = use.Requested.MemoryBytes;
+        long peak = Math.Max(use.PeakMemoryBytes, baseline?.PeakMemoryBytes ?? 0);
+        if (ranOut && Math.Max(peak, requested) > 0)
+        {
+            reasons.Add("ran out of memory");
+            return MemoryFor(Math.Max(peak, requested));
+        }
+
+        // The peak of a run that ended early says nothing about how little memory is enough.
+        bool isTooLarge = peak > 0 && (hasSucceeded || baseline is { PeakMemoryBytes: > 0 })
+            && peak <= requested / 3 && requested - MemoryFor(peak) >= NotableMemoryBytes;
+        if (!isTooLarge && !(requested == 0 ? peak >= NotableMemoryBytes : peak >= 0.95 * requested))
+        {
+            return requested;
+        }
+
+        reasons.Add(
+            $"peaks at {Quantities.Bytes(peak)}{(peak > use.PeakMemoryBytes ? " in earlier campaigns" : "")} and "
+            + $"requests {(requested == 0 ? "no memory" : Quantities.Bytes(requested))}");
+        return MemoryFor(peak);
+    }
+
+    private static long TimeLimit(ResourceUse use, KindBaseline? baseline, bool timedOut, List<string> reasons)
+    {
+        long longest = Math.Max(use.LongestRunMicros, baseline?.P95RunMicros ?? 0);
+        if (use.TimeLimitMicros == 0 || (!timedOut && longest < 0.9 * use.TimeLimitMicros))
+        {
+            return 0;
+        }
+
+        string limit = Quantities.Duration(use.TimeLimitMicros);
+        reasons.Add(timedOut ? $"exceeded its time limit of {limit}"
+            : $"runs for up to {Quantities.Duration(longest)}"
+                + $"{(longest > use.LongestRunMicros ? " in earlier campaigns" : "")} with a limit of {limit}");
+        return TimeLimitFor(Math.Max(longest, use.TimeLimitMicros));
+    }
+}
