@@ -1,44 +1,42 @@
-using System.Runtime.CompilerServices;
-
 namespace Swarm.Model;
 
 /// <summary>
-/// Groups a campaign's activities for statistics and display. Activities are of one kind if they use the same plugin
-/// and their names differ only in a sample's name or number: <c>align-s1</c> and <c>align-s2</c> are <c>align-*</c>.
+/// Groups a campaign's activities for statistics, prediction and display. Activities are of one kind if they use the
+/// same plugin and their names differ only in a sample's name or number: <c>align-s1</c> and <c>align-s2</c> are
+/// <c>align-*</c>, and <c>s1-align</c> to <c>s3-align</c> are <c>s*-align</c>.
 /// </summary>
 internal sealed class ActivityKinds
 {
-    // Names without digits, such as align-liver and align-lung, form a series only if there are this many.
+    // Unless a later word has a digit, a pattern is a guess, which counts only if this many names share it.
     private const int MinSeries = 3;
 
-    private static readonly ConditionalWeakTable<CampaignGraph, ActivityKinds> s_cache = [];
     private static readonly char[] s_separators = ['-', '_', '.', ' ', ':', '/', '[', '('];
 
     private readonly int[] _indexes;
     private readonly List<(string Name, string Plugin)> _kinds = [];
 
-    private ActivityKinds(IReadOnlyList<ActivitySpec> activities)
+    /// <summary>Groups activities, given the name and plugin of each.</summary>
+    internal ActivityKinds(int count, Func<int, (string Name, string Plugin)> activity)
     {
-        Dictionary<(string, string), int> sizes = [];
-        (string? Pattern, bool IsNumbered)[] patterns = [.. activities.Select(spec => PatternOf(spec.Name))];
-        for (int i = 0; i < patterns.Length; i++)
+        string?[] patterns = new string?[count];
+        for (int i = 0; i < count; i++)
         {
-            if (patterns[i] is ({ } pattern, false))
-            {
-                sizes[(pattern, activities[i].Plugin)] = sizes.GetValueOrDefault((pattern, activities[i].Plugin)) + 1;
-            }
+            patterns[i] = NumberedPattern(activity(i).Name, i > 0 ? patterns[i - 1] : null);
         }
 
+        AdoptSeries(patterns, activity, FirstWordPattern);
+        AdoptSeries(patterns, activity, LastWordPattern);
         Dictionary<(string, string), int> known = [];
-        _indexes = new int[patterns.Length];
-        for (int i = 0; i < patterns.Length; i++)
+        _indexes = new int[count];
+        for (int i = 0; i < count; i++)
         {
-            (string? pattern, bool isNumbered) = patterns[i];
-            string plugin = activities[i].Plugin;
-            (string, string) kind =
-                (pattern is not null && (isNumbered || sizes[(pattern, plugin)] >= MinSeries)
-                    ? pattern : activities[i].Name, plugin);
-            if (!known.TryGetValue(kind, out _indexes[i]))
+            (string Name, string Plugin) kind = activity(i);
+            kind.Name = patterns[i] ?? kind.Name;
+            if (i > 0 && kind == _kinds[_indexes[i - 1]])
+            {
+                _indexes[i] = _indexes[i - 1];
+            }
+            else if (!known.TryGetValue(kind, out _indexes[i]))
             {
                 known[kind] = _indexes[i] = _kinds.Count;
                 _kinds.Add(kind);
@@ -49,26 +47,68 @@ internal sealed class ActivityKinds
     /// <summary>The kinds, in order of their first activity.</summary>
     internal IReadOnlyList<(string Name, string Plugin)> All => _kinds;
 
-    /// <summary>The kinds of a campaign, computed once.</summary>
-    internal static ActivityKinds Of(CampaignGraph graph) => s_cache.GetValue(graph, key => new(key.Activities));
+    /// <summary>The kinds of a campaign.</summary>
+    internal static ActivityKinds Of(CampaignGraph graph) => graph.NamedKinds;
 
     /// <summary>The index in <see cref="All"/> of an activity's kind.</summary>
     internal int IndexOf(int activity) => _indexes[activity];
 
-    // Everything from the first later word with a digit varies; without one, the trailing digits or the last word do.
-    private static (string? Pattern, bool IsNumbered) PatternOf(string name)
+    // Gives the activities without a pattern the guessed one, if enough of them share it.
+    private static void AdoptSeries(
+        string?[] patterns, Func<int, (string Name, string Plugin)> activity, Func<string, string?, string?> guess)
     {
-        int firstSeparator = name.Length < 2 ? -1 : name.IndexOfAny(s_separators, 1);
-        int digit = firstSeparator < 0 ? -1 : name.AsSpan(firstSeparator).IndexOfAnyInRange('0', '9');
-        if (digit >= 0)
+        List<(int Start, int Count, string Pattern, string Plugin)> runs = [];
+        string? previous = null;
+        for (int i = 0; i < patterns.Length; i++)
         {
-            return (string.Concat(name.AsSpan(0, name.LastIndexOfAny(s_separators, firstSeparator + digit) + 1), "*"),
-                true);
+            (string name, string plugin) = activity(i);
+            string? pattern = patterns[i] is null ? guess(name, previous) : null;
+            if (pattern is not null && pattern == previous && runs[^1].Plugin == plugin)
+            {
+                runs[^1] = runs[^1] with { Count = runs[^1].Count + 1 };
+            }
+            else if (pattern is not null)
+            {
+                runs.Add((i, 1, pattern, plugin));
+            }
+
+            previous = pattern;
         }
 
-        int stem = name.AsSpan().LastIndexOfAnyExceptInRange('0', '9') + 1;
-        return firstSeparator >= 0 ? (string.Concat(name.AsSpan(0, name.LastIndexOfAny(s_separators) + 1), "*"), false)
-            : stem < name.Length ? (string.Concat(name.AsSpan(0, stem), "*"), false)
-            : (null, false);
+        Dictionary<(string, string), int> sizes =
+            runs.AggregateBy(run => (run.Pattern, run.Plugin), 0, (sum, run) => sum + run.Count).ToDictionary();
+        foreach ((int start, int count, string pattern, string plugin) in runs)
+        {
+            Array.Fill(patterns, sizes[(pattern, plugin)] >= MinSeries ? pattern : null, start, count);
+        }
     }
+
+    // Everything from the first later word with a digit varies.
+    private static string? NumberedPattern(string name, string? previous)
+    {
+        int end = EndOfFirstWord(name);
+        int digit = name.AsSpan(end).IndexOfAnyInRange('0', '9');
+        return digit < 0
+            ? null : Pattern(name, name.LastIndexOfAny(s_separators, end + digit) + 1, name.Length, previous);
+    }
+
+    // The digits that end the first word vary.
+    private static string? FirstWordPattern(string name, string? previous)
+    {
+        int end = EndOfFirstWord(name);
+        int stem = name.AsSpan(0, end).LastIndexOfAnyExceptInRange('0', '9') + 1;
+        return stem == end ? null : Pattern(name, stem, end, previous);
+    }
+
+    private static string? LastWordPattern(string name, string? previous) => EndOfFirstWord(name) == name.Length
+        ? null : Pattern(name, name.LastIndexOfAny(s_separators) + 1, name.Length, previous);
+
+    private static int EndOfFirstWord(string name) =>
+        name.Length > 1 && name.IndexOfAny(s_separators, 1) is > 0 and int end ? end : name.Length;
+
+    // Consecutive activities are usually alike, so they share one string.
+    private static string Pattern(string name, int from, int to, string? previous) =>
+        previous?.Length == from + 1 + name.Length - to && previous[from] == '*'
+        && previous.AsSpan().StartsWith(name.AsSpan(0, from)) && previous.AsSpan().EndsWith(name.AsSpan(to))
+            ? previous : string.Concat(name.AsSpan(0, from), "*", name.AsSpan(to));
 }

@@ -27,6 +27,7 @@ public sealed class CampaignGraph
         _children = parents.Reversed();
         _ranks = CriticalPath.Ranks(check.Resolved, _parents, _children);
         _kinds = KindsOf(check.Resolved);
+        NamedKinds = new ActivityKinds(_kinds.Length, i => (check.Resolved[i].Name, check.Resolved[i].Plugin));
     }
 
     /// <summary>The id of this dispatch.</summary>
@@ -43,6 +44,9 @@ public sealed class CampaignGraph
 
     /// <summary>Its priority, and the campaign that it resumes.</summary>
     public CampaignSettings Settings { get; }
+
+    /// <summary>The groups of activities by name, which unlike <see cref="Kind"/> recur in other campaigns.</summary>
+    internal ActivityKinds NamedKinds { get; }
 
     /// <summary>Validates a campaign with default settings and builds its DAG.</summary>
     /// <exception cref="CampaignInvalidException">

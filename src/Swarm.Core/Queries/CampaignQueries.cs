@@ -51,6 +51,17 @@ public sealed class CampaignQueries
     /// <summary>The size of an activity's outputs; 0 unless it is completed.</summary>
     public long OutputBytes(int index) => _campaign.Activities[index].Outputs?.TotalBytes ?? 0;
 
+    /// <summary>The run whose result an activity adopted; null if it has its own.</summary>
+    public ActivityId? OriginOf(int index) =>
+        _campaign.Reuse.OriginOf(index) is { } origin ? new ActivityId(origin.Campaign.Graph.Id, origin.Index) : null;
+
+    /// <summary>The outputs of a producer as an activity read them, even if the producer ran again since.</summary>
+    public OutputManifest? InputFrom(int index, int producer) =>
+        _campaign.Reuse.ReplacedInput(index, producer) ?? _campaign.Activities[producer].Outputs;
+
+    /// <summary>The digests of an activity's outside inputs, in the form of <c>Provenance.Inputs</c>.</summary>
+    public IReadOnlyList<Digest> OutsideDigests(int index) => _campaign.Reuse.ProvenanceOf(index).Inputs;
+
     public ActivitySnapshot Activity(int index)
     {
         ActivityRecord record = _campaign.Activities[index];

@@ -131,6 +131,29 @@ public sealed class CoreQueries
     public IReadOnlyList<RecordedBid> BidsFor(ActivityId activity, Attempt attempt) =>
         _scheduler.Recent.Of(activity, attempt);
 
+    /// <summary>The cores of all members, and their mean speed, weighted by cores.</summary>
+    public (long MilliCores, int SpeedPermille) Capacity
+    {
+        get
+        {
+            (long cores, Int128 weighted) = (0, 0);
+            foreach (Member member in _state.View.Members)
+            {
+                cores += member.Capabilities.Resources.MilliCores;
+                weighted += (long)member.Capabilities.Resources.MilliCores * _state.Performance.SpeedOf(member);
+            }
+
+            return (cores, cores > 0 ? (int)(weighted / cores) : 1000);
+        }
+    }
+
+    /// <summary>What the owner's runs show of one of a campaign's named kinds; null if it has not run.</summary>
+    public KindSnapshot? Predict(CampaignQueries campaign, int kind) =>
+        _state.Kinds.OfKind(campaign.Owner.Name, campaign.Graph, kind) is { } runs
+            ? new KindSnapshot(
+                runs.Micros.Count, runs.Micros.Median, runs.Micros.High, runs.MedianMemoryBytes, runs.HighMemoryBytes)
+            : null;
+
     /// <summary>A campaign, or null.</summary>
     public CampaignQueries? Find(CampaignId id) =>
         _state.Ledger.Find(id) is { } campaign ? new CampaignQueries(campaign) : null;
@@ -146,6 +169,8 @@ public sealed class CoreQueries
         ActivityId id = new(graph.Id, index);
         int bucket = RendezvousHash.Bucket(id, _state.View);
         long brokerMicros = EstimateBrokerMicros(now);
+        long? planned = campaign is null && spec.ExpectedTime is null && Protocol >= ProtocolVersion.CampaignControls
+            ? _state.Kinds.Of(owner.Name, graph, index)?.Micros.Median : null;
         List<CandidateSnapshot> candidates = [];
         foreach (Member member in _state.View.Members)
         {
@@ -157,9 +182,9 @@ public sealed class CoreQueries
             Bid? bid = _scheduler.BidsIn(bucket).FirstOrDefault(known => known.Bidder == member.Key).Bid;
             Resources offered = member.Capabilities.Resources;
             BidItem? item = bid?.Items.Where(line => line.Activity == id).Cast<BidItem?>().FirstOrDefault();
-            long run = _state.Performance.Corrected(
-                _state.History.ExpectedMicros(graph, index, _state.Performance.SpeedOf(member)), member.Agent, graph,
-                index);
+            int speed = _state.Performance.SpeedOf(member);
+            long run = (planned * 1000 / speed) ?? _state.Performance.Corrected(
+                _state.History.ExpectedMicros(graph, index, speed), member.Agent, graph, index);
             LaneSchedule lanes = member.Agent == self
                 ? _runs.LanesAt(now) : new LaneSchedule(offered.MilliCores, bid?.BusyMicros ?? []);
             long wait = lanes.WaitMicros(spec.Resources.MilliCores);
@@ -289,6 +314,17 @@ public sealed class CoreQueries
             {
                 yield return $"{member.Agent} is not eligible: {why}";
             }
+        }
+
+        Member[] small =
+            [.. eligible.Where(member => _state.IsLeftToLarger(campaign, index, member.Capabilities, brokerMicros))];
+        if (small.Length > 0)
+        {
+            yield return "activities of its kind used up to "
+                + $"{_state.LearnedOf(campaign, index)!.HighMemoryBytes >> 20} "
+                + $"MiB, more than {string.Join(", ", small.Select(member => member.Agent))} can offer; "
+                + "a memory request in .Needs overrides this";
+            eligible = [.. eligible.Except(small)];
         }
 
         foreach (Member member in eligible.Where(member => _detector.IsLost(member.Agent, now)))

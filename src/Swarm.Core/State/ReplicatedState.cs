@@ -24,7 +24,10 @@ internal sealed class ReplicatedState
         PlanningInputs facts = new(() => View.Members, (_, _, _) => 0, (_, _) => settings.UnknownBytesPerSecond);
         Policy = SchedulingPolicies.Of(settings.Policy, new Rng(RendezvousHash.Hash(settings.Endpoint)), facts);
         Ledger = new CampaignLedger(() => Limits, Policy, agent => Views.Roster.Find(agent)?.Capabilities);
-        History = new RunHistory(settings.UnknownRunMicros, settings.UnknownOutputBytes);
+        History = new RunHistory(
+            settings.UnknownRunMicros,
+            settings.UnknownOutputBytes,
+            (graph, index) => Ledger.Find(graph.Id) is { } campaign ? LearnedOf(campaign, index)?.Micros.Median : null);
         Performance = new AgentPerformanceTracker(settings, History);
     }
 
@@ -38,6 +41,9 @@ internal sealed class ReplicatedState
 
     /// <summary>Run time and output size estimates.</summary>
     internal RunHistory History { get; }
+
+    /// <summary>Run times and peak memory by kind of activity, across campaigns.</summary>
+    internal KindHistory Kinds { get; } = new();
 
     /// <summary>Each agent's load and measured speed.</summary>
     internal AgentPerformanceTracker Performance { get; }
@@ -80,6 +86,23 @@ internal sealed class ReplicatedState
     /// </summary>
     internal bool IsProposerStalling(int bucket) =>
         _decisions.IneffectiveCount(bucket) > Views.Rules.Depth && Ledger.Ready.CountIn(bucket) > 0;
+
+    /// <summary>
+    /// Whether an agent leaves an activity to others, because its kind has needed more memory than the agent offers and
+    /// another member has that much. A declared request is the activity's limit, so it takes precedence.
+    /// </summary>
+    internal bool IsLeftToLarger(CampaignRecord campaign, int index, Capabilities own, long brokerMicros) =>
+        Kinds.MaxMemoryBytes > own.Resources.MemoryBytes
+        && campaign.Spec(index).Resources.MemoryBytes == 0
+        && LearnedOf(campaign, index)?.HighMemoryBytes is { } needed && needed > own.Resources.MemoryBytes
+        && Ledger.HasTakerWith(needed, campaign, index, brokerMicros);
+
+    /// <summary>
+    /// The runs that guide an activity's placement. There are none while older agents may be members, because a
+    /// proposer reports a bid below its own estimate as false.
+    /// </summary>
+    internal KindSamples? LearnedOf(CampaignRecord campaign, int index) =>
+        campaign.HasControls ? Kinds.Of(campaign.Owner.Name, campaign.Graph, index) : null;
 
     /// <summary>Applies the next entry and records its changes.</summary>
     internal void Apply(AgentInput.LogEntryRead entry, ApplyResult result)
@@ -129,6 +152,7 @@ internal sealed class ReplicatedState
             {
                 long micros = Performance.OnSucceeded(run, View.Find(run.Agent), BrokerMicros);
                 History.Add(run.Graph, run.Index, micros, run.OutputBytes);
+                Kinds.Add(run.Owner, run.Graph, run.Index, micros, run.PeakMemoryBytes);
             }
         }
 

@@ -5,7 +5,8 @@ namespace Swarm.Simulation.Checkers;
 
 /// <summary>
 /// Finds idle capacity beside ready work, in a run without faults: an agent had room for a waiting activity for more
-/// than a second, and would have finished it sooner than it was finished. It judges by true sizes and run times.
+/// than a second, and would have finished it sooner than it was finished. It judges by true sizes, run times and
+/// memory.
 /// </summary>
 /// <remarks>
 /// An activity behind a full limit is exempt. So is an agent at which an activity that does not fit yet is waiting: it
@@ -60,12 +61,13 @@ internal sealed class IdleChecker(SimWorld world)
         foreach (SimAgent agent in world.Agents)
         {
             (ActivityId Id, ActivitySpec Spec)[] runnable =
-                [.. waiting.Where(one => agent.Capabilities.CanRun(agent.Id, one.Spec))];
+                [.. waiting.Where(one => agent.Capabilities.CanRun(agent.Id, one.Spec)
+                    && world.Runs.Undeclared(one.Spec).PeakMemoryBytes <= agent.Capabilities.Resources.MemoryBytes)];
             bool mayReserve = runnable.Any(one => !one.Spec.Resources.FitsIn(free[agent.Id]));
             foreach ((ActivityId id, ActivitySpec spec) in mayReserve ? [] : runnable)
             {
                 long since = idleSince[(agent.Id, id)] = _idleSince.GetValueOrDefault((agent.Id, id), now);
-                long run = (long)spec.ExpectedTime!.Value.TotalMicroseconds * 1000 / agent.Capabilities.SpeedPermille;
+                long run = world.Runs.TrueMicros(spec) * 1000 / agent.Capabilities.SpeedPermille;
                 long end = now + world.Runs.Files.MoveMicros(agent, spec) + run;
                 if (now - since > ToleratedMicros
                     && (!_couldEnd.TryGetValue(id, out (long EndMicros, AgentId) known) || end < known.EndMicros))

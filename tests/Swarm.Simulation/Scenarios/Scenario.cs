@@ -19,6 +19,9 @@ internal sealed record Scenario(
     /// <summary>Sets up the files at agents.</summary>
     internal Action<SimFiles> Files { get; init; } = _ => { };
 
+    /// <summary>The run time and peak memory of the activities that declare neither.</summary>
+    internal Func<ActivitySpec, (long Micros, long PeakMemoryBytes)> Undeclared { get; init; } = _ => default;
+
     /// <summary>What must hold at the end, given the runs by activity name.</summary>
     internal IReadOnlyList<(string What, Func<IReadOnlyDictionary<string, ScenarioRun.Times>, bool> Holds)> Expects
     {
@@ -30,6 +33,7 @@ internal sealed record Scenario(
     internal void SetUp(SimWorld world)
     {
         Files(world.Runs.Files);
+        world.Runs.Undeclared = Undeclared;
         foreach ((double atSeconds, LogEntry.CampaignSubmitted entry) in Campaigns)
         {
             world.User.Plan(entry, StartMicros + (long)(atSeconds * 1e6));

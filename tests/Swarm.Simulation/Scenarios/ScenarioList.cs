@@ -35,6 +35,8 @@ internal static class ScenarioList
         UrgentChain(),
         Limits("limit", agents: 3),
         Limits("limit-across-buckets", agents: 32),
+        LearnedRunTime(),
+        LearnedMemory(),
     ];
 
     // A small program at a one-core agent, one slower agent, and a first transfer that is slow.
@@ -228,6 +230,46 @@ internal static class ScenarioList
             ],
         };
     }
+
+    // The faster agent is busy for 3 s more. It is worth waiting for only if the run is known to be long.
+    private static Scenario LearnedRunTime() => new(
+        "learned-run-time",
+        [Agent(1), Agent(1, speed: 2000)],
+        [
+            (0, Campaign("a", [Undeclared("fit-1") with { Placement = s_first }], "ann")),
+            (24, Campaign("b", [Task("busy", 8) with { Placement = Placement.Parse("agent-1") }], "bob")),
+            (25, Campaign("c", [Undeclared("fit-2")], "ann")),
+        ])
+    {
+        Undeclared = _ => (20_000_000, 0),
+        Expects = [("a new campaign starts from the time of an earlier one", runs => runs["fit-2"].Agent == "agent-1")],
+    };
+
+    // The small agent is the faster one, and stays free while the large one works through its queue.
+    private static Scenario LearnedMemory()
+    {
+        Capabilities large = Agent(1) with { Resources = new Resources(1000, 8000 * Mib) };
+        return new(
+            "learned-memory",
+            [large, Agent(2, speed: 2000)],
+            [
+                (0, Campaign("a", [Undeclared("sort-0") with { Placement = s_first }], "ann")),
+                (5, Campaign("b", [.. Many(4, Undeclared("sort-b")), Undeclared("index")], "ann")),
+                (20, Campaign("c", [Undeclared("sort-1")], "bob")),
+            ])
+        {
+            Undeclared = spec => (2_000_000, spec.Name.StartsWith("sort", StringComparison.Ordinal) ? 4000 * Mib : Mib),
+            Expects =
+            [
+                ("a kind that needed 4 GB avoids the agent with 1 GB",
+                    runs => Enumerable.Range(0, 4).All(i => runs[$"sort-b{i}"].Agent == "agent-0")),
+                ("other kinds still use that agent", runs => runs["index"].Agent == "agent-1"),
+                ("another owner's runs do not count", runs => runs["sort-1"].Agent == "agent-1"),
+            ],
+        };
+    }
+
+    private static ActivitySpec Undeclared(string name) => Task(name, 0) with { ExpectedTime = null };
 
     private static int Count(RunTimes runs, string prefix, double from, double until) => runs.Count(run =>
         run.Key.StartsWith(prefix, StringComparison.Ordinal) && run.Value.Start >= from && run.Value.Start < until);

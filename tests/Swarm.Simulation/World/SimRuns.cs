@@ -39,6 +39,13 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     /// <summary>How many runs were started.</summary>
     internal int Started { get; private set; }
 
+    /// <summary>The run time at speed 1 and the peak memory of an activity that declares neither.</summary>
+    internal Func<ActivitySpec, (long Micros, long PeakMemoryBytes)> Undeclared { get; set; } = _ => default;
+
+    /// <summary>How long an activity runs at speed 1.</summary>
+    internal long TrueMicros(ActivitySpec spec) =>
+        (long?)spec.ExpectedTime?.TotalMicroseconds ?? Undeclared(spec).Micros;
+
     /// <summary>Starts a run by staging its inputs.</summary>
     internal void Start(SimProcess process, RunOrder order)
     {
@@ -202,8 +209,7 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
     {
         process.Post(new AgentInput.RunAdvanced(
             new RunReport(order.Activity, order.Attempt, ActivityState.Running)));
-        long expected = (long)(order.Spec.ExpectedTime ?? TimeSpan.Zero).TotalMicroseconds;
-        long micros = 1_000 + expected * 1000 / process.Agent.Capabilities.SpeedPermille;
+        long micros = 1_000 + TrueMicros(order.Spec) * 1000 / process.Agent.Capabilities.SpeedPermille;
         long limit = (long)order.Spec.TimeLimit!.Value.TotalMicroseconds;
         if (rng.Below(1000) < StickPermille)
         {
@@ -211,7 +217,10 @@ internal sealed class SimRuns(SimClock clock, SimNetwork network, IReadOnlyList<
         }
 
         bool hangs = rng.Below(1000) < HangPermille;
-        RunFigures figures = new(RunMicros: hangs ? limit : micros, KeepMicros: process.Agent.DiskMicros);
+        RunFigures figures = new(RunMicros: hangs ? limit : micros, KeepMicros: process.Agent.DiskMicros)
+        {
+            Usage = new ProgramUsage(0, Undeclared(order.Spec).PeakMemoryBytes, 0, 0),
+        };
         ActivityOutcome outcome = hangs ? new ActivityOutcome.Failed(ErrorCode.TimedOut, "it ran too long", figures)
             : rng.Below(1000) < FailPermille ? new ActivityOutcome.Failed(ErrorCode.ExitCode, "exit code 1", figures)
             : new ActivityOutcome.Succeeded(new OutputManifest(Name(order.Activity), 1, OutputBytes, null), figures);

@@ -36,13 +36,15 @@ internal sealed class WorkAuthorizer(CoreSettings settings, ReplicatedState stat
 
     /// <summary>
     /// Describes why an agent would leave before an activity ends; null if it would not. Uses the activity's time
-    /// limit, or else its expected run time.
+    /// limit, or else its expected run time. A time that is learned by name is left out: if it were too long for every
+    /// agent, no run could ever correct it.
     /// </summary>
     internal string? GetLifetimeRefusalReason(
         Capabilities offered, CampaignGraph graph, int index, long brokerMicros) =>
         offered.EndsMicros == 0 ? null : offered.GetLifetimeRefusalReason(
             (state.Ledger.Find(graph.Id)?.Spec(index) ?? graph.Activities[index]).TimeLimit is { } limit
-                ? (long)limit.TotalMicroseconds : state.History.ExpectedMicros(graph, index, offered.SpeedPermille),
+                ? (long)limit.TotalMicroseconds
+                : state.History.ExpectedMicros(graph, index, offered.SpeedPermille, usesNames: false),
             brokerMicros);
 
     /// <summary>

@@ -253,6 +253,7 @@ internal sealed class BidBuilder(
         return new Evaluation(campaign, index, isPermitted, isOffered ? item : null)
         {
             HasRoom = hasRoom,
+            IsPricedByName = !state.History.IsKnown(campaign.Graph, index),
             IsBest = isOffered && IsBestPlaced(campaign, item!.Value, self.Agent),
         };
     }
@@ -274,10 +275,11 @@ internal sealed class BidBuilder(
         return costs.Terms(campaign, index, self, isOptimistic: waited >= GuessMicros);
     }
 
-    // The activity failed here before and other members go first, or the replicated rules would reject the assignment
-    // now.
+    // Other members go first because the activity failed here before or needs more memory, or the replicated rules
+    // would reject the assignment now.
     private bool IsLeftToOthers(CampaignRecord campaign, int index, AgentId self, BidContext context) =>
         state.Ledger.IsLeftToOthers(campaign, index, self, context.BrokerMicros)
+        || state.IsLeftToLarger(campaign, index, settings.Capabilities, context.BrokerMicros)
         || state.Ledger.GetQuarantineReason(new ActivityId(campaign.Graph.Id, index), self) is not null;
 
     // Whether waiting here could beat a free agent that is the slowest or has to fetch data stored here.
@@ -384,6 +386,11 @@ internal sealed class BidBuilder(
         /// <summary>Whether no other member could run it sooner.</summary>
         internal bool IsBest { get; init; }
 
+        /// <summary>
+        /// Whether its run time depends on its name, because its program has not run in its campaign.
+        /// </summary>
+        internal bool IsPricedByName { get; init; }
+
         /// <summary>Whether the evaluation also applies to another activity.</summary>
         internal bool Covers(CampaignRecord campaign, int index)
         {
@@ -396,6 +403,7 @@ internal sealed class BidBuilder(
             ActivitySpec one = campaign.Spec(Index);
             ActivitySpec other = campaign.Spec(index);
             return graph.Kind(index) == graph.Kind(Index)
+                && (!IsPricedByName || ActivityKinds.Of(graph).IndexOf(index) == ActivityKinds.Of(graph).IndexOf(Index))
                 && one.Inputs.Count == 0 && other.Inputs.Count == 0
                 && !one.Outputs.Any(IsAtAgent) && !other.Outputs.Any(IsAtAgent)
                 && graph.Children(Index).IsEmpty && graph.Children(index).IsEmpty

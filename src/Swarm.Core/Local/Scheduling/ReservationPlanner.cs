@@ -95,6 +95,7 @@ internal sealed class ReservationPlanner(
         settings.Capabilities.CanRun(self, campaign.Owner, campaign.Spec(index))
         && campaign.Activities[index].RemainingBackoffMicros(brokerMicros) == 0
         && IsEligible(campaign, index, self, brokerMicros)
+        && !state.IsLeftToLarger(campaign, index, settings.Capabilities, brokerMicros)
         && authorizer.GetRefusalReason(campaign, index, self, brokerMicros) is null;
 
     private bool IsEligible(CampaignRecord campaign, int index, AgentId agent, long brokerMicros) =>

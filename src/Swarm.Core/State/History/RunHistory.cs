@@ -4,7 +4,13 @@ namespace Swarm.Core.State.History;
 /// Run time and output size estimates for each kind of activity in a campaign, normalized to speed 1: the ratio of
 /// actual to declared time, or the mean time if none is declared. All agents derive them from the same log entries.
 /// </summary>
-internal sealed class RunHistory(long unknownMicros, long unknownBytes)
+/// <param name="unknownMicros">The run time of an activity of which nothing is known.</param>
+/// <param name="unknownBytes">Its output size.</param>
+/// <param name="learnedMicros">
+/// The run time of like-named activities, also of earlier campaigns; null if unknown.
+/// </param>
+internal sealed class RunHistory(
+    long unknownMicros, long unknownBytes, Func<CampaignGraph, int, long?>? learnedMicros = null)
 {
     private const int MaxKinds = 100_000;
     private const int Weight = 8;
@@ -43,15 +49,16 @@ internal sealed class RunHistory(long unknownMicros, long unknownBytes)
 
     /// <summary>
     /// An activity's expected run time at a speed, in microseconds: its declared time corrected by the observed ratio
-    /// for its kind, or else the mean for its kind.
+    /// for its kind, or else the mean for its kind, or else what like-named activities took if that may be used.
     /// </summary>
-    internal long ExpectedMicros(CampaignGraph graph, int index, int speedPermille)
+    internal long ExpectedMicros(CampaignGraph graph, int index, int speedPermille, bool usesNames = true)
     {
         KindStatistics statistics = _kinds.GetValueOrDefault(KindOf(graph, index));
         long atSpeedOne = DeclaredMicros(graph, index) is { } declared
                 ? declared * (statistics.RatioPermille == 0 ? 1000 : statistics.RatioPermille) / 1000
             : statistics != default ? statistics.Micros
-            : graph.Activities[index].ExpectedTime is null ? unknownMicros
+            : graph.Activities[index].ExpectedTime is null
+                ? (usesNames ? learnedMicros?.Invoke(graph, index) : null) ?? unknownMicros
             : 0;
         return atSpeedOne * 1000 / Math.Max(1, speedPermille);
     }
@@ -59,7 +66,10 @@ internal sealed class RunHistory(long unknownMicros, long unknownBytes)
     /// <summary>Whether any run of a campaign has succeeded.</summary>
     internal bool HasRunsOf(CampaignGraph graph) => _outputBytes.ContainsKey(graph.Id);
 
-    /// <summary>Whether the expected time comes from its author or from finished runs, not from the default.</summary>
+    /// <summary>
+    /// Whether the expected time comes from its author or from finished runs of its program in its campaign. A time
+    /// that is learned by name does not count: a trial with small inputs must not make long runs be prefetched.
+    /// </summary>
     internal bool IsKnown(CampaignGraph graph, int index) =>
         graph.Activities[index].ExpectedTime is not null || _kinds.ContainsKey(KindOf(graph, index));
 

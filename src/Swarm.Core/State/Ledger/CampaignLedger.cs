@@ -89,6 +89,14 @@ internal sealed class CampaignLedger
         && EligibleMembers.Others(campaign, index, View, Silent)
             .Any(other => !IsIdleButNotBidding(other, campaign, index, brokerMicros));
 
+    /// <summary>
+    /// Whether a member with at least this much memory could run an activity and is not declining it.
+    /// </summary>
+    internal bool HasTakerWith(long memoryBytes, CampaignRecord campaign, int index, long brokerMicros) =>
+        EligibleMembers.Others(campaign, index, View, Silent).Any(other =>
+            other.Capabilities.Resources.MemoryBytes >= memoryBytes
+            && !IsIdleButNotBidding(other, campaign, index, brokerMicros));
+
     private bool IsIdleButNotBidding(Member other, CampaignRecord campaign, int index, long brokerMicros)
     {
         long since = Math.Max(campaign.Activities[index].BackoffEndMicros, LastChangeMicros(other.Agent));
@@ -511,7 +519,11 @@ internal sealed class CampaignLedger
                 index,
                 record.Holder.Agent,
                 long.CreateSaturating((Int128)succeeded.Figures.RunMicros * speed) / 1000,
-                succeeded.Outputs.TotalBytes));
+                succeeded.Outputs.TotalBytes)
+            {
+                Owner = campaign.Owner.Name,
+                PeakMemoryBytes = succeeded.Figures.Usage.PeakMemoryBytes,
+            });
         }
 
         if (campaign.Reuse.OriginOf(index) is null)

@@ -11,5 +11,11 @@ namespace Swarm.Core.State.Ledger;
 internal readonly record struct EndedRun(
     CampaignGraph Graph, int Index, AgentId Agent, long Micros, long OutputBytes = 0)
 {
+    /// <summary>The name of the campaign's owner, for a successful run.</summary>
+    internal string Owner { get; init; } = "";
+
+    /// <summary>The peak memory of a successful run; 0 if it was not measured.</summary>
+    internal long PeakMemoryBytes { get; init; }
+
     internal bool IsSuccess => Micros >= 0;
 }
