@@ -98,5 +98,11 @@ public sealed record ActivitySpec
     /// </summary>
     public IReadOnlyList<string> FailurePatterns { get; init; } = [];
 
+    /// <summary>The user's metadata. It affects neither the run nor the reuse of its result.</summary>
+    public IReadOnlyDictionary<string, string> Metadata { get; init; } = EmptyMap;
+
+    /// <summary>The user's metadata on its outputs, by their <see cref="OutputFile.Path"/> or a folder of it.</summary>
+    public IReadOnlyList<FileMetadata> OutputMetadata { get; init; } = [];
+
     private static IReadOnlyDictionary<string, string> EmptyMap { get; } = new Dictionary<string, string>();
 }

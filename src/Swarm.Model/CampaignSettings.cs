@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+
 namespace Swarm.Model;
 
 /// <summary>The settings of a campaign as a whole.</summary>
@@ -14,4 +16,10 @@ public sealed record CampaignSettings
 
     /// <summary>The earlier campaign whose unchanged results are reused; null for none.</summary>
     public CampaignId? ResumeFrom { get; init; }
+
+    /// <summary>The user's metadata. It has no effect on how the campaign runs.</summary>
+    public IReadOnlyDictionary<string, string> Metadata { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    /// <summary>The user's metadata on bundled and outside inputs, by their reference or a folder of it.</summary>
+    public IReadOnlyList<FileMetadata> InputMetadata { get; init; } = [];
 }

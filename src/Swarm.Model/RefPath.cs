@@ -83,6 +83,15 @@ public static class RefPath
         root.Length == 0 || path == root
         || (path.Length > root.Length && path[root.Length] == '/' && path.StartsWith(root, StringComparison.Ordinal));
 
+    /// <summary>A path, and then each folder that contains it.</summary>
+    internal static IEnumerable<string> WithFolders(string path)
+    {
+        for (int end = path.Length; end > 0; end = path.LastIndexOf('/', end - 1))
+        {
+            yield return path[..end];
+        }
+    }
+
     internal static void RefuseControls(string path, string shownAs)
     {
         if (path.Any(char.IsControl))

@@ -55,7 +55,12 @@ internal sealed class ActivityReader(List<CampaignProblem> problems)
         StandardOutput = ReadOptional(wire.StandardOutput),
         StandardError = ReadOptional(wire.StandardError),
         FailurePatterns = ReadStrings(wire.FailurePatterns),
+        Metadata = ReadPairs(wire.Metadata),
+        OutputMetadata = wire.OutputMetadata.Count == 0
+            ? Array.Empty<FileMetadata>() : [.. wire.OutputMetadata.Select(Read)],
     };
+
+    internal FileMetadata Read(V1.FileMetadata wire) => new(_strings.Get(wire.Path), ReadPairs(wire.Metadata));
 
     private string? ReadOptional(string text) => text.Length == 0 ? null : _strings.Get(text);
 

@@ -40,6 +40,19 @@ internal static class ActivityWriter
         wire.OutputPatterns.AddRange(activity.OutputPatterns.Select(
             pattern => new V1.OutputPattern { Glob = pattern.Glob, IsOptional = pattern.IsOptional }));
         wire.FailurePatterns.AddRange(activity.FailurePatterns);
+        WritePairs(activity.Metadata, wire.Metadata);
+        if (activity.OutputMetadata.Count > 0)
+        {
+            wire.OutputMetadata.AddRange(activity.OutputMetadata.Select(Write));
+        }
+
+        return wire;
+    }
+
+    internal static V1.FileMetadata Write(FileMetadata file)
+    {
+        V1.FileMetadata wire = new() { Path = file.Path };
+        WritePairs(file.Values, wire.Metadata);
         return wire;
     }
 
@@ -74,8 +87,13 @@ internal static class ActivityWriter
     };
 
     /// <summary>Sorts by key, because a protobuf map is serialized in insertion order.</summary>
-    private static void WritePairs(IReadOnlyDictionary<string, string> pairs, MapField<string, string> wire)
+    internal static void WritePairs(IReadOnlyDictionary<string, string> pairs, MapField<string, string> wire)
     {
+        if (pairs.Count == 0)
+        {
+            return;
+        }
+
         foreach ((string key, string value) in pairs.OrderBy(pair => pair.Key, StringComparer.Ordinal))
         {
             wire.Add(key, value);

@@ -62,6 +62,8 @@ public static class CampaignCodec
         piece.Files.AddRange(graph.Files.Select(ActivityWriter.Write));
         piece.Priority = graph.Settings.Priority;
         piece.ResumeFrom = graph.Settings.ResumeFrom?.Text ?? "";
+        ActivityWriter.WritePairs(graph.Settings.Metadata, piece.Metadata);
+        piece.InputMetadata.AddRange(graph.Settings.InputMetadata.Select(ActivityWriter.Write));
         piece.WriteTo(bytes);
         CampaignLimits.RequireEncodedSize(bytes.WrittenCount);
         return bytes.WrittenMemory;

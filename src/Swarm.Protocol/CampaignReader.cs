@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Google.Protobuf.Collections;
 using Swarm.Model;
 
 namespace Swarm.Protocol;
@@ -17,12 +18,19 @@ internal sealed class CampaignReader
     private static readonly uint s_activity = Tag(V1.Campaign.ActivitiesFieldNumber);
     private static readonly uint s_file = Tag(V1.Campaign.FilesFieldNumber);
     private static readonly uint s_resume = Tag(V1.Campaign.ResumeFromFieldNumber);
+    private static readonly uint s_metadata = Tag(V1.Campaign.MetadataFieldNumber);
+    private static readonly uint s_inputMetadata = Tag(V1.Campaign.InputMetadataFieldNumber);
+    private static readonly MapField<string, string>.Codec s_pairs =
+        new(FieldCodec.ForString(Tag(1), ""), FieldCodec.ForString(Tag(2), ""), s_metadata);
+
     private static readonly uint s_priority =
         WireFormat.MakeTag(V1.Campaign.PriorityFieldNumber, WireFormat.WireType.Varint);
 
     private readonly List<CampaignProblem> _problems = [];
     private readonly List<ActivitySpec> _activities = [];
     private readonly List<CarriedFile> _files = [];
+    private readonly MapField<string, string> _metadata = [];
+    private readonly List<FileMetadata> _inputMetadata = [];
     private readonly ActivityReader _reader;
     private string _id = "";
     private string _name = "";
@@ -49,6 +57,18 @@ internal sealed class CampaignReader
                 V1.CarriedFile file = new();
                 input.ReadMessage(file);
                 AddFile(file);
+            }
+            else if (tag == s_metadata)
+            {
+                _metadata.AddEntriesFrom(input, s_pairs);
+                _settings = _settings with { Metadata = _metadata };
+            }
+            else if (tag == s_inputMetadata)
+            {
+                V1.FileMetadata file = new();
+                input.ReadMessage(file);
+                _inputMetadata.Add(_reader.Read(file));
+                _settings = _settings with { InputMetadata = _inputMetadata };
             }
             else
             {

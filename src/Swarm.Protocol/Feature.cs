@@ -55,7 +55,17 @@ internal sealed record Feature(string Name, string Description)
         },
         new("history", "the dashboard and campaign analysis")
         {
-            IsUsedByRequest = request => request is V1.TraceRequest or V1.AssignmentRequest or V1.SwarmHistoryRequest,
+            IsUsedByRequest = request =>
+                request is V1.TraceRequest or V1.AssignmentRequest or V1.SwarmHistoryRequest or V1.PredictionsRequest,
+        },
+        new("provenance", "lineage and provenance") { IsUsedByRequest = request => request is V1.ProvenanceRequest },
+
+        // It needs no protocol version: an older agent that skips it in the log runs the campaign in the same way.
+        new("metadata", "metadata")
+        {
+            IsUsedByCampaign = campaign =>
+                campaign.Settings.Metadata.Count + campaign.Settings.InputMetadata.Count > 0
+                || campaign.Activities.Any(activity => activity.Metadata.Count + activity.OutputMetadata.Count > 0),
         },
         .. CampaignControls,
     ];

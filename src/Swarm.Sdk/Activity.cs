@@ -249,6 +249,27 @@ public sealed class Activity
         return this;
     }
 
+    /// <summary>
+    /// Adds metadata for provenance exports and <c>swarm data ls --where</c>. It does not affect the reuse of results.
+    /// </summary>
+    /// <param name="key">A letter, then up to 63 letters, digits, '-' and '_'. An activity has at most 32 keys.</param>
+    /// <param name="value">At most 1,024 characters, on one line.</param>
+    public Activity Metadata(string key, string value)
+    {
+        (_draft.Metadata ??= new MetadataDraft()).Set(key, value);
+        return this;
+    }
+
+    /// <summary>Adds metadata to an output file, or to all files of an output folder.</summary>
+    /// <param name="output">An output as given to <see cref="Writes"/>, or a path below it.</param>
+    /// <param name="key">The key, as for <see cref="Metadata"/>.</param>
+    /// <param name="value">The value.</param>
+    public Activity OutputMetadata(string output, string key, string value)
+    {
+        (_draft.Metadata ??= new MetadataDraft()).Set(output, key, value);
+        return this;
+    }
+
     /// <summary>Sets a plugin option.</summary>
     public Activity With(string option, string value)
     {

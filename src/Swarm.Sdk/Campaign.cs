@@ -55,6 +55,8 @@ public sealed class Campaign
 
     internal string File { get; }
 
+    internal MetadataDraft Annotations { get; } = new();
+
     /// <summary>
     /// Reuses the results of an earlier campaign where nothing has changed, as <c>swarm campaign run --resume</c> does.
     /// </summary>
@@ -62,6 +64,29 @@ public sealed class Campaign
     public Campaign Resume(string? earlier = null)
     {
         _resumes = earlier ?? CampaignResume.Last;
+        return this;
+    }
+
+    /// <summary>
+    /// Adds metadata for provenance exports and <c>swarm data ls --where</c>. It does not affect the reuse of results.
+    /// </summary>
+    /// <param name="key">A letter, then up to 63 letters, digits, '-' and '_'. A campaign has at most 32 keys.</param>
+    /// <param name="value">At most 1,024 characters, on one line.</param>
+    public Campaign Metadata(string key, string value)
+    {
+        Annotations.Set(key, value);
+        return this;
+    }
+
+    /// <summary>Adds metadata to a bundled or outside input file, or to all files of a bundled folder.</summary>
+    /// <param name="reference">
+    /// An input as given to <see cref="Activity.Reads"/>, or a path in a bundled folder.
+    /// </param>
+    /// <param name="key">The key, as for <see cref="Metadata"/>.</param>
+    /// <param name="value">The value.</param>
+    public Campaign InputMetadata(string reference, string key, string value)
+    {
+        Annotations.Set(reference, key, value);
         return this;
     }
 

@@ -265,14 +265,26 @@ public sealed class SwarmClient : IDisposable
             Follow = query.Follow,
             TailLines = query.TailLines,
         };
-        await _link.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
-        IAsyncEnumerator<LogChunk> chunks =
-            _link.ReadAsync((c, r, o) => c.ActivityLogs(r, o), request, cancellationToken).GetAsyncEnumerator(
-                cancellationToken);
-        await using ConfiguredAsyncDisposable closing = chunks.ConfigureAwait(false);
-        while (await NextAsync(chunks, cancellationToken).ConfigureAwait(false))
+        await foreach (LogChunk chunk in
+            StreamAsync((c, r, o) => c.ActivityLogs(r, o), request, cancellationToken).ConfigureAwait(false))
         {
-            yield return CampaignMapper.Of(chunks.Current);
+            yield return CampaignMapper.Of(chunk);
+        }
+    }
+
+    /// <summary>Reads a server stream from a reachable agent. A stream that breaks is an error.</summary>
+    internal async IAsyncEnumerable<TReply> StreamAsync<TRequest, TReply>(
+        Func<Control.ControlClient, TRequest, CallOptions, AsyncServerStreamingCall<TReply>> method,
+        TRequest request,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await _link.SelectReachableAsync(cancellationToken).ConfigureAwait(false);
+        IAsyncEnumerator<TReply> replies =
+            _link.ReadAsync(method, request, cancellationToken).GetAsyncEnumerator(cancellationToken);
+        await using ConfiguredAsyncDisposable closing = replies.ConfigureAwait(false);
+        while (await NextAsync(replies, cancellationToken).ConfigureAwait(false))
+        {
+            yield return replies.Current;
         }
     }
 
@@ -500,7 +512,7 @@ public sealed class SwarmClient : IDisposable
     private async Task<string> IdToSignAsync(string campaign, CancellationToken cancellationToken) =>
         _link.CanSign ? await IdOfAsync(campaign, cancellationToken).ConfigureAwait(false) : campaign;
 
-    private async ValueTask<bool> NextAsync(IAsyncEnumerator<LogChunk> chunks, CancellationToken cancellationToken)
+    private async ValueTask<bool> NextAsync<T>(IAsyncEnumerator<T> chunks, CancellationToken cancellationToken)
     {
         try
         {

@@ -10,7 +10,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>Handles control API requests about one activity.</summary>
+/// <summary>Handles control API requests about activities.</summary>
 internal sealed class ActivityRequestHandler(
     LocalAgentInfo facts,
     ICoreReader reader,
@@ -61,6 +61,15 @@ internal sealed class ActivityRequestHandler(
                 return reply;
             },
             cancellationToken);
+
+    internal Task<V1.PredictionsReply> PredictAsync(
+        V1.PredictionsRequest request, CancellationToken cancellationToken) =>
+        reader.QueryAsync((core, _) => PredictionPages.Read(core.Queries, request), cancellationToken);
+
+    internal IAsyncEnumerable<V1.ProvenancePage> ReadProvenanceAsync(
+        V1.ProvenanceRequest request, CampaignOwner caller, CancellationToken cancellationToken) =>
+        new ProvenanceWalk(new RunReader(reader, outputPages, caller, time), watch)
+            .ReadAsync(request, cancellationToken);
 
     private IEnumerable<string> DescribeReuse(CampaignGraph graph, int index)
     {

@@ -118,6 +118,20 @@ internal sealed class ControlService(
         V1.SwarmHistoryRequest request, ServerCallContext context) =>
         HandleAsync(context, (_, token) => history.ReadSwarmHistoryAsync(token));
 
+    public override Task<V1.PredictionsReply> ReadPredictions(
+        V1.PredictionsRequest request, ServerCallContext context) =>
+        HandleAsync(context, request.Campaign, (_, token) => activities.PredictAsync(request, token));
+
+    public override Task ReadProvenance(
+        V1.ProvenanceRequest request,
+        IServerStreamWriter<V1.ProvenancePage> responseStream,
+        ServerCallContext context) =>
+        StreamAsync(
+            context,
+            request.Reference.Length == 0 ? request.Campaign : CampaignOf(request.Reference) ?? "",
+            responseStream,
+            (caller, token) => activities.ReadProvenanceAsync(request, caller, token));
+
     public override Task<V1.AgentStatusReply> AgentStatus(V1.AgentStatusRequest request, ServerCallContext context) =>
         HandleAsync(context, (_, token) => agents.StatusAsync(token));
 

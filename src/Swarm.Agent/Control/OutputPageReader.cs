@@ -120,7 +120,9 @@ internal sealed class OutputPageReader(
         }
     }
 
-    private async Task FetchManifestAsync(OutputManifest outputs, CancellationToken cancellationToken)
+    /// <summary>Copies a long manifest to this agent, unless it is here.</summary>
+    /// <exception cref="SwarmException">No agent provides it.</exception>
+    internal async Task FetchManifestAsync(OutputManifest outputs, CancellationToken cancellationToken)
     {
         if (outputs.Files is null && store.SizeOf(outputs.Digest) is null
             && await fabric.FetchAsync(outputs.Digest, 0, cancellationToken) is { Succeeded: false } missing)
@@ -147,7 +149,8 @@ internal sealed class OutputPageReader(
         };
     }
 
-    private static string PlaceOf(CampaignId campaign, ActivitySpec spec, DataRef declared)
+    /// <summary>The path of a declared output below its agent's root.</summary>
+    internal static string PlaceOf(CampaignId campaign, ActivitySpec spec, DataRef declared)
     {
         string agentDir = $"campaigns/{campaign}";
         string working = spec.WorkingDirectory is DataRef.Folder folder ? folder.Path : Slug.Of(spec.Name);

@@ -59,7 +59,9 @@ internal sealed class SubmissionHandler(
         }
 
         UnknownFields.RequireNone(bytes, $"agent {facts.Agent} (version {AgentRequestHandler.Version})");
-        return new CampaignDocument(bytes, Digest.Of(bytes.Span), CampaignCodec.Decode(bytes));
+        CampaignGraph graph = CampaignCodec.Decode(bytes);
+        MetadataLimits.Require(graph);
+        return new CampaignDocument(bytes, Digest.Of(bytes.Span), graph);
     }
 
     /// <summary>Accepts a campaign.</summary>

@@ -68,4 +68,7 @@ internal sealed class ActivityDraft(string name, string plugin)
     internal string? StandardError { get; set; }
 
     internal IReadOnlyList<string> FailurePatterns { get; set; } = [];
+
+    /// <summary>Null until some is set, because most activities have none.</summary>
+    internal MetadataDraft? Metadata { get; set; }
 }

@@ -57,6 +57,7 @@ internal sealed class ActivityFreezer(Activity activity, List<CampaignProblem> p
             StandardError = _draft.StandardError is { } error ? NormalizePath(error) : null,
             FailurePatterns = _draft.FailurePatterns,
         };
+        written = _draft.Metadata?.ApplyTo(written, AddProblem) ?? written;
         return OutputMentions.Resolve(written, activity.Campaign, AddProblem);
     }
 

@@ -71,7 +71,13 @@ internal sealed class CampaignFreezer(Campaign campaign)
 
     private CampaignGraph Check(CampaignId id, ActivitySpec[] activities, IReadOnlyList<LocalFile> files)
     {
-        CampaignSettings settings = new() { Priority = campaign.Priority };
+        CampaignSettings settings = campaign.Annotations.ApplyTo(
+            new CampaignSettings { Priority = campaign.Priority },
+            activities,
+            files,
+            (what, remedy) => _problems.Add(new CampaignProblem(null, what, remedy)));
+        ProblemList limits = MetadataLimits.Check(settings, activities);
+        _problems.AddRange(limits.Kept);
         try
         {
             CampaignGraph graph = CampaignGraph.Create(

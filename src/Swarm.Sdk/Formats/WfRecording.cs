@@ -38,10 +38,16 @@ public static class WfRecording
         await Parallel.ForEachAsync(
             activities,
             bound,
-            async (activity, ct) => reports[activity.Index] =
-                await client.ShowActivityAsync(id, activity.Name, ct).ConfigureAwait(false)).ConfigureAwait(false);
+            async (activity, ct) => reports[activity.Index] = WithoutSecrets(
+                await client.ShowActivityAsync(id, activity.Name, ct).ConfigureAwait(false))).ConfigureAwait(false);
         AgentRoster roster = await client.AgentsAsync(cancellationToken: cancellationToken).ConfigureAwait(false);
         return new WfInstanceBuilder([.. reports.OrderBy(one => one.Key).Select(one => one.Value)], roster)
             .Build(report.Summary);
     }
+
+    private static ActivityReport WithoutSecrets(ActivityReport report) => report with
+    {
+        Command = [.. ExportRedactor.Arguments(report.Command, [])],
+        Inputs = [.. report.Inputs.Select(ExportRedactor.Reference)],
+    };
 }

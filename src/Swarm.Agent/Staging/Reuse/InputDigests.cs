@@ -51,8 +51,7 @@ internal sealed class InputDigests(FileDigestCache shared)
                 string content = file.Digest?.ToString() ?? (byContent
                     ? await HashAsync(spec.IsRepeatable ? shared : _private, file, cancellationToken)
                     : $"{file.SizeBytes} {file.WrittenNanos}");
-                string kind = file.IsDirectory ? "d" : file.Executable ? "x" : "";
-                digest.Append(Encoding.UTF8.GetBytes($"{file.Target}\0{content}\0{kind}\0"));
+                digest.Append(Describe(file, content));
             }
 
             digests.Add(digest.Finish());
@@ -60,6 +59,21 @@ internal sealed class InputDigests(FileDigestCache shared)
 
         return digests;
     }
+
+    /// <summary>The digest of an input whose files all have a known digest.</summary>
+    internal static Digest OfStored(IEnumerable<PlannedFile> plan)
+    {
+        using DigestBuilder digest = new();
+        foreach (PlannedFile file in plan.OrderBy(file => file.Target, StringComparer.Ordinal))
+        {
+            digest.Append(Describe(file, $"{file.Digest}"));
+        }
+
+        return digest.Finish();
+    }
+
+    private static byte[] Describe(PlannedFile file, string content) =>
+        Encoding.UTF8.GetBytes($"{file.Target}\0{content}\0{(file.IsDirectory ? "d" : file.Executable ? "x" : "")}\0");
 
     // If the file changed since it was staged, its content is not what the attempt reads. The answer then matches none.
     private static async ValueTask<string> HashAsync(

@@ -1,0 +1,129 @@
+using Swarm.Agent.Staging.Inputs;
+using Swarm.Agent.Staging.Reuse;
+
+namespace Swarm.Agent.Control;
+
+/// <summary>The outputs of a caller's latest campaigns, by content and by location, for one lineage request.</summary>
+internal sealed class OutputIndex
+{
+    private const int MaxActivities = 1_000_000;
+    private const int MaxFiles = 1_000_000;
+
+    private readonly Dictionary<Digest, List<(Producer Producer, OutputFile File)>> _byDigest = [];
+    private readonly Dictionary<string, List<(Producer Producer, DataRef Declared)>> _byLocation = [];
+
+    /// <summary>What was left out, as a clause; null if nothing was.</summary>
+    internal string? Gap { get; private set; }
+
+    internal static async Task<OutputIndex> BuildAsync(RunReader runs, CancellationToken cancellationToken)
+    {
+        OutputIndex index = new();
+        IEnumerable<ActivityId> writers = (await runs.CampaignsAsync(cancellationToken)).SelectMany(graph =>
+            Enumerable.Range(0, graph.Activities.Count)
+                .Where(i => graph.Activities[i].Outputs.Count + graph.Activities[i].OutputPatterns.Count > 0)
+                .Select(i => new ActivityId(graph.Id, i)));
+        (int activities, int files) = (0, 0);
+        foreach (ActivityId[] batch in writers.Chunk(RunReader.BatchSize))
+        {
+            foreach (RunSnapshot run in await runs.ReadAsync(batch, withInputs: false, cancellationToken))
+            {
+                if (++activities > MaxActivities || files > MaxFiles)
+                {
+                    index.Gap = $"only the latest {MaxFiles} outputs were searched";
+                    return index;
+                }
+
+                if (await runs.FilesAsync(run.Activity.Outputs, cancellationToken) is not { } outputs)
+                {
+                    index.Gap = $"no agent provides the list of outputs of '{run.Spec.Name}' in {run.Graph.Id}";
+                    continue;
+                }
+
+                files += outputs.Count;
+                index.Add(new Producer(run, outputs));
+            }
+        }
+
+        return index;
+    }
+
+    /// <summary>The outputs with some content, newest first. Reused results count only at their origin.</summary>
+    internal IEnumerable<(RunSnapshot Run, OutputFile File)> WithDigest(Digest digest) =>
+        _byDigest.GetValueOrDefault(digest, []).Select(found => (found.Producer.Run, found.File))
+            .OrderByDescending(found => found.Run.Activity.BeganMicros);
+
+    /// <summary>
+    /// The latest outputs that were published at or below a path of an agent; null if there are none.
+    /// </summary>
+    internal (RunSnapshot Run, OutputFile[] Files)? At(DataRef.At at) => Located(at.Path)
+        .Where(found => found.Declared is DataRef.At declared
+            ? declared.IsAbsolute == at.IsAbsolute
+                && (declared.Place == at.Place || found.Run.Activity.Agent?.Text == at.Place.Agent)
+            : !at.IsAbsolute)
+        .Select(found => ((RunSnapshot, OutputFile[])?)(found.Run, found.Files)).FirstOrDefault();
+
+    /// <summary>The latest output of a reader's owner that precedes the reader and has some content.</summary>
+    internal (RunSnapshot Run, OutputFile File)? Before(RunSnapshot reader, Digest digest) => WithDigest(digest)
+        .Where(found => found.File.SizeBytes > 0 && Precedes(found.Run, reader))
+        .Select(found => ((RunSnapshot, OutputFile)?)found).FirstOrDefault();
+
+    /// <summary>
+    /// The earlier outputs at the location of an outside input. They count only if they give the digest that the
+    /// reader's agent recorded, because the files may have been changed in between.
+    /// </summary>
+    internal (RunSnapshot Run, OutputFile[] Files)? Before(RunSnapshot reader, ActivityInput input, Digest recorded)
+    {
+        foreach ((RunSnapshot run, _, string path, OutputFile[] files) in
+            Located(LocationOf(reader.Graph.Id, reader.Spec, input.Ref)).Where(found => Precedes(found.Run, reader)))
+        {
+            IEnumerable<PlannedFile> staged = files.Select(file =>
+                PlannedFile.Of(file, RefPath.Join(input.Name, file.Path[path.Length..].TrimStart('/')), input));
+            if (InputDigests.OfStored(staged) == recorded)
+            {
+                return (run, files);
+            }
+        }
+
+        return null;
+    }
+
+    private static bool Precedes(RunSnapshot producer, RunSnapshot reader) =>
+        producer.Owner == reader.Owner && producer.Activity.BeganMicros < reader.Activity.BeganMicros;
+
+    private static string LocationOf(CampaignId campaign, ActivitySpec spec, DataRef reference) =>
+        reference is DataRef.Uri remote
+            ? $"{remote.Scheme}://{remote.Rest.Split('?')[0].TrimEnd('/')}"
+            : OutputPageReader.PlaceOf(campaign, spec, reference);
+
+    // The files at a location that is a declared output or lies below one, newest first.
+    private IEnumerable<(RunSnapshot Run, DataRef Declared, string Path, OutputFile[] Files)> Located(
+        string location) =>
+        RefPath.WithFolders(location)
+            .SelectMany(folder => _byLocation.GetValueOrDefault(folder, [])
+                .Select(
+                    found =>
+                        (found.Producer, found.Declared, Path: found.Declared.BaseName + location[folder.Length..])))
+            .OrderByDescending(found => found.Producer.Run.Activity.BeganMicros)
+            .Select(found => (found.Producer.Run, found.Declared, found.Path,
+                Files: found.Producer.Files.Where(file => RefPath.IsWithin(file.Path, found.Path)).ToArray()))
+            .Where(found => found.Files.Length > 0);
+
+    private void Add(Producer producer)
+    {
+        RunSnapshot run = producer.Run;
+        foreach (OutputFile file in run.Origin is null ? producer.Files.Where(file => !file.IsDirectory) : [])
+        {
+            _byDigest.TryAdd(file.Digest, []);
+            _byDigest[file.Digest].Add((producer, file));
+        }
+
+        foreach (DataRef declared in producer.Files.Count > 0 ? run.Spec.Outputs : [])
+        {
+            string location = LocationOf(run.Graph.Id, run.Spec, declared);
+            _byLocation.TryAdd(location, []);
+            _byLocation[location].Add((producer, declared));
+        }
+    }
+
+    private sealed record Producer(RunSnapshot Run, IReadOnlyList<OutputFile> Files);
+}

@@ -1,0 +1,33 @@
+using Swarm.Analysis.Prediction;
+using Swarm.Analysis.Traces;
+using Swarm.Sdk;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Analysis.Client;
+
+/// <summary>Reads what the swarm has learned about kinds of activity.</summary>
+public static class PredictionClient
+{
+    /// <summary>The predictions for the kinds of a submitted campaign.</summary>
+    public static async Task<Predictions> ReadPredictionsAsync(
+        this SwarmClient client, CampaignTrace trace, CancellationToken cancellationToken)
+    {
+        Dictionary<ActivityKind, KindPrediction> kinds = [];
+        V1.PredictionsReply reply = new();
+        do
+        {
+            reply = await client.Connection.CallAsync(
+                (control, request, options) => control.ReadPredictionsAsync(request, options),
+                new V1.PredictionsRequest { Campaign = trace.Id, FromKind = reply.NextKind },
+                cancellationToken);
+            foreach (V1.KindPrediction one in reply.Kinds)
+            {
+                kinds[new ActivityKind(one.Name, one.Plugin)] = new KindPrediction(
+                    one.Runs, one.MedianMicros, one.HighMicros, one.MedianMemoryBytes, one.HighMemoryBytes);
+            }
+        }
+        while (reply.NextKind > 0);
+
+        return new Predictions(kinds, reply.MilliCores, reply.SpeedPermille);
+    }
+}

@@ -1,0 +1,79 @@
+using System.Text.RegularExpressions;
+
+namespace Swarm.Model;
+
+/// <summary>Removes secrets from the commands and references of documents that are meant to be shared.</summary>
+internal static class ExportRedactor
+{
+    private const string Hidden = "***";
+    private const string SecretName =
+        @"[a-z0-9_.-]*(?:token|secret|passw(?:or)?d|passphrase|credentials?|(?:api|access|private)[_-]?key)";
+
+    private const string Value = @"(?:""[^""]*""|'[^']*'|[^\s;&|""']+)";
+
+    // Shorter values, such as a thread count or a sample's name, occur in commands by chance.
+    private const int MinVariableLength = 8;
+
+    // Matching takes linear time, because the text is a user's.
+    private const RegexOptions Options =
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.NonBacktracking;
+
+    private static readonly Regex s_userInfo = new(@"(://)[^\s/?]*@", Options);
+    private static readonly Regex s_query = new(@"(://[^\s?""]*\?)[^\s'""]+(?:'+[^\s'"":;,.)][^\s'""]*)*", Options);
+    private static readonly Regex s_assignment =
+        new($@"({SecretName}(?:[_-][a-z0-9_.-]*)?[""']?\s*[=:]\s*){Value}", Options);
+    private static readonly Regex s_flag = new($@"((?:^|\s)-{SecretName}\s+){Value}", Options);
+    private static readonly Regex s_login =
+        new(@"((?:^|\s)(?:-u|--user|--proxy-user)[\s=]*[""']?[a-z0-9_.@-]+:)[^\s""']+", Options);
+    private static readonly Regex s_header = new(@"((?:authorization|cookie):\s*|\bbearer\s+)[^""'\n]+", Options);
+    private static readonly Regex s_secretFlag = new($"^-{SecretName}$", Options);
+
+    /// <summary>A reference without its user name, password and query.</summary>
+    internal static string Reference(string text)
+    {
+        if (!text.Contains("://", StringComparison.Ordinal)
+            || !DataRef.IsReservedScheme(text[..text.IndexOf("://", StringComparison.Ordinal)])
+            || text.StartsWith(DataRef.ActivityScheme, StringComparison.Ordinal))
+        {
+            return text;
+        }
+
+        int query = text.IndexOf('?', StringComparison.Ordinal);
+        return s_userInfo.Replace(query < 0 ? text : $"{text[..query]}?{Hidden}", "$1");
+    }
+
+    /// <summary>A text without the credentials and queries of its URLs.</summary>
+    internal static string Urls(string text) => text.Contains("://", StringComparison.Ordinal)
+        ? s_query.Replace(s_userInfo.Replace(text, "$1"), "$1" + Hidden) : text;
+
+    /// <summary>The same, and without values that are named as secret.</summary>
+    internal static string Text(string text)
+    {
+        text = Urls(text);
+        foreach (Regex secret in (ReadOnlySpan<Regex>)[s_header, s_assignment, s_flag, s_login])
+        {
+            text = secret.Replace(text, "$1" + Hidden);
+        }
+
+        return text;
+    }
+
+    /// <summary>A command's arguments as <see cref="Text"/>, and without the values of its variables.</summary>
+    internal static IEnumerable<string> Arguments(IEnumerable<string> arguments, IEnumerable<string> variableValues)
+    {
+        string[] values =
+            [.. variableValues.Where(value => value.Length >= MinVariableLength)
+                .OrderByDescending(value => value.Length)];
+        string previous = "";
+        foreach (string argument in arguments)
+        {
+            bool isSecret = previous.StartsWith('-') && (s_secretFlag.IsMatch(previous)
+                || (previous is "-u" or "--user" or "--proxy-user"
+                    && argument.Contains(':', StringComparison.Ordinal)));
+            yield return isSecret ? Hidden
+                : Text(
+                    values.Aggregate(argument, (text, value) => text.Replace(value, Hidden, StringComparison.Ordinal)));
+            previous = argument;
+        }
+    }
+}
