@@ -12,8 +12,6 @@ internal sealed class ActivityDisplayState(string name)
 
     internal string Name { get; } = name;
 
-    internal string Series { get; } = NameSeries.Of(name);
-
     internal ActivityState State { get; private set; } = ActivityState.Created;
 
     internal string Agent { get; private set; } = "";

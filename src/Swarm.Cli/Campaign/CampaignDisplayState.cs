@@ -9,6 +9,7 @@ internal sealed class CampaignDisplayState
 {
     private readonly List<ActivityDisplayState> _activities = [];
     private readonly Dictionary<string, ActivityDisplayState> _byName = new(StringComparer.Ordinal);
+    private long _expectedEndTicks;
 
     internal CampaignDisplayState(CampaignReport report)
     {
@@ -36,6 +37,14 @@ internal sealed class CampaignDisplayState
 
     /// <summary>When the last change was made, by the broker's clock.</summary>
     internal DateTimeOffset LastChange { get; private set; }
+
+    /// <summary>When the campaign is expected to end, by this host's clock; null if that is unknown.</summary>
+    /// <remarks>Another task sets it, so it is stored as one word.</remarks>
+    internal DateTimeOffset? ExpectedEnd
+    {
+        get => Volatile.Read(ref _expectedEndTicks) is > 0 and long ticks ? new(ticks, TimeSpan.Zero) : null;
+        set => Volatile.Write(ref _expectedEndTicks, value?.UtcTicks ?? 0);
+    }
 
     /// <summary>How many activities are in each state.</summary>
     internal IReadOnlyDictionary<ActivityState, int> Counts()

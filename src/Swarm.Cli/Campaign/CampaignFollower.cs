@@ -9,24 +9,53 @@ internal sealed class CampaignFollower(SwarmClient client, CommandContext contex
 {
     private static readonly TimeSpan s_refresh = TimeSpan.FromMilliseconds(250);
 
+    // Short campaigns end before the first estimate, and so cost no further calls.
+    private static readonly TimeSpan s_boardEstimates = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_lineEstimates = TimeSpan.FromMinutes(1);
+
     /// <summary>Follows the campaign's events after a number until it ends, and returns its final report.</summary>
     internal async Task<CampaignReport> FollowAsync(string campaign, long after, CancellationToken cancellationToken)
     {
         CampaignReport begin = await client.ShowCampaignAsync(campaign, cancellationToken: cancellationToken);
         string id = begin.Summary.Id;
-        if (context.Terminal.IsInteractive && context.Form == Output.OutputForm.Table)
+        CampaignDisplayState? board =
+            context.Terminal.IsInteractive && context.Form == Output.OutputForm.Table ? new(begin) : null;
+        using CancellationTokenSource ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task estimates = context.Form != Output.OutputForm.Table ? Task.CompletedTask
+            : new RemainingTime(client, id, context.Time).KeepEstimatingAsync(
+                board is null ? s_lineEstimates : s_boardEstimates, end => ShowEstimate(end, board), ended.Token);
+        try
         {
-            await DrawAsync(new CampaignDisplayState(begin), cancellationToken);
+            await (board is null
+                ? PrintEventsAsync(id, after, cancellationToken) : DrawAsync(board, cancellationToken));
         }
-        else
+        finally
         {
-            await foreach (CampaignEvent change in client.WatchAsync(id, after, cancellationToken))
-            {
-                PrintEvent(change, id);
-            }
+            await ended.CancelAsync();
+            await estimates;
         }
 
         return await CampaignReports.FetchAsync(client, context, id, null, cancellationToken);
+    }
+
+    private void ShowEstimate(DateTimeOffset? end, CampaignDisplayState? board)
+    {
+        if (board is not null)
+        {
+            board.ExpectedEnd = end;
+        }
+        else if (RemainingTime.Describe(end, context.Time.GetUtcNow()) is { } left)
+        {
+            context.Terminal.WriteMessage(left);
+        }
+    }
+
+    private async Task PrintEventsAsync(string id, long after, CancellationToken cancellationToken)
+    {
+        await foreach (CampaignEvent change in client.WatchAsync(id, after, cancellationToken))
+        {
+            PrintEvent(change, id);
+        }
     }
 
     /// <summary>Prints one event: to stderr if a table follows, or as JSON to stdout.</summary>

@@ -33,6 +33,7 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
         CampaignSummary summary = report.Summary;
         string id = summary.Id;
         Report overview = CampaignReports.Head(summary, context.Time);
+        await RemainingTime.AddToAsync(overview, client, summary, context.Time, cancellationToken);
         if (!IsSummary || summary.Activities <= MaxRows)
         {
             overview.Table("", "", CampaignReports.Activities(report.Activities));
@@ -74,10 +75,12 @@ internal sealed class CampaignOverview(SwarmClient client, CommandContext contex
             "", "fetch the results", hasResults ? [$"swarm data get {id} results{context.AgentFlag}"] : []);
     }
 
-    /// <summary>One row for each series of names, such as <c>align-*</c>.</summary>
+    /// <summary>One row for each kind of activity, such as <c>align-*</c>.</summary>
     internal static Grid Groups(IReadOnlyList<ActivitySummary> activities)
     {
-        IGrouping<string, ActivitySummary>[] groups = [.. activities.GroupBy(one => NameSeries.Of(one.Name))];
+        ActivityKinds kinds = new(activities.Count, i => (activities[i].Name, activities[i].Plugin));
+        IGrouping<string, ActivitySummary>[] groups =
+            [.. activities.Index().GroupBy(one => kinds.All[kinds.IndexOf(one.Index)].Name, one => one.Item)];
         string[] shown =
             [.. groups.OrderByDescending(group => group.Count()).Take(MaxGroups).Select(group => group.Key)];
         return Grid.Of(

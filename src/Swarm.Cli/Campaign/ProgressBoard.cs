@@ -61,8 +61,7 @@ internal static class ProgressBoard
     private static Text Head(CampaignDisplayState progress, DateTimeOffset now)
     {
         TimeSpan elapsed = now > progress.Submitted ? now - progress.Submitted : TimeSpan.Zero;
-        string end = RemainingTime.Of(progress, now) is { } left
-            ? $"  about {Units.Span(left)} left, until {(now + left).ToLocalTime():HH:mm}" : "";
+        string end = RemainingTime.Describe(progress.ExpectedEnd, now) is { } left ? $"  {left}" : "";
         return new Text(
             $"{Printable.Of(progress.Name)}  {progress.Id}  {Units.Span(elapsed)}{end}", Terminal.StyleOf(Tone.Strong));
     }

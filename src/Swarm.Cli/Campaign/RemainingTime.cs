@@ -1,39 +1,86 @@
+using Swarm.Analysis.Client;
+using Swarm.Analysis.Traces;
+using Swarm.Cli.Output;
 using Swarm.Model;
+using Swarm.Sdk;
+using Swarm.Sdk.Views;
 
 namespace Swarm.Cli.Campaign;
 
-/// <summary>Estimates how long a running campaign still needs.</summary>
-internal static class RemainingTime
+/// <summary>
+/// Estimates when a running campaign ends, from its own runs and those of its owner's earlier campaigns.
+/// </summary>
+internal sealed class RemainingTime(SwarmClient client, string campaign, TimeProvider time)
 {
-    private static readonly TimeSpan s_longest = TimeSpan.FromDays(365);
+    // Estimating a large campaign takes at most a twentieth of the time.
+    private const int PauseFactor = 20;
 
-    /// <summary>
-    /// The remaining work divided by the number of running activities. Each activity is expected to take the mean of
-    /// the completed ones of its series, or else of all. Null until a series that is running has a completed activity.
-    /// </summary>
-    internal static TimeSpan? Of(CampaignDisplayState picture, DateTimeOffset now)
+    // A report does not wait longer for an estimate.
+    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(2);
+
+    private CampaignTrace? _trace;
+
+    /// <summary>The time left and the end, as text; null if the end is unknown or less than a second away.</summary>
+    internal static string? Describe(DateTimeOffset? end, DateTimeOffset now) =>
+        end - now is { TotalSeconds: >= 1 } left
+        ? $"about {Units.Span(TimeSpan.FromSeconds(Math.Round(left.TotalSeconds)))} left, until "
+            + $"{end!.Value.ToLocalTime():HH:mm}"
+        : null;
+
+    /// <summary>Adds the expected end to a campaign's report.</summary>
+    internal static async Task AddToAsync(
+        Report report, SwarmClient client, CampaignSummary summary, TimeProvider time,
+        CancellationToken cancellationToken)
     {
-        ActivityDisplayState[] measured =
-            [.. picture.Activities.Where(one => one is { State: ActivityState.Completed, Cost.IsReused: false })];
-        ActivityDisplayState[] running =
-            [.. picture.Activities.Where(one => one.State is ActivityState.Running or ActivityState.StagingIn)];
-        Dictionary<string, double> means = measured.GroupBy(one => one.Series)
-            .ToDictionary(series => series.Key, series => series.Average(SecondsOf));
-        if (!running.Any(one => means.ContainsKey(one.Series)))
+        DateTimeOffset? end = null;
+        if (!summary.State.IsFinal())
+        {
+            using CancellationTokenSource limit = new(s_limit, time);
+            using CancellationTokenSource either =
+                CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+            end = await new RemainingTime(client, summary.Id, time).EstimateAsync(either.Token);
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+
+        report.Field(
+            "expectedEndMicros", "estimate", new Cell(Cell.Of(end).Value, Describe(end, time.GetUtcNow()) ?? ""));
+    }
+
+    /// <summary>Reports the expected end at an interval. It returns normally when it is canceled.</summary>
+    internal async Task KeepEstimatingAsync(
+        TimeSpan interval, Action<DateTimeOffset?> report, CancellationToken cancellationToken)
+    {
+        TimeSpan took = TimeSpan.Zero;
+        while (true)
+        {
+            await Task.Delay(took * PauseFactor > interval ? took * PauseFactor : interval, time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (cancellationToken.IsCancellationRequested)
+            {
+                return;
+            }
+
+            long start = time.GetTimestamp();
+            DateTimeOffset? end = await EstimateAsync(cancellationToken);
+            took = end is null ? TimeSpan.Zero : time.GetElapsedTime(start);
+            report(end);
+        }
+    }
+
+    // An estimate is optional, so an agent that is too old or does not answer is no error.
+    private async Task<DateTimeOffset?> EstimateAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            _trace = _trace is null
+                ? await client.ReadTraceAsync(campaign, cancellationToken)
+                : await client.RefreshAsync(_trace, cancellationToken);
+            return (await client.ReadPredictionsAsync(_trace, cancellationToken)).EstimateEnd(_trace) is { } estimate
+                ? time.GetUtcNow() + TimeSpan.FromMicroseconds(estimate.RemainingMicros) : null;
+        }
+        catch (Exception failure) when (failure is SwarmException or OperationCanceledException)
         {
             return null;
         }
-
-        double mean = measured.Average(SecondsOf);
-        double Left(ActivityDisplayState one) =>
-            Math.Max(0, means.GetValueOrDefault(one.Series, mean) - one.RanAt(now).TotalSeconds);
-
-        double work = picture.Activities.Where(one => !one.State.IsFinal()).Sum(Left)
-            + (mean * (picture.Total - picture.Activities.Count));
-        double seconds = Math.Max(running.Max(Left), work / running.Length);
-        return seconds >= 1 && seconds < s_longest.TotalSeconds ? TimeSpan.FromSeconds(Math.Round(seconds)) : null;
     }
-
-    private static double SecondsOf(ActivityDisplayState activity) =>
-        (activity.Cost.RunMicros + activity.Cost.StagingMicros) / 1e6;
 }

@@ -33,9 +33,15 @@ internal static class ShowCommand
         ActivityPage page = new(options.Skip, options.Limit, options.OnlyFailed);
         CampaignReport report = await CampaignReports.FetchAsync(
             client, context, options.Campaign, page, cancellationToken);
-        context.Output.Write(context.Form == Output.OutputForm.Table
+        Output.Report shown = context.Form == Output.OutputForm.Table
             ? await new CampaignOverview(client, context).OfAsync(report, cancellationToken)
-            : CampaignReports.Of(report, context.Time));
+            : CampaignReports.Of(report, context.Time);
+        if (context.Form == Output.OutputForm.Json)
+        {
+            await RemainingTime.AddToAsync(shown, client, report.Summary, context.Time, cancellationToken);
+        }
+
+        context.Output.Write(shown);
         return ExitCode.Done;
     }
 }

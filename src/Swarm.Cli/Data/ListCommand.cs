@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Swarm.Analysis.Client;
+using Swarm.Analysis.Provenance;
 using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -10,7 +12,7 @@ namespace Swarm.Cli.Data;
 internal static class ListCommand
 {
     /// <summary>The command's options.</summary>
-    internal sealed record Options(string Reference, OutputScope Scope);
+    internal sealed record Options(string Reference, OutputScope Scope, IReadOnlyList<string> Where);
 
     private sealed record Row(string Activity, string Agent, OutputFile File);
 
@@ -22,10 +24,18 @@ internal static class ListCommand
             DefaultValueFactory = _ => "last",
         };
         Option<bool> all = DataArgument.All();
+        Option<string[]> where = new("--where")
+        {
+            Description = "Only outputs with this metadata on the file, its activity or its campaign; implies --all. "
+                + "Repeat it to require several",
+            HelpName = "KEY=VALUE",
+        };
         return binder.Bind(
-            new Command("ls", "List the outputs of a campaign or an activity") { reference, all },
+            new Command("ls", "List the outputs of a campaign or an activity") { reference, all, where },
             parsed => new Options(
-                parsed.GetRequiredValue(reference), parsed.GetValue(all) ? OutputScope.All : OutputScope.Final),
+                parsed.GetRequiredValue(reference),
+                parsed.GetValue(all) || parsed.GetValue(where) is [_, ..] ? OutputScope.All : OutputScope.Final,
+                parsed.GetValue(where) ?? []),
             RunAsync);
     }
 
@@ -38,18 +48,22 @@ internal static class ListCommand
                 "'swarm data ls' lists the outputs of campaigns. For other data use 'swarm data locate'.");
         }
 
+        (string Key, string Value)[] conditions = [.. options.Where.Select(ParseCondition)];
         using SwarmClient client = context.Connect();
         string[] parts = options.Reference.TrimEnd('/').Split('/', 3);
         string id = await client.IdOfAsync(parts[0], cancellationToken);
         IAsyncEnumerable<ActivitySummary> activities = parts.Length == 1
             ? client.ListActivitiesAsync(id, new ActivityFilter { Outputs = options.Scope }, cancellationToken)
             : new[] { (await client.ShowActivityAsync(id, parts[1], cancellationToken)).Summary }.ToAsyncEnumerable();
+        Dictionary<int, HashSet<string>>? selected = conditions.Length == 0
+            ? null : Select(await client.ReadProvenanceAsync(id, cancellationToken), id, conditions, context);
         List<Row> rows = [];
-        await foreach (ActivitySummary activity in activities)
+        await foreach (ActivitySummary activity in activities.Where(one => selected?.ContainsKey(one.Index) ?? true))
         {
             DataPlaces places = await client.LocateAsync(
                 RefPath.Join($"{id}/@{activity.Index}", parts.ElementAtOrDefault(2) ?? ""), cancellationToken);
-            rows.AddRange(places.Files.Select(file => new Row(activity.Name, activity.Agent, file)));
+            rows.AddRange(places.Files.Where(file => selected?[activity.Index].Contains(file.Path) ?? true)
+                .Select(file => new Row(activity.Name, activity.Agent, file)));
         }
 
         context.Output.Write(Report.OfList(Grid.Of(
@@ -64,7 +78,29 @@ internal static class ListCommand
         {
             context.Terminal.WriteMessage(GetCommand.NoResults(id, context));
         }
+        else if (rows.Count == 0 && selected is not null)
+        {
+            context.Terminal.WriteMessage(
+                $"No output of {id} has {Printable.Of(string.Join(" and ", options.Where))}.");
+        }
 
         return ExitCode.Done;
+    }
+
+    // Agents remove the secrets of URLs from the values that they return.
+    private static (string Key, string Value) ParseCondition(string text) =>
+        text.Split('=', 2) is [var key, var value] && MetadataLimits.IsKey(key) ? (key, ExportRedactor.Urls(value))
+            : throw new FormatException(
+                $"'{Printable.Of(text)}' is not a condition on metadata. Write --where KEY=VALUE, as in tissue=liver.");
+
+    // The paths that meet all conditions, by activity.
+    private static Dictionary<int, HashSet<string>> Select(
+        Lineage lineage, string campaign, (string Key, string Value)[] conditions, CommandContext context)
+    {
+        context.Terminal.Warn(lineage.Warnings.Select(warning => Printable.Of(warning, 500)));
+        return lineage.Runs.Where(run => run.Id.Campaign == campaign).SelectMany(run => run.Outputs)
+            .Where(file => conditions.All(wanted => lineage.ValueOf(file, wanted.Key) == wanted.Value))
+            .GroupBy(file => file.Producer!.Value.Index, file => file.Path)
+            .ToDictionary(paths => paths.Key, paths => paths.ToHashSet());
     }
 }

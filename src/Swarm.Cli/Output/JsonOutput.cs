@@ -79,6 +79,8 @@ internal sealed class JsonOutput(TextWriter output) : IOutput
         IReadOnlyList<string> words => NodeOf(words),
         IReadOnlyDictionary<string, long> numbers => new JsonObject(
             numbers.Select(pair => KeyValuePair.Create(pair.Key, (JsonNode?)JsonValue.Create(pair.Value)))),
+        IReadOnlyDictionary<string, string> texts => new JsonObject(
+            texts.Select(pair => KeyValuePair.Create(pair.Key, (JsonNode?)JsonValue.Create(pair.Value)))),
         { } other => JsonValue.Create(other.ToString()),
     };
 }

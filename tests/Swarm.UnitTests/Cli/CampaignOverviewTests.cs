@@ -77,7 +77,7 @@ public sealed class CampaignOverviewTests
     }
 
     [Fact]
-    public void The_live_display_shows_why_a_row_failed_and_estimates_the_end()
+    public void The_live_display_shows_why_a_row_failed_and_the_expected_end()
     {
         CampaignDisplayState display = new(new CampaignReport(
             new CampaignSummary("c1", "c", ActivityState.Running, 9, 0, 0, 0, 0, 0, s_start, null, 0), [], "", []));
@@ -85,7 +85,7 @@ public sealed class CampaignOverviewTests
         display.Apply(Change("fit-c", ActivityState.Running, RunFigures.None));
         display.Apply(Change("reused", ActivityState.Completed, new RunFigures { IsReused = true }));
         display.Apply(Change("prepare", ActivityState.Completed, new RunFigures(RunMicros: 2_000_000)));
-        Assert.Null(RemainingTime.Of(display, s_start));
+        display.ExpectedEnd = s_start.AddSeconds(19);
         display.Apply(Change("fit-a", ActivityState.Completed, new RunFigures(RunMicros: 10_000_000)));
         display.Apply(
             Change("bad", ActivityState.Failed, RunFigures.None) with { Message = "exit code 3; stderr ends:\nx" });
@@ -95,8 +95,7 @@ public sealed class CampaignOverviewTests
 
         terminal.Console.Write(ProgressBoard.Draw(display, s_start.AddSeconds(4), 40));
 
-        // Two have 6 s left, and three that have not appeared yet take the mean of 6 s, on two slots.
-        Assert.Equal(TimeSpan.FromSeconds(15), RemainingTime.Of(display, s_start.AddSeconds(4)));
+        Assert.Null(RemainingTime.Describe(display.ExpectedEnd, s_start.AddSeconds(20)));
         Assert.Contains(
             $"about {Units.Span(TimeSpan.FromSeconds(15))} left", output.ToString(), StringComparison.Ordinal);
         Assert.Matches("bad .*Failed.* exit code 3", output.ToString());
