@@ -25,8 +25,7 @@ string[][] options = [.. args.Skip(1).Chunk(2)];
 string? OptionOf(string name) => options.FirstOrDefault(option => option[0] == name)?[^1];
 string? file = OptionOf("--json");
 string[] only = (OptionOf("--only") ?? "").Split(',');
-SortedDictionary<string, (string Says, Func<BenchmarkReport, CancellationToken, Task> Run)> groups =
-    new(StringComparer.Ordinal)
+SortedDictionary<string, (string Help, Func<BenchmarkReport, CancellationToken, Task> Run)> groups = new()
 {
     ["activities"] = ("real daemons: activities/s, overhead, latency, memory, against Dask, GNU parallel, snakemake",
         ActivitiesBenchmark.RunAsync),
@@ -76,7 +75,7 @@ bool AreKnown() => options.All(
         || (option is ["--data", _] && args[0] == "overlay")
         || (option is ["--agents", var count] && args[0] == "lab" && int.TryParse(count, out int wanted)
             && wanted > 3));
-if (!groups.TryGetValue(args[0], out (string Says, Func<BenchmarkReport, CancellationToken, Task> Run) group)
+if (!groups.TryGetValue(args[0], out (string Help, Func<BenchmarkReport, CancellationToken, Task> Run) group)
     || !AreKnown())
 {
     Console.Error.WriteLine(

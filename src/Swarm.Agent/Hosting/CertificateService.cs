@@ -25,11 +25,13 @@ internal sealed class CertificateService(
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        _running =
-            new IdentityMaintenance(identity.Credentials, peers, () => directory.Current?.Members ?? [], logger, time)
-        {
-            AfterCheck = new TrustListAppender(identity, logTrust, directory, eventLog.AppendAsync, time).CheckAsync,
-        }.RunAsync(_stopping.Token);
+        TrustListAppender appender = new(identity, logTrust, directory, eventLog.AppendAsync, time);
+        IdentityMaintenance maintenance =
+            new(identity.Credentials, peers, () => directory.Current?.Members ?? [], logger, time)
+            {
+                AfterCheck = appender.CheckAsync,
+            };
+        _running = maintenance.RunAsync(_stopping.Token);
         lifetime.Supervise(_running);
         return Task.CompletedTask;
     }

@@ -51,8 +51,11 @@ internal sealed class LogsCommand(SwarmClient client, CommandContext context)
         await Parallel.ForEachAsync(
             options.Follow ? logs.AttemptsAsync(id, options, cancellationToken)
                 : logs.LatestAsync(id, options, cancellationToken),
-            new ParallelOptions { MaxDegreeOfParallelism = options.Follow ? MaxFollowed : 1,
-                CancellationToken = cancellationToken },
+            new ParallelOptions
+            {
+                MaxDegreeOfParallelism = options.Follow ? MaxFollowed : 1,
+                CancellationToken = cancellationToken
+            },
             logs.PrintAsync);
         return logs._isIncomplete ? ExitCode.NotFound : ExitCode.Done;
     }

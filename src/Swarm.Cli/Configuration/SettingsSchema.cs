@@ -30,15 +30,21 @@ internal sealed class SettingsSchema
         {
             return type.GetGenericArguments().Length == 2
                 ? new() { ["type"] = "object", ["additionalProperties"] = Describe(element) }
-                : new() { ["type"] = KnownKeys.IsLeaf(element) ? new JsonArray("array", "string") : "array",
-                    ["items"] = Describe(element) };
+                : new()
+                {
+                    ["type"] = KnownKeys.IsLeaf(element) ? new JsonArray("array", "string") : "array",
+                    ["items"] = Describe(element)
+                };
         }
 
         if (type.IsEnum)
         {
             // Case, '-' and '_' do not matter, so the names are suggestions.
-            return new() { ["type"] = "string",
-                ["examples"] = new JsonArray([.. Enum.GetNames(type).Select(name => JsonValue.Create(name))]) };
+            return new()
+            {
+                ["type"] = "string",
+                ["examples"] = new JsonArray([.. Enum.GetNames(type).Select(name => JsonValue.Create(name))])
+            };
         }
 
         if (type == typeof(TimeSpan))
@@ -48,8 +54,11 @@ internal sealed class SettingsSchema
 
         if (KnownKeys.IsLeaf(type))
         {
-            return new() { ["type"] = type == typeof(bool)
-                ? "boolean" : type == typeof(double) ? "number" : type.IsPrimitive ? "integer" : "string" };
+            return new()
+            {
+                ["type"] = type == typeof(bool)
+                ? "boolean" : type == typeof(double) ? "number" : type.IsPrimitive ? "integer" : "string"
+            };
         }
 
         JsonObject properties = [];

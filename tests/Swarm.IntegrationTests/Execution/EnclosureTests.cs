@@ -80,9 +80,9 @@ public sealed class EnclosureTests : IAsyncLifetime
             TestSite site = _net.Add("alpha");
             RunOrder order =
                 Orders.Single(SpecWith(CommonOptions.Sandbox, "yes", $"cat {key} > x || echo none > x") with
-            {
-                Environment = new Dictionary<string, string> { ["HOME"] = "/nowhere" },
-            });
+                {
+                    Environment = new Dictionary<string, string> { ["HOME"] = "/nowhere" },
+                });
             await site.Succeed(order);
 
             Assert.Equal("none\n", site.Read($"campaigns/{order.Activity.Campaign}/make/x"));

@@ -34,8 +34,14 @@ public sealed class CampaignOverviewTests
             },
         };
         agent.Changes.Add(
-            new V1.CampaignChange { Number = 1, Activity = 60, ActivityName = "plot", State = V1.ActivityState.Failed,
-                Message = agent.Campaign.Activities[60].Message });
+            new V1.CampaignChange
+            {
+                Number = 1,
+                Activity = 60,
+                ActivityName = "plot",
+                State = V1.ActivityState.Failed,
+                Message = agent.Campaign.Activities[60].Message
+            });
         agent.Changes.Add(new V1.CampaignChange { Number = 2, Activity = -1, State = V1.ActivityState.Failed });
         CliRunner line = new((AgentLocator.AgentVariable, agent.Socket));
 

@@ -217,9 +217,9 @@ internal sealed class OverlayAgreement(CoreSettings settings, ReplicatedState st
 
     private RingTask CreateTask(MemberKey by) =>
         new(by, state.View.Epoch, NextGeneration, new LatencyReports([.. _rows]))
-    {
-        Current = NextGeneration > 1 ? state.Rings.In(state.View).Rings : null,
-    };
+        {
+            Current = NextGeneration > 1 ? state.Rings.In(state.View).Rings : null,
+        };
 
     // The first proposer improves the current rings and the others start from scratch, since neither approach always
     // wins.

@@ -142,10 +142,10 @@ internal sealed class BidBuilder(
         ResourceSum free = runs.Free;
         Bid bid =
             new(state.View.Epoch, bucket, ++_number, state.AppliedSequence, room, context.Lanes.BusyMicros, _items)
-        {
-            FreeMemoryBytes = long.CreateSaturating(Int128.Max(0, free.MemoryBytes)),
-            FreeGpus = int.CreateSaturating(Math.Max(0, free.Gpus)),
-        };
+            {
+                FreeMemoryBytes = long.CreateSaturating(Int128.Max(0, free.MemoryBytes)),
+                FreeGpus = int.CreateSaturating(Math.Max(0, free.Gpus)),
+            };
         return new OwnBid(bid, listing.ExpectsProposal, !listing.IsPartial, listing.HasWork)
         {
             ExpectsAssignment = listing.ExpectsAssignment,

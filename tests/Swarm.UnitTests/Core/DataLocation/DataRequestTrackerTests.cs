@@ -191,7 +191,8 @@ public sealed class DataRequestTrackerTests
 
     private void Request(int? madeBy) => _tracker.Start(
         new DataRequest(1, s_content, null,
-            0) { Producer = madeBy is { } index ? new ActivityId(_graph.Id, index) : null },
+            0)
+        { Producer = madeBy is { } index ? new ActivityId(_graph.Id, index) : null },
         _self.Agent,
         default,
         _outbox);

@@ -54,10 +54,10 @@ public sealed class OverlayAgreementTests
         RingProposal proposal = _log.ProposeRings();
         RingTaskResult result =
             RingSolver.Solve(new RingTask(proposer, proposal.Epoch, 1, new LatencyReports(new int[]?[7]))
-        {
-            Current = new RingSet(proposal.Rings),
-            Proposal = proposal with { Rings = [] },
-        });
+            {
+                Current = new RingSet(proposal.Rings),
+                Proposal = proposal with { Rings = [] },
+            });
 
         Assert.Contains("0 rings", result.Problem, StringComparison.Ordinal);
         Assert.Equal(0, result.CurrentDiameter);

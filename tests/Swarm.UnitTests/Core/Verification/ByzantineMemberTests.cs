@@ -185,10 +185,10 @@ public sealed class ByzantineMemberTests
 
     private static LoopbackPacket CommitFor(Loopback swarm, LoopbackPacket packet, SignedVote vote, byte batch) =>
         packet with
-    {
-        Message = new PeerMessage.VoteCast(
+        {
+            Message = new PeerMessage.VoteCast(
             Sign(swarm, vote with { Phase = VotePhase.Commit, Batch = Digest.Of([batch]) }), default),
-    };
+        };
 
     private static SignedVote Other(SignedVote vote) => vote with { Batch = Digest.Of([13]) };
 

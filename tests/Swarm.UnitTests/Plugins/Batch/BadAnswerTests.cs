@@ -40,8 +40,14 @@ public sealed class BadAnswerTests : IDisposable
     private static readonly ActivitySpec s_activity = new() { Name = "job", Plugin = "batch", Arguments = ["true"] };
 
     private static readonly JobSpec s_job =
-        new() { Name = "n", Script = "/s", WorkingDirectory = "/w", SystemLogPath = "/o",
-            Needs = new JobRequirements() };
+        new()
+        {
+            Name = "n",
+            Script = "/s",
+            WorkingDirectory = "/w",
+            SystemLogPath = "/o",
+            Needs = new JobRequirements()
+        };
 
     private readonly string _folder = Directory.CreateTempSubdirectory("swarm-batch-").FullName;
 
