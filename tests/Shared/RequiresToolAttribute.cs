@@ -9,6 +9,9 @@ namespace Swarm.Tests;
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class RequiresToolAttribute : FactAttribute
 {
+    /// <summary>A nats-server that can replicate the log, which <c>scripts/install.sh</c> unpacks.</summary>
+    public const string ReplicatingNats = "nats/nats-server";
+
     /// <summary>Takes program names, such as <c>nats-server</c>, or absolute paths.</summary>
     public RequiresToolAttribute(params string[] tools) => Skip = GetSkipReason(tools);
 
@@ -22,12 +25,10 @@ public sealed class RequiresToolAttribute : FactAttribute
     // Debian does not package these. scripts/install.sh installs them below the build output if micromamba is
     // available; otherwise they are optional.
     private static readonly string[] s_condaForgeTools = ["apptainer", "conda", "grpcurl", "parsl-perf", "weed"];
-    private static readonly string s_condaForgeBin =
-        Path.GetFullPath("../../../tools/conda-forge/bin", AppContext.BaseDirectory);
+    private static readonly string s_tools = Path.GetFullPath("../../../tools", AppContext.BaseDirectory);
 
     // scripts/install-htcondor.sh unpacks these, which only root can do.
     private static readonly string[] s_condorTools = ["condor_master", "condor_submit"];
-    private static readonly string s_condor = Path.GetFullPath("../../../tools/htcondor/bin", AppContext.BaseDirectory);
 
     /// <summary>Why a test that needs these programs is skipped, or null if it runs.</summary>
     public static string? GetSkipReason(params string[] tools)
@@ -43,7 +44,8 @@ public sealed class RequiresToolAttribute : FactAttribute
 
     /// <summary>The path of a program, or null. Also searches the folders that only root has on its PATH.</summary>
     public static string? Find(string tool) =>
-        $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin:/usr/local/sbin:{s_condor}:{s_condaForgeBin}".Split(':')
+        $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin:/usr/local/sbin".Split(':')
+            .Concat([$"{s_tools}/htcondor/bin", $"{s_tools}/conda-forge/bin", s_tools])
             .Where(folder => folder.Length > 0)
             .Select(folder => Path.Combine(folder, tool))
             .FirstOrDefault(File.Exists);

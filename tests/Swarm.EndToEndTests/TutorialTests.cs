@@ -19,8 +19,13 @@ public sealed partial class TutorialTests
     [RequiresTool("nats-server")]
     public Task Sample_sheet() => FollowAsync("sample-sheet");
 
-    [RequiresTool("nats-server")]
-    public Task Three_hosts() => FollowAsync("three-hosts");
+    [RequiresTool(RequiresToolAttribute.ReplicatingNats)]
+    public Task Three_hosts() => FollowAsync(
+        "three-hosts",
+        new KeyValuePair<string, string?>(
+            "PATH",
+            $"{SwarmBinary.Folder}:{Path.GetDirectoryName(Replicas.Server)}:"
+            + Environment.GetEnvironmentVariable("PATH")));
 
     [RequiresTool("nats-server", "slurmctld", "slurmd", "munged", "sbatch")]
     public async Task Slurm_site()
@@ -53,8 +58,9 @@ public sealed partial class TutorialTests
         await using ChildProgram shell = ChildProgram.Start(
             ["bash", "-e", "-o", "pipefail", script],
             [
-                .. home.Variables, .. variables,
+                .. home.Variables,
                 new("PATH", $"{SwarmBinary.Folder}:{Environment.GetEnvironmentVariable("PATH")}"),
+                .. variables,
             ],
             Directory.CreateDirectory(home.File("empty")).FullName);
         CommandResult result = await shell.WaitAsync(s_timeout);

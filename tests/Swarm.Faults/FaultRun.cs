@@ -239,6 +239,26 @@ internal sealed class FaultRun : IAsyncDisposable
         IsVerified = true;
     }
 
+    /// <summary>Checks the common invariants against a backup of a log that is replicated on these agents.</summary>
+    internal async Task VerifyReplicatedAsync(params string[] replicas)
+    {
+        string leader = await Swarm.WaitForCopiesAsync(replicas[0], replicas);
+        await VerifyAsync(async () =>
+        {
+            (await Swarm.PoolAsync(leader, "backup", Swarm.Home.File("final.tar"))).AssertSuccess();
+            return await StoredLog.ReadBackupAsync(Swarm.Home.File("final.tar"));
+        });
+    }
+
+    /// <summary>Waits until an activity starts on one of these agents, and records the delay since a fault.</summary>
+    /// <remarks>It belongs to a campaign that is submitted now, so it needs a working log and a new decision.</remarks>
+    internal async Task MeasureResumptionAsync(string id, long faultAt, params string[] agents)
+    {
+        await new Submitter(this).SubmitAsync(id, agents);
+        await RunningAsync(id, "one");
+        Measure("new_work_after_s", TimeProvider.System.GetElapsedTime(faultAt).TotalSeconds);
+    }
+
     /// <summary>Picks a random element.</summary>
     internal T OneOf<T>(IReadOnlyList<T> choices) => choices[Random.Next(choices.Count)];
 

@@ -35,6 +35,13 @@ IFaultTest[] all =
     new AgentKiller(),
     new Duplicates(),
     new WideArea(options.Sites, options.Agents),
+    new ReplicaKilled(),
+    new ReplicaPartition(),
+    new ReplicaPowerCut(),
+    new ReplicationInterrupted("replicate-1-forming", "waiting for the cluster"),
+    new ReplicationInterrupted("replicate-2-backup", "pausing the log"),
+    new ReplicationInterrupted("replicate-3-copying", "copying the log"),
+    new ReplicationInterrupted("replicate-4-switching", "switching to the cluster"),
 ];
 
 IFaultTest[] chosen = [.. all.Where(options.Selects)];

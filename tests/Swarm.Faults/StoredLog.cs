@@ -1,4 +1,6 @@
+using System.Formats.Tar;
 using System.Globalization;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using NATS.Client.Core;
 using NATS.Client.JetStream;
@@ -24,19 +26,46 @@ internal sealed class StoredLog
     {
         string copy = Path.Combine(folder, $"log-of-{Path.GetFileName(store)}");
         await LoopDisk.RunAsync("cp", "-r", "--sparse=always", store, copy);
+        return await ServeAsync(copy, "nats-server", Accounts(copy), _ => Task.CompletedTask);
+    }
+
+    /// <summary>Reads the log from a backup, because a single server cannot open the store of a replica.</summary>
+    internal static Task<StoredLog> ReadBackupAsync(string backup) =>
+        ServeAsync($"{backup}.store", RequiresToolAttribute.ReplicatingNats, "", url => RestoreAsync(backup, url));
+
+    private static async Task RestoreAsync(string backup, string url)
+    {
+        string folder = Directory.CreateDirectory($"{backup}.files").FullName;
+        await TarFile.ExtractToDirectoryAsync(backup, folder, overwriteFiles: false);
+        JsonNode log = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(folder, "manifest.json")))!["streams"]![0]!;
+        log["config"]!["num_replicas"] = 1;
+        string name = (string)log["config"]!["name"]!;
+        await using NatsConnection connection = new(new NatsOpts { Url = url, RequestTimeout = s_limit });
+        NatsMsg<string> accepted =
+            await connection.RequestAsync<string, string>($"$JS.API.STREAM.RESTORE.{name}", log.ToJsonString());
+        string subject = (string)JsonNode.Parse(accepted.Data!)!["deliver_subject"]!;
+        foreach (byte[] chunk in (await File.ReadAllBytesAsync(Path.Combine(folder, name))).Chunk(1 << 17).Append([]))
+        {
+            await connection.RequestAsync<byte[], byte[]>(subject, chunk);
+        }
+    }
+
+    private static async Task<StoredLog> ServeAsync(string copy, string tool, string accounts, Func<string, Task> prepare)
+    {
         string config = $"{copy}.conf";
         File.WriteAllText(
             config,
             $$"""
             listen: "127.0.0.1:-1"
             jetstream { store_dir: "{{copy}}" }
-            {{Accounts(copy)}}
+            {{accounts}}
             """);
         await using ChildProgram server = ChildProgram.Start(
-            [RequiresToolAttribute.Find("nats-server")!, "-c", config], AmbientEnvironment.Variables);
+            [RequiresToolAttribute.Find(tool)!, "-c", config], AmbientEnvironment.Variables);
         int port = 0;
         await Until.HoldsAsync(
             () => (port = PortOf(server.Error)) > 0, s_limit, "a server shows the log that was left");
+        await prepare($"nats://127.0.0.1:{port}");
         return await ReadAsync($"nats://127.0.0.1:{port}");
     }
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Replication;
@@ -8,7 +9,11 @@ namespace Swarm.Agent.Hosting;
 
 /// <summary>Takes the replication entries out of the log before it reaches the core.</summary>
 internal sealed class ReplicationFeed(
-    PeerIdentity identity, JetStreamEventLog log, ReplicaDirectory directory, ReplicationController controller)
+    PeerIdentity identity,
+    JetStreamEventLog log,
+    ReplicaDirectory directory,
+    ReplicationController controller,
+    ILogger<ReplicationFeed> logger)
 {
     /// <summary>Handles an authenticated input, and returns whether the core must not see it.</summary>
     internal bool Consumes(AgentInput input)
@@ -25,9 +30,10 @@ internal sealed class ReplicationFeed(
 
         directory.Apply(entry);
         if (entry.Event is LogEntry.ReplicaReported reported && directory.Current.HasReplica(identity.Self.Text)
-            && ReplicaSets.Parse(reported) is { Delegation: { Length: > 0 } delegation })
+            && ReplicaSets.Parse(reported) is { Delegation: { Length: > 0 } delegation }
+            && DelegationRequests.TryInstall(identity.Credentials, delegation))
         {
-            DelegationRequests.TryInstall(identity.Credentials, delegation);
+            Replication.Log.DelegationInstalled(logger, identity.Credentials.Issuer?.NotAfter);
         }
 
         return true;

@@ -124,8 +124,11 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
 
     private static byte[] Encode(JsonNode? body) => body is null ? [] : JsonSerializer.SerializeToUtf8Bytes(body);
 
+    // Not below the client's wildcard inbox: a snapshot waits two seconds unless its subject has a literal subscription.
     private async Task<INatsSub<byte[]>> ListenAsync(CancellationToken cancellationToken) => await connection.SendAsync(
-        _ => connection.Client.SubscribeCoreAsync<byte[]>(connection.Client.NewInbox(), cancellationToken: cancellationToken),
+        _ => connection.Client.SubscribeCoreAsync<byte[]>(
+            $"{connection.Client.Opts.InboxPrefix}.admin.{Path.GetRandomFileName()}",
+            cancellationToken: cancellationToken),
         s_queryTimeout,
         cancellationToken);
 

@@ -19,4 +19,7 @@ internal static partial class Log
 
     [LoggerMessage(3204, LogLevel.Warning, "replacing the log with the backup of {Created:u}, which ends at entry {Last}")]
     internal static partial void Restoring(ILogger log, DateTimeOffset created, long last);
+
+    [LoggerMessage(3205, LogLevel.Information, "this replica may enrol and renew agents until {End:u}")]
+    internal static partial void DelegationInstalled(ILogger log, DateTimeOffset? end);
 }

@@ -131,7 +131,8 @@ internal sealed class ReplicationController(
             await hosting.RetireStandaloneAsync(cancellationToken);
             await server.AnnounceOpenAsync(cancellationToken);
         }
-        else if (set.Replicas.Count == 0 && !await server.IsAnnouncedAsync(cancellationToken))
+        else if (set.Replicas.Count == 0
+            && (hosting.Standalone is not null || !await server.IsAnnouncedAsync(cancellationToken)))
         {
             return;
         }

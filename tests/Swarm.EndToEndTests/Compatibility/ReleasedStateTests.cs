@@ -46,6 +46,27 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
         Assert.Contains("this agent supports only 4", refused.Error, StringComparison.Ordinal);
     }
 
+    [RequiresTool("nats-server", RequiresToolAttribute.ReplicatingNats)]
+    public async Task The_log_is_replicated_with_its_sequences_and_timestamps()
+    {
+        await using TestSwarm swarm = TestSwarm.Empty(programs, output);
+        ReleasedFixture.ExtractTo(swarm.Home.Folder);
+        string state = swarm.Home.File("alpha");
+        await IssueNewCertificateAsync(state, swarm.Home.File("issuer"), swarm.Home.StateOf("b"), swarm.Home.StateOf("c"));
+        TestAgent alpha = await swarm.AddAsync("alpha", Replicas.Launch, "--state", state);
+        await swarm.WaitForEndAsync("half-done", "alpha");
+        await swarm.AddWithFlagsAsync("b", ["--join", alpha.Endpoint, .. Replicas.Launch.Flags]);
+        await swarm.AddWithFlagsAsync("c", ["--join", alpha.Endpoint, .. Replicas.Launch.Flags]);
+        await swarm.WaitForCommonViewAsync("alpha", "b", "c");
+
+        (await swarm.PoolAsync("alpha", "replicate", "alpha", "b", "c")).AssertSuccess();
+
+        await alpha.KillHostAsync();
+        Directory.Delete(Path.Combine(state, "broker", "js"), recursive: true);
+        await alpha.StartAsync("--state", state);
+        await AssertAsReleasedAsync(swarm);
+    }
+
     private static async Task AssertAsReleasedAsync(TestSwarm swarm)
     {
         string[] files = Directory.GetFiles(swarm.Home.File("expected"));
@@ -93,7 +114,7 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
 
     // The fixture has no private keys. The agent gets a new key under a second root, as during 'swarm ca rotate'; the
     // released root stays trusted, so the signatures in the log are really checked against it.
-    private static async Task IssueNewCertificateAsync(string state, string issuerFolder)
+    private static async Task IssueNewCertificateAsync(string state, string issuerFolder, params string[] others)
     {
         TimeProvider time = TimeProvider.System;
         IdentityFolder folder = IdentityFolder.OfAgent(state);
@@ -109,7 +130,12 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
             () => trust.Text,
             NullLogger.Instance,
             time);
-        using EnrolmentKeys keys = new(folder, delegates: false, NullLogger.Instance, time);
-        keys.Save(await issuer.AdmitAsync(keys.Request("alpha"), default), TrustBundle.FingerprintOf(root));
+        foreach (string agent in (string[])[state, .. others])
+        {
+            Directory.CreateDirectory(agent, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            using EnrolmentKeys keys = new(IdentityFolder.OfAgent(agent), delegates: false, NullLogger.Instance, time);
+            keys.Save(
+                await issuer.AdmitAsync(keys.Request(Path.GetFileName(agent)), default), TrustBundle.FingerprintOf(root));
+        }
     }
 }

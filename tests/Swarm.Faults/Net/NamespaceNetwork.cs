@@ -43,7 +43,9 @@ internal sealed class NamespaceNetwork : IAsyncDisposable
     /// <param name="sites">
     /// The latency matrix. Each agent is at the site of its name, and the broker is with the first.
     /// </param>
-    internal static async Task<NamespaceNetwork> StartAsync(FaultRun run, string[] names, SiteMatrix? sites = null)
+    /// <param name="hasOwnBroker">Whether the first agent runs the broker, so that the log can be replicated.</param>
+    internal static async Task<NamespaceNetwork> StartAsync(
+        FaultRun run, string[] names, SiteMatrix? sites = null, bool hasOwnBroker = false)
     {
         NamespaceNetwork network = new(run, sites);
         try
@@ -55,7 +57,7 @@ internal sealed class NamespaceNetwork : IAsyncDisposable
 
             network._switch = new NetSwitch(network._taps, run.Seed);
             network.SetAll(LinkQuality.Clean);
-            await network.StartBrokerAsync();
+            await (hasOwnBroker ? Task.CompletedTask : network.StartBrokerAsync());
             await Swarm(run, "ca", "init", "--folder", network.Authority);
             foreach (string name in names)
             {
@@ -178,7 +180,7 @@ internal sealed class NamespaceNetwork : IAsyncDisposable
         string[] order = ["--for", name, "--folder", Authority, .. isFirst ? (string[])["--issuer"] : []];
         string token = (await Swarm(_run, ["ca", "token", "-o", "quiet", .. order])).Output.Trim();
         await Swarm(_run, "ca", "join", token, "--state", _run.Swarm.Home.StateOf(name));
-        string[] pool = isFirst
+        string[] pool = _broker is null ? [.. Replicas.Launch.Flags] : isFirst
             ? [
                 "--set", $"pool.url=nats://{Address(Pool)}:{PoolPort}", "--set", "pool.allowPlaintext=true",
                 "--set", "pool.durable=true",
