@@ -12,13 +12,16 @@ RUN dotnet publish src/Swarm.Cli -c Release -o /app
 # .NET 10 has no image on Debian; its files run there as they are.
 FROM mcr.microsoft.com/dotnet/aspnet:10.0 AS runtime
 
-FROM debian:bookworm-slim
+# Debian 13, because replicas of the log need nats-server 2.10.23 or later.
+FROM debian:trixie-slim
+# The folders below /mnt give the volumes of compose.yaml their owner.
 # hadolint ignore=DL3008
 RUN apt-get update \
  && apt-get install -y --no-install-recommends \
-      ca-certificates e2fsprogs libssl3 libstdc++6 nats-server openssh-client rsync tini \
+      ca-certificates e2fsprogs libssl3t64 libstdc++6 nats-server openssh-client rsync tini \
  && rm -rf /var/lib/apt/lists/* \
- && useradd --system --create-home --home-dir /var/lib/swarm --shell /usr/sbin/nologin --uid 7411 swarm
+ && useradd --system --create-home --home-dir /var/lib/swarm --shell /usr/sbin/nologin --uid 7411 swarm \
+ && install -d -o swarm -g swarm /mnt/a /mnt/b /mnt/c
 COPY --from=runtime /usr/share/dotnet /usr/share/dotnet
 COPY --from=build /app /usr/lib/swarm
 RUN ln -s /usr/share/dotnet/dotnet /usr/bin/dotnet && ln -s /usr/lib/swarm/swarm /usr/bin/swarm

@@ -79,6 +79,18 @@ rm -rf "$published"
 dotnet publish src/Swarm.Cli -c Release -o "$published" -p:RunAnalyzers=false -nodeReuse:false -v quiet >"$log" 2>&1 9<&- \
   || { tail -n 20 "$log" >&2; die 1 "the build failed; an earlier installation is unchanged"; }
 cp -R "$published/." LICENSE "$build"
+
+# Replicas of the log need a newer nats-server than Debian 12 has. Everything else works without it.
+nats=$(PATH=$PATH:/usr/sbin nats-server --version 2>/dev/null | sed 's/.*: v//' || true)
+if [ -n "$nats" ] && ! printf '2.10.23\n%s\n' "$nats" | sort -CV; then
+  if scripts/install-nats.sh artifacts/tools/nats >"$log" 2>&1 9<&-; then
+    cp artifacts/tools/nats/nats-server "$build"
+  elif [ -x "$lib/current/nats-server" ]; then
+    cp "$lib/current/nats-server" "$build"
+  else
+    echo "Debian 13's nats-server could not be fetched; 'swarm pool replicate' needs 2.10.23 or later." >&2
+  fi
+fi
 chmod -R u=rwX,go=rX "$build"
 
 # Where .NET is not in a standard place, the command has to be told where it is.

@@ -46,6 +46,7 @@ nav:
       - operators/certificates.md
       - operators/authorisation.md
       - operators/broker.md
+      - operators/replication.md
       - operators/external-broker.md
       - operators/storage.md
       - operators/movers.md
@@ -76,6 +77,7 @@ nav:
       - design/architecture.md
       - design/protocol.md
       - design/membership.md
+      - design/replication.md
       - design/placement.md
       - design/policies.md
       - design/overlay.md

@@ -70,6 +70,13 @@ if [ "$list" = no ] && [ "$tests" = yes ] && [ "$(cat $forge/complete 2>/dev/nul
     || { tail -n 5 artifacts/conda-forge.log >&2; echo "install.sh: they are not there, and their tests find none" >&2; }
 fi
 
+# The tests of replication need a newer nats-server than Debian 12 has.
+if [ "$list" = no ] && [ "$tests" = yes ]; then
+  mkdir -p artifacts
+  scripts/install-nats.sh artifacts/tools/nats >artifacts/nats.log 2>&1 \
+    || { tail -n 5 artifacts/nats.log >&2; echo "install.sh: nats-server 2.10 was not installed; see artifacts/nats.log" >&2; }
+fi
+
 # HTCondor's daemons are neither in Debian 12 nor in conda-forge. Only root can unpack them from Debian 13.
 htcondor() {
   [ "$tests" = yes ] && [ "$(id -u)" = 0 ] || return 0

@@ -122,7 +122,7 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
         string old = swarm.Home.File("old-nats", "#!/bin/sh\necho 'nats-server: v2.10.22'\n");
         File.SetUnixFileMode(old, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         await swarm.AddCandidatesAsync("a", "b");
-        await swarm.AddAsync("c", "--set", $"broker.executable={old}");
+        await swarm.AddAsync("c", "--set", $"broker.replicaExecutable={old}");
         await swarm.WaitForCommonViewAsync(s_replicas);
 
         (await swarm.PoolAsync("a", "replicate", "a", "b")).AssertRefused(Usage, "three or five");

@@ -3,8 +3,14 @@ namespace Swarm.Agent.Configuration;
 /// <summary>Settings of the embedded broker. Ignored when <c>pool.url</c> names an external broker.</summary>
 public sealed record BrokerOptions
 {
-    /// <summary>The nats-server to run. Default: the one installed beside swarm, else the first on PATH, else /usr/sbin/nats-server.</summary>
+    /// <summary>The nats-server to run. Default: the first on PATH, else /usr/sbin/nats-server.</summary>
     public string? Executable { get; init; }
+
+    /// <summary>
+    /// The nats-server of this agent's replica of the log, 2.10.23 or later. Default: <see cref="Executable"/> if it is
+    /// set, else the one that install.sh put beside swarm, else the first on PATH.
+    /// </summary>
+    public string? ReplicaExecutable { get; init; }
 
     /// <summary>
     /// The broker's port, which must be reachable from agents on other hosts. Default: chosen at the first start and

@@ -165,8 +165,11 @@ internal sealed class LogBackup
         return digest.Finish().ToString();
     }
 
+    // The casts throw if a value has another type.
     private bool IsDescribing(Dictionary<string, string> digests) =>
-        _manifest["swarm"] is not null && _manifest["created"] is not null && _manifest["streams"] is JsonArray { Count: 2 }
-        && Descriptions.Count(one => one["state"]?["last_seq"] is not null && (string?)one["config"]?["name"] is { } name
+        (string?)_manifest["swarm"] is not null && (DateTimeOffset?)_manifest["created"] is not null
+        && _manifest["streams"] is JsonArray { Count: 2 }
+        && Descriptions.Count(one => (long?)one["state"]?["last_seq"] is not null
+            && (string?)one["config"]?["name"] is { } name
             && (string?)one["sha256"] is { } digest && digests.GetValueOrDefault(name) == digest) == 2;
 }

@@ -38,14 +38,14 @@ internal sealed class ReplicaOffers(AgentOptions options, PeerIdentity identity,
             throw Refuse("a pilot, a lab agent or an agent behind a relay cannot be a replica: name another agent");
         }
 
-        BrokerExecutable executable =
-            await BrokerExecutable.FindAsync(options.Broker.Executable, options.Broker.StartLimit, cancellationToken);
+        BrokerExecutable executable = await BrokerExecutable.FindAsync(
+            BrokerExecutable.OfReplica(options.Broker), options.Broker.StartLimit, cancellationToken);
         if (executable.Version < s_minimumVersion)
         {
             throw Refuse(
                 $"replication needs nats-server {s_minimumVersion} or later, and '{executable.Path}' is "
                 + $"{executable.Version}: run install.sh again, which fetches Debian 13's, or install one from "
-                + "nats.io and name it in broker.executable");
+                + "nats.io and name it in broker.replicaExecutable");
         }
 
         if (!options.AcceptDataLoss && DurableFolder.GetVolatileReason(options.State) is { } reason)

@@ -47,9 +47,13 @@ internal sealed class ReplicaServer : IAsyncDisposable
         {
             Cluster = () => ClusterOf(directory.Current),
         };
-        Process = new BrokerProcess(
-            options.Broker with { Port = self.ClientPort, AcceptDataLoss = options.AcceptDataLoss }, files, endpoint,
-            loggers.CreateLogger<BrokerProcess>(), time);
+        BrokerOptions broker = options.Broker with
+        {
+            Executable = BrokerExecutable.OfReplica(options.Broker),
+            Port = self.ClientPort,
+            AcceptDataLoss = options.AcceptDataLoss,
+        };
+        Process = new BrokerProcess(broker, files, endpoint, loggers.CreateLogger<BrokerProcess>(), time);
         Admin = new JetStreamAdmin(_admin = Connect(_adminCertificate));
         System = new JetStreamAdmin(_system = Connect(_systemCertificate));
 

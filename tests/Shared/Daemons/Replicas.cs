@@ -12,8 +12,8 @@ internal static class Replicas
     internal static string Server => RequiresToolAttribute.Find(RequiresToolAttribute.ReplicatingNats)
         ?? throw new FileNotFoundException("nats-server 2.10 is missing: run scripts/install.sh test");
 
-    /// <summary>Launches an agent with that server.</summary>
-    internal static AgentLaunchOptions Launch => new([], [], ["--set", $"broker.executable={Server}"]);
+    /// <summary>Launches an agent whose replica uses that server. A single broker uses the system's.</summary>
+    internal static AgentLaunchOptions Launch => new([], [], ["--set", $"broker.replicaExecutable={Server}"]);
 
     /// <summary>Starts agents that can be replicas, and waits until they share a view.</summary>
     internal static async Task AddCandidatesAsync(this TestSwarm swarm, params string[] names)

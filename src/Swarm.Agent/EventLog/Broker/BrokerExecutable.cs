@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Swarm.Agent.Configuration;
 
 namespace Swarm.Agent.EventLog.Broker;
 
@@ -27,6 +28,13 @@ internal sealed record BrokerExecutable(string Path, Version Version)
             : throw Missing($"'{path}' is not nats-server {MinimumVersion.ToString(2)} or later");
     }
 
+    /// <summary>
+    /// The executable for a replica, or null to search for one. The single broker never uses the one beside swarm,
+    /// because the system's older server could not open its store again.
+    /// </summary>
+    internal static string? OfReplica(BrokerOptions options) => options.ReplicaExecutable ?? options.Executable
+        ?? (System.IO.Path.Combine(AppContext.BaseDirectory, Name) is var bundled && File.Exists(bundled) ? bundled : null);
+
     /// <summary>Reads what <c>nats-server --version</c> prints, such as <c>nats-server: v2.9.10</c>.</summary>
     internal static Version? ReadVersion(string text)
     {
@@ -43,7 +51,6 @@ internal sealed record BrokerExecutable(string Path, Version Version)
     private static string? Search() =>
         (Environment.GetEnvironmentVariable("PATH") ?? "")
             .Split(':', StringSplitOptions.RemoveEmptyEntries)
-            .Prepend(AppContext.BaseDirectory)
             .Append("/usr/sbin")
             .Select(folder => System.IO.Path.Combine(folder, Name))
             .FirstOrDefault(File.Exists);

@@ -1,0 +1,60 @@
+# Three agents with a replicated log (docs/operators/replication.md).
+#
+#   docker compose up --detach
+#   docker compose run --rm operator pool status --agent a:7411
+#
+# The volume "operator" holds the CA and the operator's certificate; no agent mounts it.
+name: swarm
+
+x-image: &image
+  build: .
+  image: swarm
+
+x-agent: &agent
+  <<: *image
+  restart: unless-stopped
+  stop_grace_period: 60s
+  depends_on:
+    enrol: { condition: service_completed_successfully }
+
+services:
+  # Creates the CA and a certificate for each agent, unless they exist.
+  enrol:
+    <<: *image
+    entrypoint: [sh, -ec]
+    command:
+      - |
+        test -d .local/share/swarm/ca || swarm ca init
+        test -d /mnt/a/state/identity || swarm ca token --issuer --for a -o quiet | swarm ca join - --state /mnt/a/state
+        test -d /mnt/b/state/identity || swarm ca token --folder .local/share/swarm/ca --for b -o quiet | swarm ca join - --state /mnt/b/state
+        test -d /mnt/c/state/identity || swarm ca token --folder .local/share/swarm/ca --for c -o quiet | swarm ca join - --state /mnt/c/state
+    volumes: ["operator:/var/lib/swarm", "a:/mnt/a", "b:/mnt/b", "c:/mnt/c"]
+
+  a:
+    <<: *agent
+    command: [agent, start, --name, a, --state, state, --set, listen=0.0.0.0, --set, "advertise=a:7411"]
+    volumes: ["a:/var/lib/swarm"]
+
+  b:
+    <<: *agent
+    command: [agent, start, --name, b, --state, state, --set, listen=0.0.0.0, --set, "advertise=b:7411", --join, "a:7411"]
+    volumes: ["b:/var/lib/swarm"]
+
+  c:
+    <<: *agent
+    command: [agent, start, --name, c, --state, state, --set, listen=0.0.0.0, --set, "advertise=c:7411", --join, "a:7411"]
+    volumes: ["c:/var/lib/swarm"]
+
+  # Fails until all three agents are members, and is restarted. On later starts it renews the delegations.
+  operator:
+    <<: *image
+    restart: on-failure
+    command: [pool, replicate, a, b, c, --agent, "a:7411"]
+    volumes: ["operator:/var/lib/swarm"]
+    depends_on: [a, b, c]
+
+volumes:
+  operator:
+  a:
+  b:
+  c:

@@ -1,0 +1,36 @@
+using System.CommandLine;
+using System.Text.RegularExpressions;
+using Swarm.Cli;
+using Swarm.UnitTests.Architecture;
+using Xunit;
+using YamlDotNet.RepresentationModel;
+
+namespace Swarm.UnitTests.Replication;
+
+/// <summary>A static check of <c>compose.yaml</c>, because the tests have no Docker engine.</summary>
+public sealed class ComposeFileTests
+{
+    [Fact]
+    public void Every_command_parses_and_every_volume_is_declared()
+    {
+        RootCommand root = SwarmCommands.Create(new CommandBinder(null!, _ => null, TimeProvider.System));
+        YamlStream yaml = [];
+        yaml.Load(new StringReader(SourceTree.Repository.Find("compose.yaml")!.Text));
+        YamlNode file = yaml.Documents[0].RootNode;
+        YamlNode[] services = [.. ((YamlMappingNode)file["services"]).Children.Values];
+        string[] commands =
+        [
+            .. services.Select(service => string.Join(' ', (YamlSequenceNode)service["command"]))
+                .SelectMany(command => command.Contains('\n')
+                    ? Regex.Matches(command, @"\| swarm ([^|\n]+)").Select(match => match.Groups[1].Value) : [command]),
+        ];
+
+        Assert.Equal(3, commands.Count(command => command.StartsWith("agent start", StringComparison.Ordinal)));
+        Assert.Equal(3, commands.Count(command => command.StartsWith("ca join", StringComparison.Ordinal)));
+        Assert.All(commands, command => Assert.Empty(root.Parse(command).Errors));
+        Assert.Equal(
+            ((YamlMappingNode)file["volumes"]).Children.Keys.Select(key => $"{key}").Order(),
+            services.SelectMany(service => (YamlSequenceNode)service["volumes"])
+                .Select(volume => $"{volume}".Split(':')[0]).Distinct().Order());
+    }
+}
