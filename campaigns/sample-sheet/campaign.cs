@@ -12,6 +12,7 @@ Activity[] measured = [.. campaign.ReadSheet("samples.csv").Select(row => campai
         awk '!/^>/ { all += length; gc += gsub(/[GC]/, "") } END { print 100 * gc / all }' reads.fa
         """)
     .Reads(new Input(row["reads"]).As("reads.fa"))
+    .Metadata("tissue", row["tissue"])    // for 'swarm data ls --where tissue=liver' and provenance exports
     .Stdout("gc.tsv"))];
 
 campaign.Bash("table", "cat */gc.tsv")

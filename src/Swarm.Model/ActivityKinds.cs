@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace Swarm.Model;
 
 /// <summary>
@@ -10,7 +12,7 @@ internal sealed class ActivityKinds
     // Unless a later word has a digit, a pattern is a guess, which counts only if this many names share it.
     private const int MinSeries = 3;
 
-    private static readonly char[] s_separators = ['-', '_', '.', ' ', ':', '/', '[', '('];
+    private static readonly SearchValues<char> s_separators = SearchValues.Create("-_. :/[(");
 
     private readonly int[] _indexes;
     private readonly List<(string Name, string Plugin)> _kinds = [];
@@ -89,7 +91,7 @@ internal sealed class ActivityKinds
         int end = EndOfFirstWord(name);
         int digit = name.AsSpan(end).IndexOfAnyInRange('0', '9');
         return digit < 0
-            ? null : Pattern(name, name.LastIndexOfAny(s_separators, end + digit) + 1, name.Length, previous);
+            ? null : Pattern(name, name.AsSpan(0, end + digit).LastIndexOfAny(s_separators) + 1, name.Length, previous);
     }
 
     // The digits that end the first word vary.
@@ -101,10 +103,10 @@ internal sealed class ActivityKinds
     }
 
     private static string? LastWordPattern(string name, string? previous) => EndOfFirstWord(name) == name.Length
-        ? null : Pattern(name, name.LastIndexOfAny(s_separators) + 1, name.Length, previous);
+        ? null : Pattern(name, name.AsSpan().LastIndexOfAny(s_separators) + 1, name.Length, previous);
 
     private static int EndOfFirstWord(string name) =>
-        name.Length > 1 && name.IndexOfAny(s_separators, 1) is > 0 and int end ? end : name.Length;
+        name.Length > 1 && name.AsSpan(1).IndexOfAny(s_separators) is >= 0 and int at ? at + 1 : name.Length;
 
     // Consecutive activities are usually alike, so they share one string.
     private static string Pattern(string name, int from, int to, string? previous) =>

@@ -31,9 +31,9 @@ internal static class ExportRedactor
     /// <summary>A reference without its user name, password and query.</summary>
     internal static string Reference(string text)
     {
-        if (!text.Contains("://", StringComparison.Ordinal)
-            || !DataRef.IsReservedScheme(text[..text.IndexOf("://", StringComparison.Ordinal)])
-            || text.StartsWith(DataRef.ActivityScheme, StringComparison.Ordinal))
+        // In a path, '?' and '@' are ordinary characters.
+        if (text.Split("://", 2) is not [var scheme, _] || !DataRef.IsReservedScheme(scheme)
+            || scheme is "file" or "local" or DataRef.ActivityScheme)
         {
             return text;
         }

@@ -21,7 +21,8 @@ public sealed class RequiresToolAttribute : FactAttribute
 
     // Debian does not package these. scripts/install.sh installs them below the build output if micromamba is
     // available; otherwise they are optional.
-    private static readonly string[] s_condaForgeTools = ["apptainer", "conda", "grpcurl", "parsl-perf", "weed"];
+    private static readonly string[] s_condaForgeTools =
+        ["apptainer", "conda", "grpcurl", "parsl-perf", "prov-convert", "weed"];
     private static readonly string s_condaForgeBin =
         Path.GetFullPath("../../../tools/conda-forge/bin", AppContext.BaseDirectory);
 

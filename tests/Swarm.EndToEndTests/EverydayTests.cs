@@ -68,6 +68,7 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
         Assert.EndsWith("/table/gc-content.tsv", listed.GetProperty("reference").GetString(), StringComparison.Ordinal);
         (await swarm.RunAsync("data", "get", "last", "all", "--all")).AssertSuccess();
         Assert.Equal(4, Directory.GetFiles(swarm.Home.File("all"), "*", SearchOption.AllDirectories).Length);
+        await AssertProvenanceAsync(swarm, first);
 
         string second = await swarm.DispatchAsync(
             "a", "cancel", "--bash", "slow", $"echo started; {swarm.RecordExecution}; {swarm.WaitFor("never")}",
@@ -75,11 +76,41 @@ public sealed class EverydayTests(TestPrograms programs, ITestOutputHelper outpu
             "--bash", "child", "true", "--reads", "slow", "--bash", "other", "echo fine");
         await using ChildProgram logs = swarm.Home.Start(["campaign", "logs", second, "--follow"]);
         await swarm.WaitForRunsAsync("slow", 1);
+        Assert.True((await swarm.JsonAsync("campaign", "show")).TryGetProperty("expectedEndMicros", out _));
         (await swarm.RunAsync("activity", "cancel", $"{second}/slow")).AssertSuccess();
         Assert.Contains("[other] fine", (await logs.WaitAsync(s_limit)).Output, StringComparison.Ordinal);
         Assert.Equal(
             ["Canceled", "Skipped", "Completed"],
             (await swarm.JsonAsync("activity", "list")).EnumerateArray()
                 .Select(row => row.GetProperty("state").GetString()));
+    }
+
+    private static async Task AssertProvenanceAsync(TestSwarm swarm, string first)
+    {
+        Task<CommandResult>[] commands =
+        [
+            swarm.RunAsync("data", "lineage", "out/table/gc-content.tsv"),
+            swarm.RunAsync("data", "lineage", "last/table", "-o", "json"),
+            swarm.RunAsync("data", "ls", "--where", "tissue=liver", "-o", "json"),
+            swarm.RunAsync("campaign", "export", "--format", "prov"),
+            swarm.RunAsync("campaign", "export", "--format", "ro-crate", "--to", "crate"),
+        ];
+        CommandResult[] results = [.. (await Task.WhenAll(commands)).Select(result => result.AssertSuccess())];
+
+        Assert.Contains($"reused from {first}/gc-s1", results[0].Output, StringComparison.Ordinal);
+        Assert.Equal(
+            ["reads/s1.fa", "reads/s2.fa", "reads/s3.fa"],
+            results[1].Json.GetProperty("rawInputs").EnumerateArray()
+                .Select(row => row.GetProperty("reference").GetString()).Order(StringComparer.Ordinal));
+        Assert.Equal(
+            ["gc-s1", "gc-s3"],
+            results[2].Json.EnumerateArray().Select(row => row.GetProperty("activity").GetString()));
+        Assert.Equal(
+            "liver",
+            results[3].Json.GetProperty("activity").GetProperty($"run:{first}/gc-s1").GetProperty("meta:tissue")
+                .GetString());
+        Assert.Contains(
+            "CreateAction", File.ReadAllText(swarm.Home.File("crate/ro-crate-metadata.json")),
+            StringComparison.Ordinal);
     }
 }

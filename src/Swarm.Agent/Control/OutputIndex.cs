@@ -12,6 +12,10 @@ internal sealed class OutputIndex
     private readonly Dictionary<Digest, List<(Producer Producer, OutputFile File)>> _byDigest = [];
     private readonly Dictionary<string, List<(Producer Producer, DataRef Declared)>> _byLocation = [];
 
+    // Content that a campaign was given. An output with that content is a copy, not its source.
+    private readonly HashSet<(CampaignId, Digest)> _given = [];
+    private CampaignGraph? _lastGraph;
+
     /// <summary>What was left out, as a clause; null if nothing was.</summary>
     internal string? Gap { get; private set; }
 
@@ -64,7 +68,8 @@ internal sealed class OutputIndex
 
     /// <summary>The latest output of a reader's owner that precedes the reader and has some content.</summary>
     internal (RunSnapshot Run, OutputFile File)? Before(RunSnapshot reader, Digest digest) => WithDigest(digest)
-        .Where(found => found.File.SizeBytes > 0 && Precedes(found.Run, reader))
+        .Where(found => found.File.SizeBytes > 0 && Precedes(found.Run, reader)
+            && !_given.Contains((found.Run.Graph.Id, digest)))
         .Select(found => ((RunSnapshot, OutputFile)?)found).FirstOrDefault();
 
     /// <summary>
@@ -111,6 +116,15 @@ internal sealed class OutputIndex
     private void Add(Producer producer)
     {
         RunSnapshot run = producer.Run;
+        if (run.Graph != _lastGraph)
+        {
+            _lastGraph = run.Graph;
+            _given.UnionWith(run.Graph.Files.Select(file => (run.Graph.Id, file.Digest)));
+        }
+
+        _given.UnionWith(
+            run.Spec.Inputs.Where(input => input.Ref is not DataRef.Output).Select(input => input.Ref.Digest)
+                .OfType<Digest>().Select(digest => (run.Graph.Id, digest)));
         foreach (OutputFile file in run.Origin is null ? producer.Files.Where(file => !file.IsDirectory) : [])
         {
             _byDigest.TryAdd(file.Digest, []);
