@@ -236,7 +236,7 @@ internal sealed class BenchSwarm : IAsyncDisposable
         return Process.Start(start)!;
     }
 
-    private string SocketOf(string agent) => Path.Combine(_folder, "run", "swarm", $"{agent}.sock");
+    internal string SocketOf(string agent) => Path.Combine(_folder, "run", "swarm", $"{agent}.sock");
 
     // As bench.sh publishes it.
     internal static string Program()
