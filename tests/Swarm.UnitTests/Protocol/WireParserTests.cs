@@ -50,8 +50,9 @@ public sealed class WireParserTests
     }
 
     private static MessageDescriptor Find(string name) =>
-        ControlReflection.Descriptor.MessageTypes.Concat(PeerReflection.Descriptor.MessageTypes)
-            .Concat(ModelReflection.Descriptor.MessageTypes)
+        new[] { ControlReflection.Descriptor, PeerReflection.Descriptor }
+            .SelectMany(file => file.Dependencies.Append(file)).Distinct()
+            .SelectMany(file => file.MessageTypes)
             .Single(message => message.Name == name);
 
     private static IEnumerable<FieldDescriptor> Parts(MessageDescriptor message) =>

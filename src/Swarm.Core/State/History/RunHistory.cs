@@ -53,7 +53,7 @@ internal sealed class RunHistory(
     /// </summary>
     internal long ExpectedMicros(CampaignGraph graph, int index, int speedPermille, bool usesNames = true)
     {
-        KindStatistics statistics = _kinds.GetValueOrDefault(KindOf(graph, index));
+        usesNames &= !_kinds.TryGetValue(KindOf(graph, index), out KindStatistics statistics);
         long atSpeedOne = DeclaredMicros(graph, index) is { } declared
                 ? declared * (statistics.RatioPermille == 0 ? 1000 : statistics.RatioPermille) / 1000
             : statistics != default ? statistics.Micros
