@@ -117,6 +117,14 @@ public sealed record AgentOptions
     public LogLevel LogLevel { get; init; } = LogLevel.Information;
 
     /// <summary>
+    /// The log's format: <c>Text</c>, or <c>Json</c> for one object on each line. Default <c>Text</c>.
+    /// </summary>
+    public LogFormat LogFormat { get; init; }
+
+    /// <summary>The HTTP listener for Prometheus and health probes. Default: off.</summary>
+    public MetricsOptions Metrics { get; init; } = new();
+
+    /// <summary>
     /// A new file in which to record all inputs of the core, for <c>Swarm.Simulation --replay</c>. Recording stops at
     /// 256 MiB. The file contains campaigns and peer messages. Default: none.
     /// </summary>

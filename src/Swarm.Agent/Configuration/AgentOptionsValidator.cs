@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Extensions.Options;
 
 namespace Swarm.Agent.Configuration;
@@ -11,6 +12,9 @@ public sealed class AgentOptionsValidator : IValidateOptions<AgentOptions>
         (string Key, string Allowed, bool IsWrong)[] rules =
         [
             ("port", "0 to 65535", options.Port is < 0 or > ushort.MaxValue),
+            ("metrics.port", "1 to 65535, other than 'port',",
+                options.Metrics.Port is < 1 or > ushort.MaxValue || options.Metrics.Port == options.Port),
+            ("metrics.listen", "an IP address", !IPAddress.TryParse(options.Metrics.Listen, out _)),
             ("cores", "more than 0, up to 100000", options.Cores is not (> 0 and <= 100_000)),
             ("memoryMib", "0 or more", options.MemoryMib is < 0 or > long.MaxValue >> 20),
             ("gpus", "0 or more", options.Gpus < 0),

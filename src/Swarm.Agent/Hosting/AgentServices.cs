@@ -64,6 +64,16 @@ public static class AgentServices
     }
 
     /// <summary>
+    /// Adds the gauges and <see cref="AgentHealth"/> to an agent. Call it after <see cref="AddSwarmAgent"/>, and only
+    /// if something reads them, since they sample the core periodically.
+    /// </summary>
+    public static IServiceCollection AddSwarmMonitoring(this IServiceCollection services)
+    {
+        services.AddSingleton<AgentHealth>().AddSingleton<AgentGauges>().AddDeferred<MonitoringService>();
+        return services;
+    }
+
+    /// <summary>
     /// Starts the agent, waits until it should end and stops it. After a failure nothing is stopped in order: the
     /// caller disposes the host, and the other members treat the agent as crashed.
     /// </summary>

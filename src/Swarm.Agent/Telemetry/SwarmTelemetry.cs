@@ -19,20 +19,23 @@ internal sealed class SwarmTelemetry : IDisposable
 
     private static readonly ActivitySource s_spans = new(Name);
 
-    private readonly Meter _meter;
-
     internal SwarmTelemetry(IMeterFactory meters)
     {
-        _meter = meters.Create(Name);
+        Meter = meters.Create(Name);
         ActivitiesEnded =
-            _meter.CreateCounter<long>("swarm.activities.ended", description: "Activities that reached a final state.");
-        ActivityDuration = _meter.CreateHistogram<double>("swarm.activity.duration", "s", "How long attempts ran.");
-        RoundDuration = _meter.CreateHistogram<double>("swarm.round.duration", "s", "Time from proposal to decision.");
-        RoundTimeouts = _meter.CreateCounter<long>("swarm.round.timeouts", description: "Ballots that timed out.");
-        ViewChanges = _meter.CreateCounter<long>("swarm.view.changes", description: "Views installed.");
-        EntriesIgnored = _meter.CreateCounter<long>("swarm.entries.ignored", description: "Ignored log entries.");
-        PeersMisbehaved = _meter.CreateCounter<long>("swarm.peer.misbehaved", description: "Invalid peer messages.");
+            Meter.CreateCounter<long>("swarm.activities.ended", description: "Activities that reached a final state.");
+        ActivityDuration = Seconds(
+            "swarm.activity.duration", "How long attempts ran.", 0.1, 1, 5, 15, 60, 300, 900, 3600, 14_400, 86_400);
+        RoundDuration = Seconds(
+            "swarm.round.duration", "Time from proposal to decision.", 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5,
+            5, 10);
+        RoundTimeouts = Meter.CreateCounter<long>("swarm.round.timeouts", description: "Ballots that timed out.");
+        ViewChanges = Meter.CreateCounter<long>("swarm.view.changes", description: "Views installed.");
+        EntriesIgnored = Meter.CreateCounter<long>("swarm.entries.ignored", description: "Ignored log entries.");
+        PeersMisbehaved = Meter.CreateCounter<long>("swarm.peer.misbehaved", description: "Invalid peer messages.");
     }
+
+    internal Meter Meter { get; }
 
     internal Counter<long> ActivitiesEnded { get; }
 
@@ -49,7 +52,17 @@ internal sealed class SwarmTelemetry : IDisposable
     internal Counter<long> PeersMisbehaved { get; }
 
     /// <inheritdoc/>
-    public void Dispose() => _meter.Dispose();
+    public void Dispose() => Meter.Dispose();
+
+    /// <summary>Makes the counters appear before their first event, which a rate would otherwise miss.</summary>
+    internal void ExportZeros()
+    {
+        Array.ForEach([RoundTimeouts, ViewChanges, EntriesIgnored, PeersMisbehaved], counter => counter.Add(0));
+        foreach (ActivityState outcome in Enum.GetValues<ActivityState>().Where(state => state.IsFinal()))
+        {
+            ActivitiesEnded.Add(0, new KeyValuePair<string, object?>("outcome", outcome.ToString()));
+        }
+    }
 
     /// <summary>Starts the span for a campaign's submission.</summary>
     internal static Span Dispatch(CampaignId campaign) =>
@@ -74,6 +87,11 @@ internal sealed class SwarmTelemetry : IDisposable
         span?.SetTag("swarm.slot", slot.ToString());
         span?.SetTag("swarm.items", items);
     }
+
+    // The exporters' default buckets are meant for milliseconds.
+    private Histogram<double> Seconds(string name, string description, params double[] buckets) =>
+        Meter.CreateHistogram(
+            name, "s", description, advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = buckets });
 
     private static ActivityContext TraceOf(CampaignId campaign)
     {

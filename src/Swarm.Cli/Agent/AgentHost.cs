@@ -31,13 +31,7 @@ internal static class AgentHost
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration();
         builder.Services.AddRoutingCore();
-        builder.Logging.AddSimpleConsole(console =>
-        {
-            console.SingleLine = true;
-            console.ColorBehavior = LoggerColorBehavior.Disabled;
-            console.TimestampFormat = "yyyy-MM-ddTHH:mm:ss.fffZ ";
-            console.UseUtcTimestamp = true;
-        });
+        AddConsole(builder.Logging, options.LogFormat);
         builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
         builder.Logging.SetMinimumLevel(options.LogLevel);
         TelemetrySettings telemetry = TelemetrySettings.Read(ResolvedAgentConfig.Variables());
@@ -52,6 +46,11 @@ internal static class AgentHost
         }
 
         builder.Services.AddSwarmAgent(options, new PilotScriptWriter(configuration));
+        if (telemetry.Metrics || options.Metrics.Port is not null)
+        {
+            builder.Services.AddSwarmMonitoring();
+        }
+
         OwnerOnly.CreateFolder(Path.GetDirectoryName(options.Socket)!);
         File.Delete(options.Socket);
         await using WebApplication app = builder.Build();
@@ -60,6 +59,9 @@ internal static class AgentHost
             AgentTelemetry.Start(app.Services);
         }
 
+        await using IAsyncDisposable? metrics = options.Metrics.Port is null ? null
+            : await MetricsListener.StartAsync(
+                options, app.Services.GetRequiredService<AgentHealth>(), cancellationToken);
         await app.RunSwarmAgentAsync(cancellationToken);
         File.Delete(options.Socket);
     }
@@ -77,6 +79,27 @@ internal static class AgentHost
             throw new HostConfigurationException(
                 $"{unfit.Message} Correct that setting; 'swarm agent doctor' lists all of them.", unfit);
         }
+    }
+
+    private static void AddConsole(ILoggingBuilder logging, LogFormat format)
+    {
+        if (format == LogFormat.Json)
+        {
+            logging.AddJsonConsole(console =>
+            {
+                console.TimestampFormat = JsonMessageWriter.TimestampFormat;
+                console.UseUtcTimestamp = true;
+            });
+            return;
+        }
+
+        logging.AddSimpleConsole(console =>
+        {
+            console.SingleLine = true;
+            console.ColorBehavior = LoggerColorBehavior.Disabled;
+            console.TimestampFormat = JsonMessageWriter.TimestampFormat + " ";
+            console.UseUtcTimestamp = true;
+        });
     }
 
     private static AgentOptions Resolve(AgentOptions options)
@@ -98,6 +121,14 @@ internal static class AgentHost
         Directory.CreateDirectory(root);
         int port = options.Port == 0 ? ChooseAndSavePort(options.State, address) : options.Port;
         RequireFree(address, port);
+        if (options.Metrics is { Port: { } metricsPort, Listen: var listen }
+            && ProbePort(IPAddress.Parse(listen), metricsPort) is { } refused)
+        {
+            throw new HostConfigurationException(
+                $"The metrics port {metricsPort} of {listen} cannot be bound: {refused.Message}. Correct "
+                + "'metrics.port' or 'metrics.listen'.");
+        }
+
         bool isEverywhere = address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
         return options with
         {

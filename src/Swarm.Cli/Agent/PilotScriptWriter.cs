@@ -16,7 +16,7 @@ internal sealed class PilotScriptWriter(IConfiguration settings) : IPilotProgram
     private static readonly string[] s_agentSpecificKeys =
     [
         "Name", "State", "Socket", "Listen", "Port", "Advertise", "Join", "SecretFile", "AcceptDataLoss", "Aliases",
-        "Cores", "MemoryMib", "Gpus", "Plugins", "Grace", "Record", "Broker", "Pilots", "Shift",
+        "Cores", "MemoryMib", "Gpus", "Plugins", "Grace", "Record", "Broker", "Pilots", "Shift", "Metrics",
     ];
 
     /// <inheritdoc/>

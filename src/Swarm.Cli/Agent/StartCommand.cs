@@ -1,4 +1,6 @@
 using System.CommandLine;
+using Swarm.Agent.Configuration;
+using Swarm.Cli.Output;
 using Swarm.Model;
 using Swarm.Sdk;
 
@@ -43,6 +45,12 @@ internal static class StartCommand
         Options options, CommandContext context, CancellationToken cancellationToken)
     {
         ResolvedAgentConfig config = ResolvedAgentConfig.Resolve(options.CommandLine, context);
+        if (!options.Detach && config.Settings.Configuration[nameof(AgentOptions.LogFormat)] == nameof(LogFormat.Json))
+        {
+            JsonMessageWriter messages = new(context.Terminal.Error, context.Time);
+            context = context with { Terminal = new Terminal(context.Terminal.Output, messages, false, false) };
+        }
+
         foreach (string note in config.Settings.Notes)
         {
             context.Terminal.WriteMessage(note);

@@ -16,7 +16,7 @@ internal sealed class AgentSettings
     private static readonly string[] s_nonSettingVariables =
     [
         "AGENT", "DEBUG", "DETACHED_LOG", "CAMPAIGN", "CAMPAIGN_", "ACTIVITY", "ATTEMPT", "AGENTDIR", "WORKINGDIR",
-        "OUTPUTDIR", "MEMORY_BYTES", "MEMORY_MIB", "INPUT_",
+        "OUTPUTDIR", "MEMORY_BYTES", "MEMORY_MIB", "INPUT_", "AI_",
     ];
 
     private readonly KnownKeys _known;
