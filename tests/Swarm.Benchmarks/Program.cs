@@ -1,6 +1,7 @@
 using System.Globalization;
 using Swarm.Benchmarks;
 using Swarm.Benchmarks.Activities;
+using Swarm.Benchmarks.Analysis;
 using Swarm.Benchmarks.Core;
 using Swarm.Benchmarks.Lab;
 using Swarm.Benchmarks.Learning;
@@ -29,6 +30,7 @@ SortedDictionary<string, (string Help, Func<BenchmarkReport, CancellationToken, 
 {
     ["activities"] = ("real daemons: activities/s, overhead, latency, memory, against Dask, GNU parallel, snakemake",
         ActivitiesBenchmark.RunAsync),
+    ["analysis"] = ("failure analysis and statistics of 100,000 activities", AnalysisBenchmark.RunAsync),
     ["core"] = ("the core alone: steps/s, bytes per step, votes and rounds/s, codecs", (figures, _) =>
     {
         CoreBenchmark.Run(figures);

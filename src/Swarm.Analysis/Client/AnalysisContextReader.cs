@@ -1,5 +1,7 @@
 using System.Text;
 using Swarm.Analysis.Findings;
+using Swarm.Analysis.Prediction;
+using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
 using Swarm.Sdk;
 using Swarm.Sdk.Views;
@@ -14,16 +16,40 @@ public static class AnalysisContextReader
     private const int TailLines = 200;
     private const int MaxTailBytes = 64 * 1024;
 
-    private static readonly TimeSpan s_timeLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_timeLimit = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Reads the context. A part that the caller may not read, or that does not arrive within five seconds, is omitted.
+    /// Reads the context. A part that the caller may not read, or that does not arrive within ten seconds, is omitted.
     /// </summary>
-    public static async Task<AnalysisContext> ReadAnalysisContextAsync(
+    public static Task<AnalysisContext> ReadAnalysisContextAsync(
+        this SwarmClient client, CampaignTrace trace, CancellationToken cancellationToken) =>
+        client.ReadAnalysisContextAsync(trace, s_timeLimit, cancellationToken);
+
+    /// <summary>What the swarm has learned about a campaign's kinds; empty if the caller may not read it.</summary>
+    public static async Task<IReadOnlyDictionary<ActivityKind, KindBaseline>> ReadBaselinesAsync(
         this SwarmClient client, CampaignTrace trace, CancellationToken cancellationToken)
     {
+        Predictions predictions;
+        try
+        {
+            predictions = await client.ReadPredictionsAsync(trace, cancellationToken);
+        }
+        catch (SwarmException refused) when (refused.Code == ErrorCode.NotAllowed)
+        {
+            predictions = Predictions.None;
+        }
+
+        return predictions.Kinds.ToDictionary(
+            kind => kind.Key,
+            kind => new KindBaseline(
+                kind.Value.Runs, kind.Value.MedianMicros, kind.Value.HighMicros, kind.Value.HighMemoryBytes));
+    }
+
+    internal static async Task<AnalysisContext> ReadAnalysisContextAsync(
+        this SwarmClient client, CampaignTrace trace, TimeSpan timeLimit, CancellationToken cancellationToken)
+    {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(s_timeLimit);
+        limit.CancelAfter(timeLimit);
         async Task<T?> TryAsync<T>(Func<CancellationToken, Task<T>> read)
             where T : class
         {
@@ -50,6 +76,8 @@ public static class AnalysisContextReader
         Task<AgentRoster?> roster = TryAsync(token => client.AgentsAsync(all: true, token));
         Task<SwarmHistory?> history = TryAsync(client.ReadSwarmHistoryAsync);
         Task<AgentStatus?> status = TryAsync(client.StatusAsync);
+        Task<IReadOnlyDictionary<ActivityKind, KindBaseline>?> baselines =
+            TryAsync(token => client.ReadBaselinesAsync(trace, token));
         Task<Dictionary<int, IReadOnlyList<string>>> explanations = EachAsync(
             StallRule.Sample(trace).Take(MaxExplained),
             async (activity, token) => (await client.ExplainActivityAsync(trace.Id, activity, token)).Reasons);
@@ -67,12 +95,13 @@ public static class AnalysisContextReader
                 && FailureClassifier.Of(one.Code, one.Message).Rule == FailureRule.ExitCode),
             (activity, token) => ReadTailAsync(client, new LogQuery(trace.Id, activity, TailLines: TailLines), token));
 
-        await Task.WhenAll(roster, history, status, explanations, commands, tails);
+        await Task.WhenAll(roster, history, status, baselines, explanations, commands, tails);
         return new AnalysisContext
         {
             Agents = (await roster)?.Agents ?? [],
             MemberEvents = (await history)?.Members ?? [],
             IsLogConnected = (await status)?.Broker.IsConnected ?? true,
+            Baselines = await baselines ?? AnalysisContext.Empty.Baselines,
             Explanations = await explanations,
             Commands = await commands,
             LogTails = await tails,

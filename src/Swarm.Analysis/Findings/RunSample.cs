@@ -3,16 +3,21 @@ using Swarm.Analysis.Traces;
 namespace Swarm.Analysis.Findings;
 
 /// <summary>The run time of an attempt that succeeded or still runs, against what is typical for its kind.</summary>
-internal sealed record RunSample(TracedActivity Activity, TracedAttempt Attempt, long RunMicros, RunSample.Norm Typical)
+/// <param name="Speed">The declared speed of its agent.</param>
+internal sealed record RunSample(
+    TracedActivity Activity, TracedAttempt Attempt, long RunMicros, double Speed, RunSample.Norm Typical)
 {
-    /// <summary>The logarithm of its run time relative to the median.</summary>
-    internal double Residual { get; } = Math.Log((double)Math.Max(1, RunMicros) / Typical.MedianMicros);
+    /// <summary>The logarithm of its run time relative to the expected one.</summary>
+    internal double Residual { get; } = Math.Log(Math.Max(1, RunMicros) * Speed / Typical.MedianMicros);
 
-    internal long ExcessMicros => RunMicros - Typical.MedianMicros;
+    /// <summary>The median of its kind at the speed of its agent.</summary>
+    internal long ExpectedMicros => (long)Math.Round(Typical.MedianMicros / Speed);
 
-    /// <summary>The run times of a kind.</summary>
+    internal long ExcessMicros => RunMicros - ExpectedMicros;
+
+    /// <summary>The run times of a kind, at speed 1.</summary>
     /// <param name="Spread">A robust estimate of the standard deviation of their logarithms.</param>
-    /// <param name="IsFromHistory">Whether the figures are from earlier campaigns.</param>
+    /// <param name="IsFromHistory">Whether the figures include earlier campaigns.</param>
     /// <param name="IsShared">Whether the kind ran on several agents.</param>
-    internal sealed record Norm(long MedianMicros, double Spread, int Runs, bool IsFromHistory, bool IsShared);
+    internal sealed record Norm(double MedianMicros, double Spread, int Runs, bool IsFromHistory, bool IsShared);
 }

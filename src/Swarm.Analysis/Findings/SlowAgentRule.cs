@@ -28,13 +28,8 @@ internal static class SlowAgentRule
         RunSample[] shared =
             [.. runs.Where(run => run.Typical.IsShared && !run.Attempt.IsOpen)
                 .OrderBy(run => run.Attempt.RunningMicros)];
-        Dictionary<string, double> speeds = scope.Context.Agents.DistinctBy(agent => agent.Agent)
-            .ToDictionary(agent => agent.Agent, agent => Math.Log(Math.Max(1, agent.SpeedPermille) / 1000.0));
         var agents = shared.GroupBy(run => run.Attempt.Agent).Select(own => own.ToArray())
-            .Where(own => own.Length >= MinRuns)
-            .Select(
-                own =>
-                    (Runs: own, Onset: Onset(own), Level: Level(own) + speeds.GetValueOrDefault(own[0].Attempt.Agent)))
+            .Where(own => own.Length >= MinRuns).Select(own => (Runs: own, Onset: Onset(own), Level: Level(own)))
             .ToArray();
 
         List<Finding> findings =

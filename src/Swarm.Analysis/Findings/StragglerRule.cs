@@ -43,8 +43,8 @@ internal static class StragglerRule
         {
             Evidence = $"{AnalysisScope.Quoted(worst.Activity.Name)} {(isRunning ? "has run" : "ran")} for "
                 + $"{Quantities.Duration(worst.RunMicros)}, {Quantities.Times(Math.Exp(worst.Residual))} the median of "
-                + $"{Quantities.Duration(worst.Typical.MedianMicros)} over {worst.Typical.Runs} runs"
-                + (worst.Typical.IsFromHistory ? " in earlier campaigns" : ""),
+                + $"{Quantities.Duration(worst.ExpectedMicros)} over {worst.Typical.Runs} runs"
+                + (worst.Typical.IsFromHistory ? " in this and other campaigns" : ""),
             Details =
             [
                 .. isCritical && !isRunning ? ["The delay is on the critical path."] : Array.Empty<string>(),

@@ -126,7 +126,7 @@ internal static class ResourceAdvisor
         }
 
         reasons.Add(
-            $"peaks at {Quantities.Bytes(peak)}{(peak > use.PeakMemoryBytes ? " in earlier campaigns" : "")} and "
+            $"peaks at {Quantities.Bytes(peak)}{(peak > use.PeakMemoryBytes ? " in other campaigns" : "")} and "
             + $"requests {(requested == 0 ? "no memory" : Quantities.Bytes(requested))}");
         return MemoryFor(peak);
     }
@@ -142,7 +142,7 @@ internal static class ResourceAdvisor
         string limit = Quantities.Duration(use.TimeLimitMicros);
         reasons.Add(timedOut ? $"exceeded its time limit of {limit}"
             : $"runs for up to {Quantities.Duration(longest)}"
-                + $"{(longest > use.LongestRunMicros ? " in earlier campaigns" : "")} with a limit of {limit}");
+                + $"{(longest > use.LongestRunMicros ? " in other campaigns" : "")} with a limit of {limit}");
         return TimeLimitFor(Math.Max(longest, use.TimeLimitMicros));
     }
 }

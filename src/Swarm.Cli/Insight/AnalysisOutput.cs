@@ -1,0 +1,102 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using Swarm.Analysis.Findings;
+using Swarm.Analysis.Traces;
+using Swarm.Cli.Output;
+using Swarm.Model;
+
+namespace Swarm.Cli.Insight;
+
+/// <summary>Prints an analysis. Findings nest more deeply than a <see cref="Report"/> can.</summary>
+internal sealed class AnalysisOutput(CampaignTrace trace, CampaignAnalysis analysis)
+{
+    private const int LabelWidth = 14;
+
+    private static readonly JsonSerializerOptions s_json = new()
+    {
+        WriteIndented = true,
+        PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
+
+    internal void WriteText(Terminal terminal)
+    {
+        terminal.Write($"Campaign '{Printable.Of(trace.Name)}' ({trace.Id}): ", Tone.Plain);
+        terminal.WriteLine(trace.State.ToString(), Cell.ToneOf(trace.State));
+        terminal.WriteLine(analysis.Summary, Tone.Plain);
+        foreach (Finding finding in analysis.Findings)
+        {
+            terminal.Output.WriteLine();
+            terminal.Write(
+                $"{finding.Id} {Lower(finding.Severity)} [{finding.Rule}] ",
+                finding.Severity switch { Severity.Error => Tone.Bad, Severity.Warning => Tone.Busy, _ => Tone.Faint });
+            terminal.WriteLine(finding.Title, Tone.Strong);
+            foreach ((string label, IEnumerable<string> lines) in PartsOf(finding))
+            {
+                foreach ((int index, string line) in lines.Where(line => line.Length > 0).Index())
+                {
+                    terminal.Write($"  {(index == 0 ? label : "")}".PadRight(LabelWidth), Tone.Faint);
+                    terminal.WriteLine(line, Tone.Plain);
+                }
+            }
+        }
+    }
+
+    /// <param name="ai">The model's part; null unless it was requested.</param>
+    internal void WriteJson(TextWriter output, object? ai) => output.WriteLine(JsonSerializer.Serialize(
+        new
+        {
+            Campaign = trace.Id,
+            trace.Name,
+            State = trace.State.ToString(),
+            analysis.Summary,
+            Findings = analysis.Findings.Select(finding => new
+            {
+                finding.Id,
+                finding.Rule,
+                Severity = Lower(finding.Severity),
+                Origin = Lower(finding.Origin),
+                finding.Title,
+                finding.Evidence,
+                finding.Details,
+                Activities = NamesOf(finding.Activities),
+                finding.Attempt,
+                finding.Agent,
+                finding.Command,
+                AtMicros = finding.Micros,
+                finding.Blocked,
+                finding.WastedAttempts,
+                finding.BadputMicros,
+                Consequences =
+                    finding.Consequences.Select(one => new { one.Text, Activities = NamesOf(one.Activities) }),
+                finding.NextSteps,
+            }),
+            Ai = ai,
+        },
+        s_json));
+
+    private static string Lower<T>(T value)
+        where T : struct, Enum => value.ToString().ToLowerInvariant();
+
+    private static string Count(int count, string one, string many) => $"{count} {(count == 1 ? one : many)}";
+
+    private IEnumerable<string> NamesOf(IReadOnlyList<int> indexes) => indexes.Select(i => trace.Activities[i].Name);
+
+    private (string Label, IEnumerable<string> Lines)[] PartsOf(Finding finding) =>
+    [
+        ("evidence", [finding.Evidence]),
+        ("from", finding is { Attempt: > 0, Activities: [var first, ..] }
+            ? [$"{Printable.Of(trace.Activities[first].Name, 200)}, attempt {finding.Attempt} on "
+                + Printable.Of(finding.Agent)]
+            : []),
+        ("command", [finding.Command]),
+        ("details", finding.Details),
+        ("cost", finding.WastedAttempts == 0 ? [] :
+            [Count(finding.WastedAttempts, "attempt", "attempts") + (finding.BadputMicros == 0 ? ""
+                : $", {Units.Span(TimeSpan.FromMicroseconds(finding.BadputMicros))} of work")]),
+        ("blocks", finding.Blocked == 0 ? [] : [Count(finding.Blocked, "activity", "activities")]),
+        ("effects", finding.Consequences.Select(consequence => consequence.Text)),
+        ("next", finding.NextSteps.SelectMany(
+            step => step.Command.Length == 0 ? [$"{step.Text}."] : new[] { $"{step.Text}:", $"  {step.Command}" })),
+    ];
+}

@@ -1,0 +1,119 @@
+using Swarm.Analysis.Statistics;
+using Swarm.Analysis.Traces;
+using Swarm.Model;
+using Xunit;
+
+namespace Swarm.UnitTests.Analysis;
+
+/// <summary>The statistics add up, and the suggestions follow from the measurements.</summary>
+public sealed class CampaignStatisticsTests
+{
+    private const long Second = ScriptedCampaign.Second;
+    private const long Mebibyte = 1 << 20;
+
+    private readonly ScriptedCampaign _campaign = new();
+
+    [Fact]
+    public void Counts_and_times_add_up_by_kind_and_by_agent()
+    {
+        _campaign.Succeed(_campaign.Requeue(_campaign.Add("a-1"), "x", ErrorCode.AgentLost, "lost", 4), "y", 10);
+        _campaign.Reuse(_campaign.Add("a-2"));
+        _campaign.Succeed(_campaign.Requeue(_campaign.Add("a-3"), "x", ErrorCode.None, "not reused", 0), "x", 1);
+        _campaign.Skip(_campaign.Add("c", _campaign.Fail(_campaign.Add("b-1"), "exit code 1", "y", seconds: 2)));
+        _campaign.Mark(_campaign.Add("b-2"), ActivityState.Queued);
+        int canceled = _campaign.Begin(_campaign.Add("b-3"), "x");
+        _campaign.Add("d", _campaign.Begin(_campaign.Add("b-4"), "x"));
+        _campaign.Now += 3;
+        _campaign.Mark(canceled, ActivityState.Canceled, ErrorCode.Canceled);
+
+        CampaignStatistics stats = CampaignStatistics.Of(_campaign.Trace(ActivityState.Running));
+
+        Assert.Equal(new ActivityCounts(2, 1, 1, 1, 1, 1, 1, 1), stats.Total.Activities);
+        Assert.Equal(new AttemptCounts(2, 1, 1, 1, 1, 2), stats.Total.Attempts);
+        Assert.Equal(
+            (20 * Second, 23 * Second, 9 * Second),
+            (stats.WallMicros, stats.Total.CumulativeMicros, stats.Total.BadputMicros));
+        Assert.Equal(9, stats.Kinds.Sum(kind => kind.Activities.Total));
+        Assert.All([stats.Kinds, stats.Agents], groups => Assert.Equal(
+            (8, 23 * Second, 9 * Second),
+            (groups.Sum(one => one.Attempts.Total), groups.Sum(one => one.CumulativeMicros),
+                groups.Sum(one => one.BadputMicros))));
+    }
+
+    [Fact]
+    public void The_critical_path_divides_the_wall_time()
+    {
+        _campaign.Succeed(_campaign.Add("quick"));
+        _campaign.Now = 0;
+        int first = _campaign.Succeed(_campaign.Add("first"), seconds: 10, wait: 2);
+        _campaign.Succeed(_campaign.Fail(_campaign.Add("last", 0, first), "x", seconds: 3), "b", 5, wait: 1);
+
+        CampaignStatistics stats = CampaignStatistics.Of(_campaign.Trace(ActivityState.Completed));
+
+        Assert.Equal(
+            [
+                new PathStep(1, "first", "a", 2 * Second, 0, 0, 10 * Second),
+                new PathStep(2, "last", "b", Second, 3 * Second, 0, 5 * Second),
+            ],
+            stats.CriticalPath);
+        Assert.Equal(stats.WallMicros, stats.CriticalPath.Sum(step => step.TotalMicros));
+    }
+
+    [Fact]
+    public void Percentiles_and_efficiency_are_over_the_measured_runs()
+    {
+        for (int i = 1; i <= 20; i++)
+        {
+            _campaign.Succeed(
+                _campaign.Add($"w-{i}", new Resources(4000)), seconds: i, usage: new(i > 1 ? i * Second : 0));
+        }
+
+        GroupStatistics kind = Assert.Single(CampaignStatistics.Of(_campaign.Trace()).Kinds);
+
+        Assert.Equal(new Distribution(20, Second, 10 * Second, 19 * Second, 20 * Second, 210 * Second), kind.RunMicros);
+        Assert.Equal((0.25, 0), (kind.CpuEfficiency, kind.PeakMemoryBytes.Count));
+    }
+
+    [Theory]
+    [InlineData(1, 1024, 0, 1.0, 600, "")]
+    [InlineData(1, 0, 0, 0.05, 20, "")]
+    [InlineData(8, 0, 0, 1.0, 20, "uses 1.0 cores and requests 8: use .Needs(cores: 1)")]
+    [InlineData(1, 0, 0, 3.9, 20, "uses 3.9 cores and requests 1: use .Needs(cores: 4)")]
+    [InlineData(
+        1, 8192, 0, 1.0, 1000, "peaks at 1000 MiB and requests 8 GiB: use .Needs(cores: 1, memory: \"1536MiB\")")]
+    [InlineData(
+        2, 1024, 0, 2.0, 1000, "peaks at 1000 MiB and requests 1 GiB: use .Needs(cores: 2, memory: \"1536MiB\")")]
+    [InlineData(1, 0, 11, 1.0, 20, "runs for up to 10 s with a limit of 11 s: use .Within(TimeSpan.FromSeconds(22))")]
+    public void A_request_that_does_not_fit_the_use_gets_a_suggestion(
+        int cores, long memoryMib, long limitSeconds, double usedCores, long peakMib, string suggestion)
+    {
+        _campaign.Succeed(
+            _campaign.Add("work", new Resources(cores * 1000, memoryMib * Mebibyte), limitSeconds),
+            seconds: 10,
+            usage: new((long)(usedCores * 10 * Second), peakMib * Mebibyte));
+
+        Assert.Equal(suggestion, Assert.Single(CampaignStatistics.Of(_campaign.Trace()).Resources).Suggestion);
+    }
+
+    [Fact]
+    public void One_small_run_does_not_lower_a_request_that_other_campaigns_needed()
+    {
+        _campaign.Succeed(_campaign.Add("work", new Resources(1000, 8L << 30)), usage: new(0, 100 * Mebibyte));
+        Dictionary<ActivityKind, KindBaseline> baselines = new() { [new("work", "shell")] = new(9, 1, 1, 6L << 30) };
+
+        Assert.NotNull(CampaignStatistics.Of(_campaign.Trace()).Resources[0].Suggested);
+        Assert.Null(CampaignStatistics.Of(_campaign.Trace(), baselines).Resources[0].Suggested);
+    }
+
+    [Fact]
+    public void Absurd_figures_from_an_agent_do_not_overflow()
+    {
+        ProgramUsage absurd = new(long.MaxValue, long.MaxValue, long.MaxValue, long.MaxValue);
+        _campaign.Succeed(_campaign.Add("w-1"), usage: absurd);
+        _campaign.Succeed(_campaign.Add("w-2"), usage: absurd);
+
+        GroupStatistics total = CampaignStatistics.Of(_campaign.Trace()).Total;
+
+        Assert.Equal((long.MaxValue, long.MaxValue), (total.CpuMicros, total.PeakMemoryBytes.Total));
+    }
+}
