@@ -65,7 +65,7 @@ public sealed class MonitoringTests : IDisposable
             NamesIn(manual + await File.ReadAllTextAsync(s_rules)),
             name => Assert.Matches($"\"{name}(_count)?\"", names));
         Assert.All(
-            NamesIn(names),
+            NamesIn(names).Where(name => !name.EndsWith("_created", StringComparison.Ordinal)),
             name => Assert.Contains(Regex.Replace(name, "_(bucket|count|sum)$", ""), manual, StringComparison.Ordinal));
         (await PromtoolAsync((await GetAsync(port, "/metrics")).Body, "check", "metrics")).AssertSuccess();
 

@@ -73,7 +73,8 @@ internal static partial class FailureClassifier
     {
         if (head.StartsWith("exit code 0, but "))
         {
-            return new Diagnosis(FailureRule.FailurePattern, head.ToString());
+            ReadOnlySpan<char> matched = tail.IndexOf('\n') is >= 0 and int end ? tail[..end] : tail;
+            return new Diagnosis(FailureRule.FailurePattern, $"{head} {matched}".TrimEnd());
         }
 
         (string status, int exit) = StatusOf(head);

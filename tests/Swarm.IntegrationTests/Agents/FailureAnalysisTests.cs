@@ -2,6 +2,7 @@ using Swarm.Analysis.Client;
 using Swarm.Analysis.Findings;
 using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
+using Swarm.IntegrationTests.Broker;
 using Swarm.IntegrationTests.Staging;
 using Swarm.Model;
 using Swarm.Sdk;
@@ -62,12 +63,11 @@ public sealed class FailureAnalysisTests(ITestOutputHelper output)
         ("temporary-failure", "exit code 75", Sh("exit 75")),
         ("exit-code", "sample has no reads", Sh("echo 'sample has no reads' >&2; exit 3")),
         ("exit-code", "ERROR: bad header", Sh("echo 'ERROR: bad header'; seq 50; echo done >&2; exit 1")),
-        ("failure-pattern", "FATAL", Sh("echo FATAL") with { FailurePatterns = ["FATAL"] }),
+        ("failure-pattern", "FATAL: no reads", Sh("echo FATAL: no reads") with { FailurePatterns = ["FATAL"] }),
         ("time-limit", "limit of 1 s", Sh("sleep 600") with { TimeLimit = TimeSpan.FromSeconds(1) }),
         ("missing-output", "result.csv", Orders.Sh("bad", "echo > results.csv", "result.csv")),
         ("rejected-output", "pipe", Orders.Sh("bad", "mkfifo pipe", "pipe")),
         ("missing-input", "absent.fq", Sh("true").Reads("alpha://absent.fq")),
-        ("disk-full", "No space left on device", Bash("echo x > /dev/full")),
     ];
 
     private static ActivitySpec Sh(string line) => Orders.Sh("bad", line);

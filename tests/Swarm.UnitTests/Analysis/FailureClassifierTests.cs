@@ -18,6 +18,7 @@ public sealed class FailureClassifierTests
     [InlineData(1, "./tool: /lib/libc.so.6: version `GLIBC_2.38' not found", "missing-library")]
     [InlineData(1, "Error in library(edgeR) : there is no package called ‘edgeR’", "missing-module")]
     [InlineData(125, "Error: reading manifest 9: manifest unknown", "container-image")]
+    [InlineData(1, "bash: line 1: echo: write error: No space left on device", "disk-full")]
     [InlineData(1, "License checkout failed.", "license")]
     [InlineData(60, "curl: (60) SSL certificate problem: unable to get local issuer certificate", "tls")]
     [InlineData(22, "curl: (22) The requested URL returned error: 403", "access-denied")]
