@@ -7,6 +7,7 @@ using Swarm.Benchmarks.Lab;
 using Swarm.Benchmarks.Learning;
 using Swarm.Benchmarks.Overlay;
 using Swarm.Benchmarks.Policies;
+using Swarm.Benchmarks.Prediction;
 using Swarm.Benchmarks.Selection;
 using Swarm.Benchmarks.Sites;
 using Swarm.Simulation.Disasters;
@@ -49,6 +50,8 @@ SortedDictionary<string, (string Help, Func<BenchmarkReport, CancellationToken, 
     ),
     ["policies"] = ("makespans in virtual time: our agents against every other policy on the same workflows",
         PoliciesBenchmark.RunAsync),
+    ["prediction"] = ("the error of predicted run times, memory and ends, on repeated runs of the example campaigns",
+        PredictionBenchmark.RunAsync),
     ["selection"] = ("agreement alone: decisions/s against cryptography alone; ours and SWARM+ under the same faults",
         (figures, ct) => SelectionBenchmark.RunAsync(part => only.Any(part.Contains), figures, ct)),
     ["disasters"] =

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.RegularExpressions;
 
 namespace Swarm.Analysis.Ai;
@@ -21,6 +22,8 @@ public sealed partial class Redactor(IEnumerable<string> users, IEnumerable<stri
 
     private const string PathPart = """[^\s/'":;,)]+""";
     private const string Value = """(?:"[^"]*"?|'[^']*'?|\S+)""";
+
+    private static readonly SearchValues<char> s_hexadecimal = SearchValues.Create("0123456789abcdefABCDEF-");
 
     private readonly HashSet<string> _users = new(users.Where(user => user.Length > 0), StringComparer.Ordinal);
     private readonly string[] _homes = [.. homes.Select(home => home.TrimEnd('/')).Where(home => home.Length > 1)];
@@ -75,7 +78,7 @@ public sealed partial class Redactor(IEnumerable<string> users, IEnumerable<stri
             changes += before != after && before != 0 && after != 0 && (before, after) != (2, 3) ? 1 : 0;
         }
 
-        return changes >= 6 || !word.ContainsAnyExcept("0123456789abcdefABCDEF-");
+        return changes >= 6 || !word.ContainsAnyExcept(s_hexadecimal);
     }
 
     [GeneratedRegex("-----BEGIN [A-Z ]+-----.*")]

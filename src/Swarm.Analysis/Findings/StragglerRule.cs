@@ -1,5 +1,4 @@
 using Swarm.Analysis.Statistics;
-using Swarm.Analysis.Traces;
 
 namespace Swarm.Analysis.Findings;
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Swarm.Analysis.Findings;
 using Swarm.Analysis.Statistics;
 using Swarm.Analysis.Traces;
@@ -33,9 +32,9 @@ internal static class AnalysisBenchmark
         double[] times = new double[Repeats];
         for (int i = 0; i < Repeats; i++)
         {
-            long start = Stopwatch.GetTimestamp();
+            long start = TimeProvider.System.GetTimestamp();
             GC.KeepAlive(run());
-            times[i] = Stopwatch.GetElapsedTime(start).TotalMilliseconds;
+            times[i] = TimeProvider.System.GetElapsedTime(start).TotalMilliseconds;
         }
 
         report.Add($"{name}.first", times[0], "ms");
