@@ -20,7 +20,7 @@ declare -A PROOF=(
   [environment-modules]=/etc/profile.d/modules.sh [shellcheck]=shellcheck [git]=git [debootstrap]=debootstrap
   [slurmctld]=slurmctld [slurmd]=slurmd [slurm-client]=sbatch [munge]=munged
   [slurm-wlm-basic-plugins]=/usr/share/doc/slurm-wlm-basic-plugins
-  [slurmdbd]=slurmdbd [mariadb-server-core]=mariadbd
+  [chromium]=chromium [prometheus]=promtool [slurmdbd]=slurmdbd [mariadb-server-core]=mariadbd
 )
 RUN="nats-server rsync openssh-client e2fsprogs"
 SLURM="slurmctld slurmd slurm-client slurm-wlm-basic-plugins munge"
@@ -28,7 +28,7 @@ ACCOUNTS="slurmdbd mariadb-server-core"
 CAMPAIGNS="bowtie2 bowtie2-examples samtools bcftools imagemagick"
 FLOWS="podman runc bubblewrap python3-distributed snakemake cwltool environment-modules"
 TEST="$RUN openssh-server $CAMPAIGNS $SLURM $ACCOUNTS $FLOWS strace iptables iproute2 gcc time xfsprogs"
-TEST="$TEST python3-grpcio python3-grpc-tools shellcheck git debootstrap"
+TEST="$TEST python3-grpcio python3-grpc-tools shellcheck git debootstrap chromium prometheus"
 FAULTS="$RUN strace iptables iproute2 faketime"
 BENCH="$RUN $SLURM bubblewrap time iproute2 openssh-server gcc parallel snakemake python3-distributed etcd-server"
 
@@ -60,7 +60,7 @@ done
 # Debian 12 lacks these tools. With micromamba they are installed from conda-forge below the build's output; without
 # it their tests are skipped.
 forge=artifacts/tools/conda-forge
-FORGE="apptainer conda grpcurl mkdocs mypy parsl ruff seaweedfs"
+FORGE="apptainer conda grpcurl mkdocs mypy parsl prov rocrate ruff seaweedfs"
 if [ "$list" = no ] && [ "$tests" = yes ] && [ "$(cat $forge/complete 2>/dev/null)" != "$FORGE" ] && command -v micromamba >/dev/null; then
   echo "Installing $FORGE from conda-forge (log: artifacts/conda-forge.log)" >&2
   mkdir -p artifacts
@@ -104,6 +104,10 @@ apt() { "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -y -o DPkg::L
 if [ -d /run/systemd/system ] && [[ " ${missing[*]} " == *" nats-server "* ]]; then
   "${as_root[@]}" systemctl mask nats-server.service >>"$log" 2>&1
   echo "Debian's nats-server service stays off (systemctl unmask nats-server.service)" >&2
+fi
+if [ -d /run/systemd/system ] && [[ " ${missing[*]} " == *" prometheus "* ]]; then
+  "${as_root[@]}" systemctl mask prometheus.service >>"$log" 2>&1
+  echo "Debian's prometheus service stays off (systemctl unmask prometheus.service)" >&2
 fi
 
 # Bare names first: on a fresh machine there are no package lists, and old lists can name files that are gone.

@@ -29,7 +29,7 @@ internal static class BoundaryRules
             "src/Swarm.Sdk/Wire/"),
         Only("ECDsa", @"\b(ECDsa|ECDiffieHellman|RSA|DSA|Aes\w*|RandomNumberGenerator|CertificateRequest)\b",
             "keys and signatures", "src/Swarm.Agent/Platform/RandomBytes", "src/Swarm.Agent/Security/",
-            "src/Swarm.Sdk/Wire/"),
+            "src/Swarm.Dashboard/Server/AccessGuard", "src/Swarm.Sdk/Wire/"),
         Only("X509Certificate2", @"\bX509\w+", "certificates",
             "src/Swarm.Agent/Security/", "src/Swarm.Sdk/Wire/"),
         Only("SHA256", @"\b(SHA\d\w*|HMAC\w*|MD5|IncrementalHash)\b", "hashing",
