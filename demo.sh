@@ -1,24 +1,32 @@
 #!/usr/bin/env bash
-# Shows it: installs what is missing, builds once, starts three agents on this machine, runs the microscopy campaign on
-# them, says what came out of it, and stops everything it started.
+# The demo: installs missing tools, builds Swarm, starts three agents on this machine, runs the microscopy campaign on
+# them, lists its results, writes its report, and stops everything that it started.
 #
-#   ./demo.sh [ARGUMENTS of the campaign, such as --models 24 --seed 11]
+#   ./demo.sh [--dashboard] [ARGUMENTS of the campaign, such as --models 24 --seed 11]
 #
-# Exit codes: 0 it worked · 1 it did not · 2 something is missing and may not be installed from here
-#             · 78 the state cannot be kept here · 130 interrupted. Everything it made is below .swarm/demo.
-# Variables:  DEMO_HOME, another folder for that · DEMO_CONFIGURATION, what is built and run, by default Release
+# --dashboard shows the campaign live in a browser, and keeps the agents and the dashboard running until Ctrl-C.
+#
+# Exit codes: 0 success · 1 failure · 2 a tool is missing and cannot be installed · 78 the state cannot be stored here
+#             · 130 interrupted. All files are written below .swarm/demo.
+# Variables:  DEMO_HOME, another folder for them · DEMO_CONFIGURATION, the build configuration (default Release)
 set -uo pipefail
 cd "$(dirname "$0")" || exit
 
 home=${DEMO_HOME:-$PWD/.swarm/demo}
 configuration=${DEMO_CONFIGURATION:-Release}
 swarm=$PWD/artifacts/bin/Swarm.Cli/${configuration,,}/swarm
-built=artifacts/demo/${configuration,,}    # the campaign's tool, and the stamp of the last build that went well
+built=artifacts/demo/${configuration,,}    # the campaign's tool, and the stamp of the last successful build
 began=$SECONDS
-child=""    # what this script waits for at the moment
+child=""    # the process that this script is waiting for
+dashboard=""    # the pid of the dashboard
+with_dashboard=false
+arguments=()
+for argument in "$@"; do
+  if [ "$argument" = --dashboard ]; then with_dashboard=true; else arguments+=("$argument"); fi
+done
 
-# Every process started from here inherits this word; what is left at the end is found by it. (Not by name: others may
-# run the same programs.)
+# Every child process inherits this marker, by which leftovers are found at the end. Names would also match the
+# processes of other users.
 export DEMO_RUN="demo-$$-$(date +%s%N)"
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SKIP_FIRST_TIME_EXPERIENCE=1
 # Both make a build two to four times slower.
@@ -29,10 +37,10 @@ for name in $(compgen -e SWARM_); do unset "$name"; done
 step() { printf '\n== %s\n' "$*"; }
 die() { local code=$1; shift; printf 'demo.sh: %s\n' "$*" >&2; exit "$code"; }
 
-# Runs a command so that a signal to this script is answered at once: traps wait for programs, but not for `wait`.
+# Runs a command so that this script handles a signal at once: traps wait for programs, but interrupt `wait`.
 attend() { "$@" & child=$!; wait "$child"; local code=$?; child=""; return "$code"; }
 
-# The pids that carry our word, this shell and its own helpers left out, and those that are dead but not collected.
+# The pids that carry the marker, except this shell, its subshell and zombies.
 ours() {
   local environment pid state
   for environment in /proc/[0-9]*/environ; do
@@ -44,11 +52,12 @@ ours() {
   done
 }
 
-# Ends what is left: the joined agents before the one whose broker they use, then whatever remains.
+# Stops the clients, then the joined agents, then the agent that runs the broker, then any other child process.
 stop_everything() {
   local pid left
   trap '' INT TERM HUP
   [ -z "$child" ] || end "$child" 100
+  [ -z "$dashboard" ] || end "$dashboard" 50
   for pid in "${agents[@]:1}"; do kill -TERM "$pid" 2>/dev/null; done
   for pid in "${agents[@]:1}"; do end "$pid" 80; done
   [ ${#agents[@]} -eq 0 ] || end "${agents[0]}" 100
@@ -58,7 +67,7 @@ stop_everything() {
   [ -z "${sockets:-}" ] || rm -rf "$sockets"
 }
 
-# end PID TENTHS: asks a process to end, waits that long, then makes it.
+# end PID TENTHS: sends SIGTERM, waits that long, then sends SIGKILL.
 end() {
   kill -TERM "$1" 2>/dev/null
   for _ in $(seq "$2"); do
@@ -70,14 +79,14 @@ end() {
 
 agents=()   # pids, the founder first
 trap 'code=$?; stop_everything; exit $code' EXIT
-trap 'echo >&2; echo "Interrupted; stopping what was started." >&2; exit 130' INT TERM HUP
+trap 'echo >&2; echo "Interrupted; stopping the agents." >&2; exit 130' INT TERM HUP
 
-# 1. What is needed
+# 1. Requirements
 
 command -v dotnet >/dev/null || die 2 "the .NET SDK is missing; global.json names the version"
 attend scripts/install.sh run campaigns || exit $?
 
-# 2. Build, if a source is newer than the last build that went well
+# 2. Build, if a source is newer than the last successful build
 
 sources=(src compat packaging proto campaigns/microscopy/tool campaigns/Directory.Build.props Directory.*.props global.json nuget.config)
 if [ ! -e "$built/stamp" ] || [ ! -x "$swarm" ] || [ ! -x "$built/microscopy" ] \
@@ -101,7 +110,7 @@ mkdir -p "$home"
 exec 9>"$home/lock"
 flock -n 9 || die 1 "another demo is running in this folder; wait for it or stop it"
 rm -rf "$home/state"; mkdir -m 700 -p "$home/state"
-sockets=$(mktemp -d "${TMPDIR:-/tmp}/swarm-XXXXXX") || die 78 "no temporary folder can be made"
+sockets=$(mktemp -d "${TMPDIR:-/tmp}/swarm-XXXXXX") || die 78 "cannot create a temporary folder"
 export XDG_STATE_HOME=$home/state XDG_RUNTIME_DIR=$sockets
 
 # start NAME FLAG...: an agent in a session of its own, so that Ctrl-C reaches it through this script alone.
@@ -127,7 +136,7 @@ broken() { tail -n 5 "$home/state/$1.log" >&2; die 1 "agent $1 did not start, se
 
 start instrument
 ready instrument "${agents[0]}" || {
-  # No proof that an acknowledged entry survives a power cut: for a demonstration that is no reason to stop.
+  # The disk may not keep acknowledged entries after a power cut, which is acceptable for a demo.
   grep -q -e --accept-data-loss "$home/state/instrument.log" || broken instrument
   mkdir -p "$home/state"; agents=(); start instrument --accept-data-loss
   ready instrument "${agents[0]}" || broken instrument; }
@@ -143,14 +152,47 @@ echo "  broker      $durability"
 tool=$home/state/swarm/instrument/data/bin
 mkdir -p "$tool"; cp -r "$built"/microscopy* "$tool/"
 
+if $with_dashboard; then
+  step "Starting the dashboard"
+  setsid "$swarm" dashboard --agent instrument,hpc,repository >"$home/state/dashboard.url" \
+    2>"$home/state/dashboard.log" </dev/null 9>&- &
+  dashboard=$!
+  for _ in $(seq 600); do
+    [ -s "$home/state/dashboard.url" ] || ! kill -0 "$dashboard" 2>/dev/null && break
+    sleep 0.1 & wait $!
+  done
+  url=$(cat "$home/state/dashboard.url")
+  [ -n "$url" ] || { tail -n 5 "$home/state/dashboard.log" >&2; die 1 "the dashboard did not start"; }
+  echo "  dashboard   $url"
+  echo "  To see the swarm recover from a failure, kill the agent hpc while the campaign runs: kill -9 ${agents[1]}"
+fi
+
 # 4. The campaign
 
 step "Running campaigns/microscopy/campaign.cs"
-attend "$swarm" campaign run campaigns/microscopy/campaign.cs --cancel-on-exit --agent instrument -- "$@" </dev/null
+attend "$swarm" campaign run campaigns/microscopy/campaign.cs --cancel-on-exit --agent instrument \
+  -- "${arguments[@]}" </dev/null
 code=$?
-[ "$code" -eq 0 ] || die "$code" "the campaign did not end well; the agents' logs are in ${home#"$PWD"/}/state"
 
-# 5. What came out of it, looked at with other eyes than the agents'
+report=$home/report.html
+rm -f "$report"
+attend "$swarm" campaign report last --to "$report" --agent instrument,hpc,repository >/dev/null </dev/null
+
+# Waits for Ctrl-C if the dashboard is running.
+keep_dashboard() {
+  $with_dashboard || return 0
+  printf '\nThe dashboard is still running at %s\nPress Ctrl-C to stop it and the agents.\n' "$url"
+  wait "$dashboard"
+}
+
+if [ "$code" -ne 0 ]; then
+  [ ! -e "$report" ] || echo "The report explains the failure: $report" >&2
+  keep_dashboard
+  die "$code" "the campaign did not complete; the agents' logs are in ${home#"$PWD"/}/state"
+fi
+[ -e "$report" ] || die 1 "the report could not be written"
+
+# 5. The results, read from the disk instead of through the agents
 
 step "Published by the agent repository"
 published=$home/state/swarm/repository/data/published
@@ -159,3 +201,5 @@ step "Result"
 echo "  picture     $(find "$published" -name '*.png' -print -quit)"
 echo "  durability  $durability"
 echo "  took        $((SECONDS - began)) s"
+echo "  report      $report"
+keep_dashboard

@@ -46,13 +46,15 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
             file.Groups[1].Value, Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(file.Groups[2].Value)))));
         string picture = Picture().Match(end.Output).Groups[1].Value;
         Assert.Equal("PNG"u8.ToArray(), File.ReadAllBytes(picture)[1..4]);
+        Assert.EndsWith($"  report      {_home.File("demo")}/report.html", end.Output);
+        Assert.Contains("train model-12", File.ReadAllText(_home.File("demo/report.html")));
         AssertNothingLeft();
     }
 
     [RequiresTool("nats-server", "rsync", "ssh", "chattr", "bowtie2", "samtools", "bcftools", "convert")]
-    public async Task An_interrupted_demo_leaves_nothing_behind()
+    public async Task An_interrupted_demo_with_a_dashboard_leaves_nothing_behind()
     {
-        await using ChildProgram demo = Start();
+        await using ChildProgram demo = Start("--dashboard");
         await Until.HoldsAsync(
             () => demo.HasExited
                 || demo.Error.Any(line => line.Contains("train model-03 Running", StringComparison.Ordinal)),
@@ -60,6 +62,9 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
             "a detector is being trained");
         Assert.False(demo.HasExited, string.Join('\n', [.. demo.Output, .. demo.Error]));
         Assert.NotEmpty(_home.ProcessIds());
+        using HttpClient browser = new(new HttpClientHandler { UseProxy = false });
+        Uri dashboard = new(demo.Output.Single(line => line.StartsWith("  dashboard ", StringComparison.Ordinal))[14..]);
+        Assert.Contains("microscopy", await browser.GetStringAsync(dashboard));
         Signals.InterruptGroup(demo.ProcessId);
 
         Assert.Equal(130, (await demo.WaitAsync(s_limit)).ExitCode);
@@ -67,13 +72,14 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     // A test run started in the background ignores SIGINT, and the demo would inherit that.
-    private ChildProgram Start() => ChildProgram.Start(
-        ["setsid", "env", "--default-signal=INT", "./demo.sh"],
+    private ChildProgram Start(params string[] arguments) => ChildProgram.Start(
+        ["setsid", "env", "--default-signal=INT", "./demo.sh", .. arguments],
         [
             .. _home.Variables,
             new("DEMO_HOME", _home.File("demo")),
             new("DEMO_CONFIGURATION", SwarmBinary.Configuration == "release" ? "Release" : "Debug"),
             new("RunAnalyzers", "false"),
+            new("BROWSER", "true"),
             new("TMPDIR", TemporaryFolder),
         ],
         SwarmBinary.Repository);

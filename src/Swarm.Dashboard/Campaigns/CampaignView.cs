@@ -1,0 +1,69 @@
+using Swarm.Analysis.Findings;
+using Swarm.Analysis.Statistics;
+using Swarm.Analysis.Traces;
+using Swarm.Dashboard.Charts;
+using Swarm.Dashboard.Display;
+using Swarm.Dashboard.Graphs;
+
+namespace Swarm.Dashboard.Campaigns;
+
+/// <summary>A snapshot of a campaign with what is derived from it, each part on first use. Thread-safe.</summary>
+public sealed class CampaignView
+{
+    // With more activities, a node for each kind is easier to read.
+    private const int MaxExpandedByDefault = 40;
+
+    private readonly Lazy<DiagramLayout> _expanded;
+    private readonly Lazy<DiagramLayout> _collapsed;
+
+    /// <param name="isLinked">Whether its pages link to the dashboard, which a report and a graph file do not.</param>
+    public CampaignView(CampaignTrace trace, bool isLinked)
+        : this(
+            trace,
+            isLinked,
+            new(() => DiagramLayout.Of(Diagram.Expanded(trace))),
+            new(() => DiagramLayout.Of(Diagram.Collapsed(trace))))
+    {
+    }
+
+    private CampaignView(CampaignTrace trace, bool isLinked, Lazy<DiagramLayout> expanded, Lazy<DiagramLayout> collapsed) =>
+        (Trace, IsLinked, _expanded, _collapsed) = (trace, isLinked, expanded, collapsed);
+
+    public CampaignTrace Trace { get; }
+
+    public bool IsLinked { get; }
+
+    public bool CanExpand => Diagram.CanExpand(Trace);
+
+    public StateCounts Counts => field ??= StateCounts.Of(Trace.Activities);
+
+    public IReadOnlyList<TracedActivity> CriticalPath => field ??= Analysis.Traces.CriticalPath.Of(Trace);
+
+    public CampaignStatistics Statistics => field ??= CampaignStatistics.Of(Trace);
+
+    public IReadOnlyList<DataFlow> Flows => field ??= DataFlow.Of(Trace);
+
+    /// <summary>The Gantt chart of the whole campaign.</summary>
+    public GanttChart Gantt => field ??= new GanttChart(Trace, CriticalPath, new OverviewOptions().WindowOf(Trace));
+
+    /// <summary>The analysis with its context, once it has been read.</summary>
+    internal Tuple<CampaignAnalysis, AnalysisContext>? Analyzed { get; set; }
+
+    /// <summary>A later snapshot of the same campaign, which keeps the layouts.</summary>
+    public CampaignView With(CampaignTrace later) => new(later, IsLinked, _expanded, _collapsed);
+
+    /// <summary>The layout for a value of <see cref="OverviewOptions.Graph"/>.</summary>
+    public DiagramLayout LayoutFor(string graph) =>
+        graph != "kinds" && (graph == "activities" || Trace.Activities.Count <= MaxExpandedByDefault) && CanExpand
+            ? _expanded.Value : _collapsed.Value;
+
+    public string? UrlOf(TracedActivity activity, TracedAttempt? attempt = null) => !IsLinked ? null
+        : Urls.Activity(Trace.Id, activity.Index).With("attempt", attempt == activity.Latest ? null : attempt?.Number);
+
+    public string? UrlOf(Diagram.Node node) =>
+        node.IsGroup ? UrlOfActivities("kind", node.Kind) : UrlOf(Trace.Activities[node.Members[0]]);
+
+    /// <summary>The list of activities with one filter.</summary>
+    public string? UrlOfActivities(string filter, string? value) =>
+        IsLinked ? $"{Urls.Campaign(Trace.Id)}/activities".With(filter, value) : null;
+}

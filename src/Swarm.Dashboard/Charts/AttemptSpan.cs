@@ -1,0 +1,34 @@
+using Swarm.Analysis.Statistics;
+using Swarm.Analysis.Traces;
+
+namespace Swarm.Dashboard.Charts;
+
+/// <summary>An attempt with the boundaries of its waiting, staging and running phases, none of them missing.</summary>
+public readonly record struct AttemptSpan(TracedActivity Activity, TracedAttempt Attempt, long NowMicros)
+{
+    public long ReadyMicros => Attempt.ReadyMicros;
+
+    /// <summary>An attempt that was lost before it reported a start is shown from its assignment.</summary>
+    public long StartMicros => Attempt.StartedMicros > 0 ? Attempt.StartedMicros
+        : Attempt.IsOpen ? EndMicros : Attempt.AssignedMicros;
+
+    public long RunMicros => Attempt.RunningMicros > 0 ? Attempt.RunningMicros
+        : Attempt.StagingMicros > 0 ? EndMicros : StartMicros;
+
+    public long EndMicros => Attempt.IsOpen ? Math.Max(NowMicros, Attempt.AssignedMicros) : Attempt.EndedMicros;
+
+    /// <summary>Whether it ended without a result, or with one that had to be computed again.</summary>
+    public bool IsWasted => Attempt.IsWasted(Activity);
+
+    /// <summary>All attempts of a campaign.</summary>
+    public static IEnumerable<AttemptSpan> AllOf(CampaignTrace trace)
+    {
+        foreach (TracedActivity activity in trace.Activities)
+        {
+            for (int i = 0; i < activity.Attempts.Count; i++)
+            {
+                yield return new AttemptSpan(activity, activity.Attempts[i], trace.UntilMicros);
+            }
+        }
+    }
+}

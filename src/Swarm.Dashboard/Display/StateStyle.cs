@@ -1,0 +1,59 @@
+using Swarm.Analysis.Traces;
+
+namespace Swarm.Dashboard.Display;
+
+/// <summary>How a state is shown.</summary>
+/// <param name="Label">Its name; in lower case, also its CSS class and its value in a URL.</param>
+/// <param name="Symbol">A mark that tells states apart without colour.</param>
+/// <param name="Fill">The background in exported graphs, which have no style sheet.</param>
+/// <param name="Stroke">The outline in exported graphs.</param>
+public sealed record StateStyle(string Label, string Symbol, string Fill, string Stroke)
+{
+    public static StateStyle Completed { get; } = new("Completed", "✓", "#e3f5ea", "#1f9254");
+
+    public static StateStyle Failed { get; } = new("Failed", "✕", "#fde8e8", "#d63b3b");
+
+    public static StateStyle Canceled { get; } = new("Canceled", "⊘", "#f3ebe4", "#94705a");
+
+    public static StateStyle Skipped { get; } = new("Skipped", "–", "#f0f1f4", "#8a91a0");
+
+    public static StateStyle Running { get; } = new("Running", "●", "#e4edff", "#2f6bed");
+
+    public static StateStyle Staging { get; } = new("Staging", "◐", "#fdf1dc", "#d98a0b");
+
+    public static StateStyle Queued { get; } = new("Queued", "○", "#efeafd", "#8668e0");
+
+    public static StateStyle Pending { get; } = new("Pending", "·", "#ffffff", "#aab1bf");
+
+    /// <summary>All styles, in the order of a progress bar.</summary>
+    public static IReadOnlyList<StateStyle> All { get; } =
+        [Completed, Failed, Canceled, Skipped, Running, Staging, Queued, Pending];
+
+    public string Key { get; } = Label.ToLowerInvariant();
+
+    public static StateStyle Of(ActivityState state) => state switch
+    {
+        ActivityState.Completed => Completed,
+        ActivityState.Failed => Failed,
+        ActivityState.Canceled => Canceled,
+        ActivityState.Skipped => Skipped,
+        ActivityState.Running => Running,
+        ActivityState.StagingIn => Staging,
+        ActivityState.Queued or ActivityState.Assigned => Queued,
+        _ => Pending,
+    };
+
+    public static StateStyle Of(TracedAttempt attempt) => attempt.Code == ErrorCode.AgentLost ? Failed
+        : attempt.State is ActivityState.Created or ActivityState.Queued ? Skipped : Of(attempt.State);
+
+    /// <summary>The outcome of an attempt in words.</summary>
+    public static string OutcomeOf(TracedAttempt attempt) => attempt switch
+    {
+        { Code: ErrorCode.AgentLost } => "Lost with its agent",
+        { State: ActivityState.Created or ActivityState.Queued, Code: ErrorCode.None } => "Checked for reuse",
+        { State: ActivityState.Created or ActivityState.Queued } => "Requeued",
+        { State: ActivityState.Assigned } => "Assigned",
+        { Figures.IsReused: true } => "Reused",
+        _ => Of(attempt.State).Label,
+    };
+}
