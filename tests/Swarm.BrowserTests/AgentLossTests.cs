@@ -1,0 +1,60 @@
+using Xunit;
+using Xunit.Abstractions;
+
+namespace Swarm.BrowserTests;
+
+/// <summary>What an open page shows when agents fail.</summary>
+[Collection(DashboardCollection.Name)]
+public sealed class AgentLossTests(DashboardFixture fixture, ITestOutputHelper output)
+{
+    [RequiresTool("nats-server", "chromium")]
+    public async Task The_page_outlives_its_agent_and_shows_what_the_loss_cost()
+    {
+        await using TestSwarm swarm = await TestSwarm.StartAsync(fixture.Programs, output, "founder");
+        await swarm.AddAsync("left", "--tag", "worker");
+        await swarm.AddAsync("right", "--tag", "worker");
+        await swarm.WaitForViewAsync("founder", "founder", "left", "right");
+        string id = await swarm.DispatchAsync(
+            "founder", "recovery",
+            "--bash", "prepare", "head -c 50000 /dev/zero > in.dat", "--writes", "in.dat", "--on", "founder",
+            "--bash", "train", $"{swarm.RecordExecution}; {swarm.WaitFor("end")}; echo done > model.txt",
+            "--reads", "prepare", "--writes", "model.txt", "--on", "worker");
+        string victim = await swarm.WaitForRunsAsync("train", 1);
+        string survivor = victim == "left" ? "right" : "left";
+
+        await using DashboardProcess dashboard =
+            await DashboardProcess.StartAsync(swarm.Home, "--agent", victim, "--no-browser");
+        await using Tab tab = await Tab.OpenAsync(fixture.Browser, dashboard.Url);
+        await tab.GoAsync($"/campaigns/{id}");
+        await tab.Expect(".dag .node.running").ToContainTextAsync("train");
+        await tab.Page.EvaluateAsync("window.isSameDocument = true");
+
+        await swarm[victim].KillAsync();
+        Assert.Equal(survivor, await swarm.WaitForRunsAsync("train", 2));
+        swarm.Open("end");
+        await tab.Expect(".title .badge").ToContainTextAsync("Completed");
+        Assert.True(await tab.Page.EvaluateAsync<bool>("window.isSameDocument"));
+        await tab.Expect("#findings").ToContainTextAsync($"Agent '{victim}' was lost");
+        await tab.Expect("#findings").ToContainTextAsync("It cost 1 attempt");
+        await tab.Expect("#findings").ToContainTextAsync($"Completed on {survivor}");
+        await tab.Expect($".gantt .row:has(strong[title={victim}]) .event.failed").ToContainTextAsync("agent lost");
+        await tab.Expect($".gantt .row:has(strong[title={victim}]) rect.failed").ToHaveCountAsync(1);
+
+        await tab.Page.ClickAsync(".results a");
+        await tab.Expect("#attempts").ToContainTextAsync("Lost with its agent");
+        await tab.Expect("#inputs").ToContainTextAsync("prepare on founder");
+        await tab.GoAsync($"/campaigns/{id}/data");
+        await tab.Expect($"#flows tr:has-text('{survivor}') td:first-child").ToHaveTextAsync("founder");
+        await tab.GoAsync("/swarm");
+        await tab.Expect("#membership").ToContainTextAsync($"{victim} was lost");
+        await tab.Expect(".rings circle").ToHaveCountAsync(2);
+
+        await swarm[survivor].KillAsync();
+        await swarm.Founder.KillAsync();
+        await tab.Expect("#banner").ToContainTextAsync("No agent answers");
+        await tab.Expect("#membership").ToContainTextAsync($"{victim} was lost");
+        await swarm.Founder.StartAsync();
+        await tab.Expect("#banner").ToBeEmptyAsync();
+        Assert.Empty(tab.Faults);
+    }
+}

@@ -1,0 +1,149 @@
+using Microsoft.Playwright;
+using Xunit;
+
+namespace Swarm.BrowserTests;
+
+/// <summary>The dashboard's views and the report in Chromium.</summary>
+[Collection(DashboardCollection.Name)]
+public sealed class PageTests(DashboardFixture fixture)
+{
+    private string Campaign => $"/campaigns/{fixture.Campaign}";
+
+    [RequiresTool("nats-server", "chromium")]
+    public async Task Every_view_is_accessible_shows_user_text_as_text_and_loads_nothing_foreign()
+    {
+        await using Tab tab = await OpenAsync();
+        foreach ((string path, string selector, string text) in new[]
+        {
+            ("/", "#list", DashboardFixture.Markup),
+            ("/swarm", "#membership", "solo joined"),
+            (Campaign, "#findings", $"{DashboardFixture.Markup} is broken"),
+            (Campaign + "/activities", "#activity-2", DashboardFixture.Markup),
+            (Campaign + "/data", "#results", "plot.svg"),
+            (Campaign + "/statistics", "#agents", "solo"),
+            (Campaign + "/activities/draw", "#stdout", "<script>alert(1)</script>"),
+            (Campaign + "/activities/2", "#message", "is broken"),
+            ("/campaigns/%3Cb%3Enone", "#problem", "<b>none"),
+        })
+        {
+            await tab.GoAsync(path);
+            await tab.Expect(selector).ToContainTextAsync(text);
+            await tab.Expect("main script, main b, img[src=x]").ToHaveCountAsync(0);
+            await tab.AssertAccessibleAsync();
+        }
+
+        Assert.Empty(tab.Faults);
+    }
+
+    [RequiresTool("nats-server", "chromium")]
+    public async Task A_result_leads_to_its_preview_its_placement_and_its_inputs()
+    {
+        await using Tab tab = await OpenAsync(Campaign);
+        await tab.Page.ClickAsync(".results a");
+        await tab.Expect("h1").ToHaveTextAsync("draw");
+        await tab.Expect("img[alt$='plot.png']").ToHaveJSPropertyAsync("naturalWidth", 1);
+        await tab.Expect("img[alt$='plot.svg']").ToHaveCountAsync(0);
+        await tab.Expect("#placement").ToContainTextAsync("solo (chosen)");
+        await tab.Expect("#placement").ToContainTextAsync("Signed by");
+        await tab.Expect("#lineage").ToContainTextAsync("measure");
+
+        await tab.Page.ClickAsync("#inputs td:first-child a");
+        IDownload download = await tab.Page.RunAndWaitForDownloadAsync(() => tab.Page.ClickAsync("#files td a"));
+        Assert.Equal("raw.txt", download.SuggestedFilename);
+        Assert.Equal("42\n", await File.ReadAllTextAsync(await download.PathAsync()));
+    }
+
+    [RequiresTool("nats-server", "chromium")]
+    public async Task The_keyboard_navigates_filters_and_switches_the_theme()
+    {
+        await using Tab tab = await OpenAsync(Campaign);
+        await tab.Page.Keyboard.PressAsync("t");
+        await tab.Expect("body").ToHaveCSSAsync("background-color", "rgb(14, 17, 24)");
+        await tab.Page.Keyboard.PressAsync("2");
+        await tab.Page.WaitForURLAsync("**/activities");
+        await tab.Expect("html").ToHaveAttributeAsync("data-theme", "dark");
+
+        await tab.Page.Keyboard.PressAsync("/");
+        await tab.Page.Keyboard.TypeAsync("meas");
+        await tab.Expect("tbody tr").ToHaveCountAsync(1);
+        await tab.Expect("#search").ToBeFocusedAsync();
+        Assert.EndsWith("/activities?q=meas", await tab.Page.EvaluateAsync<string>("location.href"));
+
+        foreach (string key in new[] { "Escape", "j", "Enter" })
+        {
+            await tab.Page.Keyboard.PressAsync(key);
+        }
+
+        await tab.Expect("h1").ToHaveTextAsync("measure");
+        Assert.Empty(tab.Faults);
+    }
+
+    [RequiresTool("nats-server", "chromium")]
+    public async Task Dragging_zooms_the_Gantt_chart_and_the_graph_can_be_grouped()
+    {
+        await using Tab tab = await OpenAsync(Campaign);
+        ILocator axis = tab.Page.Locator(".axis .plot");
+        await axis.DragToAsync(
+            axis, new() { SourcePosition = new() { X = 200, Y = 5 }, TargetPosition = new() { X = 800, Y = 5 } });
+        await tab.Expect("#gantt").ToContainTextAsync("Zoom out");
+        await tab.Page.ClickAsync("text=Group by kind");
+        await tab.Expect("#graph").ToContainTextAsync("4 activities in 4 groups");
+        Assert.Matches(@"\?graph=kinds&from=[0-9.]+&to=[0-9.]+$", await tab.Page.EvaluateAsync<string>("location.href"));
+        Assert.Empty(tab.Faults);
+    }
+
+    [RequiresTool("nats-server", "chromium")]
+    public async Task A_running_activity_shows_its_log_live_and_can_be_canceled_and_retried()
+    {
+        TestSwarm swarm = fixture.Swarm;
+        await using Tab tab = await OpenAsync();
+        string id = await swarm.DispatchAsync(
+            "solo", "live",
+            "--bash", "work", $"echo one; {swarm.WaitFor("second")}; echo two; {swarm.WaitFor("end")}",
+            "--noop", "next", "--after", "work");
+        await tab.Expect($"#campaign-{id}").ToContainTextAsync("Running");
+        await tab.GoAsync($"/campaigns/{id}/activities/next");
+        await tab.Expect("#waiting").ToContainTextAsync("work");
+
+        await tab.GoAsync($"/campaigns/{id}/activities/work");
+        await tab.Expect("#stdout pre").ToHaveTextAsync("one");
+        await tab.Page.ClickAsync("#cancel summary");
+        swarm.Open("second");
+        await tab.Expect("#stdout pre").ToHaveTextAsync("one two");
+
+        // The update has left the confirmation open and the focus in place.
+        await tab.Expect("#cancel summary").ToBeFocusedAsync();
+        await tab.Page.ClickAsync("#cancel button");
+        await tab.Expect(".title .badge").ToContainTextAsync("Canceled");
+
+        swarm.Open("end");
+        await tab.GoAsync($"/campaigns/{id}");
+        await tab.Page.ClickAsync("#retry button");
+        await tab.Expect(".title .badge").ToContainTextAsync("Completed");
+        await tab.Expect(".dag .node.completed").ToHaveCountAsync(2);
+        Assert.Empty(tab.Faults);
+    }
+
+    [RequiresTool("nats-server", "chromium")]
+    public async Task The_report_is_one_styled_file_without_scripts()
+    {
+        string file = fixture.Swarm.Home.File("report.html");
+        Assert.Equal(
+            file,
+            (await fixture.Swarm.JsonAsync("campaign", "report", fixture.Campaign, "--to", file))
+                .GetProperty("file").GetString());
+
+        await using Tab tab = await Tab.OpenAsync(fixture.Browser, new Uri(file));
+        await tab.Expect("body").ToHaveCSSAsync("background-color", "rgb(245, 246, 249)");
+        await tab.Expect(".dag .node").ToHaveCountAsync(4);
+        await tab.Expect("#gantt .attempt rect.failed").Not.ToHaveCountAsync(0);
+        await tab.Expect("#findings").ToContainTextAsync($"{DashboardFixture.Markup} is broken");
+        await tab.Expect("#kinds").ToContainTextAsync("measure");
+        await tab.Expect("script, link, form, [src], [href]:not([href^='#'])").ToHaveCountAsync(0);
+        await tab.AssertAccessibleAsync();
+        Assert.Empty(tab.Faults);
+    }
+
+    private async Task<Tab> OpenAsync(string path = "/") =>
+        await Tab.OpenAsync(fixture.Browser, new Uri(fixture.Dashboard.Url, path + fixture.Dashboard.Url.Query));
+}

@@ -1,0 +1,67 @@
+using System.Collections.Concurrent;
+using Deque.AxeCore.Commons;
+using Deque.AxeCore.Playwright;
+using Microsoft.Playwright;
+using Xunit;
+
+namespace Swarm.BrowserTests;
+
+/// <summary>A page in a browser profile of its own that records script errors, dialogs and foreign requests.</summary>
+internal sealed class Tab : IAsyncDisposable
+{
+    private readonly ConcurrentQueue<string> _faults = new();
+    private readonly Uri _origin;
+
+    private Tab(IPage page, Uri origin)
+    {
+        (Page, _origin) = (page, origin);
+        page.SetDefaultTimeout((float)DashboardProcess.Limit.TotalMilliseconds);
+        page.PageError += (_, error) => _faults.Enqueue(error);
+        page.Dialog += (_, dialog) => _faults.Enqueue($"a script opened the dialog '{dialog.Message}'");
+        page.Console += (_, message) => AddIf(message.Text.Contains("Content Security Policy"), message.Text);
+        page.Request += (_, request) => AddIf(new Uri(request.Url).Authority != origin.Authority, request.Url);
+    }
+
+    internal IPage Page { get; }
+
+    internal IEnumerable<string> Faults => _faults;
+
+    internal static async Task<Tab> OpenAsync(IBrowser browser, Uri url)
+    {
+        Assertions.SetDefaultExpectTimeout((float)DashboardProcess.Limit.TotalMilliseconds);
+        Tab tab = new(await browser.NewPageAsync(), url);
+        await tab.Page.GotoAsync(url.AbsoluteUri);
+        return tab;
+    }
+
+    internal Task GoAsync(string path) => Page.GotoAsync(new Uri(_origin, path).AbsoluteUri);
+
+    internal ILocatorAssertions Expect(string selector) => Assertions.Expect(Page.Locator(selector));
+
+    /// <summary>Asserts that axe finds no violation in the light theme, and no low contrast in the dark one.</summary>
+    internal async Task AssertAccessibleAsync()
+    {
+        await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Light });
+        AxeResult light = await Page.RunAxe();
+        await Page.EmulateMediaAsync(new() { ColorScheme = ColorScheme.Dark });
+        AxeResult dark = await Page.RunAxe(
+            new AxeRunOptions { RunOnly = new RunOnlyOptions { Type = "rule", Values = ["color-contrast"] } });
+        string[] violations =
+        [
+            .. light.Violations.Concat(dark.Violations).Select(
+                violation => $"{Page.Url}: {violation.Id}: {violation.Nodes[0].Html}"),
+        ];
+        Assert.True(violations.Length == 0, string.Join('\n', violations));
+        Assert.NotEmpty(light.Passes);
+    }
+
+    public async ValueTask DisposeAsync() => await Page.CloseAsync();
+
+    private void AddIf(bool isFault, string fault)
+    {
+        if (isFault)
+        {
+            _faults.Enqueue(fault);
+        }
+    }
+}
