@@ -113,7 +113,8 @@ public sealed class AccessTests(DashboardFixture fixture) : IDisposable
     {
         TestHome home = fixture.Swarm.Home;
         string arguments = home.File("arguments");
-        string browser = home.File("browser", $"#!/bin/sh\necho \"$@\" > {arguments}.new; mv {arguments}.new {arguments}\n");
+        string browser =
+            home.File("browser", $"#!/bin/sh\necho \"$@\" > {arguments}.new; mv {arguments}.new {arguments}\n");
         File.SetUnixFileMode(browser, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         await using DashboardProcess dashboard = await DashboardProcess.WhenReadyAsync(
             home.Start(["dashboard", "--output", "json"], new KeyValuePair<string, string?>("BROWSER", browser)));
@@ -121,7 +122,8 @@ public sealed class AccessTests(DashboardFixture fixture) : IDisposable
         string page = (await File.ReadAllTextAsync(arguments)).Trim();
 
         await using Tab tab = await Tab.OpenAsync(fixture.Browser, new Uri("about:blank"));
-        await tab.Page.GotoAsync(new Uri(page).AbsoluteUri, new() { WaitUntil = Microsoft.Playwright.WaitUntilState.Commit });
+        await tab.Page.GotoAsync(
+            new Uri(page).AbsoluteUri, new() { WaitUntil = Microsoft.Playwright.WaitUntilState.Commit });
         await tab.Expect("h1").ToHaveTextAsync("Campaigns");
 
         using System.Diagnostics.Process terminate = System.Diagnostics.Process.Start(
@@ -132,7 +134,8 @@ public sealed class AccessTests(DashboardFixture fixture) : IDisposable
         await tab.Expect("#banner").ToContainTextAsync("The dashboard has stopped");
     }
 
-    private static string DigestOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+    private static string DigestOf(string text) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
     private Task<HttpResponseMessage> GetAsync(string path) => _http.GetAsync(new Uri($"http://{Url.Authority}{path}"));
 }

@@ -11,8 +11,8 @@ public sealed class AgentLossTests(DashboardFixture fixture, ITestOutputHelper o
     public async Task The_page_outlives_its_agent_and_shows_what_the_loss_cost()
     {
         await using TestSwarm swarm = await TestSwarm.StartAsync(fixture.Programs, output, "founder");
-        await swarm.AddAsync("left", "--tag", "worker");
-        await swarm.AddAsync("right", "--tag", "worker");
+        await swarm.AddAsync("left", "--set", "tags.0=worker");
+        await swarm.AddAsync("right", "--set", "tags.0=worker");
         await swarm.WaitForViewAsync("founder", "founder", "left", "right");
         string id = await swarm.DispatchAsync(
             "founder", "recovery",

@@ -23,6 +23,7 @@ public sealed class PageTests(DashboardFixture fixture)
             (Campaign + "/statistics", "#agents", "solo"),
             (Campaign + "/activities/draw", "#stdout", "<script>alert(1)</script>"),
             (Campaign + "/activities/2", "#message", "is broken"),
+            (Campaign + "/activities/draw/lineage", "#runs", "echo 42"),
             ("/campaigns/%3Cb%3Enone", "#problem", "<b>none"),
         })
         {
@@ -45,7 +46,7 @@ public sealed class PageTests(DashboardFixture fixture)
         await tab.Expect("img[alt$='plot.svg']").ToHaveCountAsync(0);
         await tab.Expect("#placement").ToContainTextAsync("solo (chosen)");
         await tab.Expect("#placement").ToContainTextAsync("Signed by");
-        await tab.Expect("#lineage").ToContainTextAsync("measure");
+        await tab.Expect("#upstream").ToContainTextAsync("measure");
 
         await tab.Page.ClickAsync("#inputs td:first-child a");
         IDownload download = await tab.Page.RunAndWaitForDownloadAsync(() => tab.Page.ClickAsync("#files td a"));
@@ -88,7 +89,8 @@ public sealed class PageTests(DashboardFixture fixture)
         await tab.Expect("#gantt").ToContainTextAsync("Zoom out");
         await tab.Page.ClickAsync("text=Group by kind");
         await tab.Expect("#graph").ToContainTextAsync("4 activities in 4 groups");
-        Assert.Matches(@"\?graph=kinds&from=[0-9.]+&to=[0-9.]+$", await tab.Page.EvaluateAsync<string>("location.href"));
+        Assert.Matches(
+            @"\?graph=kinds&from=[0-9.]+&to=[0-9.]+$", await tab.Page.EvaluateAsync<string>("location.href"));
         Assert.Empty(tab.Faults);
     }
 

@@ -63,7 +63,8 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
         Assert.False(demo.HasExited, string.Join('\n', [.. demo.Output, .. demo.Error]));
         Assert.NotEmpty(_home.ProcessIds());
         using HttpClient browser = new(new HttpClientHandler { UseProxy = false });
-        Uri dashboard = new(demo.Output.Single(line => line.StartsWith("  dashboard ", StringComparison.Ordinal))[14..]);
+        Uri dashboard =
+            new(demo.Output.Single(line => line.StartsWith("  dashboard ", StringComparison.Ordinal))[14..]);
         Assert.Contains("microscopy", await browser.GetStringAsync(dashboard));
         Signals.InterruptGroup(demo.ProcessId);
 

@@ -25,7 +25,8 @@ internal sealed class BrowserLauncher : IDisposable
         try
         {
             string page = Path.Combine(launcher._folder.FullName, "open.html");
-            File.WriteAllText(page, $"<!DOCTYPE html><meta http-equiv=\"refresh\" content=\"0; url={url.AbsoluteUri}\">");
+            File.WriteAllText(
+                page, $"<!DOCTYPE html><meta http-equiv=\"refresh\" content=\"0; url={url.AbsoluteUri}\">");
 
             // In its own session and without our streams, the browser outlives Ctrl-C and does not write to the result.
             using Process? started = Process.Start(

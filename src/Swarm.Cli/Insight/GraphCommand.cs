@@ -12,7 +12,7 @@ using Swarm.Sdk.Wire;
 
 namespace Swarm.Cli.Insight;
 
-/// <summary><c>swarm campaign graph</c>: writes the DAG of a campaign, or of a campaign file that has not run.</summary>
+/// <summary><c>swarm campaign graph</c>: writes the DAG of a campaign, or of a file that has not run.</summary>
 internal static class GraphCommand
 {
     private const string Dot = "dot";
@@ -32,9 +32,11 @@ internal static class GraphCommand
     {
         Argument<string> campaign = CampaignArgument.OrLast();
         campaign.Description += "; or a campaign file (.cs or .json), which is not run";
-        Option<string?> format = new("--format") { Description = "Format (default: by the extension of --to, else dot)" };
+        Option<string?> format =
+            new("--format") { Description = "Format (default: by the extension of --to, else dot)" };
         format.AcceptOnlyFromAmong(Dot, Mermaid, Svg);
-        Option<FileInfo?> to = new("--to") { Description = "Output file (default: standard output)", HelpName = "FILE" };
+        Option<FileInfo?> to =
+            new("--to") { Description = "Output file (default: standard output)", HelpName = "FILE" };
         Option<bool> collapse = new("--collapse") { Description = "Draw one node for each kind of activity" };
         Argument<string[]> arguments = ProgramArguments.Create();
         return binder.Bind(
@@ -99,7 +101,8 @@ internal static class GraphCommand
     {
         bool isFile = Path.GetExtension(named).ToLowerInvariant() is ".cs" or ".json"
             || (named.Contains('/') && Path.Exists(named));
-        string? extra = named.StartsWith('-') && !File.Exists(named) ? named : isFile ? null : arguments.FirstOrDefault();
+        string? extra =
+            named.StartsWith('-') && !File.Exists(named) ? named : isFile ? null : arguments.FirstOrDefault();
         return extra is not null
             ? throw new FormatException(
                 $"'{Model.Printable.Of(extra, 60)}' is not an option or argument of this command. See 'swarm campaign "

@@ -26,7 +26,8 @@ public sealed class CampaignView
     {
     }
 
-    private CampaignView(CampaignTrace trace, bool isLinked, Lazy<DiagramLayout> expanded, Lazy<DiagramLayout> collapsed) =>
+    private CampaignView(
+        CampaignTrace trace, bool isLinked, Lazy<DiagramLayout> expanded, Lazy<DiagramLayout> collapsed) =>
         (Trace, IsLinked, _expanded, _collapsed) = (trace, isLinked, expanded, collapsed);
 
     public CampaignTrace Trace { get; }
@@ -39,12 +40,15 @@ public sealed class CampaignView
 
     public IReadOnlyList<TracedActivity> CriticalPath => field ??= Analysis.Traces.CriticalPath.Of(Trace);
 
-    public CampaignStatistics Statistics => field ??= CampaignStatistics.Of(Trace);
+    public CampaignStatistics Statistics => field ??= CampaignStatistics.Of(Trace, Baselines);
 
     public IReadOnlyList<DataFlow> Flows => field ??= DataFlow.Of(Trace);
 
     /// <summary>The Gantt chart of the whole campaign.</summary>
     public GanttChart Gantt => field ??= new GanttChart(Trace, CriticalPath, new OverviewOptions().WindowOf(Trace));
+
+    /// <summary>What earlier campaigns measured. It is set before <see cref="Statistics"/> is used.</summary>
+    internal IReadOnlyDictionary<ActivityKind, KindBaseline>? Baselines { get; set; }
 
     /// <summary>The analysis with its context, once it has been read.</summary>
     internal Tuple<CampaignAnalysis, AnalysisContext>? Analyzed { get; set; }

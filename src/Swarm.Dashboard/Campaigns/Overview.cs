@@ -1,5 +1,6 @@
 using Swarm.Analysis.Client;
 using Swarm.Analysis.Findings;
+using Swarm.Analysis.Prediction;
 using Swarm.Analysis.Traces;
 using Swarm.Dashboard.Charts;
 using Swarm.Dashboard.Graphs;
@@ -9,24 +10,37 @@ namespace Swarm.Dashboard.Campaigns;
 
 /// <summary>What the first view of a campaign and its report show.</summary>
 public sealed record Overview(
-    CampaignView View, OverviewOptions Options, CampaignAnalysis Analysis, IReadOnlyList<SwarmHistory.MemberEvent> Members)
+    CampaignView View, OverviewOptions Options, CampaignAnalysis Analysis,
+    IReadOnlyList<SwarmHistory.MemberEvent> Members)
 {
     public DiagramLayout Layout { get; } = View.LayoutFor(Options.Graph);
 
     public GanttChart Gantt { get; } =
         Options.IsZoomed ? new GanttChart(View.Trace, View.CriticalPath, Options.WindowOf(View.Trace)) : View.Gantt;
 
+    /// <summary>The expected end; null if the campaign has ended or too little is known.</summary>
+    public EndEstimate? End { get; init; }
+
     internal static async Task<Overview> ReadAsync(
         SwarmClient client, CampaignView view, OverviewOptions options, string agentFlag,
         CancellationToken cancellationToken)
     {
-        (CampaignAnalysis analysis, AnalysisContext context) = view.Analyzed ??= await AnalyzeAsync();
-        return new Overview(view, options, analysis, context.MemberEvents);
-
-        async Task<Tuple<CampaignAnalysis, AnalysisContext>> AnalyzeAsync()
+        if (view.Analyzed is not var (analysis, context))
         {
-            AnalysisContext read = await client.ReadAnalysisContextAsync(view.Trace, cancellationToken);
-            return new(CampaignAnalyzer.Analyze(view.Trace, read with { AgentFlag = agentFlag }), read);
+            context = await client.ReadAnalysisContextAsync(view.Trace, cancellationToken);
+            view.Baselines = context.Baselines;
+            analysis = CampaignAnalyzer.Analyze(view.Trace, context with { AgentFlag = agentFlag });
+
+            // Every swarm has a membership event, so a context without one is incomplete and is read again.
+            view.Analyzed = context.MemberEvents.Count > 0 ? new(analysis, context) : null;
         }
+
+        // Only those who may read a campaign's messages may read what its owner's earlier runs measured.
+        Predictions predictions = view.Trace.State.IsFinal() || !view.Trace.HasMessages ? Predictions.None
+            : await client.ReadPredictionsAsync(view.Trace, cancellationToken);
+        return new Overview(view, options, analysis, context.MemberEvents)
+        {
+            End = predictions.EstimateEnd(view.Trace),
+        };
     }
 }

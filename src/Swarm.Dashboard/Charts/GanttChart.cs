@@ -48,7 +48,10 @@ public sealed class GanttChart
         CriticalBars =
         [
             .. criticalPath
-                .SelectMany(step => step.Attempts.Select(attempt => new AttemptSpan(step, attempt, trace.UntilMicros)))
+                .SelectMany((step, i) => step.Attempts
+                    .Where(attempt => i == 0 || attempt == step.Latest
+                        || attempt.AssignedMicros >= criticalPath[i - 1].Latest!.EndedMicros)
+                    .Select(attempt => new AttemptSpan(step, attempt, trace.UntilMicros)))
                 .Where(span => window.Overlaps(span.ReadyMicros, span.EndMicros))
                 .OrderByDescending(span => span.EndMicros - span.ReadyMicros).Take(MaxCriticalBars)
                 .OrderBy(span => span.ReadyMicros).Select(span => new Bar(span, 0)),
@@ -132,7 +135,7 @@ public sealed class GanttChart
         {
             (long start, long run) = (span.StartMicros, span.RunMicros);
             waiting.Add(span.ReadyMicros, start);
-            staging.Add(start, run);
+            (span.IsWasted ? wasted : staging).Add(start, run);
             (span.IsWasted ? wasted : running).Add(run, span.EndMicros);
         }
 

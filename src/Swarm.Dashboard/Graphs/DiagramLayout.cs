@@ -40,7 +40,7 @@ public sealed record DiagramLayout(
         {
             Transformation = PlaneTransformation.Rotation(Math.PI / 2),
             NodeSeparation = 8,
-            LayerSeparation = 48,
+            LayerSeparation = 80,
             MinNodeHeight = 1,
             MinNodeWidth = 1,
             RandomSeedForOrdering = 1,
@@ -48,20 +48,37 @@ public sealed record DiagramLayout(
         settings.EdgeRoutingSettings.EdgeRoutingMode = EdgeRoutingMode.SugiyamaSplines;
         new LayeredLayout(graph, settings).Run();
 
-        Rectangle bounds = new(nodes.Select(node => node.BoundingBox)
-            .Concat(edges.Where(edge => edge.Curve is not null).Select(edge => edge.Curve.BoundingBox)));
-        Point origin = new(bounds.Left - Margin, bounds.Bottom - Margin);
+        double[] layers = [.. nodes.Select(node => Math.Round(node.Center.X)).Distinct()];
+        ICurve[] curves = [.. edges.Select(edge => CurveOf(edge, layers))];
+        Rectangle bounds =
+            new(nodes.Select(node => node.BoundingBox).Concat(curves.Select(curve => curve.BoundingBox)));
+
+        // MSAGL's y axis points up.
+        Point origin = new(bounds.Left - Margin, bounds.Top + Margin);
         return new DiagramLayout(
             diagram,
             bounds.Width + (2 * Margin),
             bounds.Height + (2 * Margin),
             [
                 .. nodes.Select((node, i) => new Box(
-                    labels[i], node.BoundingBox.Left - origin.X, node.BoundingBox.Bottom - origin.Y, node.Width,
+                    labels[i], node.BoundingBox.Left - origin.X, origin.Y - node.BoundingBox.Top, node.Width,
                     node.Height)),
             ],
-            [.. edges.Select(edge => PathOf(
-                edge.Curve ?? new LineSegment(edge.Source.Center, edge.Target.Center), origin))]);
+            [.. curves.Select(curve => PathOf(curve, origin))]);
+    }
+
+    // An edge between neighbouring layers has nothing to avoid, and reads best from side to side.
+    private static ICurve CurveOf(Edge edge, double[] layers)
+    {
+        (Point from, Point to) = (edge.Source.Center, edge.Target.Center);
+        if (edge.Curve is not null && (to.X < from.X || layers.Any(x => x > from.X + 1 && x < to.X - 1)))
+        {
+            return edge.Curve;
+        }
+
+        (from.X, to.X) = (edge.Source.BoundingBox.Right, edge.Target.BoundingBox.Left);
+        double middle = (from.X + to.X) / 2;
+        return new CubicBezierSegment(from, new Point(middle, from.Y), new Point(middle, to.Y), to);
     }
 
     private static string PathOf(ICurve curve, Point origin)
@@ -75,7 +92,7 @@ public sealed record DiagramLayout(
 
         return path.ToString();
 
-        string At(Point point) => $"{Format.Px(point.X - origin.X)},{Format.Px(point.Y - origin.Y)}";
+        string At(Point point) => $"{Format.Px(point.X - origin.X)},{Format.Px(origin.Y - point.Y)}";
     }
 
     /// <summary>A node's rectangle, and its label shortened to fit.</summary>

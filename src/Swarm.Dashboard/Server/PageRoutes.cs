@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using Swarm.Analysis.Client;
 using Swarm.Analysis.Traces;
 using Swarm.Dashboard.Campaigns;
 using Swarm.Dashboard.Display;
@@ -25,17 +26,17 @@ internal sealed class PageRoutes(AgentConnection agents)
         routes.MapGet("/campaigns", http => PageResults.SeeOtherAsync(http, "/"));
         routes.MapGet("/swarm", Connected(async http => await PageResults.PageAsync<SwarmPage>(
             http, await SwarmModel.ReadAsync(_client, http.RequestAborted))));
-        routes.MapGet("/data", Connected(async http => await PageResults.PageAsync<FilesPage>(
-            http, new FilesModel(Query(http, "ref"), await _client.LocateAsync(Query(http, "ref"), http.RequestAborted)))));
+        routes.MapGet("/data", Connected(http => ShowFilesAsync(http, Query(http, "ref"))));
         routes.MapGet(Campaign, OfCampaign(ShowOverviewAsync));
         routes.MapGet(Campaign + "/activities", OfCampaign(ShowActivitiesAsync));
-        routes.MapGet(Campaign + "/statistics", OfCampaign(PageResults.PageAsync<StatisticsPage>));
+        routes.MapGet(Campaign + "/statistics", OfCampaign(ShowStatisticsAsync));
         routes.MapGet(Campaign + "/data", OfCampaign(async (http, view) => await PageResults.PageAsync<DataPage>(
             http, await DataModel.ReadAsync(_client, view, http.RequestAborted))));
         routes.MapGet(Activity, OfCampaign(async (http, view) => await PageResults.PageAsync<ActivityPage>(
             http,
             await ActivityModel.ReadAsync(
                 _client, view, Find(http, view), Number(http, "attempt"), agents.Time, http.RequestAborted))));
+        routes.MapGet(Activity + "/lineage", OfCampaign(ShowLineageAsync));
         routes.MapPost(Campaign + "/cancel", Order((http, view) =>
             _client.CancelCampaignAsync(view.Trace.Id, CancelReason, http.RequestAborted)));
         routes.MapPost(Campaign + "/retry", Order((http, view) =>
@@ -76,6 +77,9 @@ internal sealed class PageRoutes(AgentConnection agents)
             agents.Time.GetUtcNow(), Query(http, "q"), Query(http, "state"), Query(http, "owner"),
             Number(http, "page")));
 
+    private async Task ShowFilesAsync(HttpContext http, string reference) => await PageResults.PageAsync<FilesPage>(
+        http, new FilesModel(reference, await _client.LocateAsync(reference, http.RequestAborted)));
+
     private async Task ShowOverviewAsync(HttpContext http, CampaignView view) =>
         await PageResults.PageAsync<OverviewPage>(http, await Overview.ReadAsync(
             _client,
@@ -83,6 +87,16 @@ internal sealed class PageRoutes(AgentConnection agents)
             new OverviewOptions(Query(http, "graph"), Seconds(http, "from"), Seconds(http, "to")),
             agents.AgentFlag,
             http.RequestAborted));
+
+    private async Task ShowStatisticsAsync(HttpContext http, CampaignView view)
+    {
+        view.Baselines ??= await _client.ReadBaselinesAsync(view.Trace, http.RequestAborted);
+        await PageResults.PageAsync<StatisticsPage>(http, view);
+    }
+
+    private async Task ShowLineageAsync(HttpContext http, CampaignView view) =>
+        await PageResults.PageAsync<LineagePage>(
+            http, await _client.ReadLineageAsync($"{view.Trace.Id}/@{Find(http, view).Index}", http.RequestAborted));
 
     private RequestDelegate Connected(RequestDelegate handle) => async http =>
     {

@@ -5,6 +5,7 @@
 const MIN_INTERVAL_MS = 1000;
 const REQUEST_TIMEOUT_MS = 90000;
 const MIN_DRAG_PX = 8;
+const STOPPED = "The dashboard has stopped. Run 'swarm dashboard' and open the URL that it prints.";
 
 const root = document.documentElement;
 const byId = (id) => document.getElementById(id);
@@ -19,7 +20,8 @@ let shown = "";
 if (localStorage.theme) root.dataset.theme = localStorage.theme;
 
 function toggleTheme() {
-  const isDark = root.dataset.theme ? root.dataset.theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
+  const isDark =
+    root.dataset.theme ? root.dataset.theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
   localStorage.theme = root.dataset.theme = isDark ? "light" : "dark";
 }
 
@@ -103,7 +105,7 @@ async function refresh() {
     }
     setStatus("");
   } catch {
-    if (!current.signal.aborted) setStatus("The dashboard has stopped. Run 'swarm dashboard' and open the URL that it prints.");
+    if (!current.signal.aborted) setStatus(STOPPED);
   } finally {
     // A page that is slow to make is requested less often.
     if (request === current) schedule(3 * (performance.now() - began));

@@ -73,7 +73,7 @@ public sealed class ChartTests
         CampaignView view = new(Batch(activities, agents), isLinked: false);
         string html = await Html.RenderDocumentAsync<ReportPage>(
             new Overview(view, new(), CampaignAnalyzer.Analyze(view.Trace, AnalysisContext.Empty), []));
-        Assert.Contains($"{Format.Number(activities)} of {Format.Number(activities)}", html);
+        Assert.Contains($"of {Format.Activities(activities)}", html);
         Assert.InRange(html.Length, 1, 800_000);
         Assert.DoesNotContain("NaN", html);
     }
