@@ -13,47 +13,22 @@ public static class HistoryClient
     public static async Task<CampaignTrace> ReadTraceAsync(
         this SwarmClient client, string campaign, CancellationToken cancellationToken)
     {
-        List<ActivityDefinition> activities = [];
-        List<ActivityKind> kinds = [];
-        V1.TraceReply reply;
-        do
-        {
-            reply = await ReadPageAsync(client, campaign, activities.Count, 0, cancellationToken);
-            campaign = reply.Summary.Id;
-            Decode(reply.Activities ?? new V1.ActivityColumnPage(), kinds, activities);
-        }
-        while (activities.Count < reply.Summary.Activities);
+        V1.TraceReply first = await ReadPageAsync(client, campaign, 0, 0, cancellationToken);
 
-        CampaignTrace trace = new(campaign, reply.Summary.Name, activities)
-        {
-            Owner = reply.Summary.Owner,
-            ResumedFrom = reply.Summary.ResumedFrom,
-        };
-        return await client.RefreshAsync(trace, cancellationToken);
+        // Read side by side, so that the agent encodes one page while another is decoded.
+        Task<CampaignTrace> definitions = ReadDefinitionsAsync(client, first, cancellationToken);
+        Task<List<V1.TraceReply>> changes =
+            ReadChangesAsync(client, first.Summary.Id, first.Summary.Activities, 0, cancellationToken);
+        await Task.WhenAll(definitions, changes);
+        return Apply(await definitions, await changes);
     }
 
     /// <summary>Brings a trace up to date by reading only the changes that it lacks.</summary>
     public static async Task<CampaignTrace> RefreshAsync(
-        this SwarmClient client, CampaignTrace trace, CancellationToken cancellationToken)
-    {
-        List<V1.ChangeColumnPage> pages = [];
-        long read = trace.LastChange;
-        long? goal = null;
-        V1.TraceReply reply;
-        do
-        {
-            reply = await ReadPageAsync(client, trace.Id, trace.Activities.Count, read, cancellationToken);
-            pages.Add(reply.Changes);
-            read += reply.Changes.Activities.Count;
-
-            // A busy campaign always has newer changes.
-            goal ??= reply.Summary.LastChange;
-        }
-        while (read < goal && reply.Changes.Activities.Count > 0);
-
-        trace = trace with { NowMicros = Math.Max(trace.NowMicros, reply.NowMicros), HasMessages = reply.HasMessages };
-        return read == trace.LastChange ? trace : trace.With(pages.SelectMany(Decode));
-    }
+        this SwarmClient client, CampaignTrace trace, CancellationToken cancellationToken) =>
+        Apply(
+            trace,
+            await ReadChangesAsync(client, trace.Id, trace.Activities.Count, trace.LastChange, cancellationToken));
 
     public static async Task<SwarmHistory> ReadSwarmHistoryAsync(
         this SwarmClient client, CancellationToken cancellationToken)
@@ -90,6 +65,50 @@ public static class HistoryClient
                 .. reply.Bids.Select(bid =>
                     new Assignment.Bid(bid.Agent, bid.BudgetMilliCores, bid.MoveMicros, bid.RunMicros, bid.ShipMicros)),
             ]);
+    }
+
+    private static async Task<CampaignTrace> ReadDefinitionsAsync(
+        SwarmClient client, V1.TraceReply first, CancellationToken cancellationToken)
+    {
+        await Task.Yield();
+        V1.CampaignSummary summary = first.Summary;
+        List<ActivityDefinition> activities = [];
+        List<ActivityKind> kinds = [];
+        Decode(first.Activities ?? new V1.ActivityColumnPage(), kinds, activities);
+        while (activities.Count < summary.Activities)
+        {
+            V1.TraceReply next = await ReadPageAsync(client, summary.Id, activities.Count, 0, cancellationToken);
+            Decode(next.Activities, kinds, activities);
+        }
+
+        return new CampaignTrace(summary.Id, summary.Name, activities)
+        {
+            Owner = summary.Owner,
+            ResumedFrom = summary.ResumedFrom,
+        };
+    }
+
+    // A busy campaign always has newer changes, so this stops at those that the first reply announces.
+    private static async Task<List<V1.TraceReply>> ReadChangesAsync(
+        SwarmClient client, string campaign, int activities, long after, CancellationToken cancellationToken)
+    {
+        List<V1.TraceReply> replies = [];
+        do
+        {
+            replies.Add(await ReadPageAsync(client, campaign, activities, after, cancellationToken));
+            after += replies[^1].Changes.Activities.Count;
+        }
+        while (after < replies[0].Summary.LastChange && replies[^1].Changes.Activities.Count > 0);
+
+        return replies;
+    }
+
+    private static CampaignTrace Apply(CampaignTrace trace, List<V1.TraceReply> replies)
+    {
+        V1.TraceReply last = replies[^1];
+        trace = trace with { NowMicros = Math.Max(trace.NowMicros, last.NowMicros), HasMessages = last.HasMessages };
+        return replies[0].Changes.Activities.Count == 0
+            ? trace : trace.With(replies.SelectMany(reply => Decode(reply.Changes)));
     }
 
     private static Task<V1.TraceReply> ReadPageAsync(

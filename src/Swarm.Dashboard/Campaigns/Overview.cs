@@ -29,7 +29,7 @@ public sealed record Overview(
         {
             context = await client.ReadAnalysisContextAsync(view.Trace, cancellationToken);
             view.Baselines = context.Baselines;
-            analysis = CampaignAnalyzer.Analyze(view.Trace, context with { AgentFlag = agentFlag });
+            analysis = await AnalyzeAsync(view, options, context with { AgentFlag = agentFlag }, cancellationToken);
 
             // Every swarm has a membership event, so a context without one is incomplete and is read again.
             view.Analyzed = context.MemberEvents.Count > 0 ? new(analysis, context) : null;
@@ -42,5 +42,23 @@ public sealed record Overview(
         {
             End = predictions.EstimateEnd(view.Trace),
         };
+    }
+
+    // Each part is a pass over all activities, so they use the available cores.
+    private static async Task<CampaignAnalysis> AnalyzeAsync(
+        CampaignView view, OverviewOptions options, AnalysisContext context, CancellationToken cancellationToken)
+    {
+        CampaignAnalysis? analysis = null;
+        Func<object>[] parts =
+        [
+            () => analysis = CampaignAnalyzer.Analyze(view.Trace, context), () => view.Statistics,
+            () => view.LayoutFor(options.Graph), () => view.Gantt,
+        ];
+        await Parallel.ForEachAsync(parts, cancellationToken, (part, _) =>
+        {
+            part();
+            return ValueTask.CompletedTask;
+        });
+        return analysis!;
     }
 }
