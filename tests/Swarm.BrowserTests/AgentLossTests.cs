@@ -18,7 +18,7 @@ public sealed class AgentLossTests(DashboardFixture fixture, ITestOutputHelper o
             "founder", "recovery",
             "--bash", "prepare", "head -c 50000 /dev/zero > in.dat", "--writes", "in.dat", "--on", "founder",
             "--bash", "train", $"{swarm.RecordExecution}; {swarm.WaitFor("end")}; echo done > model.txt",
-            "--reads", "prepare", "--writes", "model.txt", "--on", "worker");
+            "--reads", "prepare", "--writes", "model.txt", "--on", "tag:worker");
         string victim = await swarm.WaitForRunsAsync("train", 1);
         string survivor = victim == "left" ? "right" : "left";
 
