@@ -1,8 +1,8 @@
-using Swarm.Core.Queries;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Runtime;
 using Swarm.Core.Authorisation;
 using Swarm.Core.Messages;
+using Swarm.Core.Queries;
 using Swarm.Core.Views;
 using V1 = Swarm.Protocol.V1;
 

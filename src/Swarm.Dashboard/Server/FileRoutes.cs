@@ -32,8 +32,8 @@ internal sealed class FileRoutes(AgentConnection agents)
     private async Task DownloadAsync(HttpContext http)
     {
         Digest digest = DigestOf(http);
-        await agents.SelectAsync(http.RequestAborted);
         AsAttachment(http, http.Request.Query["name"].FirstOrDefault() is { Length: > 0 } name ? name : digest.Short);
+        await agents.SelectAsync(http.RequestAborted);
         await agents.Client.FetchAsync(
             digest.ToString(), digest, new LazyResponseStream(http.Response), http.RequestAborted);
     }
@@ -41,8 +41,8 @@ internal sealed class FileRoutes(AgentConnection agents)
     private async Task PreviewAsync(HttpContext http)
     {
         Digest digest = DigestOf(http);
-        await agents.SelectAsync(http.RequestAborted);
         AsAttachment(http, digest.Short);
+        await agents.SelectAsync(http.RequestAborted);
         LazyResponseStream body = new(http.Response, start =>
         {
             if (ImageTypes.Sniff(start.Span) is { } type)
@@ -58,8 +58,8 @@ internal sealed class FileRoutes(AgentConnection agents)
     {
         RouteValueDictionary route = http.Request.RouteValues;
         LogQuery query = new((string)route["campaign"]!, $"@{route["activity"]}", int.Parse((string)route["attempt"]!));
-        await agents.SelectAsync(http.RequestAborted);
         AsAttachment(http, $"{query.Campaign}-{route["activity"]}-{query.Attempt}.log");
+        await agents.SelectAsync(http.RequestAborted);
         await foreach (LogPiece piece in agents.Client.LogsAsync(query, http.RequestAborted))
         {
             await http.Response.Body.WriteAsync(piece.Content, http.RequestAborted);

@@ -19,8 +19,9 @@ internal static class PageResults
     internal static Task ProblemAsync(HttpContext http, int status, string title, string message)
     {
         http.Response.StatusCode = status;
-        http.Response.Headers.Remove("Content-Disposition");
-        return PageAsync<ProblemPage>(http, new Problem(title, message, HttpMethods.IsGet(http.Request.Method)));
+        bool isDownload = http.Response.Headers.Remove("Content-Disposition");
+        return PageAsync<ProblemPage>(
+            http, new Problem(title, message, CanRecover: !isDownload && HttpMethods.IsGet(http.Request.Method)));
     }
 
     internal static Task ProblemAsync(HttpContext http, SwarmException failure)
