@@ -43,7 +43,7 @@ internal sealed class OutputIndex
                     continue;
                 }
 
-                files += outputs.Count;
+                files += outputs.Entries.Count;
                 index.Add(new Producer(run, outputs));
             }
         }
@@ -105,12 +105,10 @@ internal sealed class OutputIndex
         string location) =>
         RefPath.WithFolders(location)
             .SelectMany(folder => _byLocation.GetValueOrDefault(folder, [])
-                .Select(
-                    found =>
-                        (found.Producer, found.Declared, Path: found.Declared.BaseName + location[folder.Length..])))
+                .Select(one => (one.Producer, one.Declared, Path: one.Declared.BaseName + location[folder.Length..])))
             .OrderByDescending(found => found.Producer.Run.Activity.BeganMicros)
             .Select(found => (found.Producer.Run, found.Declared, found.Path,
-                Files: found.Producer.Files.Where(file => RefPath.IsWithin(file.Path, found.Path)).ToArray()))
+                Files: found.Producer.Outputs.Within(found.Path)))
             .Where(found => found.Files.Length > 0);
 
     private void Add(Producer producer)
@@ -125,13 +123,13 @@ internal sealed class OutputIndex
         _given.UnionWith(
             run.Spec.Inputs.Where(input => input.Ref is not DataRef.Output).Select(input => input.Ref.Digest)
                 .OfType<Digest>().Select(digest => (run.Graph.Id, digest)));
-        foreach (OutputFile file in run.Origin is null ? producer.Files.Where(file => !file.IsDirectory) : [])
+        foreach (OutputFile file in run.Origin is null ? producer.Outputs.Files : [])
         {
             _byDigest.TryAdd(file.Digest, []);
             _byDigest[file.Digest].Add((producer, file));
         }
 
-        foreach (DataRef declared in producer.Files.Count > 0 ? run.Spec.Outputs : [])
+        foreach (DataRef declared in producer.Outputs.Entries.Count > 0 ? run.Spec.Outputs : [])
         {
             string location = LocationOf(run.Graph.Id, run.Spec, declared);
             _byLocation.TryAdd(location, []);
@@ -139,5 +137,5 @@ internal sealed class OutputIndex
         }
     }
 
-    private sealed record Producer(RunSnapshot Run, IReadOnlyList<OutputFile> Files);
+    private sealed record Producer(RunSnapshot Run, OutputList Outputs);
 }

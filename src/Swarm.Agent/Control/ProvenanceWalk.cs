@@ -19,6 +19,7 @@ internal sealed class ProvenanceWalk(RunReader runs, CampaignWatch watch)
     private readonly Queue<ActivityId> _next = new();
     private readonly HashSet<ActivityId> _seen = [];
     private readonly Dictionary<CampaignId, CampaignInputs> _campaigns = [];
+    private readonly Dictionary<string, Dictionary<string, int>> _queries = [];
     private readonly HashSet<string> _warnings = [];
     private readonly List<V1.ProvenancePage> _full = [];
     private V1.ProvenancePage _page = new();
@@ -100,7 +101,7 @@ internal sealed class ProvenanceWalk(RunReader runs, CampaignWatch watch)
     {
         (CampaignGraph graph, int index) = await runs.SelectAsync(parts[0], parts[1], cancellationToken);
         RunSnapshot run = (await runs.ReadAsync([new(graph.Id, index)], withInputs: false, cancellationToken))[0];
-        OutputFile[] all = await FilesAsync(graph, index, run.Activity.Outputs, cancellationToken);
+        OutputFile[] all = [.. (await FilesAsync(graph, index, run.Activity.Outputs, cancellationToken)).Files];
         IReadOnlyList<OutputFile> meant =
             RefPath.Meant(all, file => file.Path, parts.ElementAtOrDefault(2)?.TrimEnd('/') ?? "");
         return meant.Count > 0 ? [.. meant.Select(file => (run, file))] : throw new SwarmException(
@@ -127,7 +128,8 @@ internal sealed class ProvenanceWalk(RunReader runs, CampaignWatch watch)
             Add(new() { After = run.Graph.TryFind(name, out int parent) ? parent : throw Invariant.Unreachable(name) });
         }
 
-        foreach (OutputFile file in await FilesAsync(run.Graph, run.Index, run.Activity.Outputs, cancellationToken))
+        OutputList outputs = await FilesAsync(run.Graph, run.Index, run.Activity.Outputs, cancellationToken);
+        foreach (OutputFile file in outputs.Files)
         {
             Add(new() { Output = ProvenanceEncoder.Output(run.Graph, run.Index, file) });
         }
@@ -166,14 +168,31 @@ internal sealed class ProvenanceWalk(RunReader runs, CampaignWatch watch)
                 // The last recorded digest may cover several inputs, and then matches none.
                 int position = Provenance.IsOutside(input) ? outside++ : int.MaxValue;
                 string reference = (input.Ref with { Digest = null }).ToString();
+                V1.ProvenanceFile raw =
+                    ProvenanceEncoder.Raw(reference, input.Ref.Digest, _campaigns[run.Graph.Id].Metadata);
+                raw.Path = Distinguish(reference, raw.Path);
                 AddInput(
-                    ProvenanceEncoder.Raw(reference, input.Ref.Digest, _campaigns[run.Graph.Id].Metadata),
+                    raw,
                     input.Ref.Digest is { } pinned ? await EarlierAsync(run, pinned, cancellationToken)
                     : _followsContent && position < run.OutsideDigests.Count
                         ? (await IndexAsync(cancellationToken)).Before(run, input, run.OutsideDigests[position])
                     : null);
             }
         }
+    }
+
+    // URLs that differ only in their hidden query are different inputs, so they are numbered.
+    private string Distinguish(string reference, string redacted)
+    {
+        if (!redacted.Contains('?', StringComparison.Ordinal))
+        {
+            return redacted;
+        }
+
+        _queries.TryAdd(redacted, []);
+        Dictionary<string, int> numbers = _queries[redacted];
+        numbers.TryAdd(reference, numbers.Count + 1);
+        return numbers[reference] == 1 ? redacted : $"{redacted}#{numbers[reference]}";
     }
 
     private async Task AddProducedAsync(RunSnapshot run, int producer, string path, CancellationToken cancellationToken)
@@ -185,12 +204,8 @@ internal sealed class ProvenanceWalk(RunReader runs, CampaignWatch watch)
                 + "read its outputs; its latest attempt is shown");
         }
 
-        // As in staging, a path may leave out the name of the declared output.
-        OutputFile[] all = await FilesAsync(run.Graph, producer, manifest, cancellationToken);
-        IEnumerable<string> paths = all.Select(file => RefPath.Join(file.Path.Split('/')[0], path)).Distinct();
-        foreach (OutputFile file in paths.Prepend(path)
-            .Select(root => Array.FindAll(all, file => RefPath.IsWithin(file.Path, root)))
-            .FirstOrDefault(files => files.Length > 0, []))
+        OutputList outputs = await FilesAsync(run.Graph, producer, manifest, cancellationToken);
+        foreach (OutputFile file in outputs.SelectedBy(path))
         {
             Add(new() { Input = Follow(run.Graph, producer, file) });
         }
@@ -220,7 +235,7 @@ internal sealed class ProvenanceWalk(RunReader runs, CampaignWatch watch)
 
     private async ValueTask<OutputIndex> IndexAsync(CancellationToken cancellationToken)
     {
-        if (_index is null && (_index = await OutputIndex.BuildAsync(runs, cancellationToken)).Gap is { } gap)
+        if (_index is null && (_index = await OutputIndex.BuildAsync(runs.Fork(), cancellationToken)).Gap is { } gap)
         {
             Warn($"a raw input may be an earlier output: {gap}");
         }
@@ -228,10 +243,10 @@ internal sealed class ProvenanceWalk(RunReader runs, CampaignWatch watch)
         return _index;
     }
 
-    private async ValueTask<OutputFile[]> FilesAsync(
+    private async ValueTask<OutputList> FilesAsync(
         CampaignGraph graph, int index, OutputManifest? manifest, CancellationToken cancellationToken)
     {
-        IReadOnlyList<OutputFile>? files = await runs.FilesAsync(manifest, cancellationToken);
+        OutputList? files = await runs.FilesAsync(manifest, cancellationToken);
         if (files is null)
         {
             Warn($"no agent provides the list of the {manifest!.Count} outputs of '{graph.Activities[index].Name}' in "
@@ -239,7 +254,7 @@ internal sealed class ProvenanceWalk(RunReader runs, CampaignWatch watch)
             Visit(new ActivityId(graph.Id, index));
         }
 
-        return [.. (files ?? []).Where(file => !file.IsDirectory)];
+        return files ?? OutputList.Empty;
     }
 
     private V1.ProvenanceFile Follow(CampaignGraph graph, int producer, OutputFile file)

@@ -16,11 +16,14 @@ internal sealed class RunReader(
     private const int MaxCachedFiles = 1_000_000;
 
     // The total wait for long manifests whose holders are gone.
-    private static readonly TimeSpan s_maxWait = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_maxWait = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<Digest, IReadOnlyList<OutputFile>?> _manifests = [];
+    private readonly Dictionary<Digest, OutputList?> _manifests = [];
     private TimeSpan _waited;
     private int _cachedFiles;
+
+    /// <summary>A reader with its own time for waiting, so that a search does not use up that of the answer.</summary>
+    internal RunReader Fork() => new(reader, outputPages, caller, time);
 
     /// <summary>Resolves a campaign selector and, unless it is null, an activity selector.</summary>
     internal Task<(CampaignGraph Graph, int Index)> SelectAsync(
@@ -50,15 +53,15 @@ internal sealed class RunReader(
             cancellationToken);
 
     /// <summary>The files of a manifest; null if it is too long for the log and no agent provides it.</summary>
-    internal async ValueTask<IReadOnlyList<OutputFile>?> FilesAsync(
+    internal async ValueTask<OutputList?> FilesAsync(
         OutputManifest? manifest, CancellationToken cancellationToken)
     {
         if (manifest is null || manifest.Files is not null)
         {
-            return manifest?.Files ?? [];
+            return manifest is null ? OutputList.Empty : new OutputList(manifest.Files!);
         }
 
-        if (_manifests.TryGetValue(manifest.Digest, out IReadOnlyList<OutputFile>? files))
+        if (_manifests.TryGetValue(manifest.Digest, out OutputList? files))
         {
             return files;
         }
@@ -70,7 +73,7 @@ internal sealed class RunReader(
         try
         {
             await outputPages.FetchManifestAsync(manifest, either.Token);
-            files = await outputPages.FilesAsync(manifest, cancellationToken);
+            files = new OutputList(await outputPages.FilesAsync(manifest, cancellationToken));
         }
         catch (Exception missing) when (missing is SwarmException or OperationCanceledException)
         {
@@ -78,7 +81,7 @@ internal sealed class RunReader(
             _waited += time.GetElapsedTime(start);
         }
 
-        if ((_cachedFiles += files?.Count ?? 1) > MaxCachedFiles)
+        if ((_cachedFiles += files?.Entries.Count ?? 1) > MaxCachedFiles)
         {
             _manifests.Clear();
             _cachedFiles = 0;

@@ -21,7 +21,7 @@ internal static class LineageReports
         .Lines("warnings", "", lineage.Warnings)
         .WithQuiet(lineage.RawInputs.Select(file => file.Path));
 
-    /// <summary>The outputs, the activities from the last to the first, and the raw inputs.</summary>
+    /// <summary>The outputs, the activities with the nearest first, and the raw inputs.</summary>
     internal static Report Text(Lineage lineage)
     {
         LineageFile[] raw = [.. lineage.RawInputs];
@@ -47,21 +47,25 @@ internal static class LineageReports
 
     private static IEnumerable<string> Describe(Lineage lineage, LineageRun run)
     {
+        // Only other campaigns than that of the outputs are named.
+        string own = $"{lineage.Campaigns[0].Id}/";
+        string Short(string reference) =>
+            reference.StartsWith(own, StringComparison.Ordinal) ? reference[own.Length..] : reference;
         yield return Join(
-            lineage.ReferenceOf(run.Id),
+            Short(lineage.ReferenceOf(run.Id)),
             run.ReusedFrom is { } origin ? $"reused from {lineage.ReferenceOf(origin)}"
                 : run.IsReused ? $"reused from the cache of {run.Agent}"
                 : run.State != ActivityState.Completed ? $"now {run.State.ToString().ToLowerInvariant()}"
                 : $"on {run.Agent}{(run.Attempt > 1 ? $", attempt {run.Attempt}" : "")}",
             TimeOf(run.EndedMicros) is { } ended ? Units.Time(ended) : "",
             Describe(run.Metadata));
-        if (run.ReusedFrom is null)
+        if (run.ReusedFrom is null && run.Arguments.Count > 0)
         {
-            yield return $"  {Join($"{run.Plugin}:", run.CommandLine.Replace('\n', ' '))}";
+            yield return $"  {run.Plugin}: {run.CommandLine.Replace('\n', ' ')}";
         }
 
         foreach (string line in Cut(run.Inputs, MaxInputsOfRun, file =>
-            [$"reads {lineage.ReferenceOf(file)}{(file.ReadAs.Length > 0 ? $" as {file.ReadAs}" : "")}"]))
+            [$"reads {Short(lineage.ReferenceOf(file))}{(file.ReadAs.Length > 0 ? $" as {file.ReadAs}" : "")}"]))
         {
             yield return $"  {line}";
         }

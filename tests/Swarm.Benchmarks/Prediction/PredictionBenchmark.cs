@@ -7,7 +7,7 @@ using Swarm.Benchmarks.Activities;
 namespace Swarm.Benchmarks.Prediction;
 
 /// <summary>
-/// Runs each example campaign repeatedly on one real agent, with other arguments each time, and compares every run
+/// Runs example campaigns repeatedly on one real agent, with varying arguments if they take any, and compares every run
 /// after the first with what the agent had predicted from the earlier ones before it was submitted.
 /// </summary>
 internal static class PredictionBenchmark
@@ -17,7 +17,7 @@ internal static class PredictionBenchmark
     private static readonly (string Name, string[] Runs)[] s_campaigns =
     [
         ("variant-calling", [.. new[] { 6, 5, 8, 6, 7, 4, 8, 5, 7, 6 }.Select(chunks => $"--chunks {chunks}")]),
-        ("image-sequence", [.. Enumerable.Range(1, 10).Select(run => $"--seed {run} --frames {8 + (run * 3 % 7)}")]),
+        ("sample-sheet", [.. Enumerable.Repeat("", 10)]),
     ];
 
     internal static async Task RunAsync(BenchmarkReport report, CancellationToken cancellationToken)
@@ -58,7 +58,7 @@ internal static class PredictionBenchmark
         string file = Path.GetFullPath($"../../../../campaigns/{name}/campaign.cs", AppContext.BaseDirectory);
         string[] command =
             [BenchSwarm.Program(), "campaign", "run", file, "--agent", swarm.SocketOf("a0"), "--",
-                .. arguments.Split(' ')];
+                .. arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries)];
         using Process run = Process.Start(
             new ProcessStartInfo("dotnet", command) { RedirectStandardOutput = true, RedirectStandardError = true })!;
         try

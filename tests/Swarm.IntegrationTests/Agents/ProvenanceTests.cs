@@ -144,6 +144,22 @@ public sealed class ProvenanceTests
         Assert.Equal((long)(swarm["alpha"].Options.Cores * 1000), learned.MilliCores);
     }
 
+    [RequiresTool("nats-server")]
+    public async Task Inputs_that_differ_only_in_their_query_stay_distinct_without_it()
+    {
+        await using Movers.WebHost web = await Movers.WebHost.StartAsync(_ => Task.CompletedTask);
+        await using LiveSwarm swarm = await LiveSwarm.StartAsync("alpha");
+        using SwarmClient client = Connect(swarm["alpha"]);
+        string url = $"http://127.0.0.1:{web.Port}/get";
+        ActivityInput[] inputs =
+            [.. "aba".Select((id, i) => new ActivityInput(DataRef.Parse($"{url}?id={id}"), $"{i}"))];
+        await RunAsync(swarm["alpha"], Orders.Graph([], Orders.Sh("read", "true") with { Inputs = inputs }));
+
+        Lineage lineage = await client.ReadProvenanceAsync("last", s_none);
+
+        Assert.Equal([$"{url}?***", $"{url}?***#2"], lineage.RawInputs.Select(file => file.Path));
+    }
+
     [RequiresTool("nats-server", "prov-convert")]
     public async Task The_prov_and_rocrate_packages_read_the_exports_which_have_metadata_and_no_secrets()
     {
