@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Swarm.Cli.Local;
 
 namespace Swarm.Cli.Insight;
 
