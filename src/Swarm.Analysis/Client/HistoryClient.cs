@@ -129,11 +129,11 @@ public static class HistoryClient
             Resources needs = new(page.MilliCores[i], page.MemoryBytes[i], page.Gpus[i]);
             activities.Add(
                 new ActivityDefinition(page.Names[i], kinds[page.Kinds[i]], parents[at..(at + page.ParentCounts[i])])
-            {
-                Needs = previous = needs == previous ? previous : needs,
-                TimeLimitMicros = page.TimeLimitMicros[i],
-                ExpectedMicros = page.ExpectedMicros[i],
-            });
+                {
+                    Needs = previous = needs == previous ? previous : needs,
+                    TimeLimitMicros = page.TimeLimitMicros[i],
+                    ExpectedMicros = page.ExpectedMicros[i],
+                });
         }
     }
 
