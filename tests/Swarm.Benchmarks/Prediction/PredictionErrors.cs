@@ -32,7 +32,7 @@ internal sealed class PredictionErrors
             _time.Add(Error(predicted.MedianMicros, actual.RunMicros));
             _timeByDefault.Add(Error(DefaultMicros, actual.RunMicros));
             _timesWithinHigh += actual.RunMicros <= predicted.HighMicros ? 1 : 0;
-            if (actual.Usage.PeakMemoryBytes is > 0 and long peak)
+            if (predicted.MedianMemoryBytes > 0 && actual.Usage.PeakMemoryBytes is > 0 and long peak)
             {
                 _memory.Add(Error(predicted.MedianMemoryBytes, peak));
                 _peaksWithinHigh += peak <= predicted.HighMemoryBytes ? 1 : 0;
