@@ -28,7 +28,8 @@ fi
 
 command -v dotnet >/dev/null || { echo "bench.sh: the .NET SDK is missing; global.json names the version" >&2; exit 2; }
 case ${1:-} in
-  activities | lab | prediction | selection | sites) scripts/install.sh bench || exit 2 ;;
+  activities | lab | selection | sites) scripts/install.sh bench || exit 2 ;;
+  prediction) scripts/install.sh run campaigns || exit 2 ;;
   # A test whose tool cannot be had says that it did not run, and why.
   faults) scripts/install.sh faults || true ;;
 esac

@@ -28,6 +28,9 @@ nav:
       - authors/concepts.md
       - authors/writing.md
       - authors/running.md
+      - authors/dashboard.md
+      - authors/analysis.md
+      - authors/provenance.md
       - authors/local.md
       - authors/sample-sheets.md
       - authors/resume.md

@@ -117,6 +117,8 @@ else
   DOTNET_GCgen0size=$simulator_gen0 start_tests CoreTests 19 UnitTests 1 'FullyQualifiedName~UnitTests.Core.'
   start lint 19 scripts/lint.sh
   finish EndToEndTests
+  start_tests BrowserTests 0 BrowserTests 1
+  finish BrowserTests
 
   # Many integration tests wait for Slurm or a server, so more of them run at a time.
   start_tests IntegrationTests 0 IntegrationTests $((lanes + 1))
