@@ -1,11 +1,13 @@
 using System.Globalization;
 using Swarm.Benchmarks;
 using Swarm.Benchmarks.Activities;
+using Swarm.Benchmarks.Analysis;
 using Swarm.Benchmarks.Core;
 using Swarm.Benchmarks.Lab;
 using Swarm.Benchmarks.Learning;
 using Swarm.Benchmarks.Overlay;
 using Swarm.Benchmarks.Policies;
+using Swarm.Benchmarks.Prediction;
 using Swarm.Benchmarks.Selection;
 using Swarm.Benchmarks.Sites;
 using Swarm.Simulation.Disasters;
@@ -29,6 +31,7 @@ SortedDictionary<string, (string Help, Func<BenchmarkReport, CancellationToken, 
 {
     ["activities"] = ("real daemons: activities/s, overhead, latency, memory, against Dask, GNU parallel, snakemake",
         ActivitiesBenchmark.RunAsync),
+    ["analysis"] = ("failure analysis and statistics of 100,000 activities", AnalysisBenchmark.RunAsync),
     ["core"] = ("the core alone: steps/s, bytes per step, votes and rounds/s, codecs", (figures, _) =>
     {
         CoreBenchmark.Run(figures);
@@ -47,6 +50,8 @@ SortedDictionary<string, (string Help, Func<BenchmarkReport, CancellationToken, 
     ),
     ["policies"] = ("makespans in virtual time: our agents against every other policy on the same workflows",
         PoliciesBenchmark.RunAsync),
+    ["prediction"] = ("the error of predicted run times, memory and ends, on repeated runs of the example campaigns",
+        PredictionBenchmark.RunAsync),
     ["selection"] = ("agreement alone: decisions/s against cryptography alone; ours and SWARM+ under the same faults",
         (figures, ct) => SelectionBenchmark.RunAsync(part => only.Any(part.Contains), figures, ct)),
     ["disasters"] =
