@@ -2,9 +2,10 @@
 # The demo: installs missing tools, builds Swarm, starts three agents on this machine, runs the microscopy campaign on
 # them, lists its results, writes its report, and stops everything that it started.
 #
-#   ./demo.sh [--dashboard] [ARGUMENTS of the campaign, such as --models 24 --seed 11]
+#   ./demo.sh [--dashboard] [--kill-founder] [ARGUMENTS of the campaign, such as --models 24 --seed 11]
 #
 # --dashboard shows the campaign live in a browser, and keeps the agents and the dashboard running until Ctrl-C.
+# --kill-founder replicates the log, and kills the founding agent and its broker during the campaign.
 #
 # Exit codes: 0 success · 1 failure · 2 a tool is missing and cannot be installed · 78 the state cannot be stored here
 #             · 130 interrupted. All files are written below .swarm/demo.
@@ -20,10 +21,17 @@ began=$SECONDS
 child=""    # the process that this script is waiting for
 dashboard=""    # the pid of the dashboard
 with_dashboard=false
+kill_founder=false
 arguments=()
 for argument in "$@"; do
-  if [ "$argument" = --dashboard ]; then with_dashboard=true; else arguments+=("$argument"); fi
+  case $argument in
+    --dashboard) with_dashboard=true ;;
+    --kill-founder) kill_founder=true ;;
+    *) arguments+=("$argument") ;;
+  esac
 done
+# The campaign needs the instrument's files and publishes to the repository, so only hpc can be spared.
+if $kill_founder; then names=(hpc instrument repository); else names=(instrument hpc repository); fi
 
 # Every child process inherits this marker, by which leftovers are found at the end. Names would also match the
 # processes of other users.
@@ -85,6 +93,11 @@ trap 'echo >&2; echo "Interrupted; stopping the agents." >&2; exit 130' INT TERM
 
 command -v dotnet >/dev/null || die 2 "the .NET SDK is missing; global.json names the version"
 attend scripts/install.sh run campaigns || exit $?
+flags=()
+if $kill_founder; then
+  attend scripts/install-nats.sh artifacts/tools/nats >/dev/null || die 2 "replication needs nats-server 2.10.23 or later"
+  flags=(--set "broker.replicaExecutable=$PWD/artifacts/tools/nats/nats-server")
+fi
 
 # 2. Build, if a source is newer than the last successful build
 
@@ -116,7 +129,7 @@ export XDG_STATE_HOME=$home/state XDG_RUNTIME_DIR=$sockets
 # start NAME FLAG...: an agent in a session of its own, so that Ctrl-C reaches it through this script alone.
 start() {
   local name=$1; shift
-  setsid "$swarm" agent start --config "agents/$name.yaml" --port 0 --set grace=00:00:02 "$@" \
+  setsid "$swarm" agent start --config "agents/$name.yaml" --port 0 --set grace=00:00:02 "${flags[@]}" "$@" \
     >"$home/state/$name.log" 2>&1 </dev/null 9>&- &
   agents+=($!)
 }
@@ -134,23 +147,28 @@ ready() {
 
 broken() { tail -n 5 "$home/state/$1.log" >&2; die 1 "agent $1 did not start, see ${home#"$PWD"/}/state/$1.log"; }
 
-start instrument
-ready instrument "${agents[0]}" || {
+first=${names[0]}
+start "$first"
+ready "$first" "${agents[0]}" || {
   # The disk may not keep acknowledged entries after a power cut, which is acceptable for a demo.
-  grep -q -e --accept-data-loss "$home/state/instrument.log" || broken instrument
-  mkdir -p "$home/state"; agents=(); start instrument --accept-data-loss
-  ready instrument "${agents[0]}" || broken instrument; }
-founder=$(sed -n 's/.* is ready at \([0-9.:]*\),.*/\1/p' "$home/state/instrument.log")
-durability=$(sed -n 's/.* is ready at [^ ]* broker \(.*\)\. End it with.*/\1/p' "$home/state/instrument.log")
-for name in hpc repository; do
-  start "$name" --join "$founder" --secret-file "$home/state/swarm/instrument/swarm.secret"
+  grep -q -e --accept-data-loss "$home/state/$first.log" || broken "$first"
+  mkdir -p "$home/state"; agents=(); flags+=(--accept-data-loss); start "$first"
+  ready "$first" "${agents[0]}" || broken "$first"; }
+founder=$(sed -n 's/.* is ready at \([0-9.:]*\),.*/\1/p' "$home/state/$first.log")
+durability=$(sed -n 's/.* is ready at [^ ]* broker \(.*\)\. Stop it with.*/\1/p' "$home/state/$first.log")
+for name in "${names[@]:1}"; do
+  start "$name" --join "$founder" --secret-file "$home/state/swarm/$first/swarm.secret"
 done
-ready hpc "${agents[1]}" || broken hpc
-ready repository "${agents[2]}" || broken repository
+for i in 1 2; do ready "${names[i]}" "${agents[i]}" || broken "${names[i]}"; done
 echo "  broker      $durability"
 
 tool=$home/state/swarm/instrument/data/bin
 mkdir -p "$tool"; cp -r "$built"/microscopy* "$tool/"
+
+if $kill_founder; then
+  step "Replicating the log"
+  attend "$swarm" pool replicate "${names[@]}" --agent "$first" </dev/null || die 1 "the log could not be replicated"
+fi
 
 if $with_dashboard; then
   step "Starting the dashboard"
@@ -164,12 +182,24 @@ if $with_dashboard; then
   url=$(cat "$home/state/dashboard.url")
   [ -n "$url" ] || { tail -n 5 "$home/state/dashboard.log" >&2; die 1 "the dashboard did not start"; }
   echo "  dashboard   $url"
-  echo "  To see the swarm recover from a failure, kill the agent hpc while the campaign runs: kill -9 ${agents[1]}"
+  $kill_founder || echo "  To see the swarm recover from a failure, kill the agent hpc while the campaign runs: kill -9 ${agents[1]}"
 fi
 
 # 4. The campaign
 
 step "Running campaigns/microscopy/campaign.cs"
+if $kill_founder; then
+  # The pid file of a replica is written by its server.
+  server=$(cat "$home/state/swarm/$first"/replica-*/nats.pid)
+  {
+    until "$swarm" activity list last --state completed --agent instrument -o json 2>/dev/null | grep -q 'train model'; do
+      sleep 0.2
+    done
+    kill -KILL "${agents[0]}" "$server"
+    printf '\n== Killed the founder, %s, and its broker\n\n' "$first"
+  } </dev/null 9>&- &
+  disown "${agents[0]}"
+fi
 attend "$swarm" campaign run campaigns/microscopy/campaign.cs --cancel-on-exit --agent instrument \
   -- "${arguments[@]}" </dev/null
 code=$?
@@ -197,6 +227,10 @@ fi
 step "Published by the agent repository"
 published=$home/state/swarm/repository/data/published
 find "$published" -type f -print0 | sort -z | xargs -0 sha256sum | sed "s|$PWD/||; s/^/  /"
+if $kill_founder; then
+  step "The log's replicas"
+  attend "$swarm" pool status --agent instrument </dev/null
+fi
 step "Result"
 echo "  picture     $(find "$published" -name '*.png' -print -quit)"
 echo "  durability  $durability"

@@ -17,6 +17,7 @@ public sealed class PageTests(DashboardFixture fixture)
         {
             ("/", "#list", DashboardFixture.Markup),
             ("/swarm", "#membership", "solo joined"),
+            ("/swarm", "#log", "swarm pool replicate"),
             (Campaign, "#findings", $"{DashboardFixture.Markup} is broken"),
             (Campaign + "/activities", "#activity-2", DashboardFixture.Markup),
             (Campaign + "/data", "#results", "plot.svg"),

@@ -44,6 +44,7 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
         Assert.Equal(3, published.Count);
         Assert.All(published, file => Assert.Equal(
             file.Groups[1].Value, Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(file.Groups[2].Value)))));
+        Assert.Matches("(?m)^  durability +[a-zA-Z]", end.Output);
         string picture = Picture().Match(end.Output).Groups[1].Value;
         Assert.Equal("PNG"u8.ToArray(), File.ReadAllBytes(picture)[1..4]);
         Assert.EndsWith($"  report      {_home.File("demo")}/report.html", end.Output);
@@ -69,6 +70,20 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
         Signals.InterruptGroup(demo.ProcessId);
 
         Assert.Equal(130, (await demo.WaitAsync(s_limit)).ExitCode);
+        AssertNothingLeft();
+    }
+
+    [RequiresTool(
+        "nats-server", RequiresToolAttribute.ReplicatingNats, "rsync", "ssh", "chattr", "bowtie2", "samtools", "bcftools",
+        "convert")]
+    public async Task The_campaign_completes_although_the_founder_is_killed()
+    {
+        await using ChildProgram demo = Start("--kill-founder");
+
+        CommandResult end = (await demo.WaitAsync(s_limit)).AssertSuccess();
+
+        Assert.Matches("(?s)Killed the founder.*\npublish +[0-9]+ +Completed .*hpc is offline", end.Output);
+        Assert.Equal(3, PublishedFile().Count(end.Output));
         AssertNothingLeft();
     }
 

@@ -154,7 +154,8 @@ internal sealed class ControlService(
     public override Task<V1.ReplicaSet> ChangeReplicas(V1.ChangeReplicasRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: true, token => pool.ChangeAsync(request, token));
 
-    public override Task<V1.GrantDelegationReply> GrantDelegation(V1.GrantDelegationRequest request, ServerCallContext context) =>
+    public override Task<V1.GrantDelegationReply> GrantDelegation(
+        V1.GrantDelegationRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: true, token => pool.GrantAsync(request, token));
 
     public override Task Backup(
@@ -165,7 +166,8 @@ internal sealed class ControlService(
             return true;
         });
 
-    public override Task<V1.RestoreReply> Restore(IAsyncStreamReader<V1.BackupChunk> requestStream, ServerCallContext context) =>
+    public override Task<V1.RestoreReply> Restore(
+        IAsyncStreamReader<V1.BackupChunk> requestStream, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: true, token => pool.RestoreAsync(requestStream.ReadAllAsync(token), token));
 
     public override Task<V1.EvictReply> Evict(V1.EvictRequest request, ServerCallContext context) =>

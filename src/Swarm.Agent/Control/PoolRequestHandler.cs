@@ -44,14 +44,16 @@ internal sealed class PoolRequestHandler(
             reply.LastSequence = state.LastSequence;
             reply.SizeBytes = state.SizeBytes;
             reply.Followers.AddRange(state.Followers.Select(follower =>
-                new V1.PoolStatusReply.Types.Follower { Server = follower.Name, IsOnline = follower.IsOnline, Lag = follower.Lag }));
+                new V1.PoolStatusReply.Types.Follower { Server = follower.Name, IsOnline = follower.IsOnline,
+                    Lag = follower.Lag }));
         }
 
         return reply;
     }
 
     /// <summary>Appends a request for a set of replicas, and returns once it is applied.</summary>
-    internal async Task<V1.ReplicaSet> ChangeAsync(V1.ChangeReplicasRequest request, CancellationToken cancellationToken)
+    internal async Task<V1.ReplicaSet> ChangeAsync(
+        V1.ChangeReplicasRequest request, CancellationToken cancellationToken)
     {
         V1.ReplicaSet before = directory.Current;
         (MemberView view, int protocol) =
@@ -97,7 +99,8 @@ internal sealed class PoolRequestHandler(
         }
     }
 
-    internal async Task<V1.GrantDelegationReply> GrantAsync(V1.GrantDelegationRequest request, CancellationToken cancellationToken)
+    internal async Task<V1.GrantDelegationReply> GrantAsync(
+        V1.GrantDelegationRequest request, CancellationToken cancellationToken)
     {
         if (request.Certificate.Length is 0 or > MaxDelegationLength)
         {
@@ -109,7 +112,8 @@ internal sealed class PoolRequestHandler(
         return new V1.GrantDelegationReply();
     }
 
-    internal async IAsyncEnumerable<V1.BackupChunk> BackupAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    internal async IAsyncEnumerable<V1.BackupChunk> BackupAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await using Stream file = await backups.TakeAsync(log, cancellationToken);
         byte[] buffer = new byte[ChunkBytes];
@@ -119,7 +123,8 @@ internal sealed class PoolRequestHandler(
         }
     }
 
-    internal async Task<V1.RestoreReply> RestoreAsync(IAsyncEnumerable<V1.BackupChunk> chunks, CancellationToken cancellationToken)
+    internal async Task<V1.RestoreReply> RestoreAsync(
+        IAsyncEnumerable<V1.BackupChunk> chunks, CancellationToken cancellationToken)
     {
         // This agent's own reader fails when the log is replaced, which would end the process halfway.
         using IDisposable hold = process.DelayExit();
@@ -137,6 +142,7 @@ internal sealed class PoolRequestHandler(
                 return force;
             },
             cancellationToken);
-        return new V1.RestoreReply { LastSequence = restored.Streams[0].LastSequence, PreviousLog = backups.SafetyFile };
+        return new V1.RestoreReply { LastSequence = restored.Streams[0].LastSequence,
+            PreviousLog = backups.SafetyFile };
     }
 }

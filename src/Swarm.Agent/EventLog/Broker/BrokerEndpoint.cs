@@ -37,8 +37,10 @@ internal sealed record BrokerEndpoint(AgentIdentity Identity, IPAddress Listen, 
 
         // On a replica the hosting agent is a user like any other, and administers the log with another certificate.
         ILookup<bool, string> entries = cluster is null
-            ? users.ToLookup(user => user.Agent == Owner.Text, user => RenderUser(subjects, user, user.Agent == Owner.Text))
-            : users.Where(_ => cluster.IsOpen).Select(user => (IsAdmin: false, Text: RenderUser(subjects, user, isHost: false)))
+            ? users.ToLookup(
+                user => user.Agent == Owner.Text, user => RenderUser(subjects, user, user.Agent == Owner.Text))
+            : users.Where(_ => cluster.IsOpen)
+                .Select(user => (IsAdmin: false, Text: RenderUser(subjects, user, isHost: false)))
                 .Append((IsAdmin: true, Text: $$"""{ user: "{{cluster.Admin.User}}" }"""))
                 .ToLookup(user => user.IsAdmin, user => user.Text);
         IReadOnlyList<string> services = BrokerPermissions.Services(subjects);

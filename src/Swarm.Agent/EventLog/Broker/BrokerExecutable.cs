@@ -33,7 +33,8 @@ internal sealed record BrokerExecutable(string Path, Version Version)
     /// because the system's older server could not open its store again.
     /// </summary>
     internal static string? OfReplica(BrokerOptions options) => options.ReplicaExecutable ?? options.Executable
-        ?? (System.IO.Path.Combine(AppContext.BaseDirectory, Name) is var bundled && File.Exists(bundled) ? bundled : null);
+        ?? (System.IO.Path.Combine(AppContext.BaseDirectory, Name) is var bundled && File.Exists(bundled)
+            ? bundled : null);
 
     /// <summary>Reads what <c>nats-server --version</c> prints, such as <c>nats-server: v2.9.10</c>.</summary>
     internal static Version? ReadVersion(string text)

@@ -51,12 +51,14 @@ internal sealed class BrokerFiles
     private string Streams => Path.Combine(Store, "jetstream", BrokerEndpoint.LogAccount);
 
     /// <summary>The files of a replica. An agent that becomes a replica again starts with an empty store.</summary>
-    internal static BrokerFiles OfReplica(string stateFolder, long sinceMicros) => new(stateFolder, $"replica-{sinceMicros}");
+    internal static BrokerFiles OfReplica(string stateFolder, long sinceMicros) =>
+        new(stateFolder, $"replica-{sinceMicros}");
 
     /// <summary>The files of the single broker and of every replica in a state folder.</summary>
     internal static IEnumerable<BrokerFiles> AllIn(string stateFolder) =>
         (Directory.Exists(stateFolder) ? Directory.GetDirectories(stateFolder, "replica-*") : [])
-            .Select(folder => new BrokerFiles(stateFolder, Path.GetFileName(folder))).Prepend(new BrokerFiles(stateFolder));
+            .Select(folder => new BrokerFiles(stateFolder, Path.GetFileName(folder)))
+            .Prepend(new BrokerFiles(stateFolder));
 
     /// <summary>Creates the directories.</summary>
     /// <exception cref="SwarmException">They cannot be created or written.</exception>

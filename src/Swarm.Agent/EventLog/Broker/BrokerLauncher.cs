@@ -158,10 +158,12 @@ internal sealed class BrokerLauncher(
         Cluster = endpoint.Cluster?.Invoke();
         if (Cluster is not null)
         {
-            files.WriteClientRoots($"{File.ReadAllText(endpoint.Identity.Folder.RootsFile)}\n{Cluster.Admin.Pem}{Cluster.System.Pem}");
+            files.WriteClientRoots(
+                $"{File.ReadAllText(endpoint.Identity.Folder.RootsFile)}\n{Cluster.Admin.Pem}{Cluster.System.Pem}");
         }
 
-        BrokerConfig config = new(endpoint, Port, Executable.SupportsSyncAlways, options.MaxStoreBytes, users) { Cluster = Cluster };
+        BrokerConfig config =
+            new(endpoint, Port, Executable.SupportsSyncAlways, options.MaxStoreBytes, users) { Cluster = Cluster };
         files.WriteConfig(config.Render(files));
     }
 
@@ -195,7 +197,8 @@ internal sealed class BrokerLauncher(
             return "it stores the log in the agents' account";
         }
 
-        if (endpoint.Cluster is null && !await BrokerProbe.AcceptsAsync(Url, endpoint.Identity, time, cancellationToken))
+        if (endpoint.Cluster is null
+            && !await BrokerProbe.AcceptsAsync(Url, endpoint.Identity, time, cancellationToken))
         {
             return "it rejects this agent's certificate";
         }

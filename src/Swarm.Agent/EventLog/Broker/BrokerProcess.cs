@@ -46,7 +46,8 @@ internal sealed class BrokerProcess : IAsyncDisposable
     }
 
     internal BrokerProcess(
-        BrokerOptions options, BrokerFiles files, BrokerEndpoint endpoint, ILogger<BrokerProcess> log, TimeProvider time)
+        BrokerOptions options, BrokerFiles files, BrokerEndpoint endpoint, ILogger<BrokerProcess> log,
+        TimeProvider time)
     {
         _options = options;
         _files = files;
@@ -136,7 +137,9 @@ internal sealed class BrokerProcess : IAsyncDisposable
         return [.. clients.Where(name => name != _endpoint.Owner.Text)];
     }
 
-    /// <summary>Reloads the server now if its configuration is outdated. A failure is retried in the background.</summary>
+    /// <summary>
+    /// Reloads the server now if its configuration is outdated. A failure is retried in the background.
+    /// </summary>
     internal Task RefreshAsync(CancellationToken cancellationToken) =>
         _server is { HasEnded: false } server ? FollowTrustAsync(server, cancellationToken) : Task.CompletedTask;
 

@@ -79,7 +79,8 @@ internal static class BrokerErrors
 
     private static string Describe(NatsJSApiException refused) =>
         refused.Error.ErrCode == ClosedByGuard
-            ? "the pool is full: the broker's disk is nearly full, or the log is being copied to its replicas; writes resume once space is freed or the copy is complete"
+            ? "the pool is full: the broker's disk is nearly full, or the log is being copied to its replicas; writes "
+                + "resume once space is freed or the copy is complete"
             : IsFull(refused.Error)
             ? $"the pool is full ({refused.Error.Description}): free space on the broker's disk or raise pool.maxBytes"
             : $"JetStream refused: {refused.Error.Description} "

@@ -25,7 +25,8 @@ internal static class BrokerTls
         };
 
     /// <summary>The same for a broker that any of some agents may host.</summary>
-    internal static Func<SslClientAuthenticationOptions, ValueTask> Secure(AgentIdentity identity, Func<string, bool> isHost) =>
+    internal static Func<SslClientAuthenticationOptions, ValueTask> Secure(
+        AgentIdentity identity, Func<string, bool> isHost) =>
         async options =>
         {
             await Secure(identity, identity.Agent)(options);
@@ -35,7 +36,8 @@ internal static class BrokerTls
         };
 
     /// <summary>The same for an administrative connection to this agent's own server.</summary>
-    internal static Func<SslClientAuthenticationOptions, ValueTask> Secure(AgentIdentity identity, LocalCertificate client) =>
+    internal static Func<SslClientAuthenticationOptions, ValueTask> Secure(
+        AgentIdentity identity, LocalCertificate client) =>
         async options =>
         {
             await Secure(identity, identity.Agent)(options);

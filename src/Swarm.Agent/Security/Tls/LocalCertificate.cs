@@ -23,7 +23,9 @@ internal sealed class LocalCertificate : IDisposable
         Context = SslStreamCertificateContext.Create(certificate, [], offline: true);
     }
 
-    /// <summary>The server's name for its holder. It is random, so that no delegation can issue a certificate for it.</summary>
+    /// <summary>
+    /// The server's name for its holder. It is random, so that no delegation can issue a certificate for it.
+    /// </summary>
     internal string User => _certificate.GetNameInfo(X509NameType.EmailName, forIssuer: false);
 
     internal string Pem => _certificate.ExportCertificatePem() + "\n";
@@ -40,7 +42,8 @@ internal sealed class LocalCertificate : IDisposable
         {
             using ECDsa key = CertificateKeys.New();
             string name = Convert.ToHexStringLower(RandomBytes.New(NameBytes));
-            CertificateRequest request = new($"CN={Path.GetFileNameWithoutExtension(path)}", key, HashAlgorithmName.SHA256);
+            CertificateRequest request =
+                new($"CN={Path.GetFileNameWithoutExtension(path)}", key, HashAlgorithmName.SHA256);
             SubjectAlternativeNameBuilder names = new();
             names.AddEmailAddress($"{name}@swarm.invalid");
             request.CertificateExtensions.Add(names.Build());
