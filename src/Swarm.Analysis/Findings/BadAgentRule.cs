@@ -4,7 +4,7 @@ using Swarm.Analysis.Traces;
 namespace Swarm.Analysis.Findings;
 
 /// <summary>
-/// Finds agents on which activities fail that succeed elsewhere. It applies a likelihood-ratio test (G-test) to the 2×2
+/// Finds agents on which activities fail that succeed elsewhere. It applies a likelihood-ratio test (G-test) to the
 /// table of failures and successes on the agent and on all others, over the kinds that ran on both sides.
 /// </summary>
 internal static class BadAgentRule
@@ -88,7 +88,7 @@ internal static class BadAgentRule
     private static Finding Describe(AnalysisScope scope, string agent, Setback[] setbacks, string comparison)
     {
         Array.ForEach(setbacks, setback => setback.IsExplained = true);
-        Setback first = setbacks.GroupBy(one => one.Diagnosis.Rule).MaxBy(group => group.Count())!.First();
+        Setback first = setbacks.GroupBy(one => one.Cause.Rule.Id).MaxBy(group => group.Count())!.First();
         int[] failed = Setback.ActivitiesOf(setbacks.Where(setback => setback.IsFinal));
         int[] recovered = Setback.ActivitiesOf(setbacks.Where(one => one.Activity.State == ActivityState.Completed));
         Finding finding = new(

@@ -29,9 +29,18 @@ public static class CampaignAnalyzer
                 .ThenBy(finding => finding.Rule == FailedActivityRule.Others)
                 .ThenByDescending(finding => finding.Blocked)
                 .ThenBy(finding => finding.Micros)
-                .Select((finding, index) => finding with { Id = $"F{index + 1}" }),
+                .Select((finding, index) => WithCost(finding) with { Id = $"F{index + 1}" }),
         ];
         return new CampaignAnalysis(Summarize(trace, ordered), ordered);
+    }
+
+    private static Finding WithCost(Finding finding)
+    {
+        string work = finding.BadputMicros == 0 ? "" : $" and {Quantities.Duration(finding.BadputMicros)} of work";
+        return finding.WastedAttempts == 0 ? finding : finding with
+        {
+            Details = [.. finding.Details, $"It cost {Quantities.Count(finding.WastedAttempts, "attempt")}{work}."],
+        };
     }
 
     private static string Summarize(CampaignTrace trace, Finding[] findings)

@@ -24,13 +24,14 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
             .Where(setback => open[setback.Activity.Index]?[^1] == setback).ToLookup(setback => setback.IsFinal);
         return
         [
-            .. Describe(FailureGrouping.Of(scope.Trace, last[true]), MaxFailureFindings, open),
-            .. Describe(FailureGrouping.Of(scope.Trace, last[false]), MaxRetryFindings, open),
+            .. Describe(last[true], MaxFailureFindings, open),
+            .. Describe(last[false], MaxRetryFindings, open),
         ];
     }
 
-    private IEnumerable<Finding> Describe(List<List<Setback>> groups, int max, List<Setback>?[] open)
+    private IEnumerable<Finding> Describe(IEnumerable<Setback> setbacks, int max, List<Setback>?[] open)
     {
+        List<List<Setback>> groups = FailureGrouping.Of(scope.Trace, setbacks, max);
         IEnumerable<Finding> findings = groups.Take(max).Select(group => Describe(group, open));
         if (groups.Count > max)
         {
@@ -99,7 +100,7 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
         string[] agents =
         [
             .. group.SelectMany(one => open[one.Activity.Index]!)
-                .Where(one => one.Agent.Length > 0 && one.Diagnosis.Rule == group[0].Diagnosis.Rule)
+                .Where(one => one.Agent.Length > 0 && one.Cause.Rule == group[0].Cause.Rule)
                 .Select(one => one.Agent).Distinct().Order(StringComparer.Ordinal),
         ];
         if (rule.Origin != FaultOrigin.Undetermined || agents.Length == 0)
@@ -175,6 +176,11 @@ internal sealed class FailedActivityRule(AnalysisScope scope, OutcomeTable succe
 
     private string Advice(ActivityDefinition definition, FailureRule rule, List<Setback> group)
     {
+        if (rule != FailureRule.OutOfMemory && rule != FailureRule.TimedOut)
+        {
+            return rule.Advice;
+        }
+
         OutcomeTable.KindRuns siblings = successes[definition.Kind];
         KindBaseline? baseline = scope.Context.Baselines.GetValueOrDefault(definition.Kind);
         long memory = Math.Max(

@@ -14,8 +14,7 @@ internal static partial class FailureClassifier
     /// <param name="isNearMemoryLimit">Whether its peak memory was close to its request.</param>
     internal static Diagnosis Of(ErrorCode code, string message, bool isNearMemoryLimit = false)
     {
-        ReadOnlySpan<char> text = message.LastIndexOf(WorkspaceNote, StringComparison.Ordinal) is >= 0 and int note
-            ? message.AsSpan(0, note) : message;
+        ReadOnlySpan<char> text = WithoutWorkspace(message);
         int newline = text.IndexOf('\n');
         ReadOnlySpan<char> head = newline < 0 ? text : text[..newline];
         head = head.EndsWith(" ends:") && head.LastIndexOf(';') is > 0 and int cut ? head[..cut] : head;
@@ -53,6 +52,11 @@ internal static partial class FailureClassifier
         };
         return new Diagnosis(rule, signal?.Rule == rule ? signal.Evidence : head.ToString());
     }
+
+    /// <summary>A message without its last line, if that names the kept workspace.</summary>
+    internal static ReadOnlySpan<char> WithoutWorkspace(ReadOnlySpan<char> message) =>
+        message.LastIndexOf('\n') is >= 0 and int last && message[last..].StartsWith(WorkspaceNote)
+            ? message[..last] : message;
 
     /// <summary>Looks for the cause in more output than the message has, if the message showed none.</summary>
     internal static Diagnosis Refine(Diagnosis diagnosis, string logTail)

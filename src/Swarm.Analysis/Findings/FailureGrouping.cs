@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Swarm.Analysis.Traces;
 
 namespace Swarm.Analysis.Findings;
@@ -6,30 +5,14 @@ namespace Swarm.Analysis.Findings;
 /// <summary>Groups activities that failed in the same way.</summary>
 internal static class FailureGrouping
 {
-    private const int MaxSignatureLength = 200;
-
-    /// <summary>The groups, ordered by how many activities they affect. Each keeps the order of its setbacks.</summary>
-    internal static List<List<Setback>> Of(CampaignTrace trace, IEnumerable<Setback> setbacks)
+    /// <summary>The groups. If there are more than a maximum, those that affect most activities come first.</summary>
+    internal static List<List<Setback>> Of(CampaignTrace trace, IEnumerable<Setback> setbacks, int max)
     {
-        Dictionary<(string Rule, string Status, string Signature), List<Setback>> byKey = [];
-        List<List<Setback>> groups = [];
-        foreach (Setback setback in setbacks)
+        List<List<Setback>> groups = [.. setbacks.GroupBy(setback => setback.Cause).Select(group => group.ToList())];
+
+        if (groups.Count <= max)
         {
-            Diagnosis diagnosis = setback.Diagnosis;
-
-            // The remedy for a limit is specific to the kind, and without a message the kind is all that is known.
-            bool isByKind = diagnosis.Rule == FailureRule.OutOfMemory || diagnosis.Rule == FailureRule.TimedOut
-                || diagnosis.Evidence.Length == 0 || diagnosis.Evidence == diagnosis.Status;
-            string signature = isByKind
-                ? setback.Activity.Definition.Kind.Name : Signature(diagnosis.Evidence, setback.Activity.Name);
-            ref List<Setback>? group = ref CollectionsMarshal.GetValueRefOrAddDefault(
-                byKey, (diagnosis.Rule.Id, diagnosis.Status, signature), out _);
-            if (group is null)
-            {
-                groups.Add(group = []);
-            }
-
-            group.Add(setback);
+            return groups;
         }
 
         // Each blocked activity counts for one group only, which keeps the ranking linear in the size of the graph.
@@ -54,51 +37,5 @@ internal static class FailureGrouping
         }
 
         return reached.Count;
-    }
-
-    // The words of a line, without those that have a digit or are part of the activity's name.
-    private static string Signature(ReadOnlySpan<char> line, string name)
-    {
-        Span<char> kept = stackalloc char[MaxSignatureLength];
-        int length = 0;
-        while (!line.IsEmpty)
-        {
-            int end = WordLength(line);
-            ReadOnlySpan<char> word = line[..end];
-            if (end > 0 && !word.ContainsAnyInRange('0', '9') && !HasWord(name, word) && word.TryCopyTo(kept[length..]))
-            {
-                length += end;
-            }
-
-            line = line[Math.Min(line.Length, end + 1)..];
-        }
-
-        return new string(kept[..length]);
-    }
-
-    private static bool HasWord(ReadOnlySpan<char> name, ReadOnlySpan<char> word)
-    {
-        // The first word names the kind, which is the same for the whole group or tells two groups apart.
-        for (name = name[WordLength(name)..]; name.Length > word.Length; name = name[WordLength(name)..])
-        {
-            name = name[1..];
-            if (name[..WordLength(name)].SequenceEqual(word))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    private static int WordLength(ReadOnlySpan<char> text)
-    {
-        int length = 0;
-        while (length < text.Length && char.IsLetterOrDigit(text[length]))
-        {
-            length++;
-        }
-
-        return length;
     }
 }

@@ -110,7 +110,6 @@ internal static class LostAgentRule
             Evidence = evidence,
             Details = wasted == 0 ? ["No attempt of this campaign had to be repeated."] :
             [
-                $"It cost {Quantities.Count(wasted, "attempt")} and {Quantities.Duration(badput)} of work.",
                 completed == affected.Length ? "All affected activities have completed since."
                     : $"{completed} of the {affected.Length} affected activities have completed since.",
             ],

@@ -8,11 +8,13 @@ internal sealed class Setback
 {
     private const string RequeuedPrefix = "; last: ";
 
+    private readonly CauseTable _causes;
+    private CauseTable.Cause? _cause;
     private Diagnosis? _diagnosis;
 
-    private Setback(TracedActivity activity, TracedAttempt? attempt, bool isFinal)
+    private Setback(TracedActivity activity, TracedAttempt? attempt, bool isFinal, CauseTable causes)
     {
-        (Activity, Attempt, IsFinal) = (activity, attempt, isFinal);
+        (Activity, Attempt, IsFinal, _causes) = (activity, attempt, isFinal, causes);
         (Code, Message) = attempt is null ? (activity.Code, activity.Message) : (attempt.Code, attempt.Message);
         if (Code == ErrorCode.TooManyReleases)
         {
@@ -46,11 +48,13 @@ internal sealed class Setback
     /// <summary>Whether a finding accounts for it already.</summary>
     internal bool IsExplained { get; set; }
 
-    internal Diagnosis Diagnosis => _diagnosis ??= FailureClassifier.Of(
-        Code,
-        Message,
-        Activity.Definition.Needs.MemoryBytes is > 0 and long limit
-            && Attempt?.Figures?.Usage.PeakMemoryBytes >= 0.95 * limit);
+    internal bool IsNearMemoryLimit => Activity.Definition.Needs.MemoryBytes is > 0 and long limit
+        && Attempt?.Figures?.Usage.PeakMemoryBytes >= 0.95 * limit;
+
+    /// <summary>Its own diagnosis, which costs more than <see cref="Cause"/>.</summary>
+    internal Diagnosis Diagnosis => _diagnosis ??= FailureClassifier.Of(Code, Message, IsNearMemoryLimit);
+
+    internal CauseTable.Cause Cause => _cause ??= _causes.Of(this);
 
     /// <summary>The diagnosis's evidence, or the error code for a reader who may not see messages.</summary>
     internal string EvidenceOf(Diagnosis diagnosis) =>
@@ -60,6 +64,7 @@ internal sealed class Setback
     internal static List<Setback> Of(CampaignTrace trace)
     {
         List<Setback> all = [];
+        CauseTable causes = new();
         foreach (TracedActivity activity in trace.Activities)
         {
             bool hasFailed = activity.State == ActivityState.Failed;
@@ -69,13 +74,13 @@ internal sealed class Setback
                 if (attempt.Outcome() is AttemptOutcome.Failed or AttemptOutcome.Requeued)
                 {
                     bool isLast = i == activity.Attempts.Count - 1 && attempt.State == ActivityState.Failed;
-                    all.Add(new Setback(activity, attempt, hasFailed && isLast));
+                    all.Add(new Setback(activity, attempt, hasFailed && isLast, causes));
                 }
             }
 
             if (hasFailed && activity.Latest?.State != ActivityState.Failed)
             {
-                all.Add(new Setback(activity, null, true));
+                all.Add(new Setback(activity, null, true, causes));
             }
         }
 

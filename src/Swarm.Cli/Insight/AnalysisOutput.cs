@@ -78,8 +78,6 @@ internal sealed class AnalysisOutput(CampaignTrace trace, CampaignAnalysis analy
     private static string Lower<T>(T value)
         where T : struct, Enum => value.ToString().ToLowerInvariant();
 
-    private static string Count(int count, string one, string many) => $"{count} {(count == 1 ? one : many)}";
-
     private IEnumerable<string> NamesOf(IReadOnlyList<int> indexes) => indexes.Select(i => trace.Activities[i].Name);
 
     private (string Label, IEnumerable<string> Lines)[] PartsOf(Finding finding) =>
@@ -91,10 +89,7 @@ internal sealed class AnalysisOutput(CampaignTrace trace, CampaignAnalysis analy
             : []),
         ("command", [finding.Command]),
         ("details", finding.Details),
-        ("cost", finding.WastedAttempts == 0 ? [] :
-            [Count(finding.WastedAttempts, "attempt", "attempts") + (finding.BadputMicros == 0 ? ""
-                : $", {Units.Span(TimeSpan.FromMicroseconds(finding.BadputMicros))} of work")]),
-        ("blocks", finding.Blocked == 0 ? [] : [Count(finding.Blocked, "activity", "activities")]),
+        ("blocks", finding.Blocked == 0 ? [] : [finding.Blocked == 1 ? "1 activity" : $"{finding.Blocked} activities"]),
         ("effects", finding.Consequences.Select(consequence => consequence.Text)),
         ("next", finding.NextSteps.SelectMany(
             step => step.Command.Length == 0 ? [$"{step.Text}."] : new[] { $"{step.Text}:", $"  {step.Command}" })),

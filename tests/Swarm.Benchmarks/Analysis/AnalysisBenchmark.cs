@@ -30,14 +30,17 @@ internal static class AnalysisBenchmark
     private static void Measure(BenchmarkReport report, string name, Func<object> run)
     {
         double[] times = new double[Repeats];
+        TimeSpan cpu = Environment.CpuUsage.TotalTime;
         for (int i = 0; i < Repeats; i++)
         {
             long start = TimeProvider.System.GetTimestamp();
             GC.KeepAlive(run());
             times[i] = TimeProvider.System.GetElapsedTime(start).TotalMilliseconds;
+            cpu = i == 0 ? Environment.CpuUsage.TotalTime - cpu : cpu;
         }
 
         report.Add($"{name}.first", times[0], "ms");
+        report.Add($"{name}.first_cpu", cpu.TotalMilliseconds, "ms");
         report.Add($"{name}.median", BenchmarkReport.Median(times), "ms");
     }
 

@@ -61,6 +61,21 @@ public sealed class FailureFindingTests
     }
 
     [Fact]
+    public void Exit_codes_and_http_statuses_tell_causes_apart()
+    {
+        string[] messages =
+            ["exit code 1", "exit code 127", "exit code 1\nHTTP Error 500", "exit code 1\nHTTP Error 403"];
+        foreach ((int index, string message) in messages.Index())
+        {
+            _campaign.Fail(_campaign.Add($"get-{index}"), message);
+        }
+
+        Assert.Equal(
+            ["exit-code", "command-not-found", "exit-code", "access-denied"],
+            _campaign.Findings().Select(finding => finding.Rule));
+    }
+
+    [Fact]
     public void An_activity_that_fails_on_several_agents_is_at_fault()
     {
         int bad = _campaign.Add("align-0");
@@ -191,7 +206,7 @@ public sealed class FailureFindingTests
             _campaign.Add("align", _campaign.Succeed(_campaign.Add("trim-3"), outputBytes: 0)), "exit code 1");
 
         Assert.Contains(
-            "'trim-3'", Assert.Single(Assert.Single(_campaign.Findings()).Details), StringComparison.Ordinal);
+            "'trim-3'", Assert.Single(_campaign.Findings()).Details[0], StringComparison.Ordinal);
     }
 
     [Theory]

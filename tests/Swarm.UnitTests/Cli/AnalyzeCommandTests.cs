@@ -60,7 +60,7 @@ public sealed class AnalyzeCommandTests : IAsyncLifetime
               evidence    ann: /home/bob/x/a.csv opensesame: No such file or directory
               from        load, attempt 1 on a
               command     load --password hunter2
-              cost        1 attempt, 1.0 s of work
+              details     It cost 1 attempt and 1 s of work.
               blocks      1 activity
               effects     1 activity was skipped: plot
               next        Read its output:
