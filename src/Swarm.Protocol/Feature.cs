@@ -69,7 +69,8 @@ internal sealed record Feature(string Name, string Description)
         },
         new("replication", "replicating and backing up the log")
         {
-            IsUsedByRequest = request => request is V1.PoolStatusRequest or V1.ChangeReplicasRequest or V1.BackupRequest,
+            IsUsedByRequest =
+                request => request is V1.PoolStatusRequest or V1.ChangeReplicasRequest or V1.BackupRequest,
         },
         .. CampaignControls,
     ];

@@ -74,7 +74,8 @@ public sealed partial class DemoTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [RequiresTool(
-        "nats-server", RequiresToolAttribute.ReplicatingNats, "rsync", "ssh", "chattr", "bowtie2", "samtools", "bcftools",
+        "nats-server", RequiresToolAttribute.ReplicatingNats, "rsync", "ssh", "chattr", "bowtie2", "samtools",
+        "bcftools",
         "convert")]
     public async Task The_campaign_completes_although_the_founder_is_killed()
     {

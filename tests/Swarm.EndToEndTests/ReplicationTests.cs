@@ -38,7 +38,8 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
         foreach (string name in s_replicas)
         {
             Assert.Equal("Completed", (await swarm.WaitForEndAsync(campaigns[^1], name)).State);
-            Assert.Equal(before, (await swarm.JsonAsync("campaign", "show", campaigns[0], "--agent", name)).GetRawText());
+            Assert.Equal(
+                before, (await swarm.JsonAsync("campaign", "show", campaigns[0], "--agent", name)).GetRawText());
         }
 
         Assert.Equal(3, (await swarm.JsonAsync("agent", "status", "b")).GetProperty("logCopies").GetInt32());

@@ -37,7 +37,8 @@ internal sealed class StoredLog
     {
         string folder = Directory.CreateDirectory($"{backup}.files").FullName;
         await TarFile.ExtractToDirectoryAsync(backup, folder, overwriteFiles: false);
-        JsonNode log = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(folder, "manifest.json")))!["streams"]![0]!;
+        JsonNode log =
+            JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(folder, "manifest.json")))!["streams"]![0]!;
         log["config"]!["num_replicas"] = 1;
         string name = (string)log["config"]!["name"]!;
         await using NatsConnection connection = new(new NatsOpts { Url = url, RequestTimeout = s_limit });
@@ -50,7 +51,8 @@ internal sealed class StoredLog
         }
     }
 
-    private static async Task<StoredLog> ServeAsync(string copy, string tool, string accounts, Func<string, Task> prepare)
+    private static async Task<StoredLog> ServeAsync(
+        string copy, string tool, string accounts, Func<string, Task> prepare)
     {
         string config = $"{copy}.conf";
         File.WriteAllText(

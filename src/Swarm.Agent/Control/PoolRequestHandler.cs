@@ -44,8 +44,12 @@ internal sealed class PoolRequestHandler(
             reply.LastSequence = state.LastSequence;
             reply.SizeBytes = state.SizeBytes;
             reply.Followers.AddRange(state.Followers.Select(follower =>
-                new V1.PoolStatusReply.Types.Follower { Server = follower.Name, IsOnline = follower.IsOnline,
-                    Lag = follower.Lag }));
+                new V1.PoolStatusReply.Types.Follower
+                {
+                    Server = follower.Name,
+                    IsOnline = follower.IsOnline,
+                    Lag = follower.Lag
+                }));
         }
 
         return reply;
@@ -142,7 +146,10 @@ internal sealed class PoolRequestHandler(
                 return force;
             },
             cancellationToken);
-        return new V1.RestoreReply { LastSequence = restored.Streams[0].LastSequence,
-            PreviousLog = backups.SafetyFile };
+        return new V1.RestoreReply
+        {
+            LastSequence = restored.Streams[0].LastSequence,
+            PreviousLog = backups.SafetyFile
+        };
     }
 }

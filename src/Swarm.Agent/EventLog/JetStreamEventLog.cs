@@ -109,7 +109,8 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
         {
             _diskGuard?.Dispose();
             _diskGuard = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
-            _guarding = new DiskSpaceGuard(_streams, _location.Broker.StoreFolder!, _log, _time).RunAsync(_diskGuard.Token);
+            _guarding =
+                new DiskSpaceGuard(_streams, _location.Broker.StoreFolder!, _log, _time).RunAsync(_diskGuard.Token);
         }
     }
 

@@ -261,7 +261,8 @@ internal static class AgentComponents
             Socket = options.Socket,
             BrokerUrl = () => log.Address,
             OwnsBroker = () => hosting.Standalone is not null || hosting.Replica is not null,
-            LogCopies = () => replicas.Current.Replicas.Count is > 0 and int count ? count : log.EventLog.Host is null ? 0 : 1,
+            LogCopies =
+                () => replicas.Current.Replicas.Count is > 0 and int count ? count : log.EventLog.Host is null ? 0 : 1,
             HasOperatorCa = !provider.Credentials().Trust.Bundle.IsThrowaway,
             DelayExit = lifetime.DelayExit,
             Durability = log.Location.Broker.Durability.Text,

@@ -53,7 +53,8 @@ internal sealed class EventLogService(
     internal bool MayFound { get; private set; }
 
     /// <summary>The addresses at which the log is or may soon be.</summary>
-    internal string Address => Location.Broker.CurrentUrls?.Invoke() is { Count: > 0 } urls && replicas.Current.Servers().Count > 0
+    internal string Address =>
+        Location.Broker.CurrentUrls?.Invoke() is { Count: > 0 } urls && replicas.Current.Servers().Count > 0
         ? string.Join(',', urls) : Location.Broker.Address;
 
     /// <inheritdoc/>
@@ -72,7 +73,8 @@ internal sealed class EventLogService(
             : isReplica ? OwnReplica()
             : isFounder ? LocationAt(Movable(await StartBrokerAsync(cancellationToken)))
             : await AskSeedsAsync(
-                [.. seeds.Union(replicas.Current.Servers().Select(server => server.Endpoint)).Except([options.Endpoint])],
+                [.. seeds.Union(replicas.Current.Servers().Select(server => server.Endpoint))
+                    .Except([options.Endpoint])],
                 cancellationToken);
         _location = location;
         hosting.LogName = location.Swarm;
@@ -140,25 +142,29 @@ internal sealed class EventLogService(
         BrokerOptions broker = options.Broker with { AcceptDataLoss = options.AcceptDataLoss };
         string host = options.Endpoint[..options.Endpoint.LastIndexOf(':')];
         BrokerEndpoint endpoint = new(identity.Credentials, IPAddress.Parse(options.Listen), host, options.Pool.Name);
-        hosting.Standalone = new BrokerProcess(broker, options.State, endpoint, loggers.CreateLogger<BrokerProcess>(), time);
+        hosting.Standalone =
+            new BrokerProcess(broker, options.State, endpoint, loggers.CreateLogger<BrokerProcess>(), time);
         BrokerAccess access = await hosting.Standalone.StartAsync(cancellationToken);
         lifetime.SuperviseUntilCanceled(hosting.Standalone.Watching);
         return access;
     }
 
     private LogLocation OwnReplica() => new(
-        Movable(new BrokerAccess("", null, hosting.Replica?.Process.Access?.Durability ?? BrokerDurability.ReportedBy(options.Id))),
+        Movable(
+            new BrokerAccess(
+                "", null, hosting.Replica?.Process.Access?.Durability ?? BrokerDurability.ReportedBy(options.Id))),
         hosting.LogName,
         options.Id);
 
-    // Follows the log from a single broker to the replicas, and from one replica to another. A server that does not hold
-    // the log refuses agents, so all candidates can be tried.
+    // Follows the log from a single broker to the replicas, and from one replica to another. A server that does not
+    // hold the log refuses agents, so all candidates can be tried.
     private BrokerAccess Movable(BrokerAccess single)
     {
         IReadOnlyList<string> Urls() =>
         [
             .. single.Host is null || hosting.IsReplicated ? [] : new[] { single.Url },
-            .. replicas.Current.Servers().OrderBy(server => server.Agent != options.Name).Select(server => server.Url()),
+            .. replicas.Current.Servers().OrderBy(server => server.Agent != options.Name)
+                .Select(server => server.Url()),
         ];
 
         return single with
@@ -186,7 +192,8 @@ internal sealed class EventLogService(
             seeds,
             async seed =>
             {
-                if (hosting.Replica is { IsOpen: true } && replicas.Current.Servers().Any(server => server.Agent == options.Name))
+                if (hosting.Replica is { IsOpen: true }
+                    && replicas.Current.Servers().Any(server => server.Agent == options.Name))
                 {
                     // The log was moved to the cluster while this agent was down.
                     return OwnReplica();

@@ -23,7 +23,11 @@ internal sealed class ReplicationFeed(
             controller.EventLog = log;
         }
 
-        if (input is not AgentInput.LogEntryRead { Event: LogEntry.ReplicasRequested or LogEntry.ReplicaReported } entry)
+        if (input is not AgentInput.LogEntryRead
+            {
+                Event: LogEntry.ReplicasRequested
+            or LogEntry.ReplicaReported
+            } entry)
         {
             return false;
         }

@@ -11,7 +11,8 @@ internal sealed class ClusterSteps(ReplicaServer server, TimeProvider time)
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Waits until each server has joined the cluster and its leader has them all as current peers.</summary>
-    internal Task AwaitClusterAsync(IReadOnlyList<string> servers, CancellationToken cancellationToken) => UntilDoneAsync(
+    internal Task AwaitClusterAsync(IReadOnlyList<string> servers, CancellationToken cancellationToken) =>
+        UntilDoneAsync(
         $"the servers of {string.Join(", ", servers)} did not form a cluster; check that their route ports are open "
             + $"to each other, and see '{Path.Combine(server.Folder, "broker.log")}'",
         async () =>
@@ -22,8 +23,11 @@ internal sealed class ClusterSteps(ReplicaServer server, TimeProvider time)
         },
         cancellationToken);
 
-    /// <summary>Removes every other server from the cluster, which moves its copies to a server that has none.</summary>
-    internal Task RemoveOthersAsync(IReadOnlyList<string> servers, CancellationToken cancellationToken) => UntilDoneAsync(
+    /// <summary>
+    /// Removes every other server from the cluster, which moves its copies to a server that has none.
+    /// </summary>
+    internal Task RemoveOthersAsync(IReadOnlyList<string> servers, CancellationToken cancellationToken) =>
+        UntilDoneAsync(
         "the old replica could not be removed from the cluster",
         async () =>
         {
@@ -85,7 +89,8 @@ internal sealed class ClusterSteps(ReplicaServer server, TimeProvider time)
     }
 
     /// <summary>Restores a backup on the servers, and waits for their copies.</summary>
-    internal async Task RestoreAsync(LogBackup backup, IReadOnlyList<string> servers, CancellationToken cancellationToken)
+    internal async Task RestoreAsync(
+        LogBackup backup, IReadOnlyList<string> servers, CancellationToken cancellationToken)
     {
         // A cluster that has only just formed may refuse to place a stream.
         await UntilDoneAsync(
@@ -110,7 +115,8 @@ internal sealed class ClusterSteps(ReplicaServer server, TimeProvider time)
             ? (leader, [.. peers.OfType<JsonNode>()]) : throw new NatsException("the cluster's leader has changed");
     }
 
-    private async Task UntilDoneAsync(string failure, Func<Task<long>> countRemaining, CancellationToken cancellationToken)
+    private async Task UntilDoneAsync(
+        string failure, Func<Task<long>> countRemaining, CancellationToken cancellationToken)
     {
         (long least, long progressAt, string detail) = (long.MaxValue, time.GetTimestamp(), "");
         while (time.GetElapsedTime(progressAt) < s_stallTimeout)

@@ -71,9 +71,12 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
         }
     }
 
-    /// <summary>Removes a server from the cluster, which moves its streams to another. Needs the system account.</summary>
+    /// <summary>
+    /// Removes a server from the cluster, which moves its streams to another. Needs the system account.
+    /// </summary>
     internal Task RemoveServerAsync(string peerId, CancellationToken cancellationToken) => RequestAsync(
-        $"{Api}SERVER.REMOVE", new JsonObject { ["peer"] = "", ["peer_id"] = peerId }, s_queryTimeout, cancellationToken);
+        $"{Api}SERVER.REMOVE", new JsonObject { ["peer"] = "", ["peer_id"] = peerId }, s_queryTimeout,
+        cancellationToken);
 
     /// <summary>Writes a snapshot of a stream, and returns the configuration and state that a restore needs.</summary>
     internal async Task<JsonNode> SnapshotAsync(string stream, Stream destination, CancellationToken cancellationToken)
@@ -86,7 +89,8 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
             ["chunk_size"] = ChunkBytes,
         };
         JsonNode reply =
-            await RequestAsync($"{Api}STREAM.SNAPSHOT.{stream}", request, BrokerConnection.ApiTimeout, cancellationToken);
+            await RequestAsync(
+                $"{Api}STREAM.SNAPSHOT.{stream}", request, BrokerConnection.ApiTimeout, cancellationToken);
         while (true)
         {
             NatsMsg<byte[]> chunk = await NextAsync(chunks, BrokerConnection.ApiTimeout, cancellationToken);
@@ -94,7 +98,11 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
             {
                 return chunk.Headers is { Code: >= 400 } failed
                     ? throw new NatsException($"the snapshot of {stream} failed: {failed.Code} {failed.MessageText}")
-                    : new JsonObject { ["config"] = reply["config"]!.DeepClone(), ["state"] = reply["state"]!.DeepClone() };
+                    : new JsonObject
+                    {
+                        ["config"] = reply["config"]!.DeepClone(),
+                        ["state"] = reply["state"]!.DeepClone()
+                    };
             }
 
             await destination.WriteAsync(data, cancellationToken);
@@ -107,7 +115,8 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
 
     /// <summary>Creates a stream from a snapshot, with the same sequences and timestamps.</summary>
     /// <returns>The state of the new stream at its leader.</returns>
-    internal async Task<JsonNode> RestoreAsync(JsonNode description, Stream snapshot, CancellationToken cancellationToken)
+    internal async Task<JsonNode> RestoreAsync(
+        JsonNode description, Stream snapshot, CancellationToken cancellationToken)
     {
         JsonNode accepted = await RequestAsync(
             $"{Api}STREAM.RESTORE.{description["config"]!["name"]}", description, BrokerConnection.ApiTimeout,
@@ -124,7 +133,8 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
 
     private static byte[] Encode(JsonNode? body) => body is null ? [] : JsonSerializer.SerializeToUtf8Bytes(body);
 
-    // Not below the client's wildcard inbox: a snapshot waits two seconds unless its subject has a literal subscription.
+    // Not below the client's wildcard inbox: a snapshot waits two seconds unless its subject has a literal
+    // subscription.
     private async Task<INatsSub<byte[]>> ListenAsync(CancellationToken cancellationToken) => await connection.SendAsync(
         _ => connection.Client.SubscribeCoreAsync<byte[]>(
             $"{connection.Client.Opts.InboxPrefix}.admin.{Path.GetRandomFileName()}",
@@ -141,7 +151,8 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
         await SendAsync(subject, Encode(body), timeout, cancellationToken)
         ?? throw new NatsException($"the reply to {subject} is empty");
 
-    private async Task<JsonNode?> SendAsync(string subject, byte[] body, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<JsonNode?> SendAsync(
+        string subject, byte[] body, TimeSpan timeout, CancellationToken cancellationToken)
     {
         NatsMsg<byte[]> reply = await connection.SendAsync(
             token => connection.Client.RequestAsync<byte[], byte[]>(subject, body, cancellationToken: token),

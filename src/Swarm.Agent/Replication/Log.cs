@@ -17,7 +17,8 @@ internal static partial class Log
     [LoggerMessage(3203, LogLevel.Information, "this agent is no longer a replica; {Folder} can be deleted")]
     internal static partial void ReplicaRetired(ILogger log, string folder);
 
-    [LoggerMessage(3204, LogLevel.Warning, "replacing the log with the backup of {Created:u}, which ends at entry {Last}")]
+    [LoggerMessage(
+        3204, LogLevel.Warning, "replacing the log with the backup of {Created:u}, which ends at entry {Last}")]
     internal static partial void Restoring(ILogger log, DateTimeOffset created, long last);
 
     [LoggerMessage(3205, LogLevel.Information, "this replica may enrol and renew agents until {End:u}")]

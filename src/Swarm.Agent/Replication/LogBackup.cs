@@ -76,7 +76,8 @@ internal sealed class LogBackup
         {
             Dictionary<string, string> digests = [];
             await using TarReader tar = new(File.OpenRead(path));
-            while (digests.Count <= 2 && await tar.GetNextEntryAsync(false, cancellationToken) is { DataStream: { } data } entry)
+            while (digests.Count <= 2
+                && await tar.GetNextEntryAsync(false, cancellationToken) is { DataStream: { } data } entry)
             {
                 if (entry.Name != ManifestName || entry.Length > MaxManifestBytes)
                 {
@@ -84,8 +85,10 @@ internal sealed class LogBackup
                     continue;
                 }
 
-                LogBackup backup = new(path, await JsonNode.ParseAsync(data, cancellationToken: cancellationToken) ?? new JsonObject());
-                return (int?)backup._manifest["format"] > Format ? throw Invalid("it was made by a newer version of Swarm")
+                LogBackup backup = new(
+                    path, await JsonNode.ParseAsync(data, cancellationToken: cancellationToken) ?? new JsonObject());
+                return (int?)backup._manifest["format"] > Format
+                    ? throw Invalid("it was made by a newer version of Swarm")
                     : backup.IsDescribing(digests) ? backup : throw Invalid("its checksums do not match");
             }
 
@@ -107,7 +110,9 @@ internal sealed class LogBackup
         UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
     });
 
-    /// <summary>Replaces the streams of a broker with those of the backup. It can be repeated after a failure.</summary>
+    /// <summary>
+    /// Replaces the streams of a broker with those of the backup. It can be repeated after a failure.
+    /// </summary>
     /// <param name="admin">The broker.</param>
     /// <param name="replicas">The number of copies.</param>
     /// <param name="cancellationToken">Ends the restore.</param>
@@ -145,12 +150,14 @@ internal sealed class LogBackup
     }
 
     private static SwarmException Invalid(string reason) =>
-        new(ErrorCode.BadReference, $"the file is not a usable backup of the log: {reason}; name one that 'swarm pool backup' wrote");
+        new(ErrorCode.BadReference,
+            $"the file is not a usable backup of the log: {reason}; name one that 'swarm pool backup' wrote");
 
     private static async Task AddAsync(TarWriter tar, string name, Stream content, CancellationToken cancellationToken)
     {
         content.Position = 0;
-        await tar.WriteEntryAsync(new PaxTarEntry(TarEntryType.RegularFile, name) { DataStream = content }, cancellationToken);
+        await tar.WriteEntryAsync(
+            new PaxTarEntry(TarEntryType.RegularFile, name) { DataStream = content }, cancellationToken);
     }
 
     private static async Task<string> HashAsync(Stream content, CancellationToken cancellationToken)

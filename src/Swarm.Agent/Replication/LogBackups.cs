@@ -24,7 +24,8 @@ internal sealed class LogBackups(
     private string Swarm => identity.Credentials.Trust.Bundle.Swarm;
 
     /// <summary>Takes a backup while the swarm runs. The file is deleted when the result is disposed.</summary>
-    internal Task<Stream> TakeAsync(JetStreamEventLog log, CancellationToken cancellationToken) => ExclusivelyAsync<Stream>(
+    internal Task<Stream> TakeAsync(JetStreamEventLog log, CancellationToken cancellationToken) =>
+        ExclusivelyAsync<Stream>(
         "the backup failed",
         async () =>
         {
@@ -41,7 +42,8 @@ internal sealed class LogBackups(
     /// <param name="receive">Writes the backup, and returns whether newer entries may be discarded.</param>
     /// <param name="cancellationToken">Ends the upload. Once the log is being replaced, it is ignored.</param>
     internal Task<LogBackup> RestoreAsync(
-        JetStreamEventLog log, Func<Stream, Task<bool>> receive, CancellationToken cancellationToken) => ExclusivelyAsync(
+        JetStreamEventLog log, Func<Stream, Task<bool>> receive, CancellationToken cancellationToken) =>
+            ExclusivelyAsync(
         "the restore failed",
         async () =>
         {
@@ -101,7 +103,8 @@ internal sealed class LogBackups(
                 ? $"the backup holds {Printable.Of(backup.Streams[0].Name, 80)}, not {subjects.Stream}: set pool.name"
             : directory.Current.Change is { Problem: "" } ? "the replicas are being changed: wait for that to end"
             : !mayDiscard
-                ? $"the backup of {backup.Created:u} is valid, with {backup.Streams[0].LastSequence} entries. Restoring "
+                ? $"the backup of {backup.Created:u} is valid, with {backup.Streams[0].LastSequence} entries. "
+                    + "Restoring "
                     + "it discards everything that has happened since and stops every agent: repeat with --force"
             : null;
         if (problem is not null)
@@ -123,7 +126,8 @@ internal sealed class LogBackups(
     {
         if (!await hosting.Maintenance.WaitAsync(0, cancellationToken))
         {
-            throw new SwarmException(ErrorCode.BrokerRefused, "a backup, restore or replication is running: try again later");
+            throw new SwarmException(
+                ErrorCode.BrokerRefused, "a backup, restore or replication is running: try again later");
         }
 
         try

@@ -39,7 +39,9 @@ internal sealed class LogHosting(
     /// <summary>Whether the log is on the cluster, as far as this agent knows.</summary>
     internal bool IsReplicated => directory.Current.Replicas.Count > 0 || HasMovedLog || Replica?.IsOpen == true;
 
-    /// <summary>Called with the supervision loop of a server that has started; it faults only because of a bug.</summary>
+    /// <summary>
+    /// Called with the supervision loop of a server that has started; it faults only because of a bug.
+    /// </summary>
     internal Action<Task>? ServerStarted { get; set; }
 
     /// <summary>The point of no return of replication. The single broker is never started again.</summary>
@@ -70,7 +72,8 @@ internal sealed class LogHosting(
             DurableFile.Replace(_nameFile, LogName);
         }
 
-        LogName = File.Exists(_nameFile) ? await File.ReadAllTextAsync(_nameFile, cancellationToken) : options.Pool.Name;
+        LogName =
+            File.Exists(_nameFile) ? await File.ReadAllTextAsync(_nameFile, cancellationToken) : options.Pool.Name;
         ReplicaServer server = new(wanted, LogName, options, identity.Credentials, directory, loggers, time);
         try
         {
@@ -116,9 +119,12 @@ internal sealed class LogHosting(
             return null;
         }
 
-        string[] others = [.. state.Followers.Where(one => one.IsOnline).Select(one => one.Name).Append(state.Leader).Except([options.Name])];
+        string[] others =
+            [.. state.Followers.Where(one => one.IsOnline).Select(one => one.Name).Append(state.Leader)
+                .Except([options.Name])];
         return others.Length > (state.Followers.Count + 1) / 2 ? null
-            : $"without this agent's replica the log loses its quorum, and the swarm pauses: start the replicas that are "
+            : "without this agent's replica the log loses its quorum, and the swarm pauses: start the replicas that "
+                + "are "
                 + "down, or pass --with-broker";
     }
 

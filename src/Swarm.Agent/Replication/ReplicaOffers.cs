@@ -23,7 +23,11 @@ internal sealed class ReplicaOffers(AgentOptions options, PeerIdentity identity,
     {
         try
         {
-            return new ReplicaReport { RequestMicros = requestMicros, Offer = await DescribeAsync(requestMicros, cancellationToken) };
+            return new ReplicaReport
+            {
+                RequestMicros = requestMicros,
+                Offer = await DescribeAsync(requestMicros, cancellationToken)
+            };
         }
         catch (SwarmException refused)
         {

@@ -20,7 +20,8 @@ internal sealed class ReplicaRegistration(PeerIdentity identity, GrpcPeerTranspo
     internal async Task<bool> RegisterAsync(bool all, CancellationToken cancellationToken) =>
         (await Task.WhenAll(directory.Current.Servers()
             .Where(replica => replica.Agent != identity.Self.Text
-                && (all || _admitted.GetValueOrDefault(replica.Agent) != (replica.SinceMicros, identity.Credentials.Fingerprint)))
+                && (all || _admitted.GetValueOrDefault(replica.Agent) != (replica.SinceMicros,
+                    identity.Credentials.Fingerprint)))
             .Select(replica => RegisterAsync(replica, cancellationToken)))).All(isAdmitted => isAdmitted);
 
     private async Task<bool> RegisterAsync(Replica replica, CancellationToken cancellationToken)
@@ -42,7 +43,8 @@ internal sealed class ReplicaRegistration(PeerIdentity identity, GrpcPeerTranspo
 
             return welcome.RunsReplica;
         }
-        catch (Exception e) when (e is SwarmException || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        catch (Exception e) when (e is SwarmException
+            || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
             // The replica is down; the others serve this agent meanwhile.
             return false;

@@ -133,8 +133,10 @@ internal sealed class ReplicaServer : IAsyncDisposable
     {
         JsonNode report = await System.DescribeServerAsync(server, cancellationToken);
         JsonNode?[] stored =
-            [.. (report["account_details"]?.AsArray() ?? []).SelectMany(account => account?["stream_detail"]?.AsArray() ?? [])];
-        return ends.Sum(end => stored.FirstOrDefault(stream => (string?)stream?["name"] == end.Name)?["state"] is { } state
+            [.. (report["account_details"]?.AsArray() ?? [])
+                .SelectMany(account => account?["stream_detail"]?.AsArray() ?? [])];
+        return ends.Sum(
+            end => stored.FirstOrDefault(stream => (string?)stream?["name"] == end.Name)?["state"] is { } state
             ? Math.Max(0, end.LastSequence - (long)state["last_seq"]!) : end.LastSequence + 1);
     }
 

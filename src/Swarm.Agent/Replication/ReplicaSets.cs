@@ -38,7 +38,8 @@ internal static class ReplicaSets
         : agents.Count is not (3 or 5) ? $"a log has three or five replicas, not {agents.Count}"
         : set.Replicas.Count == 0 && set.Agreed() is not null
             ? "the log is being replicated already; 'swarm pool status' shows the progress"
-        : set.Replicas.Count > 0 && (agents.Count != set.Replicas.Count || agents.Count(set.HasReplica) < agents.Count - 1)
+        : set.Replicas.Count > 0
+            && (agents.Count != set.Replicas.Count || agents.Count(set.HasReplica) < agents.Count - 1)
             ? $"the log is on {string.Join(", ", set.Replicas.Select(replica => replica.Agent))} already; change one "
                 + "replica at a time with 'swarm pool replace OLD NEW'"
         : null;
@@ -49,7 +50,8 @@ internal static class ReplicaSets
         ReplicaSet? next = entry.BrokerMicros <= set.AsOfMicros ? null : entry.Event switch
         {
             LogEntry.ReplicasRequested requested => Apply(set, requested, entry.BrokerMicros),
-            LogEntry.ReplicaReported reported when Parse(reported) is { } report => Apply(set, report, entry.Author.Text),
+            LogEntry.ReplicaReported reported when Parse(reported) is { } report =>
+                Apply(set, report, entry.Author.Text),
             _ => null,
         };
         next?.AsOfMicros = entry.BrokerMicros;
@@ -110,7 +112,8 @@ internal static class ReplicaSets
         switch (report.KindCase)
         {
             case ReplicaReport.KindOneofCase.Offer when report.Offer.Agent == author && IsWellFormed(report.Offer)
-                && report.Offer.SinceMicros == change.RequestMicros && change.Offers.All(offer => offer.Agent != author):
+                && report.Offer.SinceMicros == change.RequestMicros
+                && change.Offers.All(offer => offer.Agent != author):
                 next.Change.Offers.Add(report.Offer);
                 return next;
             case ReplicaReport.KindOneofCase.Problem:

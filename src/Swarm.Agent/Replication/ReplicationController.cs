@@ -54,7 +54,8 @@ internal sealed class ReplicationController(
                 isBusy = directory.Current.Change is { Problem: "" } || hosting.Replica is { IsOpen: false };
                 _lastFailure = "";
             }
-            catch (Exception e) when (e is SwarmException or NatsException or IOException or UnauthorizedAccessException)
+            catch (Exception e)
+                when (e is SwarmException or NatsException or IOException or UnauthorizedAccessException)
             {
                 if (_lastFailure != e.Message && e is not NatsException)
                 {
@@ -77,7 +78,8 @@ internal sealed class ReplicationController(
             bool isDone = await registration.RegisterAsync(all: EventLog?.IsConnected == false, cancellationToken);
             await WaitAsync(
                 changed,
-                !hasServers ? Timeout.InfiniteTimeSpan : isDone || directory.Current.Change is null ? s_restInterval : s_busyInterval,
+                !hasServers ? Timeout.InfiniteTimeSpan
+                    : isDone || directory.Current.Change is null ? s_restInterval : s_busyInterval,
                 cancellationToken);
         }
     }
@@ -98,7 +100,8 @@ internal sealed class ReplicationController(
             await OpenAsync(server, set, cancellationToken);
         }
 
-        if (EventLog is not { } log || set.Change is not { Problem: "" } change || !change.Agents.Contains(options.Name))
+        if (EventLog is not { } log || set.Change is not { Problem: "" } change
+            || !change.Agents.Contains(options.Name))
         {
             return;
         }
@@ -115,7 +118,8 @@ internal sealed class ReplicationController(
         {
             Task changed = directory.Changed;
             await log.AppendAsync(new LogEntry.ReplicaReported(_report.ToByteArray()), cancellationToken);
-            await WaitAsync(ReferenceEquals(set, directory.Current) ? changed : Task.CompletedTask, s_restInterval, cancellationToken);
+            await WaitAsync(ReferenceEquals(set, directory.Current) ? changed : Task.CompletedTask, s_restInterval,
+                cancellationToken);
         }
     }
 
@@ -142,7 +146,8 @@ internal sealed class ReplicationController(
     }
 
     // The outcome if this agent drives the change: the single broker's host moves the log, a new replica joins.
-    private async Task<ReplicaReport?> CarryOutAsync(ReplicaSet set, JetStreamEventLog log, CancellationToken cancellationToken)
+    private async Task<ReplicaReport?> CarryOutAsync(
+        ReplicaSet set, JetStreamEventLog log, CancellationToken cancellationToken)
     {
         ReplicaChange change = set.Change;
         bool isFirst = set.Replicas.Count == 0;
@@ -165,7 +170,8 @@ internal sealed class ReplicationController(
                 await MoveLogAsync(steps, change, log, cancellationToken);
             }
         }
-        catch (Exception e) when (e is SwarmException or NatsException or IOException && !(isFirst && hosting.HasMovedLog))
+        catch (Exception e)
+            when (e is SwarmException or NatsException or IOException && !(isFirst && hosting.HasMovedLog))
         {
             Log.ReplicationStepFailed(logger, e.Message);
             return new ReplicaReport { RequestMicros = change.RequestMicros, Problem = e.Message };
@@ -195,7 +201,8 @@ internal sealed class ReplicationController(
             Log.ReplicationStep(logger, "copying the log");
             await steps.RestoreAsync(backup, change.Agents, cancellationToken);
             ulong end = await log.EndOfLogAsync(cancellationToken);
-            if (end != (ulong)backup.Streams[0].LastSequence || directory.Current.Agreed()?.RequestMicros != change.RequestMicros)
+            if (end != (ulong)backup.Streams[0].LastSequence
+                || directory.Current.Agreed()?.RequestMicros != change.RequestMicros)
             {
                 throw new SwarmException(ErrorCode.BrokerUnavailable, "the log changed while it was copied: try again");
             }

@@ -60,7 +60,8 @@ internal static class StatusCommand
             "brokerConnected", "connected", agent.Broker.IsConnected ? Cell.Of(true) : new Cell(false, "no", Tone.Bad))
         .Field("durability", "durability", agent.Broker.Durability)
         .Field("logCopies", "log copies", agent.Broker.LogCopies == 1
-            ? new Cell(1L, "1 (not replicated; see 'swarm pool status')", Tone.Strong) : Cell.Count(agent.Broker.LogCopies))
+            ? new Cell(1L, "1 (not replicated; see 'swarm pool status')", Tone.Strong)
+            : Cell.Count(agent.Broker.LogCopies))
         .Field("brokerAheadMicros", "broker's clock", ClockOf(agent.Broker))
         .Field("lab", "lab", agent.Lab)
         .Field("offered", "resources", Cell.Of(agent.Offered))

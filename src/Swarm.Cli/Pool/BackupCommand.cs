@@ -10,7 +10,8 @@ internal static class BackupCommand
 {
     internal static Command CreateBackup(CommandBinder binder)
     {
-        Argument<FileInfo> file = new("FILE") { Description = "The backup to write; it contains every user's campaigns" };
+        Argument<FileInfo> file =
+            new("FILE") { Description = "The backup to write; it contains every user's campaigns" };
         return binder.Bind(
             new Command("backup", "Save the log of a running swarm. The agent must have a copy of the log") { file },
             parsed => parsed.GetRequiredValue(file),
@@ -31,10 +32,12 @@ internal static class BackupCommand
                 file, force,
             },
             parsed => (File: parsed.GetRequiredValue(file), Force: parsed.GetValue(force)),
-            (options, context, cancellationToken) => RestoreAsync(options.File, options.Force, context, cancellationToken));
+            (options, context, cancellationToken) =>
+                RestoreAsync(options.File, options.Force, context, cancellationToken));
     }
 
-    private static async Task<int> BackupAsync(FileInfo file, CommandContext context, CancellationToken cancellationToken)
+    private static async Task<int> BackupAsync(
+        FileInfo file, CommandContext context, CancellationToken cancellationToken)
     {
         if (Directory.Exists(file.FullName) || file.Directory is not { Exists: true })
         {
@@ -84,7 +87,8 @@ internal static class BackupCommand
             .Field("lastSequence", "entries", Cell.Of(lastSequence))
             .Field("previousLog", "previous log saved as", previousLog)
             .WithQuiet($"{lastSequence}"));
-        context.Terminal.WriteMessage("The agents exit because their log has changed. Start them again, unless systemd does.");
+        context.Terminal.WriteMessage(
+            "The agents exit because their log has changed. Start them again, unless systemd does.");
         return ExitCode.Done;
     }
 }

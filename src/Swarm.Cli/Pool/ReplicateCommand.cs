@@ -45,34 +45,41 @@ internal static class ReplicateCommand
             parsed => status => Replace(status, parsed.GetRequiredValue(old), parsed.GetRequiredValue(next)));
     }
 
-    private static Command Bind(CommandBinder binder, Command command, Func<ParseResult, Func<PoolStatus, string[]>> agents)
+    private static Command Bind(
+        CommandBinder binder, Command command, Func<ParseResult, Func<PoolStatus, string[]>> agents)
     {
         Option<TimeSpan> lifetime =
-            CaOptions.Span("--good-for", "Lifetime of the replicas' delegations, if the swarm has a CA", s_defaultDelegation);
+            CaOptions.Span(
+                "--good-for", "Lifetime of the replicas' delegations, if the swarm has a CA", s_defaultDelegation);
         Option<string?> folder = CaOptions.Folder();
         command.Add(lifetime);
         command.Add(folder);
         return binder.Bind(
-            command, parsed => new Options(agents(parsed), parsed.GetValue(lifetime), parsed.GetValue(folder)), RunAsync);
+            command, parsed => new Options(agents(parsed), parsed.GetValue(lifetime), parsed.GetValue(folder)),
+            RunAsync);
     }
 
     private static string[] Replace(PoolStatus status, string old, string next)
     {
         string[] replicas = [.. status.Copies.Select(copy => copy.Agent)];
         string? problem = !status.IsReplicated ? "The log is not replicated. Run 'swarm pool replicate A B C' first."
-            : !replicas.Contains(old) ? $"'{Printable.Of(old, 60)}' is not a replica. The replicas are {string.Join(", ", replicas)}."
+            : !replicas.Contains(old)
+                ? $"'{Printable.Of(old, 60)}' is not a replica. The replicas are {string.Join(", ", replicas)}."
             : replicas.Contains(next) ? $"{next} is a replica already. Name another agent."
             : null;
         return problem is null
-            ? [.. replicas.Select(name => name == old ? next : name)] : throw new SwarmException(ErrorCode.BadReference, problem);
+            ? [.. replicas.Select(name => name == old ? next : name)]
+            : throw new SwarmException(ErrorCode.BadReference, problem);
     }
 
-    private static async Task<int> RunAsync(Options options, CommandContext context, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(
+        Options options, CommandContext context, CancellationToken cancellationToken)
     {
         using SwarmClient client = context.Connect();
         PoolStatus status = await client.Pool.StatusAsync(cancellationToken);
         string[] agents = options.Agents(status);
-        PoolStatus.Change? change = status.Pending is { Problem: "" } running && running.Agents.Order().SequenceEqual(agents.Order())
+        PoolStatus.Change? change =
+            status.Pending is { Problem: "" } running && running.Agents.Order().SequenceEqual(agents.Order())
             ? running : await client.Pool.ChangeAsync(agents, cancellationToken);
         if (change is not null)
         {
@@ -120,7 +127,8 @@ internal static class ReplicateCommand
     }
 
     private static async Task DelegateAsync(
-        SwarmClient client, PoolStatus status, Options options, CommandContext context, CancellationToken cancellationToken)
+        SwarmClient client, PoolStatus status, Options options, CommandContext context,
+        CancellationToken cancellationToken)
     {
         string authority = Path.GetFullPath(options.Authority ?? new CaFolders(context).Authority);
         string names = string.Join(' ', status.Copies.Select(copy => copy.Agent));
@@ -144,7 +152,8 @@ internal static class ReplicateCommand
         }
 
         context.Terminal.WriteMessage(
-            $"The replicas may enrol and renew agents until {context.Time.GetUtcNow() + options.Delegation:yyyy-MM-dd}. "
+            "The replicas may enrol and renew agents until "
+            + $"{context.Time.GetUtcNow() + options.Delegation:yyyy-MM-dd}. "
             + $"To extend that, run 'swarm pool replicate {names}' again.");
     }
 }

@@ -33,7 +33,8 @@ internal static class StatusCommand
         .Table("replicas", "copies", Grid.Of(
             status.Copies,
             new Column<PoolStatus.Copy>("agent", "agent", copy => Cell.Of(copy.Agent)),
-            new("role", "role", copy => Cell.Of(copy.Role, copy.Role is "offline" or "unknown" ? Tone.Bad : Tone.Plain)),
+            new("role", "role",
+                copy => Cell.Of(copy.Role, copy.Role is "offline" or "unknown" ? Tone.Bad : Tone.Plain)),
             new("lag", "lag", copy => Cell.Count(copy.Lag), IsNumber: true),
             new("address", "address", copy => Cell.Of(copy.Address)),
             new("routePort", "route port", copy => Cell.Count(copy.RoutePort), IsNumber: true)))

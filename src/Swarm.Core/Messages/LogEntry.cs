@@ -121,7 +121,9 @@ public abstract record LogEntry
         public override string SignedText => $"evict {Agent}";
     }
 
-    /// <summary>An operator asks for the log to be on these agents. The agent handles it; the core never sees it.</summary>
+    /// <summary>
+    /// An operator asks for the log to be on these agents. The agent handles it; the core never sees it.
+    /// </summary>
     public sealed record ReplicasRequested(IReadOnlyList<AgentId> Agents) : UserRequest
     {
         /// <inheritdoc/>

@@ -26,16 +26,19 @@ internal sealed class PoolClient(FailoverConnection connection)
     }
 
     /// <summary>Requests these replicas. Returns the change, or null if they are the replicas already.</summary>
-    internal async Task<PoolStatus.Change?> ChangeAsync(IReadOnlyList<string> agents, CancellationToken cancellationToken)
+    internal async Task<PoolStatus.Change?> ChangeAsync(
+        IReadOnlyList<string> agents, CancellationToken cancellationToken)
     {
         ChangeReplicasRequest request =
             new() { Agents = { agents }, Order = connection.ProveOrder($"replicate {string.Join(' ', agents)}") };
         return ChangeOf(
-            await connection.CallAsync((c, r, o) => c.ChangeReplicasAsync(r, o), request, cancellationToken).ConfigureAwait(false));
+            await connection.CallAsync((c, r, o) => c.ChangeReplicasAsync(r, o), request, cancellationToken)
+                .ConfigureAwait(false));
     }
 
     internal Task GrantAsync(string certificate, CancellationToken cancellationToken) => connection.CallAsync(
-        (c, r, o) => c.GrantDelegationAsync(r, o), new GrantDelegationRequest { Certificate = certificate }, cancellationToken);
+        (c, r, o) => c.GrantDelegationAsync(r, o), new GrantDelegationRequest { Certificate = certificate },
+        cancellationToken);
 
     internal async Task BackupAsync(Stream destination, CancellationToken cancellationToken)
     {
@@ -80,18 +83,21 @@ internal sealed class PoolClient(FailoverConnection connection)
     }
 
     private static PoolStatus.Change? ChangeOf(ReplicaSet set) => set.Change is not { } change ? null : new(
-        change.RequestMicros, change.Agents, [.. change.Agents.Except(change.Offers.Select(offer => offer.Agent))], change.Problem);
+        change.RequestMicros, change.Agents, [.. change.Agents.Except(change.Offers.Select(offer => offer.Agent))],
+        change.Problem);
 
     private static PoolStatus.Copy CopyOf(PoolStatusReply reply, Replica replica)
     {
         PoolStatusReply.Types.Follower? follower = reply.Followers.FirstOrDefault(one => one.Server == replica.Agent);
         string role = !reply.IsAvailable ? "unknown" : reply.Leader == replica.Agent ? "leader"
             : follower is { IsOnline: true } ? "follower" : "offline";
-        string address = replica.ClientPort == 0 ? "" : $"{replica.Endpoint[..(replica.Endpoint.LastIndexOf(':') + 1)]}{replica.ClientPort}";
+        string address = replica.ClientPort == 0
+            ? "" : $"{replica.Endpoint[..(replica.Endpoint.LastIndexOf(':') + 1)]}{replica.ClientPort}";
         return new PoolStatus.Copy(replica.Agent, role, follower?.Lag ?? 0, address, replica.RoutePort, replica.Version)
         {
             Delegation = replica.DelegationProof is not { } proof ? null : new(
-                replica.DelegationRequest.ToByteArray(), [.. proof.Certificates.Select(one => one.Memory)], proof.Signature.Memory),
+                replica.DelegationRequest.ToByteArray(), [.. proof.Certificates.Select(one => one.Memory)],
+                proof.Signature.Memory),
         };
     }
 }

@@ -52,7 +52,8 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
         await using TestSwarm swarm = TestSwarm.Empty(programs, output);
         ReleasedFixture.ExtractTo(swarm.Home.Folder);
         string state = swarm.Home.File("alpha");
-        await IssueNewCertificateAsync(state, swarm.Home.File("issuer"), swarm.Home.StateOf("b"), swarm.Home.StateOf("c"));
+        await IssueNewCertificateAsync(
+            state, swarm.Home.File("issuer"), swarm.Home.StateOf("b"), swarm.Home.StateOf("c"));
         TestAgent alpha = await swarm.AddAsync("alpha", Replicas.Launch, "--state", state);
         await swarm.WaitForEndAsync("half-done", "alpha");
         await swarm.AddWithFlagsAsync("b", ["--join", alpha.Endpoint, .. Replicas.Launch.Flags]);
@@ -135,7 +136,8 @@ public sealed class ReleasedStateTests(TestPrograms programs, ITestOutputHelper 
             Directory.CreateDirectory(agent, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
             using EnrolmentKeys keys = new(IdentityFolder.OfAgent(agent), delegates: false, NullLogger.Instance, time);
             keys.Save(
-                await issuer.AdmitAsync(keys.Request(Path.GetFileName(agent)), default), TrustBundle.FingerprintOf(root));
+                await issuer.AdmitAsync(keys.Request(Path.GetFileName(agent)), default),
+                TrustBundle.FingerprintOf(root));
         }
     }
 }

@@ -43,7 +43,8 @@ internal sealed class ReplicaPowerCut : IFaultTest
         await Processes.EndAsync(disk.Path);
         await disk.RestorePowerAsync();
 
-        await Task.WhenAll(replicas.Select(name => run.Swarm[name].StartAsync("--state", Path.Combine(disk.Path, name))));
+        await Task.WhenAll(
+            replicas.Select(name => run.Swarm[name].StartAsync("--state", Path.Combine(disk.Path, name))));
         await Task.WhenAll(submissions);
         await run.CompletesAsync("d", Replicas.Timeout);
         await run.VerifyReplicatedAsync(replicas);

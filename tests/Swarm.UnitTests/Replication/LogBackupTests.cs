@@ -61,7 +61,8 @@ public sealed class LogBackupTests : IDisposable
         using MemoryStream bytes = new();
         using (TarWriter tar = new(bytes))
         {
-            foreach ((string name, string text) in new[] { ("LOG", log), ("OBJ", "blobs"), ("manifest.json", manifest) })
+            foreach ((string name, string text)
+                in new[] { ("LOG", log), ("OBJ", "blobs"), ("manifest.json", manifest) })
             {
                 using MemoryStream content = new(Encoding.UTF8.GetBytes(text));
                 tar.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, name) { DataStream = content });

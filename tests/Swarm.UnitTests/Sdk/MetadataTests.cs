@@ -89,8 +89,13 @@ public sealed class MetadataTests
     [Fact]
     public void Limits_apply_at_submission_and_not_to_a_campaign_in_the_log()
     {
-        V1.Campaign wire = new() { Id = "c", Name = "c", Metadata = { [""] = "x" },
-            Activities = { new V1.Activity { Name = "a", Plugin = "noop" } } };
+        V1.Campaign wire = new()
+        {
+            Id = "c",
+            Name = "c",
+            Metadata = { [""] = "x" },
+            Activities = { new V1.Activity { Name = "a", Plugin = "noop" } }
+        };
 
         CampaignGraph graph = CampaignCodec.Decode(wire.ToByteArray());
 

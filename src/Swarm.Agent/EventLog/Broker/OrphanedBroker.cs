@@ -23,7 +23,8 @@ public static class OrphanedBroker
     }
 
     /// <summary>Stops the single broker, and leaves a replica running.</summary>
-    internal static Task EndStandaloneAsync(string stateFolder, TimeProvider time, CancellationToken cancellationToken) =>
+    internal static Task EndStandaloneAsync(
+        string stateFolder, TimeProvider time, CancellationToken cancellationToken) =>
         EndAsync(new BrokerFiles(stateFolder), time, cancellationToken);
 
     private static async Task EndAsync(BrokerFiles files, TimeProvider time, CancellationToken cancellationToken)

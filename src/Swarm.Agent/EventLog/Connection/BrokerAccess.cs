@@ -17,7 +17,9 @@ internal sealed partial record BrokerAccess(string Url, string? Token, BrokerDur
     /// <summary>The agent that hosts the broker; null for an external broker.</summary>
     internal AgentId? Host { get; init; }
 
-    /// <summary>The current <c>tls://</c> addresses of a broker that can move; null if <see cref="Url"/> is final.</summary>
+    /// <summary>
+    /// The current <c>tls://</c> addresses of a broker that can move; null if <see cref="Url"/> is final.
+    /// </summary>
     internal Func<IReadOnlyList<string>>? CurrentUrls { get; init; }
 
     /// <summary>Configures the client certificate and server validation on each connection attempt.</summary>

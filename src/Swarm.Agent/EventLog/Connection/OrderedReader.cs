@@ -159,7 +159,8 @@ internal sealed class OrderedReader : IAsyncDisposable
         long micros = (stored.Message.Time - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
         if (Math.Abs(micros - _lastRead.Micros) > 1)
         {
-            throw new NatsJSException($"entry {_last} of stream {_stream} is not the one that was read: a backup was restored");
+            throw new NatsJSException(
+                $"entry {_last} of stream {_stream} is not the one that was read: a backup was restored");
         }
     }
 

@@ -12,7 +12,8 @@ internal static class SeedRetry
     /// <summary>Calls <paramref name="ask"/> for each seed until one succeeds.</summary>
     /// <exception cref="SwarmException">All seeds refuse, or none responds in time.</exception>
     internal static async Task<T> TryAsync<T>(
-        IReadOnlyList<string> seeds, Func<string, Task<T>> ask, TimeProvider time, CancellationToken cancellationToken, TimeSpan? timeout = null)
+        IReadOnlyList<string> seeds, Func<string, Task<T>> ask, TimeProvider time, CancellationToken cancellationToken,
+        TimeSpan? timeout = null)
     {
         long began = time.GetTimestamp();
         ResiliencePipeline rounds = new ResiliencePipelineBuilder { TimeProvider = time }

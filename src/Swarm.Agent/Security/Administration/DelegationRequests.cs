@@ -35,10 +35,12 @@ public static class DelegationRequests
         new ProofVerifier().Verify(
             new OwnerProof(certificates, signature),
             StatementOf(request),
-            presented => trust.ValidateAt(presented.Leaf, presented.Intermediates, presented.Leaf.NotAfter.AddSeconds(-1)),
+            presented =>
+                trust.ValidateAt(presented.Leaf, presented.Intermediates, presented.Leaf.NotAfter.AddSeconds(-1)),
             out CertificateVerdict signer);
         string? problem = signer.Reason ?? trust.GetRevocationReason(signer)
-            ?? (signer.Who is { Kind: PrincipalKind.Agent } who && who.Name == agent ? null : $"{signer.Who} signed it");
+            ?? (signer.Who is { Kind: PrincipalKind.Agent } who && who.Name == agent
+                ? null : $"{signer.Who} signed it");
         if (problem is not null)
         {
             throw new SwarmException(ErrorCode.NotAllowed, $"the delegation request of {agent} is refused: {problem}");
@@ -57,7 +59,9 @@ public static class DelegationRequests
         return (request, identity.Prove(StatementOf(request)));
     }
 
-    /// <summary>Installs a delegation if the CA issued it for this agent's key and it outlasts the current one.</summary>
+    /// <summary>
+    /// Installs a delegation if the CA issued it for this agent's key and it outlasts the current one.
+    /// </summary>
     internal static bool TryInstall(AgentIdentity identity, string pem)
     {
         if (!File.Exists(identity.Folder.DelegationKeyFile))
@@ -68,7 +72,8 @@ public static class DelegationRequests
         try
         {
             using X509Certificate2 certificate = X509Certificate2.CreateFromPem(pem);
-            using ECDsa key = CertificateKeys.Load(new OwnerOnlyFile(identity.Folder.DelegationKeyFile, "the delegation's key"));
+            using ECDsa key =
+                CertificateKeys.Load(new OwnerOnlyFile(identity.Folder.DelegationKeyFile, "the delegation's key"));
             using X509Chain chain = new();
             chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
             chain.ChainPolicy.CustomTrustStore.AddRange(identity.Trust.Bundle.Roots.ToArray());
@@ -92,5 +97,6 @@ public static class DelegationRequests
         }
     }
 
-    private static byte[] StatementOf(byte[] request) => ProofVerifier.Statement(Purpose, Digest.Of(request).ToString());
+    private static byte[] StatementOf(byte[] request) =>
+        ProofVerifier.Statement(Purpose, Digest.Of(request).ToString());
 }

@@ -97,8 +97,8 @@ internal sealed class CertificateIssuer(
         return new EnrolmentResult(text, Delegation: null, trust());
     }
 
-    // A certificate must not escape the revocation of its delegation by renewing elsewhere. Three exceptions: the replicas
-    // of the log stand in for each other, the
+    // A certificate must not escape the revocation of its delegation by renewing elsewhere. Three exceptions: the
+    // replicas of the log stand in for each other, the
     // delegation's holder is revoked by name regardless of issuer, and with a throwaway CA all agents enrol by the
     // secret and delegations are never renewed.
     private bool IsFromOtherDelegation(CertificateVerdict presented, [NotNullWhen(true)] out string? above)
@@ -121,8 +121,10 @@ internal sealed class CertificateIssuer(
     }
 
     /// <summary>Issues a delegation to an agent whose request the caller has authenticated.</summary>
-    internal Task<string> DelegateAsync(string agent, byte[] request, TimeSpan valid, CancellationToken cancellationToken) =>
-        IssueAsync(new Principal(authority.Swarm, PrincipalKind.Issuer, agent), KeyOf(request), valid, [], cancellationToken);
+    internal Task<string> DelegateAsync(
+        string agent, byte[] request, TimeSpan valid, CancellationToken cancellationToken) =>
+        IssueAsync(
+            new Principal(authority.Swarm, PrincipalKind.Issuer, agent), KeyOf(request), valid, [], cancellationToken);
 
     public void Dispose() => authority.Dispose();
 
