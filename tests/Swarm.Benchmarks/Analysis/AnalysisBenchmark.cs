@@ -71,11 +71,11 @@ internal static class AnalysisBenchmark
             changes.Add(new TraceChange(start, i, ActivityState.Assigned, 1, agent));
             changes.Add(
                 new TraceChange(start + run, i, hasCompleted[i] ? ActivityState.Completed : ActivityState.Failed)
-            {
-                Code = hasCompleted[i] ? ErrorCode.None : ErrorCode.ExitCode,
-                Message = hasCompleted[i] ? null : MessageOf(i, agent),
-                Figures = new RunFigures(RunMicros: run) { Usage = new ProgramUsage(run, 1 << 28) },
-            });
+                {
+                    Code = hasCompleted[i] ? ErrorCode.None : ErrorCode.ExitCode,
+                    Message = hasCompleted[i] ? null : MessageOf(i, agent),
+                    Figures = new RunFigures(RunMicros: run) { Usage = new ProgramUsage(run, 1 << 28) },
+                });
         }
 
         return new CampaignTrace("bench", "bench", activities)
