@@ -245,6 +245,14 @@ internal sealed class FaultRun : IAsyncDisposable
         string leader = await Swarm.WaitForCopiesAsync(replicas[0], replicas);
         await VerifyAsync(async () =>
         {
+            // The leader can report a replica as current although its store is stale.
+            await Until.HoldsAsync(
+                () => replicas.All(name => Directory
+                    .EnumerateFiles(Swarm[name].StateFolder, "*.blk", SearchOption.AllDirectories)
+                    .Where(file => file.Contains("/replica-") && file.Contains("/streams/SWARM_LOG_"))
+                    .Any(file => File.ReadAllText(file).Contains(_accepted[^1], StringComparison.Ordinal))),
+                s_limit,
+                "each replica has stored the last campaign");
             (await Swarm.PoolAsync(leader, "backup", Swarm.Home.File("final.tar"))).AssertSuccess();
             return await StoredLog.ReadBackupAsync(Swarm.Home.File("final.tar"));
         });

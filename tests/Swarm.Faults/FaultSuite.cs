@@ -147,6 +147,11 @@ internal sealed class FaultSuite(TestPrograms programs, Journal journal, string 
         foreach (TestAgent agent in run.Swarm.Agents)
         {
             File.WriteAllLines(Path.Combine(folder, $"{agent.Name}.log"), agent.FullLog);
+            foreach (string replica in Directory.Exists(agent.StateFolder)
+                ? Directory.GetDirectories(agent.StateFolder, "replica-*") : [])
+            {
+                File.Copy(Path.Combine(replica, "broker.log"), Path.Combine(folder, $"{agent.Name}.replica.log"), true);
+            }
         }
     }
 

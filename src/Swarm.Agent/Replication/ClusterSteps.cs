@@ -102,6 +102,31 @@ internal sealed class ClusterSteps(ReplicaServer server, TimeProvider time)
             },
             cancellationToken);
         await AwaitCopiesAsync(servers, backup.Streams, cancellationToken);
+        await CompactMetadataAsync(servers, cancellationToken);
+        await AwaitClusterAsync(servers, cancellationToken);
+    }
+
+    // A server that crashes and replays the restore from the cluster's metadata log waits for the snapshot again, and
+    // stops following the stream. A server compacts that log when it becomes its leader, so each one leads it once.
+    private Task CompactMetadataAsync(IReadOnlyList<string> servers, CancellationToken cancellationToken)
+    {
+        HashSet<string> remaining = [.. servers];
+        string? first = null;
+        return UntilDoneAsync(
+            "the servers did not take turns in leading the cluster",
+            async () =>
+            {
+                (string leader, _) = await PeersAsync(cancellationToken);
+                if (leader != (first ??= leader) || remaining.Count < servers.Count)
+                {
+                    remaining.Remove(leader);
+                }
+
+                // The last leader steps down too, which shows that it has handled its election.
+                await server.System.StepDownClusterAsync(cancellationToken);
+                return remaining.Count;
+            },
+            cancellationToken);
     }
 
     // Only the leader of the cluster lists its peers.

@@ -23,6 +23,8 @@ internal sealed class OrderedReader : IAsyncDisposable
     private string? _consumer;
     private ulong _last;
     private (ulong Sequence, long Micros) _lastRead;
+    private (int Heartbeats, ulong End) _checked;
+    private bool _isClustered;
 
     /// <summary>Prepares to read.</summary>
     /// <param name="broker">The connection.</param>
@@ -53,7 +55,12 @@ internal sealed class OrderedReader : IAsyncDisposable
         {
             try
             {
-                Delivery next = await _pulls!.NextAsync(cancellationToken);
+                if (await _pulls!.NextAsync(cancellationToken) is not { } next)
+                {
+                    await RequireProgressAsync(cancellationToken);
+                    continue;
+                }
+
                 _last = next.Sequence;
                 _lastRead = (next.Sequence, next.Micros);
                 return next;
@@ -143,6 +150,35 @@ internal sealed class OrderedReader : IAsyncDisposable
         }
     }
 
+    // A consumer lives on one replica. If that stops following the leader, the consumer still sends heartbeats.
+    private async ValueTask RequireProgressAsync(CancellationToken cancellationToken)
+    {
+        int heartbeats = _pulls!.Heartbeats;
+        if (!_isClustered || _filter is not null || heartbeats == _checked.Heartbeats)
+        {
+            return;
+        }
+
+        if (_checked.End > _last)
+        {
+            throw new NatsException($"its server has not delivered entry {_checked.End}, which the leader has");
+        }
+
+        try
+        {
+            INatsJSStream stream = await _broker.QueryAsync(
+                token => _broker.JetStream.GetStreamAsync(_stream, cancellationToken: token),
+                cancellationToken,
+                s_firstTimeout);
+            _checked = (heartbeats, stream.Info.State.Messages > 0 ? stream.Info.State.LastSeq : 0);
+        }
+        catch (NatsException)
+        {
+            // Without a leader there is nothing to compare with.
+            _checked = (heartbeats, 0);
+        }
+    }
+
     private async ValueTask RequireNothingLostAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         INatsJSStream stream = await _broker.QueryAsync(
@@ -183,6 +219,7 @@ internal sealed class OrderedReader : IAsyncDisposable
         INatsJSConsumer created = await _broker.QueryAsync(
             token => _broker.JetStream.CreateOrUpdateConsumerAsync(_stream, config, token), cancellationToken, timeout);
         ConfigEcho.Check(config, created.Info.Config);
+        (_checked, _isClustered) = (default, _broker.Client.ServerInfo?.Cluster is { Length: > 0 });
         _pulls = await PullSubscription.OpenAsync(_broker, _stream, _consumer, lost, cancellationToken);
         return created.Info.NumPending;
     }

@@ -29,11 +29,12 @@ internal sealed class PullSubscription : NatsSubBase
     private readonly ITimer _watchdog;
     private readonly Lock _gate = new();
 
-    // Null marks the end of a pull that brought less than its batch; it only wakes the reader.
+    // Null marks a heartbeat, or the end of a pull that brought less than its batch; it only wakes the reader.
     private readonly Channel<Delivery?> _queue =
         Channel.CreateBounded<Delivery?>(new BoundedChannelOptions(2 * MaxMessages) { SingleReader = true });
 
     private int _requested;
+    private int _heartbeats;
     private int _heldMessages;
     private int _heldBytes;
     private long _lastReceived;
@@ -53,6 +54,9 @@ internal sealed class PullSubscription : NatsSubBase
         _lost = lost.Register(() => Fail("the connection was lost"));
         _watchdog = broker.Time.CreateTimer(_ => CheckHeartbeat(), null, s_heartbeat / 2, s_heartbeat / 2);
     }
+
+    /// <summary>How many heartbeats have arrived. Each says that the consumer had nothing to deliver for seconds.</summary>
+    internal int Heartbeats => Volatile.Read(ref _heartbeats);
 
     /// <summary>Subscribes to the deliveries of a new consumer.</summary>
     /// <param name="broker">The connection.</param>
@@ -77,29 +81,29 @@ internal sealed class PullSubscription : NatsSubBase
         }
     }
 
-    /// <summary>The next message.</summary>
+    /// <summary>The next message, or null after a heartbeat or the end of a pull.</summary>
     /// <exception cref="NatsException">The consumer is unusable and must be replaced.</exception>
-    internal async ValueTask<Delivery> NextAsync(CancellationToken cancellationToken)
+    internal async ValueTask<Delivery?> NextAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        Delivery? next;
+        while (!_queue.Reader.TryRead(out next))
         {
-            if (!_queue.Reader.TryRead(out Delivery? next))
-            {
-                await PullIfDueAsync(cancellationToken);
-                await _queue.Reader.WaitToReadAsync(cancellationToken);
-            }
-            else if (next is { } message)
-            {
-                lock (_gate)
-                {
-                    _heldMessages--;
-                    _heldBytes -= message.Data.Length;
-                }
-
-                await PullIfDueAsync(cancellationToken);
-                return message;
-            }
+            await PullIfDueAsync(cancellationToken);
+            await _queue.Reader.WaitToReadAsync(cancellationToken);
         }
+
+        if (next is { } message)
+        {
+            lock (_gate)
+            {
+                _heldMessages--;
+                _heldBytes -= message.Data.Length;
+            }
+
+            await PullIfDueAsync(cancellationToken);
+        }
+
+        return next;
     }
 
     /// <inheritdoc/>
@@ -172,7 +176,15 @@ internal sealed class PullSubscription : NatsSubBase
 
         switch (status)
         {
-            case { Code: 0 or 100 }:
+            case { Code: 0 }:
+                break;
+            case { Code: 100 }:
+                Interlocked.Increment(ref _heartbeats);
+                if (_queue.Reader.Count == 0)
+                {
+                    Enqueue(null);
+                }
+
                 break;
             case { Code: 404 or 408 } or { Code: 409, Message: NatsHeaders.Messages.MessageSizeExceedsMaxBytes }:
                 lock (_gate)
