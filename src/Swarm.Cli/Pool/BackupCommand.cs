@@ -20,8 +20,7 @@ internal static class BackupCommand
 
     internal static Command CreateRestore(CommandBinder binder)
     {
-        Argument<FileInfo> file = new Argument<FileInfo>("FILE") { Description = "A file from 'swarm pool backup'" }
-            .AcceptExistingOnly();
+        Argument<FileInfo> file = new("FILE") { Description = "A file from 'swarm pool backup'" };
         Option<bool> force = new("--force")
         {
             Description = "Discard everything that has happened since the backup; without it the file is only verified",
@@ -80,6 +79,12 @@ internal static class BackupCommand
     private static async Task<int> RestoreAsync(
         FileInfo file, bool force, CommandContext context, CancellationToken cancellationToken)
     {
+        if (!file.Exists)
+        {
+            throw new SwarmException(
+                ErrorCode.BadReference, $"'{file.FullName}' is not a file. Name one that 'swarm pool backup' wrote.");
+        }
+
         using SwarmClient client = context.Connect();
         await using FileStream backup = file.OpenRead();
         (long lastSequence, string previousLog) = await client.Pool.RestoreAsync(backup, force, cancellationToken);

@@ -14,7 +14,14 @@ internal static class LogEntryGenerators
     internal static Gen<LogEntry> All { get; } =
         Gen.OneOf(
             Founded, Joining, Leaving, Installed, Claimed, Present, Barred, Evicted, Cleared, Trusted,
-            Rings, Canceled, Retried, Assigned, Running, Finished, Activated, ActivitiesCanceled);
+            Rings, Canceled, Retried, Assigned, Running, Finished, Activated, ActivitiesCanceled, ReplicasRequested,
+            ReplicaReported);
+
+    private static Gen<LogEntry> ReplicasRequested =>
+        ValueGenerators.Agents.ArrayOf(3).Select(agents => (LogEntry)new LogEntry.ReplicasRequested(agents));
+
+    private static Gen<LogEntry> ReplicaReported =>
+        Gen.Choose(0, 255).Select(number => (LogEntry)new LogEntry.ReplicaReported(new[] { (byte)number }));
 
     private static Gen<int> Protocols => Gen.Elements(ProtocolVersion.Oldest, ProtocolVersion.Latest, int.MaxValue);
 

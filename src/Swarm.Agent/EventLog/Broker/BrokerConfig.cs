@@ -58,6 +58,7 @@ internal sealed record BrokerConfig(
           listen: {{Quote(new System.Net.IPEndPoint(Endpoint.Listen, Cluster.RoutePort).ToString())}}
           advertise: {{Quote($"{Endpoint.Host}:{Cluster.RoutePort}")}}
           no_advertise: true
+          pool_size: -1
           routes: [{{Cluster.Routes}}]
           tls {
             cert_file: {{Quote(Endpoint.Identity.Folder.CertificateFile)}}

@@ -55,7 +55,9 @@ internal sealed class PullSubscription : NatsSubBase
         _watchdog = broker.Time.CreateTimer(_ => CheckHeartbeat(), null, s_heartbeat / 2, s_heartbeat / 2);
     }
 
-    /// <summary>How many heartbeats have arrived. Each says that the consumer had nothing to deliver for seconds.</summary>
+    /// <summary>
+    /// How many heartbeats have arrived. Each says that the consumer had nothing to deliver for seconds.
+    /// </summary>
     internal int Heartbeats => Volatile.Read(ref _heartbeats);
 
     /// <summary>Subscribes to the deliveries of a new consumer.</summary>
