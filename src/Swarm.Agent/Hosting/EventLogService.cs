@@ -35,7 +35,7 @@ internal sealed class EventLogService(
 {
     private const int MarkBytes = 8;
 
-    // After a power cut, a replica waits for the hosts of the others to boot.
+    // A replicated log is unavailable during an election, and after a power cut until a majority has booted.
     private static readonly TimeSpan s_quorumTimeout = TimeSpan.FromMinutes(5);
 
     private readonly SeedFile _seeds = new(options.State);
@@ -95,7 +95,7 @@ internal sealed class EventLogService(
             },
             time,
             cancellationToken,
-            hosting.Replica is null ? null : s_quorumTimeout);
+            replicas.Current.Servers().Count == 0 ? null : s_quorumTimeout);
         Log.PoolFound(loggers.CreateLogger<EventLogService>(), Address, location.Broker.Durability.Text);
     }
 

@@ -117,6 +117,12 @@ internal sealed class ReplicatedState
             return;
         }
 
+        if (entry.Event is LogEntry.ReplicasRequested or LogEntry.ReplicaReported)
+        {
+            result.IgnoreReason = "the replicas of the log are not part of this state";
+            return;
+        }
+
         if (!entry.Event.IsKnownIn(Views.Protocol))
         {
             result.IgnoreReason = $"protocol {Views.Protocol} has no such entry";

@@ -96,6 +96,9 @@ internal sealed class BrokerConnection : IAsyncDisposable
     /// <summary>Whether the broker is connected now.</summary>
     internal bool IsOpen => !_disposed && Client.ConnectionState == NatsConnectionState.Open;
 
+    /// <summary>Whether the server of the current or last connection belongs to a cluster.</summary>
+    internal bool IsClustered => Client.ServerInfo?.Cluster is { Length: > 0 };
+
     /// <summary>The socket of the current or last connection.</summary>
     internal System.Net.Sockets.Socket? Socket => _sockets.Newest;
 

@@ -12,6 +12,8 @@ namespace Swarm.Agent.EventLog.Connection;
 /// </summary>
 internal sealed class OrderedReader : IAsyncDisposable
 {
+    private const int HeartbeatsPerCheck = 3;
+
     private static readonly TimeSpan s_inactiveThreshold = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_firstTimeout = TimeSpan.FromMilliseconds(500);
 
@@ -84,12 +86,14 @@ internal sealed class OrderedReader : IAsyncDisposable
                 ShouldHandle = attempt => new(BrokerErrors.IsOutage(attempt.Outcome.Exception)),
                 BackoffType = DelayBackoffType.Exponential,
                 Delay = TimeSpan.FromMilliseconds(50),
-                MaxDelay = TimeSpan.FromSeconds(2),
+                MaxDelay = TimeSpan.FromSeconds(_isClustered ? 0.25 : 2),
                 MaxRetryAttempts = int.MaxValue,
                 OnRetry = retry =>
                 {
-                    // A stream without a leader never replies and a busy one replies late, so the limit grows.
-                    timeout = timeout * 2 < BrokerConnection.ApiTimeout ? timeout * 2 : BrokerConnection.ApiTimeout;
+                    // A stream without a leader never replies and a busy one replies late, so the limit grows. In a
+                    // cluster it grows slowly, because a lost request delays the recovery by the whole limit.
+                    timeout *= _isClustered ? 1.25 : 2;
+                    timeout = timeout < BrokerConnection.ApiTimeout ? timeout : BrokerConnection.ApiTimeout;
                     reason = retry.Outcome.Exception!.Message;
                     return default;
                 },
@@ -154,7 +158,7 @@ internal sealed class OrderedReader : IAsyncDisposable
     private async ValueTask RequireProgressAsync(CancellationToken cancellationToken)
     {
         int heartbeats = _pulls!.Heartbeats;
-        if (!_isClustered || _filter is not null || heartbeats == _checked.Heartbeats)
+        if (!_isClustered || _filter is not null || heartbeats < _checked.Heartbeats + HeartbeatsPerCheck)
         {
             return;
         }
@@ -219,7 +223,7 @@ internal sealed class OrderedReader : IAsyncDisposable
         INatsJSConsumer created = await _broker.QueryAsync(
             token => _broker.JetStream.CreateOrUpdateConsumerAsync(_stream, config, token), cancellationToken, timeout);
         ConfigEcho.Check(config, created.Info.Config);
-        (_checked, _isClustered) = (default, _broker.Client.ServerInfo?.Cluster is { Length: > 0 });
+        (_checked, _isClustered) = (default, _broker.IsClustered);
         _pulls = await PullSubscription.OpenAsync(_broker, _stream, _consumer, lost, cancellationToken);
         return created.Info.NumPending;
     }

@@ -21,11 +21,11 @@ internal sealed class PullSubscription : NatsSubBase
     private const int EnvelopeBytes = 64 * 1024;
 
     private static readonly TimeSpan s_expires = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan s_heartbeat = TimeSpan.FromSeconds(5);
 
     private readonly BrokerConnection _broker;
     private readonly string _pullSubject;
     private readonly CancellationTokenRegistration _lost;
+    private readonly TimeSpan _heartbeat;
     private readonly ITimer _watchdog;
     private readonly Lock _gate = new();
 
@@ -52,7 +52,10 @@ internal sealed class PullSubscription : NatsSubBase
         _broker = broker;
         _pullSubject = $"{broker.JetStream.Opts.Prefix}.CONSUMER.MSG.NEXT.{stream}.{consumer}";
         _lost = lost.Register(() => Fail("the connection was lost"));
-        _watchdog = broker.Time.CreateTimer(_ => CheckHeartbeat(), null, s_heartbeat / 2, s_heartbeat / 2);
+
+        // In a cluster, only missing heartbeats show that the consumer's server has failed.
+        _heartbeat = TimeSpan.FromSeconds(broker.IsClustered ? 2 : 5);
+        _watchdog = broker.Time.CreateTimer(_ => CheckHeartbeat(), null, _heartbeat / 2, _heartbeat / 2);
     }
 
     /// <summary>
@@ -235,7 +238,7 @@ internal sealed class PullSubscription : NatsSubBase
             // The largest message must fit into one pull, or it would never be delivered.
             MaxBytes = Math.Max(MaxHeldBytes, (Connection.ServerInfo?.MaxPayload ?? 0) + EnvelopeBytes),
             Expires = s_expires,
-            IdleHeartbeat = s_heartbeat,
+            IdleHeartbeat = _heartbeat,
         };
         if (!_broker.IsOpen)
         {
@@ -266,7 +269,7 @@ internal sealed class PullSubscription : NatsSubBase
     private void CheckHeartbeat()
     {
         if (Volatile.Read(ref _requested) > 0
-            && _broker.Time.GetElapsedTime(Volatile.Read(ref _lastReceived)) >= 2 * s_heartbeat)
+            && _broker.Time.GetElapsedTime(Volatile.Read(ref _lastReceived)) >= 2 * _heartbeat)
         {
             Fail("the broker sent neither a message nor a heartbeat");
         }
