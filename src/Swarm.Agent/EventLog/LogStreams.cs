@@ -97,8 +97,11 @@ internal sealed class LogStreams(
             (long)info.State.LastSeq,
             info.State.Bytes + blobs.State.Bytes,
             isClustered ? info.Cluster!.Leader! : "",
-            [.. (info.Cluster?.Replicas ?? []).Select(peer => (peer.Name, !peer.Offline, (long)peer.Lag))]);
+            [.. (info.Cluster?.Replicas ?? []).Select(peer => (peer.Name, IsOnline(peer), (long)peer.Lag))]);
     }
+
+    // The server flags a crashed peer only after minutes. A peer answers every second; zero means that it never has.
+    private static bool IsOnline(PeerInfo peer) => !peer.Offline && peer.Active.TotalSeconds is > 0 and < 5;
 
     private async Task CreateLogAsync(CancellationToken cancellationToken)
     {

@@ -81,6 +81,8 @@ public sealed class ResumeTests
             "Checkpoint" => (spec with { Checkpoint = new(["state"]) }, ""),
             "IsRepeatable" => (spec with { IsRepeatable = true }, ""),
             "IsIntermediate" => (spec with { IsIntermediate = true }, ""),
+            "Metadata" => (spec with { Metadata = pair }, ""),
+            "OutputMetadata" => (spec with { OutputMetadata = [new(spec.Outputs[0].ToString(), pair)] }, ""),
             "After" => (spec, ""),
             _ => throw new InvalidOperationException($"decide whether {property} belongs in the fingerprint"),
         };
