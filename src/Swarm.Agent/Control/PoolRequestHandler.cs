@@ -130,6 +130,10 @@ internal sealed class PoolRequestHandler(
     internal async Task<V1.RestoreReply> RestoreAsync(
         IAsyncEnumerable<V1.BackupChunk> chunks, CancellationToken cancellationToken)
     {
+        // A malformed request is refused before anything is locked.
+        await using IAsyncEnumerator<V1.BackupChunk> upload = chunks.GetAsyncEnumerator(cancellationToken);
+        bool hasChunk = await upload.MoveNextAsync();
+
         // This agent's own reader fails when the log is replaced, which would end the process halfway.
         using IDisposable hold = process.DelayExit();
         LogBackup restored = await backups.RestoreAsync(
@@ -137,10 +141,10 @@ internal sealed class PoolRequestHandler(
             async file =>
             {
                 bool force = false;
-                await foreach (V1.BackupChunk chunk in chunks)
+                for (; hasChunk; hasChunk = await upload.MoveNextAsync())
                 {
-                    force |= chunk.Force;
-                    await file.WriteAsync(chunk.Content.Memory, cancellationToken);
+                    force |= upload.Current.Force;
+                    await file.WriteAsync(upload.Current.Content.Memory, cancellationToken);
                 }
 
                 return force;
