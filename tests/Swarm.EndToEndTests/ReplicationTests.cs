@@ -62,10 +62,12 @@ public sealed class ReplicationTests(TestPrograms programs, ITestOutputHelper ou
         await swarm["c"].WaitForLogAsync("may enrol and renew agents");
         string authority = swarm.Home.File("data/swarm/ca");
         string key = File.ReadAllLines(Path.Combine(authority, "authority.key"))[1];
-        await EnrolAsync(swarm, "d", "--good-for", "90s", "--by", "a");
+        await EnrolAsync(swarm, "d", "--good-for", "120s", "--by", "a");
 
         await swarm.Founder.KillHostAsync();
         Directory.Move(authority, authority + ".away");
+        await Until.HoldsAsync(
+            async () => (await swarm.GetMembersAsync("c")).SetEquals(["b", "c"]), Replicas.Timeout, "a is removed");
         TestAgent joiner = await swarm.AddWithFlagsAsync("d", ["--join", swarm["c"].Endpoint]);
         await EnrolAsync(swarm, "e", "--by", "b");
         await swarm.AddWithFlagsAsync("e", [.. Replicas.Launch.Flags]);

@@ -16,6 +16,7 @@ internal sealed class OrderedReader : IAsyncDisposable
 
     private static readonly TimeSpan s_inactiveThreshold = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_firstTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan s_placementTimeout = TimeSpan.FromSeconds(3);
 
     private readonly BrokerConnection _broker;
     private readonly string _stream;
@@ -46,8 +47,23 @@ internal sealed class OrderedReader : IAsyncDisposable
     /// <summary>Creates the first consumer, without waiting for an absent broker.</summary>
     /// <returns>How many messages it has to deliver.</returns>
     /// <exception cref="NatsException">The broker refused, or did not reply.</exception>
-    internal ValueTask<ulong> OpenAsync(CancellationToken cancellationToken) =>
-        CreateAsync(BrokerConnection.ApiTimeout, cancellationToken);
+    internal async ValueTask<ulong> OpenAsync(CancellationToken cancellationToken)
+    {
+        // For minutes after a server has crashed, its cluster still places consumers on it and never replies.
+        for (TimeSpan timeout = s_firstTimeout; _broker.IsClustered && timeout < s_placementTimeout; timeout *= 1.25)
+        {
+            try
+            {
+                return await CreateAsync(timeout, cancellationToken);
+            }
+            catch (NatsException e) when (BrokerErrors.IsOutage(e))
+            {
+                // The next consumer may be placed on another server.
+            }
+        }
+
+        return await CreateAsync(BrokerConnection.ApiTimeout, cancellationToken);
+    }
 
     /// <summary>The next message. Waits through broker outages.</summary>
     /// <exception cref="NatsJSException">The stream is gone, or has lost messages that were read.</exception>
