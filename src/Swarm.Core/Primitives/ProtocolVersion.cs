@@ -21,6 +21,9 @@ public static class ProtocolVersion
     /// </summary>
     public const int CampaignControls = 6;
 
+    /// <summary>Agents sign checkpoints of the replicated state, and finished campaigns move to the archive.</summary>
+    public const int StateCheckpoints = 7;
+
     /// <summary>The highest version that this build supports.</summary>
-    public const int Latest = CampaignControls;
+    public const int Latest = StateCheckpoints;
 }
