@@ -1,4 +1,5 @@
 using Swarm.Core.Local.Appends;
+using Swarm.Core.Local.Checkpoints;
 using Swarm.Core.Local.Consensus;
 using Swarm.Core.Local.DataLocation;
 using Swarm.Core.Local.Membership;
@@ -44,6 +45,7 @@ public sealed class AgentCore
     private readonly FutureEpochBuffer _futureMessages = new();
     private readonly NoOpEntryWriter _noOps;
     private readonly ProtocolUpgrader _upgrader;
+    private readonly CheckpointRequester _checkpoints;
     private readonly Preemption _preemption = new();
 
     private Instant _now;
@@ -77,6 +79,7 @@ public sealed class AgentCore
         _heartbeats = new HeartbeatSender(settings, _detector, _overlay.Survey);
         _noOps = new NoOpEntryWriter(settings, _state, _appends);
         _upgrader = new ProtocolUpgrader(settings, _state, _appends);
+        _checkpoints = new CheckpointRequester(settings, _state, _appends);
         Queries = new CoreQueries(_state, _detector, _runs, _consensus, costs, _scheduler, permit);
     }
 
@@ -129,6 +132,9 @@ public sealed class AgentCore
                 break;
             case AgentInput.LogEntryRead entry:
                 OnLogEntry(entry, outbox);
+                break;
+            case AgentInput.CheckpointLoaded loaded:
+                OnCheckpointLoaded(loaded.Image, outbox);
                 break;
             case AgentInput.CaughtUp:
                 _isCaughtUp = true;
@@ -188,6 +194,7 @@ public sealed class AgentCore
             _consensus.OnTick(agent => _detector.IsLost(agent, _now), _now, outbox);
             _runs.Report(_membership.Key, _now, outbox);
             _noOps.WriteIfDue(_membership.Key, _now, outbox);
+            _checkpoints.OnTick(_membership.Key, _now, outbox);
         }
 
         if (_membership.Key != default)
@@ -307,6 +314,15 @@ public sealed class AgentCore
         {
             _consensus.OnSigned(message, _now, outbox);
         }
+    }
+
+    private void OnCheckpointLoaded(StateImage image, Outbox outbox)
+    {
+        _state.Load(image);
+        _appends.OnApplied(image.Sequence);
+        _state.Clock.OnApplied(_state.BrokerMicros, _now);
+        _upgrader.Report(outbox);
+        OnViewChanged(outbox);
     }
 
     private void OnLogEntry(AgentInput.LogEntryRead entry, Outbox outbox)

@@ -18,6 +18,11 @@ public abstract record AgentEvent
     /// <summary>A campaign or one of its activities changed.</summary>
     public sealed record CampaignChanged(CampaignChange Change) : AgentEvent;
 
+    /// <summary>A campaign was deleted.</summary>
+    /// <param name="Header">Its header before that.</param>
+    /// <param name="Image">Its state if it was in memory; otherwise it is in the archive.</param>
+    public sealed record CampaignDeleted(CampaignHeader Header, CampaignImage? Image) : AgentEvent;
+
     /// <summary>A new view was installed.</summary>
     public sealed record ViewChanged(MemberView View) : AgentEvent;
 

@@ -49,7 +49,14 @@ public abstract record AgentInput
     /// <param name="Author">The agent that appended it, authenticated by the broker.</param>
     /// <param name="BrokerMicros">When the broker stored it, in microseconds since 1970.</param>
     /// <param name="Event">Its content.</param>
-    public sealed record LogEntryRead(ulong Sequence, AgentId Author, long BrokerMicros, LogEntry Event) : AgentInput;
+    public sealed record LogEntryRead(ulong Sequence, AgentId Author, long BrokerMicros, LogEntry Event) : AgentInput
+{
+        /// <summary>The archived campaigns that the entry needs; see <c>CoreQueries.ArchivedNeededBy</c>.</summary>
+        public IReadOnlyList<CampaignImage> Archived { get; init; } = [];
+    }
+
+    /// <summary>The state of a stable checkpoint. It precedes all log entries, which then start after it.</summary>
+    public sealed record CheckpointLoaded(StateImage Image) : AgentInput;
 
     /// <summary>
     /// Replay reached the position at which the log ended when reading began. Later entries are live.

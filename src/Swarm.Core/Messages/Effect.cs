@@ -74,6 +74,23 @@ public abstract record Effect
     /// </summary>
     public sealed record ComputeRings(RingTask Task) : Effect;
 
+    /// <summary>
+    /// Store a checkpoint and the campaigns that left memory with it, and sign it if this agent is a signer.
+    /// </summary>
+    /// <param name="Image">The state.</param>
+    /// <param name="Signers">The agents of which a quorum must sign it.</param>
+    public sealed record SaveCheckpoint(StateImage Image, IReadOnlyList<AgentId> Signers) : Effect
+    {
+        /// <summary>The campaigns to add to the archive, in order of their locations.</summary>
+        public IReadOnlyList<CampaignImage> Archived { get; init; } = [];
+
+        /// <summary>The campaigns that left memory and are in the archive already.</summary>
+        public IReadOnlyList<CampaignId> Unchanged { get; init; } = [];
+
+        /// <summary>The locations that were given up since the last checkpoint.</summary>
+        public IReadOnlyList<ArchiveLocation> Released { get; init; } = [];
+    }
+
     /// <summary>Report an event to logs, metrics and watchers.</summary>
     public sealed record Observe(AgentEvent Event) : Effect;
 

@@ -16,7 +16,11 @@ public abstract record LogEntry
     /// version is active such an entry must have no effect, not even on the log's time.
     /// </summary>
     internal bool IsKnownIn(int protocol) =>
-        this is not ActivitiesCanceled || protocol >= ProtocolVersion.CampaignControls;
+        (this is not ActivitiesCanceled || protocol >= ProtocolVersion.CampaignControls)
+        && (this is not (CheckpointRequested or CampaignDeleted) || protocol >= ProtocolVersion.StateCheckpoints);
+
+    /// <summary>Whether the host handles the entry. It changes neither the state nor the log's time.</summary>
+    internal bool IsForHost => this is ReplicasRequested or ReplicaReported or CheckpointSigned;
 
     /// <summary>
     /// The first entry, which founds the swarm. Its digest, together with its author, is the swarm's id.
@@ -147,6 +151,9 @@ public abstract record LogEntry
     {
         /// <summary>The campaign's owner.</summary>
         public CampaignOwner Owner { get; init; } = CampaignOwner.Anonymous;
+
+        /// <summary>The bytes that the owner signed, which the archive keeps. The core does not read them.</summary>
+        public ReadOnlyMemory<byte> Bytes { get; init; }
     }
 
     /// <summary>Cancels all activities of a campaign that are not final.</summary>
@@ -177,6 +184,25 @@ public abstract record LogEntry
         /// <inheritdoc/>
         public override string SignedText => $"retry {Campaign}";
     }
+
+    /// <summary>Deletes a finished campaign.</summary>
+    public sealed record CampaignDeleted(CampaignId Campaign) : UserRequest
+    {
+        /// <inheritdoc/>
+        public override string SignedText => $"delete {Campaign}";
+    }
+
+    /// <summary>
+    /// Every agent archives the finished campaigns and takes a checkpoint of the state after this entry.
+    /// </summary>
+    /// <param name="Previous">The last checkpoint, so that only one of two concurrent requests counts.</param>
+    public sealed record CheckpointRequested(ulong Previous) : LogEntry;
+
+    /// <summary>The author has stored a checkpoint and vouches for it. The host counts these entries.</summary>
+    /// <param name="Checkpoint">The checkpoint's sequence number.</param>
+    /// <param name="Digest">Its digest.</param>
+    /// <param name="Proof">The author's certificates and signature.</param>
+    public sealed record CheckpointSigned(ulong Checkpoint, Digest Digest, OwnerProof Proof) : LogEntry;
 
     /// <summary>A committee's decision: a batch of assignments for a slot, with its certificate.</summary>
     public sealed record Assigned(Slot Slot, Batch Batch, Certificate Certificate) : LogEntry;

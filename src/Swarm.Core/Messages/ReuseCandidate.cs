@@ -12,7 +12,4 @@ public sealed record ReuseCandidate(ActivityId Activity, Attempt Attempt, Output
 
     /// <summary>False for intermediate outputs that no activity is expected to read again.</summary>
     public bool NeedsOutputs { get; init; } = true;
-
-    /// <summary>Why this agent does not trust the owner of the producing campaign; null if it does.</summary>
-    public string? VerificationError { get; init; }
 }

@@ -1,4 +1,5 @@
 using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
 using Swarm.Core.State.Ledger;
 
 namespace Swarm.Core.Queries;
@@ -9,6 +10,14 @@ public sealed class CampaignQueries
     private readonly CampaignRecord _campaign;
 
     internal CampaignQueries(CampaignRecord campaign) => _campaign = campaign;
+
+    /// <summary>Reads an archived campaign.</summary>
+    /// <exception cref="FormatException">Its state is malformed.</exception>
+    public CampaignQueries(CampaignImage image) => _campaign = CampaignRecord.Load(image);
+
+    internal CampaignRecord Record => _campaign;
+
+    public CampaignHeader Header => _campaign.Header;
 
     public CampaignGraph Graph => _campaign.Graph;
 
@@ -52,8 +61,7 @@ public sealed class CampaignQueries
     public long OutputBytes(int index) => _campaign.Activities[index].Outputs?.TotalBytes ?? 0;
 
     /// <summary>The run whose result an activity adopted; null if it has its own.</summary>
-    public ActivityId? OriginOf(int index) =>
-        _campaign.Reuse.OriginOf(index) is { } origin ? new ActivityId(origin.Campaign.Graph.Id, origin.Index) : null;
+    public ActivityId? OriginOf(int index) => _campaign.Reuse.OriginOf(index)?.Activity;
 
     /// <summary>The outputs of a producer as an activity read them, even if the producer ran again since.</summary>
     public OutputManifest? InputFrom(int index, int producer) =>

@@ -96,7 +96,7 @@ public sealed class CoreQueries
     /// <summary>The former members and joiners that have left or were removed.</summary>
     public IEnumerable<Departure> Departures => _state.Views.Roster.Departures;
 
-    /// <summary>The ids of all campaigns, the newest first.</summary>
+    /// <summary>The ids of the campaigns in memory, the newest first.</summary>
     public IReadOnlyList<CampaignId> Campaigns =>
         [
             .. _state.Ledger.Campaigns
@@ -154,9 +154,30 @@ public sealed class CoreQueries
                 runs.Micros.Count, runs.Micros.Median, runs.Micros.High, runs.MedianMemoryBytes, runs.HighMemoryBytes)
             : null;
 
-    /// <summary>A campaign, or null.</summary>
+    /// <summary>The sequence number of the last checkpoint; 0 if there is none.</summary>
+    public ulong LastCheckpoint => _state.Checkpoints.Last;
+
+    /// <summary>The headers of all campaigns, in memory or archived, in no particular order.</summary>
+    public IEnumerable<CampaignHeader> Headers => _state.Ledger.Archive.Headers;
+
+    /// <summary>Provides an archived campaign to <see cref="Find"/>, or null if the host has not opened it.</summary>
+    public Func<CampaignHeader, CampaignQueries?> OpenArchived { get; set; } = _ => null;
+
+    /// <summary>The header of a campaign, even of a deleted one; null if the id is free.</summary>
+    public CampaignHeader? HeaderOf(CampaignId id) => _state.Ledger.Archive.HeaderOf(id);
+
+    /// <summary>The archived campaigns that the host must pass with the next entry.</summary>
+    public IReadOnlyList<CampaignHeader> ArchivedNeededBy(LogEntry entry) => [.. _state.Ledger.Archive.NeededBy(entry)];
+
+    /// <summary>Why a campaign cannot be deleted now; null if it can.</summary>
+    public string? GetDeletionObstacle(CampaignHeader header) => _state.Ledger.Archive.GetDeletionObstacle(header);
+
+    /// <summary>A campaign; null if it is unknown or deleted.</summary>
+    /// <exception cref="CampaignArchivedException">The host has to open it first.</exception>
     public CampaignQueries? Find(CampaignId id) =>
-        _state.Ledger.Find(id) is { } campaign ? new CampaignQueries(campaign) : null;
+        _state.Ledger.Find(id) is { } campaign ? new CampaignQueries(campaign)
+        : HeaderOf(id) is not { IsDeleted: false } header ? null
+        : OpenArchived(header) ?? throw new CampaignArchivedException(header);
 
     /// <summary>
     /// Estimates the cost of an activity at each member, best first. The campaign need not have been submitted.
@@ -244,7 +265,7 @@ public sealed class CoreQueries
     /// <param name="draining">This agent, if it is draining. The log does not record draining.</param>
     public IReadOnlyList<string> Explain(CampaignId id, int index, Instant now, AgentId? draining = null)
     {
-        CampaignRecord campaign = _state.Ledger.Find(id)!;
+        CampaignRecord campaign = Find(id)!.Record;
         ActivityRecord record = campaign.Activities[index];
         string note = campaign.NoteOf(index);
         string progress = note.Length > 0 ? $": {note}" : "";

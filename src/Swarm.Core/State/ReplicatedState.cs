@@ -7,6 +7,7 @@ using Swarm.Core.State.History;
 using Swarm.Core.State.Ledger;
 using Swarm.Core.State.Membership;
 using Swarm.Core.State.Overlay;
+using Swarm.Core.State.Snapshots;
 using Swarm.Core.Views;
 
 namespace Swarm.Core.State;
@@ -15,7 +16,7 @@ namespace Swarm.Core.State;
 /// The replicated state machine. Whether an entry is valid depends only on the entries before it, so all agents that
 /// have applied the same prefix of the log have the same state.
 /// </summary>
-internal sealed class ReplicatedState
+internal sealed partial class ReplicatedState
 {
     private readonly DecisionState _decisions = new();
 
@@ -50,6 +51,9 @@ internal sealed class ReplicatedState
 
     /// <summary>Each agent's recent failures.</summary>
     internal FailureBackoff Backoff { get; } = new();
+
+    /// <summary>The position of the last checkpoint, and the work since.</summary>
+    internal CheckpointState Checkpoints { get; } = new();
 
     /// <summary>The scheduling policy.</summary>
     internal ISchedulingPolicy Policy { get; }
@@ -117,9 +121,8 @@ internal sealed class ReplicatedState
             return;
         }
 
-        if (entry.Event is LogEntry.ReplicasRequested or LogEntry.ReplicaReported)
+        if (entry.Event.IsForHost)
         {
-            result.IgnoreReason = "the replicas of the log are not part of this state";
             return;
         }
 
@@ -134,6 +137,7 @@ internal sealed class ReplicatedState
         Ledger.BeginEntry(entry.Sequence, BrokerMicros, WorkMicros, Views.Protocol);
         Ledger.Ready.BeginEntry(entry.Sequence, BrokerMicros, Views.Protocol);
         Ledger.OnEntryFrom(entry.Author);
+        Ledger.Archive.Restore(entry);
         if (MembershipState.IsMembershipEntry(entry.Event))
         {
             ApplyView(entry, result);
@@ -147,6 +151,12 @@ internal sealed class ReplicatedState
 
         // After the statistics, because a reuse check says nothing about an agent's load or speed.
         Ledger.AssignChecks(result);
+        Checkpoints.Count(entry.Event, result, Ledger);
+        if (entry.Event is LogEntry.CheckpointRequested request)
+        {
+            result.IgnoreReason = Checkpoints.Apply(entry, request, Views);
+            result.Checkpoint = result.IgnoreReason is null ? TakeCheckpoint() : null;
+        }
     }
 
     private void UpdateStatistics(ApplyResult result)
@@ -214,6 +224,11 @@ internal sealed class ReplicatedState
                 break;
             case LogEntry.CampaignRetried retried:
                 Ledger.Retry(retried, applied);
+                break;
+            case LogEntry.CampaignDeleted deleted:
+                Ledger.Archive.Delete(deleted, applied);
+                break;
+            case LogEntry.CheckpointRequested:
                 break;
             case LogEntry.Assigned assigned:
                 Assign(assigned, applied);

@@ -12,8 +12,6 @@ namespace Swarm.Core.Verification;
 /// </summary>
 public sealed class KeyTable
 {
-    private const int KeptEpochs = 16;
-
     private readonly CommitteeCache[] _epochs;
     private readonly ImmutableSortedDictionary<AgentId, Member> _newest;
 
@@ -48,11 +46,18 @@ public sealed class KeyTable
     /// <summary>The committee that decides a slot; null if its epoch is unknown or no longer kept.</summary>
     internal Committee? CommitteeOf(Slot slot) => Find(slot.Epoch)?.Of(slot);
 
+    /// <summary>The table of a membership that was loaded from a checkpoint.</summary>
+    internal static KeyTable Of(MembershipState views) => new(
+        views.Swarm,
+        [.. views.RecentViews.Select(view => new CommitteeCache(views.Swarm, view, views.Rules.Seats))],
+        views.Roster.Candidates.Concat(views.Roster.Departures.Select(gone => gone.Member))
+            .ToImmutableSortedDictionary(member => member.Agent, member => member));
+
     /// <summary>The table after a view was installed.</summary>
     internal KeyTable With(MembershipState views) => new(
         views.Swarm,
         [
-            .. _epochs.TakeLast(KeptEpochs - 1),
+            .. _epochs.TakeLast(MembershipState.KeptEpochs - 1),
             new CommitteeCache(views.Swarm, views.View, views.Rules.Seats),
         ],
         _newest);

@@ -1,8 +1,10 @@
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
+using Swarm.Core.State;
 using Swarm.Core.State.Decisions;
 using Swarm.Core.State.Membership;
 using Swarm.Core.State.Overlay;
+using Swarm.Core.State.Snapshots;
 
 namespace Swarm.Core.Verification;
 
@@ -15,6 +17,7 @@ public sealed class LogEntryVerifier
     private readonly ISignatureVerifier _signatures;
     private readonly MembershipState _views = new();
     private readonly DecisionState _decisions = new();
+    private readonly CheckpointState _checkpoints = new();
     private long _brokerMicros;
 
     /// <summary>Creates a verifier that has read no entry.</summary>
@@ -25,6 +28,19 @@ public sealed class LogEntryVerifier
 
     /// <summary>The number of invalid signatures found in entries.</summary>
     public long ForgedCount { get; private set; }
+
+    /// <summary>
+    /// The sequence number of the last checkpoint up to the current log position; 0 if there is none.
+    /// </summary>
+    public ulong LastCheckpoint => _checkpoints.Last;
+
+    /// <summary>Continues after a checkpoint, instead of at the start of the log.</summary>
+    public void Load(StateImage image)
+    {
+        _brokerMicros = ReplicatedState.LoadAgreement(new SnapshotReader(image.State), _views, _decisions);
+        _checkpoints.Load(image);
+        Keys = KeyTable.Of(_views);
+    }
 
     /// <summary>Verifies the next entry.</summary>
     /// <returns>The entry without its invalid signatures.</returns>
@@ -38,11 +54,16 @@ public sealed class LogEntryVerifier
             LogEntry.RingsInstalled rings => entry with { Event = Check(rings) },
             _ => entry,
         };
-        _brokerMicros = entry.Event is LogEntry.ProtocolActivated || !entry.Event.IsKnownIn(_views.Protocol)
+        _brokerMicros = entry.Event is LogEntry.ProtocolActivated or { IsForHost: true }
+            || !entry.Event.IsKnownIn(_views.Protocol)
             ? _brokerMicros : Math.Max(_brokerMicros, entry.BrokerMicros);
         if (verified.Event is LogEntry.Assigned decided)
         {
             _decisions.Apply(decided);
+        }
+        else if (entry.Event is LogEntry.CheckpointRequested request && request.IsKnownIn(_views.Protocol))
+        {
+            _checkpoints.Apply(entry, request, _views);
         }
         else if (MembershipState.IsMembershipEntry(verified.Event))
         {

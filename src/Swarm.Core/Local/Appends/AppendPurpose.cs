@@ -35,4 +35,7 @@ internal enum AppendPurpose
 
     /// <summary>Activate a protocol version.</summary>
     Protocol = 10,
+
+    /// <summary>Request a checkpoint.</summary>
+    Checkpoint = 40,
 }

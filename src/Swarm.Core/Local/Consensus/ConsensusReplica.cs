@@ -265,10 +265,10 @@ internal sealed class ConsensusReplica(ReplicatedState state, BallotTimeout time
 
     // The attempt must have been ready at or after the proposer's basis. A later change is no reason to reject it,
     // because the state machine ignores stale assignments.
-    private bool IsValid(BatchItem item) =>
-        item.IsRevocation
+    private bool IsValid(BatchItem item) => state.Ledger.Archive.HasLeft(item.Activity.Campaign)
+        || (item.IsRevocation
             ? state.Ledger.IsOverdue(item.Activity, item.Attempt)
-            : state.Ledger.WasReady(item.Activity, item.Attempt) && CanRun(item);
+            : state.Ledger.WasReady(item.Activity, item.Attempt) && CanRun(item));
 
     private bool CanRun(BatchItem item)
     {

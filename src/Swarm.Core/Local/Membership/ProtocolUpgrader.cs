@@ -27,6 +27,12 @@ internal sealed class ProtocolUpgrader(CoreSettings settings, ReplicatedState st
             return;
         }
 
+        Report(outbox);
+    }
+
+    /// <summary>Reports the active version, and stops this agent if it does not support it.</summary>
+    internal void Report(Outbox outbox)
+    {
         outbox.Observe(new AgentEvent.ProtocolChanged(state.Views.Protocol));
         if (!IsSupported)
         {

@@ -13,7 +13,8 @@ namespace Swarm.Core.Local.Runs;
 internal sealed class WorkAuthorizer(CoreSettings settings, ReplicatedState state)
 {
     private readonly Dictionary<string, long> _keptBytes = [];
-    private readonly Func<CampaignId, CampaignOwner?> _ownerOf = id => state.Ledger.Find(id)?.Owner;
+    private readonly Func<CampaignId, CampaignOwner?> _ownerOf = id =>
+        state.Ledger.Archive.HeaderOf(id) is { } header ? new CampaignOwner(header.Owner, []) : null;
     private ulong _countedAt;
 
     /// <summary>The data access rules for the current replicated state.</summary>
@@ -72,14 +73,7 @@ internal sealed class WorkAuthorizer(CoreSettings settings, ReplicatedState stat
 
         if (!_keptBytes.TryGetValue(owner.Name, out long bytes))
         {
-            // A reused result that was produced here takes no more room.
-            bytes = state.Ledger.Campaigns
-                .Where(campaign => campaign.Owner.Name == owner.Name)
-                .SelectMany(campaign =>
-                    campaign.Activities.Where((_, i) => campaign.Reuse.OriginOf(i)?.Producer != self))
-                .Where(record => record.State == ActivityState.Completed && record.Holder.Agent == self)
-                .Sum(record => record.Outputs?.TotalBytes ?? 0);
-            _keptBytes[owner.Name] = bytes;
+            _keptBytes[owner.Name] = bytes = state.Ledger.Archive.StoredBytes(owner.Name, self);
         }
 
         return bytes;

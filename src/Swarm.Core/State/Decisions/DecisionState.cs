@@ -8,7 +8,7 @@ namespace Swarm.Core.State.Decisions;
 /// The part of the replicated state that tracks the next slot of each bucket in the current view. The first valid
 /// decision consumes the slot, whatever its batch contains.
 /// </summary>
-internal sealed class DecisionState
+internal sealed partial class DecisionState
 {
     private CommitteeCache _committees = new(default, MemberView.None, 0);
     private Digest _swarm;

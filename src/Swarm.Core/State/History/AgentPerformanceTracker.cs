@@ -14,7 +14,7 @@ namespace Swarm.Core.State.History;
 /// slowdowns common to all agents, each agent is compared with the overall median, and only a factor above two counts.
 /// Runs that were short, queued or had to fetch inputs are ignored.
 /// </remarks>
-internal sealed class AgentPerformanceTracker(CoreSettings settings, RunHistory history)
+internal sealed partial class AgentPerformanceTracker(CoreSettings settings, RunHistory history)
 {
     private const int OwnRuns = 5;
     private const int MinRuns = 3;
@@ -211,6 +211,9 @@ internal sealed class AgentPerformanceTracker(CoreSettings settings, RunHistory 
         return timeline;
     }
 
+    /// <summary>Drops the reference to a campaign that may have left memory.</summary>
+    internal void ClearCaches() => _lastStart = _lastStart with { Graph = null };
+
     // Attempts opened by one entry are usually alike, so they share one object.
     private RunStart StartOf(CampaignGraph graph, int index, Resources needs, long brokerMicros)
     {
@@ -235,7 +238,7 @@ internal sealed class AgentPerformanceTracker(CoreSettings settings, RunHistory 
     }
 
     /// <summary>The state of one agent.</summary>
-    private sealed class AgentRecord(long meanMicros)
+    private sealed partial class AgentRecord(long meanMicros)
     {
         private const int MaxRetainedSlots = 16;
 

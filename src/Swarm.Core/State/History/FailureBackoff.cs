@@ -1,3 +1,5 @@
+using Swarm.Core.Primitives;
+
 namespace Swarm.Core.State.History;
 
 /// <summary>
@@ -9,7 +11,7 @@ namespace Swarm.Core.State.History;
 /// campaigns. In addition, an agent is penalized for the number of campaigns that failed there since its last success.
 /// The state is derived from the log, in broker time.
 /// </remarks>
-internal sealed class FailureBackoff
+internal sealed partial class FailureBackoff
 {
     private const int FreeFailures = 1;
     private const long FirstMicros = 1_000_000;
@@ -60,6 +62,18 @@ internal sealed class FailureBackoff
         int failures = Math.Max(record.Campaigns.GetValueOrDefault(campaign), record.Failing.Count) - FreeFailures;
         return failures <= 0 ? 0
             : Math.Max(0, record.LastMicros + (FirstMicros << Math.Min(failures - 1, MaxDoublings)) - brokerMicros);
+    }
+
+    /// <summary>Forgets the campaigns that have left memory.</summary>
+    internal void Retain(Func<CampaignId, bool> isInMemory)
+    {
+        foreach (FailureRecord record in _records.Values)
+        {
+            record.Campaigns.RemoveWhere((campaign, _) => !isInMemory(campaign));
+            record.Failing.RemoveWhere(campaign => !isInMemory(campaign));
+        }
+
+        _records.RemoveWhere((_, record) => record.Campaigns.Count == 0);
     }
 
     /// <summary>One agent's recent failures.</summary>

@@ -5,7 +5,7 @@ namespace Swarm.Core.State.History;
 /// preferred, because unrelated campaigns may give different work the same name.
 /// </summary>
 /// <remarks>It is derived from the log, and it influences only bids: no entry's validity depends on it.</remarks>
-internal sealed class KindHistory
+internal sealed partial class KindHistory
 {
     /// <summary>The most tables. The one that went longest without a run is dropped.</summary>
     internal const int MaxTables = 8_192;
@@ -53,6 +53,9 @@ internal sealed class KindHistory
 
         return last.Samples;
     }
+
+    /// <summary>Drops the references to campaigns, some of which have left memory.</summary>
+    internal void ClearCaches() => (_added, _found) = (null, null);
 
     private static Key KeyOf(string owner, CampaignGraph graph, int kind) =>
         new(owner, graph.Name, ActivityKinds.Of(graph).All[kind]);

@@ -1,7 +1,7 @@
 namespace Swarm.Core.State.History;
 
 /// <summary>The latest successful runs of one kind of activity.</summary>
-internal sealed class KindSamples
+internal sealed partial class KindSamples
 {
     /// <summary>How many runs count. With this many, the 95th percentile ignores one outlier.</summary>
     internal const int Window = 40;

@@ -2,7 +2,7 @@ namespace Swarm.Core.State.History;
 
 /// <summary>The median of the most recent values, which is robust to a few outliers.</summary>
 /// <param name="capacity">The window size.</param>
-internal sealed class MovingMedian(int capacity)
+internal sealed partial class MovingMedian(int capacity)
 {
     // The first half is a ring buffer in arrival order. The second half holds the same values, sorted.
     private readonly long[] _values = new long[2 * capacity];

@@ -1,3 +1,5 @@
+using Swarm.Core.Primitives;
+
 namespace Swarm.Core.State.History;
 
 /// <summary>
@@ -9,7 +11,7 @@ namespace Swarm.Core.State.History;
 /// <param name="learnedMicros">
 /// The run time of like-named activities, also of earlier campaigns; null if unknown.
 /// </param>
-internal sealed class RunHistory(
+internal sealed partial class RunHistory(
     long unknownMicros, long unknownBytes, Func<CampaignGraph, int, long?>? learnedMicros = null)
 {
     private const int MaxKinds = 100_000;
@@ -79,6 +81,13 @@ internal sealed class RunHistory(
     internal long OutputBytes(CampaignGraph graph, int index) =>
         _kinds.TryGetValue(KindOf(graph, index), out KindStatistics statistics)
             ? statistics.OutputBytes : _outputBytes.GetValueOrDefault(graph.Id, unknownBytes);
+
+    /// <summary>Forgets the campaigns that have left memory.</summary>
+    internal void Retain(Func<CampaignId, bool> isInMemory)
+    {
+        _kinds.RemoveWhere((kind, _) => !isInMemory(kind.Campaign));
+        _outputBytes.RemoveWhere((campaign, _) => !isInMemory(campaign));
+    }
 
     private static (CampaignId Campaign, int Kind) KindOf(CampaignGraph graph, int index) =>
         (graph.Id, graph.Kind(index));

@@ -7,7 +7,7 @@ namespace Swarm.Core.State.Ledger;
 /// Every agent keeps one record for each activity in the swarm, so the struct is packed: fields used only while the
 /// activity is ready share storage with fields used only while an attempt is open.
 /// </remarks>
-internal struct ActivityRecord
+internal partial struct ActivityRecord
 {
     // The backoffs add up to nearly a minute before the release limit is reached, so that an unreachable resource has
     // time to return.

@@ -30,6 +30,12 @@ internal sealed class ApplyResult
     /// <summary>The campaign that was accepted, or null.</summary>
     internal CampaignRecord? Accepted { get; set; }
 
+    /// <summary>The campaign that was deleted, or null.</summary>
+    internal AgentEvent.CampaignDeleted? Deleted { get; set; }
+
+    /// <summary>The checkpoint that was taken, or null.</summary>
+    internal Effect.SaveCheckpoint? Checkpoint { get; set; }
+
     /// <summary>Whether a new view was installed.</summary>
     internal bool IsViewNew { get; set; }
 
@@ -71,6 +77,18 @@ internal sealed class ApplyResult
             outbox.Observe(new AgentEvent.RingsInstalled(rings));
         }
 
+        if (Deleted is not null)
+        {
+            outbox.Observe(Deleted);
+        }
+
+        if (Checkpoint is not null)
+        {
+            outbox.Add(Checkpoint);
+        }
+
+        // An idle agent must not keep their campaigns in memory until the next entry.
+        (Deleted, Checkpoint) = (null, null);
         if (Accepted is { } accepted)
         {
             outbox.Observe(new AgentEvent.CampaignAccepted(Changes[0], accepted.Graph));
@@ -108,6 +126,8 @@ internal sealed class ApplyResult
         Ended.Clear();
         Decided = null;
         Accepted = null;
+        Deleted = null;
+        Checkpoint = null;
         IsViewNew = false;
         Joining = null;
         Banned = null;

@@ -10,7 +10,7 @@ namespace Swarm.Core.State.Ledger;
 /// assignment and closed exactly once: by its holder's result, by a revocation, or by a view that removes its holder.
 /// Each change of an activity is numbered, so watchers at all agents see the same sequence.
 /// </summary>
-internal sealed class CampaignLedger
+internal sealed partial class CampaignLedger
 {
     private const long IdleAgentWaitMicros = 5_000_000;
     private const long MaxAvoidMicros = 900_000_000;
@@ -33,7 +33,8 @@ internal sealed class CampaignLedger
     {
         _limits = limits;
         _policy = policy;
-        _finder = new ReuseFinder(capabilitiesOf);
+        _finder = new ReuseFinder(capabilitiesOf, Find);
+        Archive = new ArchiveTransitions(this, _finder);
         Ready = new ReadySet { SharesFairly = policy.SharesFairly };
         Reuse = new ReuseTransitions(this, _finder, limits);
         _losses = new PoisonTaskTracker(limits, this);
@@ -53,13 +54,16 @@ internal sealed class CampaignLedger
     /// <summary>The transitions for reuse checks.</summary>
     internal ReuseTransitions Reuse { get; }
 
+    /// <summary>The archived campaigns, and the transitions into and out of memory.</summary>
+    internal ArchiveTransitions Archive { get; }
+
     /// <summary>The current view.</summary>
     internal MemberView View { get; private set; } = MemberView.None;
 
-    /// <summary>All campaigns, in order of their ids.</summary>
+    /// <summary>The campaigns in memory, in order of their ids.</summary>
     internal IReadOnlyCollection<CampaignRecord> Campaigns => _campaigns.Values;
 
-    /// <summary>The campaign of this id, or null.</summary>
+    /// <summary>The campaign of this id; null if it is unknown or archived.</summary>
     internal CampaignRecord? Find(CampaignId id) => _byId.GetValueOrDefault(id);
 
     /// <summary>Sets the position, time and protocol version of the next entry.</summary>
@@ -117,26 +121,24 @@ internal sealed class CampaignLedger
     internal void Submit(LogEntry.CampaignSubmitted submitted, ApplyResult applied)
     {
         CampaignGraph graph = submitted.Graph;
-        if (_campaigns.TryGetValue(graph.Id, out CampaignRecord? known))
+        if (Archive.HeaderOf(graph.Id) is { } known)
         {
-            applied.IgnoreReason = known.Body == submitted.Body && known.Owner.Name == submitted.Owner.Name
+            applied.IgnoreReason = known.Body == submitted.Body && known.Owner == submitted.Owner.Name
                 ? "the campaign was submitted before" : "another campaign was submitted under this id";
             return;
         }
 
-        CampaignRecord campaign = new(graph, submitted.Body, _sequence, _micros)
+        CampaignRecord campaign = new(submitted, _sequence, _micros)
         {
-            Owner = submitted.Owner with { Proof = null },
             HasControls = _protocol >= ProtocolVersion.CampaignControls,
         };
         if (campaign.HasControls && graph.Settings.ResumeFrom is { } from
             && Find(from) is { } earlier && earlier.Owner.Name == campaign.Owner.Name)
         {
-            campaign.Reuse.Resumes = earlier;
+            campaign.Reuse.Resumes = from;
         }
 
-        _campaigns.Add(graph.Id, campaign);
-        _byId.Add(graph.Id, campaign);
+        Add(campaign);
         applied.Accepted = campaign;
         applied.Changes.EnsureCapacity(campaign.Activities.Length + 1);
         RecordChange(campaign, -1, ActivityState.Created, applied, ChangeReason.None);
@@ -147,6 +149,22 @@ internal sealed class CampaignLedger
                 MakeReady(campaign, i, applied);
             }
         }
+    }
+
+    /// <summary>Takes a campaign into memory.</summary>
+    internal void Add(CampaignRecord campaign)
+    {
+        _campaigns.Add(campaign.Graph.Id, campaign);
+        _byId.Add(campaign.Graph.Id, campaign);
+    }
+
+    /// <summary>Removes a finished campaign from memory.</summary>
+    internal void Remove(CampaignRecord campaign)
+    {
+        _losses.Forget(campaign);
+        _missing.RemoveWhere((producer, _) => producer.Campaign == campaign.Graph.Id);
+        _campaigns.Remove(campaign.Graph.Id);
+        _byId.Remove(campaign.Graph.Id);
     }
 
     /// <summary>Applies the cancellation of a campaign.</summary>

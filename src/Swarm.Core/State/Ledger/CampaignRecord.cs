@@ -6,7 +6,7 @@ using Swarm.Core.Views;
 namespace Swarm.Core.State.Ledger;
 
 /// <summary>One campaign in the replicated state.</summary>
-internal sealed class CampaignRecord
+internal sealed partial class CampaignRecord
 {
     private static readonly int s_states = Enum.GetValues<ActivityState>().Length;
 
@@ -15,11 +15,13 @@ internal sealed class CampaignRecord
     private readonly SortedDictionary<int, string> _notes = [];
     private Dictionary<int, ActivitySpec>? _raised;
 
-    internal CampaignRecord(CampaignGraph graph, Digest body, ulong accepted, long brokerMicros)
+    internal CampaignRecord(LogEntry.CampaignSubmitted submission, ulong accepted, long brokerMicros)
     {
+        CampaignGraph graph = submission.Graph;
+        Submission = submission;
+        Owner = submission.Owner with { Proof = null };
         Graph = graph;
         Hash = RendezvousHash.Hash(graph.Id.Text);
-        Body = body;
         Accepted = accepted;
         AcceptedMicros = brokerMicros;
         Activities = new ActivityRecord[graph.Activities.Count];
@@ -36,8 +38,11 @@ internal sealed class CampaignRecord
     /// <summary>The hash of its id, from which its activities' hashes are derived.</summary>
     internal ulong Hash { get; }
 
+    /// <summary>The signed submission, which the archive keeps.</summary>
+    internal LogEntry.CampaignSubmitted Submission { get; }
+
     /// <summary>The digest of the submitted bytes.</summary>
-    internal Digest Body { get; }
+    internal Digest Body => Submission.Body;
 
     /// <summary>Whether it was submitted under a protocol that has resume, checkpoints and retry policies.</summary>
     internal bool HasControls { get; init; }
@@ -48,7 +53,7 @@ internal sealed class CampaignRecord
     /// <summary>Its result reuse state.</summary>
     internal ReuseRecord Reuse { get; } = new();
 
-    internal CampaignOwner Owner { get; init; } = CampaignOwner.Anonymous;
+    internal CampaignOwner Owner { get; }
 
     /// <summary>The time of the last accepted cancel or retry request, by the requester's clock.</summary>
     internal long LastRequestMicros { get; private set; }
@@ -92,6 +97,35 @@ internal sealed class CampaignRecord
     internal int Count(ActivityState state) => _counts[(int)state];
 
     internal int FinalCount { get; private set; }
+
+    /// <summary>What a listing shows of it.</summary>
+    internal CampaignHeader Header => new(Graph.Id, Graph.Name, Owner.Name, Body, Accepted, AcceptedMicros)
+    {
+        State = State,
+        EndedMicros = EndedMicros,
+        LastChange = LastChange,
+        Activities = Activities.Length,
+        Completed = Count(ActivityState.Completed),
+        Failed = Count(ActivityState.Failed),
+        Canceled = Count(ActivityState.Canceled),
+        Skipped = Count(ActivityState.Skipped),
+        Running = Count(ActivityState.Assigned) + Count(ActivityState.StagingIn) + Count(ActivityState.Running),
+        Reused = Reuse.ReusedCount,
+        ResumeFrom = Graph.Settings.ResumeFrom ?? default,
+        LastRequestMicros = LastRequestMicros,
+    };
+
+    /// <summary>
+    /// The size of the outputs at each agent that holds some, in order of their names. A reused result that was
+    /// produced at the same agent takes no more room.
+    /// </summary>
+    internal IEnumerable<(AgentId Agent, long Bytes)> StoredBytes =>
+        from index in Enumerable.Range(0, Activities.Length)
+        where Activities[index] is { State: ActivityState.Completed, Outputs.Count: > 0 }
+        let holder = Activities[index].Holder.Agent
+        group Reuse.OriginOf(index)?.Producer == holder ? 0 : Activities[index].Outputs!.TotalBytes by holder into sizes
+        orderby sizes.Key
+        select (sizes.Key, sizes.Aggregate(0L, (sum, bytes) => long.CreateSaturating((Int128)sum + bytes)));
 
     /// <summary>Sets an activity's state and updates the counts.</summary>
     internal void Set(int index, ActivityState state)

@@ -3,7 +3,7 @@ using Swarm.Core.Messages;
 namespace Swarm.Core.State.Ledger;
 
 /// <summary>The latest checkpoint of each activity of a campaign, and the ones that it replaced.</summary>
-internal sealed class CheckpointTable
+internal sealed partial class CheckpointTable
 {
     // Agents delete superseded checkpoints every 30 s. Older ones are left to the content store's eviction.
     private const int MaxSuperseded = 16;

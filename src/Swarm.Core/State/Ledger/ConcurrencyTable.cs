@@ -6,7 +6,7 @@ namespace Swarm.Core.State.Ledger;
 /// Counts the open attempts under each named concurrency limit of each owner. It is replicated state: buckets have
 /// different proposers, so only the order of the log can decide which of two assignments gets the last place.
 /// </summary>
-internal sealed class ConcurrencyTable
+internal sealed partial class ConcurrencyTable
 {
     private readonly Dictionary<(string Owner, string Name), int> _open = [];
     private ulong _sequence;

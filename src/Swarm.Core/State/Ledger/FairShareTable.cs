@@ -8,7 +8,7 @@ namespace Swarm.Core.State.Ledger;
 /// from the log, so all agents order alike, but no entry's validity depends on it. An account exists only while it has
 /// ready activities or open attempts.
 /// </summary>
-internal sealed class FairShareTable
+internal sealed partial class FairShareTable
 {
     /// <summary>A campaign with ready work and nothing running gains one priority level in this time.</summary>
     internal const long AgeingMicros = 600_000_000;

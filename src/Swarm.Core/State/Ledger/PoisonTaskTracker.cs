@@ -15,7 +15,7 @@ namespace Swarm.Core.State.Ledger;
 /// </remarks>
 /// <param name="limits">The limits of the founding entry.</param>
 /// <param name="ledger">The campaigns.</param>
-internal sealed class PoisonTaskTracker(Func<ReplayLimits> limits, CampaignLedger ledger)
+internal sealed partial class PoisonTaskTracker(Func<ReplayLimits> limits, CampaignLedger ledger)
 {
     private readonly Dictionary<ActivityId, HashSet<MemberKey>> _lost = [];
     private readonly SortedSet<ActivityId> _suspects = [];
@@ -100,6 +100,15 @@ internal sealed class PoisonTaskTracker(Func<ReplayLimits> limits, CampaignLedge
             : _suspects.Any(other => other != activity && IsHeld(other, agent))
                 ? $"{lost} were lost while they held it, and {agent} already holds another such activity"
             : null;
+    }
+
+    /// <summary>Clears the losses of a campaign that leaves memory.</summary>
+    internal void Forget(CampaignRecord campaign)
+    {
+        foreach (ActivityId activity in _lost.Keys.Where(one => one.Campaign == campaign.Graph.Id).ToArray())
+        {
+            Forget(campaign, activity.Index);
+        }
     }
 
     private void UpdateSuspicion(CampaignRecord campaign, int index)

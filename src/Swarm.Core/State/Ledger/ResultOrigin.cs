@@ -1,21 +1,38 @@
 using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
 
 namespace Swarm.Core.State.Ledger;
 
-/// <summary>The run that produced a result, however often the result was reused since.</summary>
-/// <param name="Campaign">Its campaign.</param>
-/// <param name="Index">Its activity.</param>
+/// <summary>
+/// The run that produced a result, however often the result was reused since. It does not refer to its campaign's
+/// record, which may be archived.
+/// </summary>
+/// <param name="Activity">Its activity.</param>
 /// <param name="Attempt">Its attempt.</param>
 /// <param name="Producer">The agent that ran it.</param>
 /// <param name="Provenance">What it saw outside the campaign.</param>
+/// <param name="Placement">Where its activity was placed.</param>
 internal sealed record ResultOrigin(
-    CampaignRecord Campaign, int Index, Attempt Attempt, AgentId Producer, Provenance Provenance)
+    ActivityId Activity, Attempt Attempt, AgentId Producer, Provenance Provenance, Placement Placement)
 {
     /// <summary>The origin of the result of a completed activity.</summary>
     internal static ResultOrigin Of(CampaignRecord campaign, int index) => campaign.Reuse.OriginOf(index) ?? new(
-        campaign,
-        index,
+        new ActivityId(campaign.Graph.Id, index),
         campaign.Activities[index].Attempt,
         campaign.Activities[index].Holder.Agent,
-        campaign.Reuse.ProvenanceOf(index));
+        campaign.Reuse.ProvenanceOf(index),
+        campaign.Graph.Activities[index].Placement);
+
+    internal static ResultOrigin Load(SnapshotReader from) => new(
+        from.Activity(),
+        new Attempt(from.Int32()),
+        from.Agent(),
+        from.Provenance(),
+        new Placement(from.Optional(from.Text), from.Optional(from.Text)));
+
+    internal bool IsSameRun(ResultOrigin other) => Activity == other.Activity && Attempt == other.Attempt;
+
+    internal SnapshotWriter Save(SnapshotWriter to) => to
+        .Add(Activity).Add(Attempt.Number).Add(Producer).AddProvenance(Provenance)
+        .AddOptional(Placement.Agent, agent => to.Add(agent)).AddOptional(Placement.Tag, tag => to.Add(tag));
 }

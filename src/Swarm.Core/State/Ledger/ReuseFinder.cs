@@ -8,35 +8,30 @@ namespace Swarm.Core.State.Ledger;
 /// owner's repeatable results. It compares what the log shows; an agent checks outside inputs and stored outputs.
 /// </summary>
 /// <param name="capabilitiesOf">What an agent offered when it last joined; null for an unknown one.</param>
-internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf)
+/// <param name="find">Finds a campaign that is in memory.</param>
+internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf, Func<CampaignId, CampaignRecord?> find)
 {
-    private const int MaxResumed = 64;
-    private const int MaxProducers = 4;
+    /// <summary>How far a chain of resumed campaigns is followed.</summary>
+    internal const int MaxResumed = 64;
 
-    private static readonly Resources s_nothing = new(0);
-
-    private readonly Dictionary<(string Owner, Digest Key), List<ResultOrigin>> _repeatable = [];
+    /// <summary>The results of repeatable activities.</summary>
+    internal RepeatableResults Repeatable { get; } = new(find);
 
     /// <summary>Remembers the result of a repeatable activity that has just run.</summary>
     internal void Add(CampaignRecord campaign, int index)
     {
-        if (!IsRepeatable(campaign.Graph.Activities[index]) || campaign.Reuse.ProvenanceOf(index).Host is null)
+        if (IsRepeatable(campaign.Graph.Activities[index]) && campaign.Reuse.ProvenanceOf(index).Host is not null)
         {
-            return;
+            Repeatable.Add(KeyOf(campaign, index, new Fingerprint(campaign, index)), campaign, index);
         }
+    }
 
-        (string, Digest) key = KeyOf(campaign, index, new Fingerprint(campaign, index));
-        if (!_repeatable.TryGetValue(key, out List<ResultOrigin>? results))
+    /// <summary>The campaigns that one resumes, directly or not, nearest first.</summary>
+    internal IEnumerable<CampaignRecord> ResumedBy(CampaignRecord campaign)
+    {
+        for (int depth = 0; depth < MaxResumed && campaign.Reuse.Resumes is { } id && find(id) is { } earlier; depth++)
         {
-            _repeatable[key] = results = [];
-        }
-
-        ResultOrigin origin = ResultOrigin.Of(campaign, index);
-        results.RemoveAll(result => result.Producer == origin.Producer);
-        results.Insert(0, origin);
-        if (results.Count > MaxProducers)
-        {
-            results.RemoveAt(MaxProducers);
+            yield return campaign = earlier;
         }
     }
 
@@ -56,7 +51,7 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf)
         string? reason = null;
         ReuseCheck? check = FindResumed(campaign, index, fingerprint, ref reason)
             ?? (isRepeatable ? FindRepeatable(campaign, index, fingerprint, view) : null);
-        if (check is null && campaign.Reuse.Resumes is { } resumed)
+        if (check is null && ResumedBy(campaign).FirstOrDefault() is { } resumed)
         {
             string name = campaign.Graph.Activities[index].Name;
             campaign.Reuse.MustRun(index, reason ?? (resumed.Graph.TryFind(name, out _)
@@ -76,8 +71,7 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf)
     private ReuseCheck? FindResumed(CampaignRecord campaign, int index, Fingerprint fingerprint, ref string? reason)
     {
         ActivitySpec spec = campaign.Graph.Activities[index];
-        CampaignRecord? earlier = campaign.Reuse.Resumes;
-        for (int depth = 0; earlier is not null && depth < MaxResumed; depth++, earlier = earlier.Reuse.Resumes)
+        foreach (CampaignRecord earlier in ResumedBy(campaign))
         {
             if (!earlier.Graph.TryFind(spec.Name, out int old))
             {
@@ -99,7 +93,8 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf)
                 ResultOrigin origin = ResultOrigin.Of(earlier, old);
                 if ((obstacle ??= CheckOrigin(origin, spec)) is null)
                 {
-                    return CheckOf(campaign, index, origin, earlier.Activities[old], checksHost: false);
+                    ActivityRecord source = earlier.Activities[old];
+                    return CheckOf(campaign, index, origin, source.Holder.Agent, source.Outputs!, checksHost: false);
                 }
 
                 reason ??= obstacle is { Length: > 0 } ? obstacle : "its inputs changed";
@@ -126,7 +121,7 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf)
         {
             bool isSameRun = campaign.Graph.TryFind(name, out int parent) && earlier.Graph.TryFind(name, out int old)
                 && earlier.Activities[old].State == ActivityState.Completed
-                && ResultOrigin.Of(campaign, parent) == ResultOrigin.Of(earlier, old);
+                && ResultOrigin.Of(campaign, parent).IsSameRun(ResultOrigin.Of(earlier, old));
             if (!isSameRun)
             {
                 return $"it runs after '{Printable.Of(name)}', which ran again";
@@ -138,7 +133,7 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf)
 
     private string? CheckOrigin(ResultOrigin origin, ActivitySpec spec)
     {
-        bool isPlaced = spec.Placement == origin.Campaign.Graph.Activities[origin.Index].Placement
+        bool isPlaced = spec.Placement == origin.Placement
             || capabilitiesOf(origin.Producer)?.MatchesPlacement(origin.Producer, spec.Placement) == true;
         return !isPlaced ? $"it ran on {origin.Producer}, and is now placed on '{spec.Placement}'"
             : origin.Provenance.Inputs.Count == 0 && spec.Inputs.Any(Provenance.IsOutside)
@@ -150,13 +145,11 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf)
     private ReuseCheck? FindRepeatable(CampaignRecord campaign, int index, Fingerprint fingerprint, MemberView view)
     {
         Placement placement = campaign.Graph.Activities[index].Placement;
-        foreach (ResultOrigin origin in _repeatable.GetValueOrDefault(KeyOf(campaign, index, fingerprint), []))
+        foreach ((ResultOrigin origin, OutputManifest outputs, _) in Repeatable.Of(KeyOf(campaign, index, fingerprint)))
         {
-            ActivityRecord record = origin.Campaign.Activities[origin.Index];
-            if (record.State == ActivityState.Completed && record.Attempt == origin.Attempt
-                && view.Find(origin.Producer)?.Capabilities.MatchesPlacement(origin.Producer, placement) == true)
+            if (view.Find(origin.Producer)?.Capabilities.MatchesPlacement(origin.Producer, placement) == true)
             {
-                return CheckOf(campaign, index, origin, record, checksHost: true);
+                return CheckOf(campaign, index, origin, origin.Producer, outputs, checksHost: true);
             }
         }
 
@@ -164,22 +157,12 @@ internal sealed class ReuseFinder(Func<AgentId, Capabilities?> capabilitiesOf)
     }
 
     private static ReuseCheck CheckOf(
-        CampaignRecord campaign, int index, ResultOrigin origin, ActivityRecord source, bool checksHost)
+        CampaignRecord campaign, int index, ResultOrigin origin, AgentId holder, OutputManifest outputs,
+        bool checksHost)
     {
         ActivitySpec spec = campaign.Graph.Activities[index];
         bool isLazy = spec.IsIntermediate && !campaign.Graph.Children(index).IsEmpty
             && !spec.Outputs.Any(output => output is DataRef.Uri) && !campaign.Reuse.IsDemanded(index);
-        ReuseCandidate candidate = new(
-            new ActivityId(origin.Campaign.Graph.Id, origin.Index), origin.Attempt, source.Outputs!, origin.Provenance)
-        {
-            ChecksHost = checksHost,
-            NeedsOutputs = !isLazy,
-            VerificationError = origin.Campaign.Owner.VerificationError,
-        };
-
-        // The placement was the producer's to satisfy. It still counts where outputs are published at an agent.
-        Placement placement = spec.Outputs.Any(output => output is DataRef.At) ? spec.Placement : Placement.Anywhere;
-        return new ReuseCheck(
-            origin, source.Holder.Agent, candidate, spec with { Resources = s_nothing, Placement = placement });
+        return ReuseCheck.Of(spec, origin, holder, outputs, checksHost, needsOutputs: !isLazy);
     }
 }

@@ -28,6 +28,15 @@ internal sealed class ReuseQueue
         _campaigns[campaign.Accepted] = campaign;
     }
 
+    /// <summary>Queues the waiting checks of a campaign that was loaded from a checkpoint.</summary>
+    internal void OnLoaded(CampaignRecord campaign)
+    {
+        if (campaign.Reuse.Waiting.Count > 0)
+        {
+            _campaigns[campaign.Accepted] = campaign;
+        }
+    }
+
     /// <summary>Takes the next activity whose check may be assigned; null if there is none.</summary>
     internal (CampaignRecord Campaign, int Index)? Take()
     {

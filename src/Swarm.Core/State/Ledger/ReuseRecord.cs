@@ -6,7 +6,7 @@ namespace Swarm.Core.State.Ledger;
 /// What one campaign records for reuse: where its results came from, and which activities check an earlier result.
 /// Most activities have no entry here.
 /// </summary>
-internal sealed class ReuseRecord
+internal sealed partial class ReuseRecord
 {
     private readonly Dictionary<int, ReuseCheck> _checks = [];
     private readonly Dictionary<int, ResultOrigin> _origins = [];
@@ -18,7 +18,7 @@ internal sealed class ReuseRecord
     private readonly HashSet<int> _demanded = [];
 
     /// <summary>The campaign that this one resumes, or null.</summary>
-    internal CampaignRecord? Resumes { get; set; }
+    internal CampaignId? Resumes { get; set; }
 
     /// <summary>The digests of the campaign's own files and folders, by path, as far as they were needed.</summary>
     internal Dictionary<string, Digest> BundledDigests { get; } = new(StringComparer.Ordinal);
@@ -34,6 +34,9 @@ internal sealed class ReuseRecord
 
     /// <summary>The run whose result an activity adopted; null if it has its own.</summary>
     internal ResultOrigin? OriginOf(int index) => _origins.GetValueOrDefault(index);
+
+    /// <summary>How many activities were completed without running.</summary>
+    internal int ReusedCount => _origins.Count + _reusedLocally.Count;
 
     /// <summary>Whether an activity was completed without running.</summary>
     internal bool IsReused(int index) => _origins.ContainsKey(index) || _reusedLocally.Contains(index);

@@ -7,7 +7,7 @@ namespace Swarm.Core.State.Membership;
 /// The agents that are banned for equivocation or evicted by an operator. From the next view on, a banned agent is on
 /// no committee and an evicted agent is not a member, until an operator clears it.
 /// </summary>
-internal sealed class BanList
+internal sealed partial class BanList
 {
     private readonly SortedDictionary<AgentId, EquivocationProof> _proofs = [];
     private readonly SortedDictionary<AgentId, string> _evicted = [];

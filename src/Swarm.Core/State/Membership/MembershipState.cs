@@ -12,14 +12,21 @@ namespace Swarm.Core.State.Membership;
 /// A restarted member votes through its newest process. This is safe because the log accepts only the first valid view
 /// of an epoch, so a double vote cannot install two views.
 /// </remarks>
-internal sealed class MembershipState
+internal sealed partial class MembershipState
 {
+    /// <summary>The number of epochs in which votes can still be verified, the current one included.</summary>
+    internal const int KeptEpochs = 16;
+
     private const int MaxClaimsPerAuthor = 4;
 
     private readonly SortedDictionary<ulong, LossClaimRecord> _claims = [];
+    private readonly Queue<MemberView> _recentViews = new();
 
     /// <summary>The current view.</summary>
     internal MemberView View { get; private set; } = MemberView.None;
+
+    /// <summary>The views of the kept epochs, oldest first.</summary>
+    internal IEnumerable<MemberView> RecentViews => _recentViews;
 
     /// <summary>The swarm's id: the digest of its founding entry.</summary>
     internal Digest Swarm { get; private set; }
@@ -116,7 +123,7 @@ internal sealed class MembershipState
             founded.Endpoint,
             UnderActiveRules(founded.Capabilities));
         Roster.Add(founder, founded.Nonce, founded.Protocol);
-        View = MemberView.Of(1, [founder], []);
+        SetView(MemberView.Of(1, [founder], []));
         return null;
     }
 
@@ -212,11 +219,21 @@ internal sealed class MembershipState
                 Roster.MarkRemoved(member.Key, brokerMicros);
             }
 
-            View = view;
+            SetView(view);
             _claims.Clear();
         }
 
         return problem;
+    }
+
+    private void SetView(MemberView view)
+    {
+        View = view;
+        _recentViews.Enqueue(view);
+        if (_recentViews.Count > KeptEpochs)
+        {
+            _recentViews.Dequeue();
+        }
     }
 
     // A member may relay an operator's request unless it is banned or evicted, or the request is about itself.

@@ -4,7 +4,7 @@ using Swarm.Core.Views;
 namespace Swarm.Core.State.Membership;
 
 /// <summary>The newest process of every agent that ever requested to join, according to the log.</summary>
-internal sealed class Roster
+internal sealed partial class Roster
 {
     private readonly Dictionary<AgentId, Entry> _entries = [];
     private Member[]? _candidates;

@@ -9,7 +9,7 @@ namespace Swarm.Core.State.Overlay;
 /// The overlay rings in the replicated state. A view's rings are derived from its members and the last agreed rings,
 /// until its ring committee agrees on better ones.
 /// </summary>
-internal sealed class RingState
+internal sealed partial class RingState
 {
     /// <summary>The maximum size of a ring committee.</summary>
     internal const int Seats = 7;

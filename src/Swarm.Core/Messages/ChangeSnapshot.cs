@@ -1,0 +1,58 @@
+using Swarm.Core.Primitives;
+
+namespace Swarm.Core.Messages;
+
+/// <summary>
+/// The canonical form of a campaign's changes, which the host keeps for watchers and saves with a checkpoint.
+/// </summary>
+public static class ChangeSnapshot
+{
+    /// <summary>Encodes all changes of a campaign, from its first.</summary>
+    public static ReadOnlyMemory<byte> Save(IReadOnlyList<CampaignChange> changes)
+    {
+        SnapshotWriter to = new();
+        (long micros, int activity) = (0, 0);
+        return to.AddEach(changes, change =>
+        {
+            to.Add(change.BrokerMicros - micros).Add(change.Activity - activity).Add((int)change.State)
+                .Add(change.Attempt.Number).Add(change.Agent ?? default).Add((int)change.Code).Add(change.Message)
+                .Add(change.Figures is not null);
+            if (change.Figures is { Usage: var usage } figures)
+            {
+                to.Add(figures.StagedBytes).Add(figures.StagingMicros).Add(figures.RunMicros).Add(figures.KeepMicros)
+                    .Add(usage.CpuMicros).Add(usage.PeakMemoryBytes).Add(usage.ReadBytes).Add(usage.WrittenBytes)
+                    .Add(figures.IsReused).Add(figures.RerunReason);
+            }
+
+            (micros, activity) = (change.BrokerMicros, change.Activity);
+        }).Written;
+    }
+
+    /// <summary>Decodes the changes of a campaign.</summary>
+    /// <exception cref="FormatException">The bytes are malformed.</exception>
+    public static CampaignChange[] Load(CampaignId campaign, ReadOnlyMemory<byte> bytes)
+    {
+        SnapshotReader from = new(bytes);
+        (long number, long micros, int activity) = (0, 0, 0);
+        return from.List(() => new CampaignChange(
+            campaign,
+            ++number,
+            micros += from.Int64(),
+            activity += from.Int32(),
+            (ActivityState)from.Int32(),
+            new Attempt(from.Int32()),
+            from.Agent() is { Text.Length: > 0 } agent ? agent : null,
+            (ErrorCode)from.Int32(),
+            from.Text(),
+            from.Flag() ? FiguresFrom(from) : null));
+    }
+
+    private static RunFigures FiguresFrom(SnapshotReader from) =>
+        new(from.Int64(), from.Int64(), from.Int64(), from.Int64())
+        {
+            Usage = new ProgramUsage(from.Int64(), from.Int64(), from.Int64(), from.Int64()) is var usage
+                && usage != ProgramUsage.None ? usage : ProgramUsage.None,
+            IsReused = from.Flag(),
+            RerunReason = from.Text(),
+        };
+}

@@ -1,0 +1,107 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Primitives;
+using Swarm.Core.Views;
+
+namespace Swarm.Core.Messages;
+
+/// <summary>The snapshot form of the values that several parts of the replicated state hold.</summary>
+internal static class SnapshotValues
+{
+    internal static SnapshotWriter AddManifest(this SnapshotWriter to, OutputManifest manifest)
+    {
+        // Most activities of a large campaign have no outputs.
+        bool isEmpty = manifest is { Count: 0, TotalBytes: 0, Files.Count: 0 }
+            && manifest.Digest == OutputManifest.Empty.Digest;
+        return isEmpty ? to.Add(true) : to.Add(false).Add(manifest.Digest).Add(manifest.Count).Add(manifest.TotalBytes)
+            .AddOptional(manifest.Files, files => to.AddEach(files, file => to.AddFile(file)));
+    }
+
+    internal static OutputManifest Manifest(this SnapshotReader from) => from.Flag() ? OutputManifest.Empty
+        : new(from.Digest(), from.Int32(), from.Int64(), from.Optional(() => from.List(from.File)));
+
+    internal static SnapshotWriter AddProvenance(this SnapshotWriter to, Provenance provenance)
+    {
+        to.AddEach(provenance.Inputs, digest => to.Add(digest)).Add(provenance.Host is not null);
+        return provenance.Host is { } host ? to.Add(host) : to;
+    }
+
+    internal static Provenance Provenance(this SnapshotReader from) =>
+        new(from.List(from.Digest), from.Flag() ? from.Digest() : null);
+
+    internal static SnapshotWriter AddVote(this SnapshotWriter to, SignedVote vote) =>
+        to.Add(vote.Slot.Epoch).Add(vote.Slot.Bucket).Add(vote.Slot.Number).Add(vote.Ballot).Add((int)vote.Phase)
+            .Add(vote.Batch).Add(vote.Voter).Add(vote.Signature.Span);
+
+    internal static SignedVote Vote(this SnapshotReader from) => new(
+        new Slot(from.Int64(), from.Int32(), from.Int64()),
+        from.Int32(),
+        (VotePhase)from.Int32(),
+        from.Digest(),
+        from.Key(),
+        from.Bytes().ToArray());
+
+    internal static SnapshotWriter AddMember(this SnapshotWriter to, Member member)
+    {
+        Capabilities own = member.Capabilities;
+        return to.Add(member.Key).Add(member.PublicKey.Bytes).Add(member.Endpoint)
+            .Add(own.Plugins).Add(own.Tags).Add(own.Aliases).Add(own.Resources).Add(own.SpeedPermille)
+            .AddEach(own.Allow.Rules, rule => to.AddRule(rule)).Add(own.EndsMicros).Add(own.IgnoresAnyPlace)
+            .AddOptional(own.Pilots, pilots => to.Add(pilots.Plugins).Add(pilots.Resources).Add(pilots.LifetimeMicros));
+    }
+
+    internal static Member Member(this SnapshotReader from) => new(
+        from.Key(),
+        new PublicKey(from.Bytes().Span),
+        from.Text(),
+        new Capabilities(from.Texts(), from.Texts(), from.Texts(), from.Resources(), from.Int32())
+        {
+            Allow = new AllowPolicy(from.List(from.Rule)),
+            EndsMicros = from.Int64(),
+            IgnoresAnyPlace = from.Flag(),
+            Pilots = from.Optional(() => new PilotOffer(from.Texts(), from.Resources(), from.Int64())),
+        });
+
+    /// <summary>Writes a view. The members that are in <paramref name="written"/> are only named.</summary>
+    internal static SnapshotWriter AddView(this SnapshotWriter to, MemberView view, HashSet<MemberKey> written) =>
+        to.Add(view.Epoch)
+            .AddEach(view.Members, member => to.AddMemberOnce(member, written))
+            .AddEach(view.Barred, agent => to.Add(agent))
+            .Add(view.BucketBits);
+
+    internal static MemberView View(this SnapshotReader from, Dictionary<MemberKey, Member> read) =>
+        new(from.Int64(), from.List(() => from.MemberOnce(read)), from.List(from.Agent), from.Int32());
+
+    internal static SnapshotWriter AddMemberOnce(this SnapshotWriter to, Member member, HashSet<MemberKey> written) =>
+        written.Add(member.Key) ? to.Add(true).AddMember(member) : to.Add(false).Add(member.Key);
+
+    internal static Member MemberOnce(this SnapshotReader from, Dictionary<MemberKey, Member> read)
+    {
+        Member member = from.Flag() ? from.Member() : read[from.Key()];
+        return read[member.Key] = member;
+    }
+
+    private static SnapshotWriter AddFile(this SnapshotWriter to, OutputFile file) => to.Add(file.Path)
+        .Add(file.SizeBytes).Add(file.Digest).Add(file.Executable).Add(file.IsDirectory).Add(file.WriteOrder);
+
+    private static OutputFile File(this SnapshotReader from) =>
+        new(from.Text(), from.Int64(), from.Digest(), from.Flag())
+        {
+            IsDirectory = from.Flag(),
+            WriteOrder = from.Int32(),
+        };
+
+    private static SnapshotWriter AddRule(this SnapshotWriter to, AllowRule rule) =>
+        to.Add(rule.Owners).Add(rule.Plugins).Add(rule.Executables).Add(rule.Data)
+            .Add(rule.MilliCores).Add(rule.MemoryBytes).Add(rule.MaxMicros).Add(rule.KeptBytes);
+
+    private static AllowRule Rule(this SnapshotReader from) => new(from.Texts())
+    {
+        Plugins = from.Texts(),
+        Executables = from.Texts(),
+        Data = from.Texts(),
+        MilliCores = from.Int64(),
+        MemoryBytes = from.Int64(),
+        MaxMicros = from.Int64(),
+        KeptBytes = from.Int64(),
+    };
+}

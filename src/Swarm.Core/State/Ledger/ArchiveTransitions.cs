@@ -1,0 +1,169 @@
+using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
+
+namespace Swarm.Core.State.Ledger;
+
+/// <summary>
+/// Moves finished campaigns out of memory at a checkpoint, brings them back for a retry or a resume, and deletes them.
+/// A campaign that is back in memory keeps its header in the catalog, so that it is not stored again unless it changes.
+/// </summary>
+internal sealed class ArchiveTransitions(CampaignLedger ledger, ReuseFinder finder)
+{
+    private readonly List<ArchiveLocation> _released = [];
+
+    internal ArchiveCatalog Catalog { get; } = new();
+
+    /// <summary>The headers of all campaigns that are not deleted, in no particular order.</summary>
+    internal IEnumerable<CampaignHeader> Headers => ledger.Campaigns.Select(campaign => campaign.Header)
+        .Concat(Catalog.Headers.Where(header => !header.IsDeleted && ledger.Find(header.Id) is null));
+
+    /// <summary>The header of a campaign in memory, in the archive or deleted; null if the id is free.</summary>
+    internal CampaignHeader? HeaderOf(CampaignId id) => ledger.Find(id)?.Header ?? Catalog.Find(id);
+
+    /// <summary>Whether a campaign has left memory, by archiving or by deletion.</summary>
+    internal bool HasLeft(CampaignId id) => ledger.Find(id) is null && Catalog.Find(id) is not null;
+
+    /// <summary>The size of the outputs of an owner's campaigns at an agent.</summary>
+    internal long StoredBytes(string owner, AgentId agent)
+    {
+        Int128 bytes = Catalog.StoredBytes(owner, agent);
+        foreach (CampaignRecord campaign in ledger.Campaigns.Where(campaign => campaign.Owner.Name == owner))
+        {
+            bytes += At(campaign.StoredBytes) - At(Catalog.Find(campaign.Graph.Id)?.Stored ?? []);
+        }
+
+        return long.CreateSaturating(bytes);
+
+        long At(IEnumerable<(AgentId Agent, long Bytes)> stored) =>
+            stored.FirstOrDefault(one => one.Agent == agent).Bytes;
+    }
+
+    /// <summary>The archived campaigns that must be in memory before an entry is applied.</summary>
+    internal IEnumerable<CampaignHeader> NeededBy(LogEntry entry)
+    {
+        (CampaignId id, string? owner) = entry switch
+        {
+            LogEntry.CampaignSubmitted { Graph: { Settings.ResumeFrom: { } from } graph } submitted
+                when HeaderOf(graph.Id) is null => (from, submitted.Owner.Name),
+            LogEntry.CampaignRetried retried when HeaderOf(retried.Campaign) is { } header
+                && header.Completed < header.Activities && GetRefusalReason(retried.Requester, header, "") is null =>
+                (header.Id, header.Owner),
+            _ => default,
+        };
+        for (int depth = 0; depth <= ReuseFinder.MaxResumed; depth++)
+        {
+            if (owner is null || HeaderOf(id) is not { IsDeleted: false } header || header.Owner != owner)
+            {
+                yield break;
+            }
+
+            if (ledger.Find(id) is null)
+            {
+                yield return header;
+            }
+
+            // An id that was unknown when a campaign named it may have been taken since.
+            id = HeaderOf(header.ResumeFrom)?.Accepted < header.Accepted ? header.ResumeFrom : default;
+        }
+    }
+
+    /// <summary>Brings back the campaigns that an entry needs.</summary>
+    internal void Restore(AgentInput.LogEntryRead entry)
+    {
+        if (entry.Event is not (LogEntry.CampaignSubmitted or LogEntry.CampaignRetried))
+        {
+            return;
+        }
+
+        foreach (CampaignHeader header in NeededBy(entry.Event).ToArray())
+        {
+            CampaignImage? image = entry.Archived.FirstOrDefault(one => one.Id == header.Id);
+            Invariant.That(image is not null, "the host provides the archived campaigns that an entry needs");
+            ledger.Add(CampaignRecord.Load(image!));
+        }
+    }
+
+    /// <summary>Archives the finished campaigns that no unfinished one resumes.</summary>
+    /// <returns>The campaigns to store, those that are stored already, and the locations that were given up.</returns>
+    internal (List<CampaignImage> Archived, List<CampaignId> Unchanged, ArchiveLocation[] Released) ArchiveFinished(
+        ulong checkpoint)
+    {
+        (List<CampaignImage> archived, List<CampaignId> unchanged) = ([], []);
+        HashSet<CampaignRecord> resumed = [.. Unfinished.SelectMany(finder.ResumedBy)];
+        finder.Repeatable.RemoveWithdrawn();
+        foreach (CampaignRecord campaign in ledger.Campaigns.Where(one => one.IsFinal).Except(resumed).ToArray())
+        {
+            ledger.Remove(campaign);
+            if (Catalog.Find(campaign.Graph.Id)?.LastChange == campaign.LastChange)
+            {
+                unchanged.Add(campaign.Graph.Id);
+                continue;
+            }
+
+            Replace(campaign.Header with
+            {
+                Location = new ArchiveLocation(checkpoint, archived.Count),
+                Stored = [.. campaign.StoredBytes],
+            });
+            archived.Add(campaign.Save());
+        }
+
+        finder.Repeatable.Trim();
+        ArchiveLocation[] released = [.. _released];
+        _released.Clear();
+        return (archived, unchanged, released);
+    }
+
+    /// <summary>Why a campaign cannot be deleted now; null if it can.</summary>
+    internal string? GetDeletionObstacle(CampaignHeader header) =>
+        !header.State.IsFinal() ? "it has not ended; cancel it first"
+        : Unfinished.FirstOrDefault(one => finder.ResumedBy(one).Any(old => old.Graph.Id == header.Id)) is { } later
+            ? $"campaign {later.Graph.Id} resumes it and has not ended; wait for that one, or cancel it"
+        : null;
+
+    /// <summary>Applies a deletion.</summary>
+    internal void Delete(LogEntry.CampaignDeleted deleted, ApplyResult applied)
+    {
+        if (HeaderOf(deleted.Campaign) is not { IsDeleted: false } header)
+        {
+            applied.IgnoreReason = "there is nothing to delete";
+            return;
+        }
+
+        applied.IgnoreReason = GetRefusalReason(deleted.Requester, header, "delete it") ?? GetDeletionObstacle(header);
+        if (applied.IgnoreReason is not null)
+        {
+            return;
+        }
+
+        CampaignRecord? campaign = ledger.Find(header.Id);
+        if (campaign is not null)
+        {
+            ledger.Remove(campaign);
+        }
+
+        finder.Repeatable.Forget(header.Id);
+        Replace(new CampaignHeader(header.Id, "", header.Owner, header.Body, header.Accepted, header.AcceptedMicros)
+        {
+            State = header.State,
+            IsDeleted = true,
+        });
+        applied.Deleted = new AgentEvent.CampaignDeleted(header, campaign?.Save());
+    }
+
+    private IEnumerable<CampaignRecord> Unfinished => ledger.Campaigns.Where(campaign => !campaign.IsFinal);
+
+    private static string? GetRefusalReason(Requester requester, CampaignHeader header, string action) =>
+        CampaignPermissions.GetRefusalReason(requester.User, new CampaignOwner(header.Owner, []), action)
+        ?? (requester.IsAfter(header.LastRequestMicros) ? null : "a newer request was already applied");
+
+    private void Replace(CampaignHeader header)
+    {
+        if (Catalog.Find(header.Id) is { } earlier)
+        {
+            _released.Add(earlier.Location);
+        }
+
+        Catalog.Set(header);
+    }
+}

@@ -1,0 +1,68 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+
+namespace Swarm.Core.State.Ledger;
+
+internal sealed partial class CampaignRecord
+{
+    internal static CampaignRecord Load(CampaignImage image)
+    {
+        SnapshotReader from = new(image.State);
+        CampaignRecord campaign = new(image.Submission, from.UInt64(), image.AcceptedMicros)
+        {
+            HasControls = from.Flag(),
+            LastRequestMicros = from.Int64(),
+            EndedMicros = from.Int64(),
+            State = (ActivityState)from.Int32(),
+            LastChange = from.Int64(),
+            RootCause = from.Int32(),
+            RootCauseMessage = from.Text(),
+        };
+        campaign.LoadActivities(from);
+        from.End();
+        return campaign;
+    }
+
+    internal CampaignImage Save()
+    {
+        SnapshotWriter to = new();
+        to.Add(Accepted).Add(HasControls).Add(LastRequestMicros).Add(EndedMicros).Add((int)State).Add(LastChange)
+            .Add(RootCause).Add(RootCauseMessage);
+        foreach (ActivityRecord record in Activities)
+        {
+            record.Save(to);
+        }
+
+        to.AddSorted(_failedAt, (index, agents) => to.Add(index).AddEach(agents, agent => to.Add(agent)))
+            .AddSorted(_notes, (index, note) => to.Add(index).Add(note))
+            .AddSorted(_raised ?? [], (index, spec) => to
+                .Add(index).Add(spec.Resources).Add(spec.TimeLimit?.Ticks ?? -1));
+        Checkpoints.Save(to);
+        Reuse.Save(to);
+        return new CampaignImage(Submission, AcceptedMicros, to.Written);
+    }
+
+    private void LoadActivities(SnapshotReader from)
+    {
+        for (int i = 0; i < Activities.Length; i++)
+        {
+            ActivityRecord record = ActivityRecord.Load(from);
+            Set(i, record.State);
+            Activities[i] = record;
+        }
+
+        from.Each(() => _failedAt.Add(from.Int32(), [.. from.List(from.Agent)]));
+        from.Each(() => _notes.Add(from.Int32(), from.Text()));
+        from.Each(() =>
+        {
+            int index = from.Int32();
+            Raise(index, Graph.Activities[index] with
+            {
+                Resources = from.Resources(),
+                TimeLimit = from.Int64() is >= 0 and var ticks ? TimeSpan.FromTicks(ticks) : null,
+            });
+        });
+        Checkpoints.Load(from);
+        Reuse.Load(from, Graph);
+    }
+}

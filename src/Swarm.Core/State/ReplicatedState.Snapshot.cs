@@ -1,0 +1,74 @@
+using Swarm.Core.Messages;
+using Swarm.Core.Primitives;
+using Swarm.Core.State.Decisions;
+using Swarm.Core.State.Membership;
+using Swarm.Core.State.Snapshots;
+
+namespace Swarm.Core.State;
+
+internal sealed partial class ReplicatedState
+{
+    /// <summary>Reads the start of an image: the part that the verifier of log entries needs too.</summary>
+    /// <returns>The log's time.</returns>
+    internal static long LoadAgreement(SnapshotReader from, MembershipState views, DecisionState decisions)
+    {
+        long brokerMicros = from.Int64();
+        views.Load(from);
+        decisions.Load(from, views);
+        return brokerMicros;
+    }
+
+    /// <summary>Takes the state of a checkpoint, before any entry is applied.</summary>
+    internal void Load(StateImage image)
+    {
+        Invariant.That(AppliedSequence == 0, "a checkpoint is loaded before the log is read");
+        SnapshotReader from = new(image.State);
+        AppliedSequence = image.Sequence;
+        BrokerMicros = LoadAgreement(from, Views, _decisions);
+        WorkMicros = from.Int64();
+        Checkpoints.Load(image);
+        Rings.Load(from);
+        Ledger.BeginEntry(AppliedSequence, BrokerMicros, WorkMicros, Views.Protocol);
+        Ledger.Ready.BeginEntry(AppliedSequence, BrokerMicros, Views.Protocol);
+        Ledger.Load(from, image, View);
+        History.Load(from);
+        Kinds.Load(from);
+        Performance.Load(from, Ledger);
+        Backoff.Load(from);
+        from.End();
+    }
+
+    private Effect.SaveCheckpoint TakeCheckpoint()
+    {
+        (List<CampaignImage> archived, List<CampaignId> unchanged, ArchiveLocation[] released) =
+            Ledger.Archive.ArchiveFinished(AppliedSequence);
+        History.Retain(campaign => Ledger.Find(campaign) is not null);
+        Backoff.Retain(campaign => Ledger.Find(campaign) is not null);
+        Kinds.ClearCaches();
+        Performance.ClearCaches();
+        return new Effect.SaveCheckpoint(Save(), CheckpointState.SignersOf(Views, AppliedSequence))
+        {
+            Archived = archived,
+            Unchanged = unchanged,
+            Released = released,
+        };
+    }
+
+    private StateImage Save()
+    {
+        SnapshotWriter to = new();
+        Views.Save(to.Add(BrokerMicros));
+        _decisions.Save(to);
+        Rings.Save(to.Add(WorkMicros));
+        Ledger.Save(to);
+        History.Save(to);
+        Kinds.Save(to);
+        Performance.Save(to);
+        Backoff.Save(to);
+        return new StateImage(
+            AppliedSequence,
+            to.Written,
+            [.. Ledger.Campaigns.Select(campaign => campaign.Save())],
+            Ledger.Archive.Catalog.Save());
+    }
+}
