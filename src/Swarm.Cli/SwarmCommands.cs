@@ -40,6 +40,7 @@ internal static class SwarmCommands
                 binder.WithLocal(Campaign.WatchCommand.Create(binder)),
                 binder.WithLocal(Campaign.LogsCommand.Create(binder)),
                 binder.WithLocal(Campaign.CancelCommand.Create(binder)),
+                binder.WithLocal(Campaign.DeleteCommand.Create(binder)),
                 binder.WithLocal(Campaign.RetryCommand.Create(binder), LocalUse.Write),
                 binder.WithLocal(Campaign.ExportCommand.Create(binder))),
             Group(
@@ -54,13 +55,14 @@ internal static class SwarmCommands
                 binder.WithLocal(Data.GetCommand.Create(binder)),
                 binder.WithLocal(Data.ListCommand.Create(binder)),
                 binder.WithLocal(Data.PutCommand.Create(binder), LocalUse.Write),
+                binder.WithLocal(Data.GcCommand.Create(binder)),
                 binder.WithLocal(Data.LocateCommand.Create(binder)),
                 binder.WithLocal(Data.TransfersCommand.Create(binder))),
             Group(
                 "pool", "Replicate, inspect, back up and restore the swarm's log",
                 Pool.StatusCommand.Create(binder), Pool.ReplicateCommand.CreateReplicate(binder),
                 Pool.ReplicateCommand.CreateReplace(binder), Pool.BackupCommand.CreateBackup(binder),
-                Pool.BackupCommand.CreateRestore(binder)),
+                Pool.BackupCommand.CreateRestore(binder), Pool.CheckpointCommand.Create(binder)),
             Group(
                 "overlay", "Inspect and benchmark the ring overlay",
                 Overlay.ShowCommand.Create(binder), Overlay.BenchCommand.Create(binder)),

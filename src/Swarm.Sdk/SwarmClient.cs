@@ -200,6 +200,50 @@ public sealed class SwarmClient : IDisposable
             .ConfigureAwait(false)).Canceled;
     }
 
+    /// <summary>
+    /// Deletes a finished campaign, with its logs and its folder at every agent. <see cref="CollectGarbageAsync"/> then
+    /// frees its stored content.
+    /// </summary>
+    /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>
+    /// <param name="dryRun">Whether to check the request and delete nothing.</param>
+    /// <param name="cancellationToken">Stops waiting for the response.</param>
+    public async Task<DeletedCampaign> DeleteCampaignAsync(
+        string campaign, bool dryRun = false, CancellationToken cancellationToken = default)
+    {
+        // The id is fixed first, so that a repeated request cannot delete the next campaign of that name.
+        DeleteCampaignReply found = await _link.CallAsync(
+            (c, r, o) => c.DeleteCampaignAsync(r, o),
+            new DeleteCampaignRequest { Campaign = campaign, DryRun = true },
+            cancellationToken).ConfigureAwait(false);
+        if (!dryRun)
+        {
+            string id = found.CampaignId;
+            await _link.CallAsync(
+                (c, r, o) => c.DeleteCampaignAsync(r, o),
+                new DeleteCampaignRequest { Campaign = id, Order = _link.ProveOrder($"delete {id}") },
+                cancellationToken).ConfigureAwait(false);
+        }
+
+        return new DeletedCampaign(found.CampaignId, found.Name, found.OutputBytes);
+    }
+
+    /// <summary>
+    /// Removes stored content that no campaign refers to, at every member. For a user who is not an operator, that is
+    /// only the content of the user's deleted campaigns.
+    /// </summary>
+    /// <param name="dryRun">Whether to count what would be removed, and remove nothing.</param>
+    /// <param name="cancellationToken">Stops waiting for the response.</param>
+    public async Task<IReadOnlyList<CollectedGarbage>> CollectGarbageAsync(
+        bool dryRun = false, CancellationToken cancellationToken = default)
+    {
+        CollectGarbageReply reply = await _link.CallAsync(
+            (c, r, o) => c.CollectGarbageAsync(r, o),
+            new CollectGarbageRequest { DryRun = dryRun, Order = _link.ProveOrder(dryRun ? "gc dry-run" : "gc") },
+            TimeSpan.FromHours(1),
+            cancellationToken).ConfigureAwait(false);
+        return [.. reply.Agents.Select(one => new CollectedGarbage(one.Name, one.Files, one.Bytes, one.Problem))];
+    }
+
     /// <summary>Cancels activities and skips their dependents; the rest of the campaign continues.</summary>
     /// <param name="campaign">An id, an id prefix, a name, or <c>last</c>.</param>
     /// <param name="activities">The activities' names.</param>

@@ -60,6 +60,18 @@ public sealed record PoolOptions
     public TimeSpan AppendLimit { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
+    /// How long entries stay in the log once a stable checkpoint covers them. Set it on the agents that have a copy of
+    /// the log. Default: none; the log is never trimmed. Campaigns stay in the archive either way.
+    /// </summary>
+    public TimeSpan? Retention { get; init; }
+
+    /// <summary>
+    /// How many changes of activities make this agent request a checkpoint; a log entry counts as ten. A tenth is
+    /// enough once the log is idle. Default 50,000; 0 for never. Fewer shorten a restart and store more checkpoints.
+    /// </summary>
+    public long CheckpointEvery { get; init; } = 50_000;
+
+    /// <summary>
     /// The last sequence number that may be missing from the log. Default 0: the agent stops at any gap, because the
     /// state after it may be wrong. The error names the value that lets it continue without the missing entries.
     /// </summary>

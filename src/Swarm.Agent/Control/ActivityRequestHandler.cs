@@ -68,7 +68,7 @@ internal sealed class ActivityRequestHandler(
 
     internal IAsyncEnumerable<V1.ProvenancePage> ReadProvenanceAsync(
         V1.ProvenanceRequest request, CampaignOwner caller, CancellationToken cancellationToken) =>
-        new ProvenanceWalk(new RunReader(reader, outputPages, caller, time), watch)
+        new ProvenanceWalk(new RunReader(reader, watch, outputPages, caller, time))
             .ReadAsync(request, cancellationToken);
 
     private IEnumerable<string> DescribeReuse(CampaignGraph graph, int index)

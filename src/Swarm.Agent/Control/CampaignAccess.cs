@@ -1,4 +1,6 @@
+using Swarm.Agent.Replication;
 using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
 using Swarm.Core.Queries;
 using Swarm.Core.Views;
 
@@ -10,6 +12,10 @@ internal static class CampaignAccess
     /// <summary>Whether the caller has the owner's access to a campaign.</summary>
     internal static bool Has(CampaignOwner caller, CampaignQueries campaign) =>
         CampaignPermissions.GetRefusalReason(caller, campaign.Owner, "") is null;
+
+    /// <summary>The same by its header.</summary>
+    internal static bool Has(CampaignOwner caller, CampaignHeader campaign) =>
+        CampaignPermissions.GetRefusalReason(caller, new CampaignOwner(campaign.Owner, []), "") is null;
 
     /// <summary>Requires the owner's access.</summary>
     /// <param name="caller">The caller.</param>

@@ -39,18 +39,18 @@ internal static class CampaignPreconditions
 
     /// <summary>Refuses a feature while the swarm uses a protocol that lacks it.</summary>
     /// <exception cref="SwarmException">The message names the agents to upgrade.</exception>
-    internal static void RequireProtocol(CoreQueries reading, string feature)
+    internal static void RequireProtocol(CoreQueries reading, string feature, int needed = Needed)
     {
-        if (reading.Protocol >= Needed)
+        if (reading.Protocol >= needed)
         {
             return;
         }
 
         AgentId[] older =
-            [.. reading.View.Members.Select(member => member.Agent).Where(agent => reading.ProtocolOf(agent) < Needed)];
+            [.. reading.View.Members.Select(member => member.Agent).Where(agent => reading.ProtocolOf(agent) < needed)];
         throw new SwarmException(
             older.Length == 0 ? ErrorCode.NotReady : ErrorCode.PeerRefused,
-            $"the swarm uses protocol {reading.Protocol}, and protocol {Needed} is needed for {feature}: "
+            $"the swarm uses protocol {reading.Protocol}, and protocol {needed} is needed for {feature}: "
             + (older.Length == 0
                 ? "it is activated once every joining agent supports it, so try again soon"
                 : $"upgrade {string.Join(", ", older.Take(MaxNamed))}, or remove 'agreement.maxProtocol' there"));

@@ -34,12 +34,12 @@ internal sealed class CampaignRequestHandler(
             (core, _) =>
             {
                 V1.ListCampaignsReply reply = new();
-                reply.Campaigns.AddRange(core.Queries.Campaigns
-                    .Select(id => core.Queries.Find(id)!)
+                reply.Campaigns.AddRange(core.Queries.Headers
                     .Where(campaign => request.OwnName.Length == 0
-                        || (campaign.Graph.Name == request.OwnName && campaign.Owner.Name == caller.Name))
+                        || (campaign.Name == request.OwnName && campaign.Owner == caller.Name))
+                    .OrderByDescending(campaign => campaign.Accepted)
                     .Take(request.Limit > 0 ? request.Limit : DefaultList)
-                    .Select(campaign => SummaryMapper.Of(campaign, watch)));
+                    .Select(SummaryMapper.Of));
                 return reply;
             },
             cancellationToken);
@@ -153,7 +153,7 @@ internal sealed class CampaignRequestHandler(
         CoreQueries queries, V1.ShowCampaignRequest request, CampaignOwner caller)
     {
         CampaignQueries campaign = CampaignSelector.Campaign(queries, request.Campaign);
-        V1.ShowCampaignReply reply = new() { Summary = SummaryMapper.Of(campaign, watch) };
+        V1.ShowCampaignReply reply = new() { Summary = SummaryMapper.Of(campaign.Header) };
         int limit = request.Limit > 0 ? request.Limit : DefaultPage;
         reply.Activities.AddRange(Enumerable.Range(0, campaign.Graph.Activities.Count)
             .Where(

@@ -1,3 +1,4 @@
+using Swarm.Core.Messages;
 using Swarm.Core.Queries;
 
 namespace Swarm.Agent.Control;
@@ -14,33 +15,34 @@ internal static class CampaignSelector
 
     /// <summary>Resolves a campaign selector.</summary>
     /// <exception cref="SwarmException">It matches no campaign, or several.</exception>
-    internal static CampaignQueries Campaign(CoreQueries queries, string selector)
+    internal static CampaignQueries Campaign(CoreQueries queries, string selector) =>
+        queries.Find(Header(queries, selector).Id)!;
+
+    /// <summary>The same without opening an archived campaign.</summary>
+    /// <exception cref="SwarmException">It matches no campaign, or several.</exception>
+    internal static CampaignHeader Header(CoreQueries queries, string selector)
     {
-        if (CampaignId.TryParse(selector, out CampaignId id) && queries.Find(id) is { } exact)
+        if (CampaignId.TryParse(selector, out CampaignId id) && queries.HeaderOf(id) is { } exact)
         {
-            return exact;
+            return exact.IsDeleted
+                ? throw new SwarmException(ErrorCode.UnknownCampaign, $"campaign {id} was deleted") : exact;
         }
 
-        IReadOnlyList<CampaignId> all = queries.Campaigns;
-        if (all.Count == 0)
-        {
-            throw new SwarmException(
-                ErrorCode.UnknownCampaign, "there is no campaign yet; 'swarm campaign run FILE' starts one");
-        }
-
+        CampaignHeader newest = queries.Headers.MaxBy(known => known.Accepted) ?? throw new SwarmException(
+            ErrorCode.UnknownCampaign, "there is no campaign yet; 'swarm campaign run FILE' starts one");
         if (selector is "" or "last")
         {
-            return queries.Find(all[0])!;
+            return newest;
         }
 
-        CampaignId[] meant =
+        CampaignHeader[] meant =
         [
-            .. all.Where(
-                known => selector.Length >= MinPrefix && known.Text.StartsWith(selector, StringComparison.Ordinal)),
+            .. queries.Headers.Where(
+                known => selector.Length >= MinPrefix && known.Id.Text.StartsWith(selector, StringComparison.Ordinal)),
         ];
-        meant = meant.Length > 0 ? meant : [.. all.Where(known => queries.Find(known)!.Graph.Name == selector).Take(1)];
+        meant = meant.Length > 0 ? meant : [.. NewestFirst(queries).Where(known => known.Name == selector).Take(1)];
         return meant.Length == 1
-            ? queries.Find(meant[0])!
+            ? meant[0]
             : throw new SwarmException(
                 ErrorCode.UnknownCampaign,
                 (meant.Length == 0
@@ -48,6 +50,10 @@ internal static class CampaignSelector
                     : $"'{Printable.Of(selector, 60)}' is a prefix of {meant.Length} ids; use a longer one")
                 + "; 'swarm campaign list' shows them");
     }
+
+    /// <summary>The headers of all campaigns, the newest first.</summary>
+    internal static IEnumerable<CampaignHeader> NewestFirst(CoreQueries queries) =>
+        queries.Headers.OrderByDescending(header => header.Accepted);
 
     /// <summary>Resolves an activity selector to an index.</summary>
     /// <exception cref="SwarmException">It matches no activity.</exception>
@@ -65,7 +71,7 @@ internal static class CampaignSelector
     }
 
     private static IEnumerable<string> NamesOf(CoreQueries queries) =>
-        queries.Campaigns.SelectMany(id => new[] { queries.Find(id)!.Graph.Name, id.Text });
+        NewestFirst(queries).SelectMany(header => new[] { header.Name, header.Id.Text });
 
     private static string Hint(string selector, IEnumerable<string> known) =>
         EditDistance.Nearest(selector, known.Take(MaxCompared)) is { } meant

@@ -16,12 +16,33 @@ internal sealed class CampaignWatch
     private TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Registers an accepted campaign.</summary>
-    internal void Begin(CampaignGraph graph)
+    internal void Begin(CampaignGraph graph) => Open(graph, []);
+
+    /// <summary>Registers a campaign with its changes so far, unless it is registered.</summary>
+    internal void Open(CampaignGraph graph, IReadOnlyList<CampaignChange> changes)
     {
-        _histories[graph.Id] = new ChangeHistory(graph);
+        if (!_histories.ContainsKey(graph.Id))
+        {
+            ChangeHistory history = new(graph);
+            foreach (CampaignChange change in changes)
+            {
+                history.Add(change);
+            }
+
+            _histories[graph.Id] = history;
+        }
+
         Interlocked.Exchange(ref _begun, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously))
             .SetResult();
     }
+
+    /// <summary>
+    /// Drops the changes of a finished campaign that was archived or deleted. Its watchers still get them all.
+    /// </summary>
+    internal void Close(CampaignId campaign) => _histories.TryRemove(campaign, out _);
+
+    /// <summary>All changes of a campaign so far.</summary>
+    internal IReadOnlyList<CampaignChange> ChangesOf(CampaignId campaign) => Slice(campaign, 0, int.MaxValue);
 
     /// <summary>Waits until a campaign's log entry has been applied.</summary>
     internal async Task WhenBegunAsync(CampaignId campaign, CancellationToken cancellationToken)
@@ -41,9 +62,18 @@ internal sealed class CampaignWatch
     /// <summary>Waits until a campaign has a change with a higher number.</summary>
     internal async Task WhenPastAsync(CampaignId campaign, long number, CancellationToken cancellationToken)
     {
-        while (_histories[campaign].From(number, 1) is { Slice.Count: 0 } read)
+        while (true)
         {
-            await read.More.WaitAsync(cancellationToken);
+            // An archived campaign is registered again when it is retried.
+            Task begun = Volatile.Read(ref _begun).Task;
+            (IReadOnlyList<CampaignChange> slice, _, Task more) =
+                _histories.GetValueOrDefault(campaign)?.From(number, 1) ?? ([], false, begun);
+            if (slice.Count > 0)
+            {
+                return;
+            }
+
+            await Task.WhenAny(more, begun).WaitAsync(cancellationToken);
         }
     }
 
@@ -52,16 +82,13 @@ internal sealed class CampaignWatch
     /// <summary>The graph of a campaign, or null.</summary>
     internal CampaignGraph? GraphOf(CampaignId campaign) => _histories.GetValueOrDefault(campaign)?.Graph;
 
-    /// <summary>How many activities of a campaign completed with an earlier result.</summary>
-    internal int ReusedIn(CampaignId campaign) => _histories.GetValueOrDefault(campaign)?.Reused ?? 0;
-
     /// <summary>The changes of one activity so far.</summary>
     internal IReadOnlyList<CampaignChange> HistoryOf(ActivityId activity) =>
         _histories.GetValueOrDefault(activity.Campaign)?.Of(activity.Index) ?? [];
 
     /// <summary>Up to <paramref name="count"/> changes after a number.</summary>
     internal IReadOnlyList<CampaignChange> Slice(CampaignId campaign, long after, int count) =>
-        count == 0 ? [] : _histories[campaign].From(after, count).Slice;
+        count == 0 ? [] : Require(campaign).From(after, count).Slice;
 
     /// <summary>The latest change of one activity, or null.</summary>
     internal CampaignChange? LastOf(ActivityId activity) =>
@@ -77,7 +104,7 @@ internal sealed class CampaignWatch
     internal async IAsyncEnumerable<CampaignChange> ReadAsync(
         CampaignId campaign, long after, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        ChangeHistory history = _histories[campaign];
+        ChangeHistory history = Require(campaign);
         long next = Math.Max(0, after);
         while (true)
         {
@@ -100,6 +127,9 @@ internal sealed class CampaignWatch
         }
     }
 
+    private ChangeHistory Require(CampaignId campaign) => _histories.GetValueOrDefault(campaign)
+        ?? throw new SwarmException(ErrorCode.UnknownCampaign, $"campaign {campaign} was deleted meanwhile");
+
     /// <summary>The changes of one campaign.</summary>
     private sealed class ChangeHistory(CampaignGraph graph)
     {
@@ -111,8 +141,6 @@ internal sealed class CampaignWatch
 
         internal CampaignGraph Graph => graph;
 
-        internal int Reused { get; private set; }
-
         internal void Add(CampaignChange change)
         {
             TaskCompletionSource? signal = null;
@@ -121,8 +149,6 @@ internal sealed class CampaignWatch
                 _changes.Add(change);
                 if (change.Activity >= 0)
                 {
-                    Reused += (change.Figures is { IsReused: true } ? 1 : 0)
-                        - (_last[change.Activity]?.Figures is { IsReused: true } ? 1 : 0);
                     _last[change.Activity] = change;
                 }
 

@@ -21,6 +21,7 @@ internal sealed class ControlService(
     ActivityListing listing,
     HistoryRequestHandler history,
     PoolRequestHandler pool,
+    DeletionRequestHandler deletions,
     ReadBarrier barrier,
     ControlAuthenticator callers) : V1.Control.ControlBase
 {
@@ -169,6 +170,18 @@ internal sealed class ControlService(
     public override Task<V1.RestoreReply> Restore(
         IAsyncStreamReader<V1.BackupChunk> requestStream, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: true, token => pool.RestoreAsync(requestStream.ReadAllAsync(token), token));
+
+    public override Task<V1.StableCheckpoint> TakeCheckpoint(
+        V1.TakeCheckpointRequest request, ServerCallContext context) =>
+        OperateAsync(context, affectsSwarm: true, pool.TakeCheckpointAsync);
+
+    public override Task<V1.DeleteCampaignReply> DeleteCampaign(
+        V1.DeleteCampaignRequest request, ServerCallContext context) =>
+        HandleAsync(context, request.Campaign, (caller, token) => deletions.DeleteAsync(request, caller, token));
+
+    public override Task<V1.CollectGarbageReply> CollectGarbage(
+        V1.CollectGarbageRequest request, ServerCallContext context) =>
+        HandleAsync(context, (_, token) => deletions.CollectAsync(request, token));
 
     public override Task<V1.EvictReply> Evict(V1.EvictRequest request, ServerCallContext context) =>
         OperateAsync(context, affectsSwarm: true, token => members.EvictAsync(request, token));

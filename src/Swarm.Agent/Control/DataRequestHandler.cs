@@ -133,7 +133,7 @@ internal sealed class DataRequestHandler(
         V1.TransfersRequest request, CancellationToken cancellationToken)
     {
         string campaign = request.Campaign.Length == 0 ? "" : await reader.QueryAsync(
-            (core, _) => CampaignSelector.Campaign(core.Queries, request.Campaign).Graph.Id.Text, cancellationToken);
+            (core, _) => CampaignSelector.Header(core.Queries, request.Campaign).Id.Text, cancellationToken);
         V1.TransfersReply reply = new();
         reply.Links.AddRange(fabric.Traffic.Rows
             .Where(row => campaign.Length == 0 || row.Campaign == campaign)

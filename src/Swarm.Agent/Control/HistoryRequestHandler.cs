@@ -24,7 +24,7 @@ internal sealed class HistoryRequestHandler(
                 CampaignQueries campaign = CampaignSelector.Campaign(core.Queries, request.Campaign);
                 return (campaign.Graph, new V1.TraceReply
                 {
-                    Summary = SummaryMapper.Of(campaign, watch),
+                    Summary = SummaryMapper.Of(campaign.Header),
                     NowMicros = core.Queries.EstimateBrokerMicros(now),
                     HasMessages = CampaignAccess.Has(caller, campaign),
                 });
@@ -42,7 +42,7 @@ internal sealed class HistoryRequestHandler(
         long[] outputBytes = changes.Count == 0 ? [] : await reader.QueryAsync(
             (core, _) =>
             {
-                CampaignQueries campaign = core.Queries.Find(graph.Id)!;
+                CampaignQueries campaign = CampaignSelector.Campaign(core.Queries, graph.Id.Text);
                 return changes.Select(change => change is { State: ActivityState.Completed, Activity: >= 0 }
                     ? campaign.OutputBytes(change.Activity) : 0).ToArray();
             },

@@ -1,5 +1,7 @@
+using System.Runtime.CompilerServices;
 using Swarm.Agent.Staging.Inputs;
 using Swarm.Agent.Staging.Reuse;
+using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Control;
 
@@ -8,6 +10,7 @@ internal sealed class OutputIndex
 {
     private const int MaxActivities = 1_000_000;
     private const int MaxFiles = 1_000_000;
+    private const int MaxArchivedCampaigns = 2_000;
 
     private readonly Dictionary<Digest, List<(Producer Producer, OutputFile File)>> _byDigest = [];
     private readonly Dictionary<string, List<(Producer Producer, DataRef Declared)>> _byLocation = [];
@@ -22,12 +25,8 @@ internal sealed class OutputIndex
     internal static async Task<OutputIndex> BuildAsync(RunReader runs, CancellationToken cancellationToken)
     {
         OutputIndex index = new();
-        IEnumerable<ActivityId> writers = (await runs.CampaignsAsync(cancellationToken)).SelectMany(graph =>
-            Enumerable.Range(0, graph.Activities.Count)
-                .Where(i => graph.Activities[i].Outputs.Count + graph.Activities[i].OutputPatterns.Count > 0)
-                .Select(i => new ActivityId(graph.Id, i)));
         (int activities, int files) = (0, 0);
-        foreach (ActivityId[] batch in writers.Chunk(RunReader.BatchSize))
+        await foreach (ActivityId[] batch in index.WritersAsync(runs, cancellationToken))
         {
             foreach (RunSnapshot run in await runs.ReadAsync(batch, withInputs: false, cancellationToken))
             {
@@ -90,6 +89,28 @@ internal sealed class OutputIndex
         }
 
         return null;
+    }
+
+    private async IAsyncEnumerable<ActivityId[]> WritersAsync(
+        RunReader runs, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        int archived = 0;
+        foreach (CampaignHeader header in await runs.CampaignsAsync(cancellationToken))
+        {
+            if (header.Location != default && ++archived > MaxArchivedCampaigns)
+            {
+                Gap = $"only the latest {MaxArchivedCampaigns} archived campaigns were searched";
+                yield break;
+            }
+
+            IReadOnlyList<ActivitySpec> specs = (await runs.GraphAsync(header.Id, cancellationToken))?.Activities ?? [];
+            foreach (ActivityId[] batch in Enumerable.Range(0, specs.Count)
+                .Where(i => specs[i].Outputs.Count + specs[i].OutputPatterns.Count > 0)
+                .Select(i => new ActivityId(header.Id, i)).Chunk(RunReader.BatchSize))
+            {
+                yield return batch;
+            }
+        }
     }
 
     private static bool Precedes(RunSnapshot producer, RunSnapshot reader) =>

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
+using Swarm.Agent.Checkpoints;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Replication;
@@ -11,7 +12,7 @@ using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Control;
 
-/// <summary>Answers requests about the log's replicas and backups.</summary>
+/// <summary>Answers requests about the log's replicas, checkpoints and backups.</summary>
 internal sealed class PoolRequestHandler(
     AgentOptions options,
     ICoreReader reader,
@@ -20,6 +21,7 @@ internal sealed class PoolRequestHandler(
     ReplicaDirectory directory,
     LogHosting hosting,
     LogBackups backups,
+    StableCheckpoints checkpoints,
     AgentProcessState process,
     TimeProvider time)
 {
@@ -27,6 +29,8 @@ internal sealed class PoolRequestHandler(
     private const int MaxDelegationLength = 8192;
 
     private static readonly TimeSpan s_applyTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_checkpointTimeout = TimeSpan.FromSeconds(50);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(50);
 
     internal async Task<V1.PoolStatusReply> StatusAsync(CancellationToken cancellationToken)
     {
@@ -36,11 +40,13 @@ internal sealed class PoolRequestHandler(
             Host = hosting.IsReplicated ? "" : log.Host?.Text ?? "",
             IsExternal = options.Pool.Url is not null || (log.Host is null && !hosting.IsReplicated),
             HasOperatorCa = process.HasOperatorCa,
+            Checkpoint = checkpoints.All is [.., var newest] ? Encode(newest) : null,
         };
         if (await log.DescribeAsync(cancellationToken) is { } state)
         {
             reply.IsAvailable = true;
             reply.Leader = state.Leader;
+            reply.FirstSequence = state.FirstSequence;
             reply.LastSequence = state.LastSequence;
             reply.SizeBytes = state.SizeBytes;
             reply.Followers.AddRange(state.Followers.Select(follower =>
@@ -103,6 +109,44 @@ internal sealed class PoolRequestHandler(
         }
     }
 
+    /// <summary>
+    /// Requests a checkpoint, and returns the first stable one that covers everything that is in the log now.
+    /// </summary>
+    internal async Task<V1.StableCheckpoint> TakeCheckpointAsync(CancellationToken cancellationToken)
+    {
+        ulong end = await log.EndOfLogAsync(cancellationToken);
+        ulong? requestedAfter = null;
+        for (long began = time.GetTimestamp(); time.GetElapsedTime(began) < s_checkpointTimeout;)
+        {
+            (ulong last, ulong applied) = await reader.QueryAsync(
+                (core, _) =>
+                {
+                    CampaignPreconditions.RequireProtocol(
+                        core.Queries, "checkpoints", ProtocolVersion.StateCheckpoints);
+                    return (core.Queries.LastCheckpoint, core.Queries.AppliedSequence);
+                },
+                cancellationToken);
+            end = requestedAfter is null ? Math.Max(end, applied) : end;
+            if (checkpoints.All is [.., var newest] && newest.Sequence > end)
+            {
+                return Encode(newest);
+            }
+
+            if (last <= end && last != requestedAfter)
+            {
+                requestedAfter = last;
+                await submissions.AppendAsync(new LogEntry.CheckpointRequested(last), cancellationToken);
+            }
+
+            await Task.Delay(s_pollInterval, time, cancellationToken);
+        }
+
+        throw new SwarmException(
+            ErrorCode.NotReady,
+            "the checkpoint is not stable yet: a quorum of the members must sign it; 'swarm agent list' shows who is "
+            + "down, and 'swarm pool status' the newest stable one");
+    }
+
     internal async Task<V1.GrantDelegationReply> GrantAsync(
         V1.GrantDelegationRequest request, CancellationToken cancellationToken)
     {
@@ -156,4 +200,11 @@ internal sealed class PoolRequestHandler(
             PreviousLog = backups.SafetyFile
         };
     }
+
+    private static V1.StableCheckpoint Encode(StableCheckpoint checkpoint) => new()
+    {
+        Sequence = (long)checkpoint.Sequence,
+        BrokerMicros = checkpoint.BrokerMicros,
+        Digest = Protocol.ModelCodec.Encode(checkpoint.Digest),
+    };
 }

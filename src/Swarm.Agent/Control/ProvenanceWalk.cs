@@ -9,7 +9,7 @@ namespace Swarm.Agent.Control;
 /// from: the producers of inputs and the origins of reused results. For outputs it also follows bundled and outside
 /// inputs that have the content of an earlier output.
 /// </summary>
-internal sealed class ProvenanceWalk(RunReader runs, CampaignWatch watch)
+internal sealed class ProvenanceWalk(RunReader runs)
 {
     private const int PageBytes = 1 << 20;
     private const int MaxTargets = 100;
@@ -122,7 +122,7 @@ internal sealed class ProvenanceWalk(RunReader runs, CampaignWatch watch)
             Add(new() { Campaign = await runs.DescribeAsync(run.Graph.Id, cancellationToken) });
         }
 
-        Add(new() { Run = ProvenanceEncoder.Run(run, watch.LastOf(run.Id)) });
+        Add(new() { Run = ProvenanceEncoder.Run(run, run.LastChange) });
         foreach (string name in run.Spec.After)
         {
             Add(new() { After = run.Graph.TryFind(name, out int parent) ? parent : throw Invariant.Unreachable(name) });
@@ -136,11 +136,24 @@ internal sealed class ProvenanceWalk(RunReader runs, CampaignWatch watch)
 
         if (run.Origin is { } origin)
         {
-            Visit(origin);
+            await VisitOriginAsync(run, origin, cancellationToken);
         }
         else if (run.Activity.State is ActivityState.Completed or ActivityState.Failed)
         {
             await AddInputsAsync(run, cancellationToken);
+        }
+    }
+
+    private async Task VisitOriginAsync(RunSnapshot run, ActivityId origin, CancellationToken cancellationToken)
+    {
+        if (_campaigns.ContainsKey(origin.Campaign)
+            || await runs.GraphAsync(origin.Campaign, cancellationToken) is not null)
+        {
+            Visit(origin);
+        }
+        else
+        {
+            Warn($"{run.Graph.Id} reused results of campaign {origin.Campaign}, which was deleted");
         }
     }
 

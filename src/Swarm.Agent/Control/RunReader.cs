@@ -1,5 +1,7 @@
 using Swarm.Agent.Runtime;
+using Swarm.Core;
 using Swarm.Core.Authorisation;
+using Swarm.Core.Messages;
 using Swarm.Core.Queries;
 using V1 = Swarm.Protocol.V1;
 
@@ -7,7 +9,7 @@ namespace Swarm.Agent.Control;
 
 /// <summary>Reads runs and their output files for one provenance request, with the rights of its caller.</summary>
 internal sealed class RunReader(
-    ICoreReader reader, OutputPageReader outputPages, CampaignOwner caller, TimeProvider time)
+    ICoreReader reader, CampaignWatch watch, OutputPageReader outputPages, CampaignOwner caller, TimeProvider time)
 {
     /// <summary>The most activities that one query copies, so that the event loop is not held up.</summary>
     internal const int BatchSize = 1024;
@@ -23,7 +25,7 @@ internal sealed class RunReader(
     private int _cachedFiles;
 
     /// <summary>A reader with its own time for waiting, so that a search does not use up that of the answer.</summary>
-    internal RunReader Fork() => new(reader, outputPages, caller, time);
+    internal RunReader Fork() => new(reader, watch, outputPages, caller, time);
 
     /// <summary>Resolves a campaign selector and, unless it is null, an activity selector.</summary>
     internal Task<(CampaignGraph Graph, int Index)> SelectAsync(
@@ -37,19 +39,24 @@ internal sealed class RunReader(
             },
             cancellationToken);
 
-    /// <summary>The campaigns that the caller may read, newest first.</summary>
-    internal Task<CampaignGraph[]> CampaignsAsync(CancellationToken cancellationToken) => reader.QueryAsync(
-        (core, _) => core.Queries.Campaigns.Select(id => core.Queries.Find(id)!)
-            .Where(campaign => CampaignAccess.Has(caller, campaign)).Select(campaign => campaign.Graph).ToArray(),
+    /// <summary>The campaigns that the caller may read and that may have outputs, newest first.</summary>
+    internal Task<CampaignHeader[]> CampaignsAsync(CancellationToken cancellationToken) => reader.QueryAsync(
+        (core, _) => CampaignSelector.NewestFirst(core.Queries)
+            .Where(one => CampaignAccess.Has(caller, one) && (one.Location == default || one.Stored.Count > 0))
+            .ToArray(),
         cancellationToken);
 
+    /// <summary>The graph of a campaign; null if it was deleted.</summary>
+    internal Task<CampaignGraph?> GraphAsync(CampaignId id, CancellationToken cancellationToken) =>
+        reader.QueryAsync((core, _) => core.Queries.Find(id)?.Graph, cancellationToken);
+
     internal Task<V1.ProvenanceCampaign> DescribeAsync(CampaignId id, CancellationToken cancellationToken) =>
-        reader.QueryAsync((core, _) => ProvenanceEncoder.Campaign(core.Queries.Find(id)!), cancellationToken);
+        reader.QueryAsync((core, _) => ProvenanceEncoder.Campaign(Find(core, id)), cancellationToken);
 
     /// <summary>Copies the state of some activities, with that of their inputs if asked.</summary>
     internal Task<RunSnapshot[]> ReadAsync(ActivityId[] ids, bool withInputs, CancellationToken cancellationToken) =>
         reader.QueryAsync(
-            (core, _) => ids.Select(id => Copy(core.Queries.Find(id.Campaign)!, id.Index, withInputs)).ToArray(),
+            (core, _) => ids.Select(id => Copy(Find(core, id.Campaign), id.Index, withInputs)).ToArray(),
             cancellationToken);
 
     /// <summary>The files of a manifest; null if it is too long for the log and no agent provides it.</summary>
@@ -90,12 +97,16 @@ internal sealed class RunReader(
         return _manifests[manifest.Digest] = files;
     }
 
+    private static CampaignQueries Find(AgentCore core, CampaignId id) =>
+        CampaignSelector.Campaign(core.Queries, id.Text);
+
     private RunSnapshot Copy(CampaignQueries campaign, int index, bool withInputs)
     {
         CampaignAccess.Require(caller, campaign, Action);
         return new RunSnapshot(campaign.Graph, index, campaign.Owner.Name, campaign.Activity(index))
         {
             Origin = campaign.OriginOf(index),
+            LastChange = watch.LastOf(new ActivityId(campaign.Graph.Id, index)),
             OutsideDigests = campaign.OutsideDigests(index),
             Inputs = !withInputs ? null : campaign.Graph.Parents(index).ToArray().ToDictionary(
                 parent => parent,

@@ -1,3 +1,4 @@
+using Swarm.Core.Messages;
 using Swarm.Core.Queries;
 
 namespace Swarm.Agent.Control;
@@ -14,6 +15,9 @@ internal sealed record RunSnapshot(CampaignGraph Graph, int Index, string Owner,
     internal ActivityId Id => new(Graph.Id, Index);
 
     internal ActivitySpec Spec => Graph.Activities[Index];
+
+    /// <summary>Its latest change, or null.</summary>
+    internal CampaignChange? LastChange { get; init; }
 
     /// <summary>The run whose result it adopted; null if it has its own.</summary>
     internal ActivityId? Origin { get; init; }

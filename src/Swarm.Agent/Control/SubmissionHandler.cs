@@ -1,5 +1,6 @@
 using Polly;
 using Polly.Retry;
+using Swarm.Agent.Replication;
 using Swarm.Agent.Runtime;
 using Swarm.Agent.Security.Users;
 using Swarm.Agent.Staging;
@@ -146,16 +147,22 @@ internal sealed class SubmissionHandler(
 
     /// <summary>Appends a user's order with the signature that lets other agents verify it.</summary>
     /// <exception cref="SwarmException">The signature is missing or invalid.</exception>
-    internal Task AppendAsync(LogEntry.UserRequest order, V1.SignedOrder? signed, CancellationToken cancellationToken)
+    internal Task AppendAsync(
+        LogEntry.UserRequest order, V1.SignedOrder? signed, CancellationToken cancellationToken) =>
+        AppendAsync(order with { Requester = Authenticate(order.SignedText, signed) }, cancellationToken);
+
+    /// <summary>Identifies the user who signed an order, as every agent would.</summary>
+    /// <exception cref="SwarmException">The signature is missing or invalid.</exception>
+    internal Requester Authenticate(string order, V1.SignedOrder? signed)
     {
         Requester claimed = new(
             CampaignOwner.Anonymous with { Proof = signed?.Proof is { } proof ? OwnerCodec.Read(proof) : null },
             signed?.AtMicros ?? 0);
         long now = (time.GetUtcNow() - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
-        Requester asker = logTrust.Authenticate(order.SignedText, claimed, now);
+        Requester asker = logTrust.Authenticate(order, claimed, now);
         return asker.User.VerificationError is { } doubt
             ? throw new SwarmException(ErrorCode.NotAllowed, $"the other agents could not verify the caller: {doubt}")
-            : AppendAsync(order with { Requester = asker }, cancellationToken);
+            : asker;
     }
 
     private async Task AppendAsync(
@@ -200,8 +207,13 @@ internal sealed class SubmissionHandler(
 
     private Task<(Digest Body, string Owner)?> KnownBodyAsync(CampaignId id, CancellationToken cancellationToken) =>
         reader.QueryAsync(
-            (core, _) => core.Queries.Find(id) is { } found
-                ? (found.Body, found.Owner.Name) : ((Digest Body, string Owner)?)null,
+            (core, _) => core.Queries.HeaderOf(id) switch
+            {
+                { IsDeleted: true } => throw new SwarmException(
+                    ErrorCode.CampaignConflict, $"campaign {id} was deleted, and its id stays taken; use another id"),
+                { } found => (found.Body, found.Owner),
+                null => ((Digest Body, string Owner)?)null,
+            },
             cancellationToken);
 
     private Task<bool> RequireReadyAsync(

@@ -8,24 +8,23 @@ namespace Swarm.Agent.Control;
 /// <summary>Converts the core's snapshots to control API summaries.</summary>
 internal static class SummaryMapper
 {
-    internal static V1.CampaignSummary Of(CampaignQueries campaign, CampaignWatch watch) => new()
+    internal static V1.CampaignSummary Of(CampaignHeader campaign) => new()
     {
-        Id = campaign.Graph.Id.Text,
-        Name = campaign.Graph.Name,
+        Id = campaign.Id.Text,
+        Name = campaign.Name,
         State = ModelCodec.Encode(campaign.State),
-        Activities = campaign.Graph.Activities.Count,
-        Completed = campaign.Count(ActivityState.Completed),
-        Failed = campaign.Count(ActivityState.Failed),
-        Canceled = campaign.Count(ActivityState.Canceled),
-        Skipped = campaign.Count(ActivityState.Skipped),
-        Running = campaign.Count(ActivityState.Running) + campaign.Count(ActivityState.StagingIn)
-            + campaign.Count(ActivityState.Assigned),
+        Activities = campaign.Activities,
+        Completed = campaign.Completed,
+        Failed = campaign.Failed,
+        Canceled = campaign.Canceled,
+        Skipped = campaign.Skipped,
+        Running = campaign.Running,
         SubmittedMicros = campaign.AcceptedMicros,
         EndedMicros = campaign.EndedMicros,
         LastChange = campaign.LastChange,
-        Owner = campaign.Owner.Name,
-        Reused = watch.ReusedIn(campaign.Graph.Id),
-        ResumedFrom = campaign.Graph.Settings.ResumeFrom?.Text ?? "",
+        Owner = campaign.Owner,
+        Reused = campaign.Reused,
+        ResumedFrom = campaign.ResumeFrom.Text,
     };
 
     internal static V1.ActivitySummary Of(CampaignQueries campaign, int index, CampaignWatch watch)

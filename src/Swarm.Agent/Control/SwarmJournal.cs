@@ -7,7 +7,8 @@ namespace Swarm.Agent.Control;
 
 /// <summary>
 /// The recent history of the swarm, for people: changes of membership, the rate and latency of decisions, and their
-/// certificates. All but the latencies derive from the log, so a restart restores them. Thread-safe and bounded.
+/// certificates. All but the latencies derive from the log, so a restart restores them from its checkpoint on.
+/// Thread-safe and bounded.
 /// </summary>
 internal sealed class SwarmJournal
 {
@@ -64,6 +65,15 @@ internal sealed class SwarmJournal
             }
 
             _view = core.View;
+        }
+    }
+
+    /// <summary>Starts at a checkpoint, whose members did not join just now.</summary>
+    internal void OnCheckpointLoaded()
+    {
+        lock (_gate)
+        {
+            _members.Clear();
         }
     }
 

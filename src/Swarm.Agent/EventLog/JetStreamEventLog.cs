@@ -51,6 +51,8 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
             time,
             location.Broker.StoreFolder is null ? StallGuard.WithFrequentPings : null);
         _streams = new LogStreams(_connection, options, location, _subjects, _log);
+        StateBlobs = new StateBlobStore(_connection, _streams, _subjects);
+        CheckpointEntries = new CheckpointEntries(_connection, _streams, _subjects);
     }
 
     /// <inheritdoc/>
@@ -65,6 +67,17 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
     internal BrokerConnection Connection => _connection;
 
     internal LogSubjects Subjects => _subjects;
+
+    internal StateBlobStore StateBlobs { get; }
+
+    internal CheckpointEntries CheckpointEntries { get; }
+
+    /// <summary>
+    /// Tells the reader of a valid checkpoint that it has passed, which the parts of later campaigns must follow.
+    /// </summary>
+    internal void SetLastCheckpoint(ulong sequence) => Reader.LastCheckpoint = sequence;
+
+    private LogReader Reader => _reader ?? throw NotStarted();
 
     private BrokerBlobStore Blobs => _blobs ?? throw NotStarted();
 
@@ -93,6 +106,10 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
             ResumeWrites();
         }
     }
+
+    /// <inheritdoc cref="LogStreams.AllowsPurgeAsync"/>
+    internal Task<bool> AllowsPurgeAsync(CancellationToken cancellationToken) =>
+        _streams.AllowsPurgeAsync(cancellationToken);
 
     /// <summary>Makes this agent's own single broker refuse appends, also across its restarts.</summary>
     internal async Task PauseWritesAsync(CancellationToken cancellationToken)
@@ -132,7 +149,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
 
     /// <inheritdoc/>
     public IAsyncEnumerable<AgentInput> ReadAsync(ulong after, CancellationToken cancellationToken) =>
-        (_reader ?? throw NotStarted()).ReadAsync(after, cancellationToken);
+        Reader.ReadAsync(after, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask<AppendOutcome> AppendAsync(LogEntry entry, CancellationToken cancellationToken) =>
@@ -141,25 +158,27 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask<AppendOutcome> SubmitAsync(CampaignDocument campaign, CancellationToken cancellationToken)
     {
-        byte[] entry;
+        string id = $"{campaign.Graph.Id}:{campaign.Digest}:{campaign.Owner.Name}";
+        string subject = _subjects.OfSubmission(_location.Self);
         if (campaign.Bytes.Length <= LogEntryCodec.MaxPartBytes)
         {
-            entry = LogEntryCodec.EncodeSubmission(campaign.Bytes, campaign.Owner);
+            byte[] whole = LogEntryCodec.EncodeSubmission(campaign.Bytes, campaign.Owner);
+            return await PublishAsync(subject, whole, id, cancellationToken);
         }
-        else
+
+        // Parts from before a checkpoint are of no use, so they must not be recognised as duplicates.
+        ulong checkpoint = Reader.LastCheckpointRequest;
+        (ulong[] parts, AppendOutcome? failed) = await AppendPartsAsync(campaign, checkpoint, cancellationToken);
+        if (failed is not null)
         {
-            (ulong[] parts, AppendOutcome? failed) = await AppendPartsAsync(campaign, cancellationToken);
-            if (failed is not null)
-            {
-                return failed;
-            }
-
-            entry = LogEntryCodec.EncodeInParts(
-                new DecodedEntry.InParts(campaign.Digest, campaign.Bytes.Length, parts, campaign.Owner));
+            return failed;
         }
 
-        string id = $"{campaign.Graph.Id}:{campaign.Digest}:{campaign.Owner.Name}";
-        return await PublishAsync(_subjects.OfSubmission(_location.Self), entry, id, cancellationToken);
+        byte[] entry = LogEntryCodec.EncodeInParts(
+            new DecodedEntry.InParts(campaign.Digest, campaign.Bytes.Length, parts, campaign.Owner));
+        AppendOutcome outcome = await PublishAsync(subject, entry, $"{id}:{checkpoint}", cancellationToken);
+        return outcome is AppendOutcome.Stored stored && await IsSplitAsync(parts.Min(), stored, cancellationToken)
+            ? new AppendOutcome.Unknown("a checkpoint was taken between the campaign's parts") : outcome;
     }
 
     /// <inheritdoc/>
@@ -273,7 +292,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
     // Parts go into the log itself. A campaign stored elsewhere could arrive late or change, and agents that read it
     // differently would diverge permanently.
     private async Task<(ulong[] Parts, AppendOutcome? Failed)> AppendPartsAsync(
-        CampaignDocument campaign, CancellationToken cancellationToken)
+        CampaignDocument campaign, ulong checkpoint, CancellationToken cancellationToken)
     {
         ReadOnlyMemory<byte> rest = campaign.Bytes;
         ulong[] sequences = new ulong[(rest.Length + LogEntryCodec.MaxPartBytes - 1) / LogEntryCodec.MaxPartBytes];
@@ -281,7 +300,7 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
         {
             ReadOnlyMemory<byte> part = rest[..Math.Min(rest.Length, LogEntryCodec.MaxPartBytes)];
             rest = rest[part.Length..];
-            string id = $"{campaign.Digest}:{i}:{_location.Self}";
+            string id = $"{campaign.Digest}:{i}:{_location.Self}:{checkpoint}";
             AppendOutcome outcome = await PublishAsync(
                 _subjects.OfPart(_location.Self), LogEntryCodec.EncodePart(part), id, cancellationToken);
             if (outcome is not AppendOutcome.Stored stored)
@@ -293,6 +312,21 @@ internal sealed class JetStreamEventLog : IEventLog, IAsyncDisposable
         }
 
         return (sequences, null);
+    }
+
+    // In doubt the campaign is sent again, which is harmless.
+    private async Task<bool> IsSplitAsync(
+        ulong firstPart, AppendOutcome.Stored last, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await CheckpointEntries.RequestsAsync(firstPart, 1, cancellationToken))
+                .Any(request => request.Sequence < last.Sequence);
+        }
+        catch (NatsException)
+        {
+            return true;
+        }
     }
 
     private static bool IsTimeout(Exception e, CancellationTokenSource timeout) =>

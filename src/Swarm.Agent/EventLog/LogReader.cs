@@ -44,6 +44,12 @@ internal sealed class LogReader(
     /// <summary>How many entries could not be read.</summary>
     internal long Malformed => Interlocked.Read(ref _malformed);
 
+    /// <summary>The last valid checkpoint that was read. The log may be trimmed below it.</summary>
+    internal ulong LastCheckpoint { get; set; }
+
+    /// <summary>The last request for a checkpoint that was read, valid or not.</summary>
+    internal ulong LastCheckpointRequest { get; private set; }
+
     /// <summary>Follows the log after a sequence.</summary>
     /// <exception cref="SwarmException">The log is gone, or has lost entries.</exception>
     internal async IAsyncEnumerable<AgentInput> ReadAsync(
@@ -78,6 +84,7 @@ internal sealed class LogReader(
             }
             else if (msg.Sequence > last + 1)
             {
+                await RequireNotOvertakenAsync(last, msg, cancellationToken);
                 RequireAccepted(last + 1, msg.Sequence - 1);
             }
 
@@ -90,6 +97,7 @@ internal sealed class LogReader(
                     missingHead = 0;
                 }
 
+                LastCheckpointRequest = entry.Event is LogEntry.CheckpointRequested ? last : LastCheckpointRequest;
                 yield return entry;
             }
 
@@ -131,6 +139,19 @@ internal sealed class LogReader(
         catch (NatsException e)
         {
             throw LogLost(e.Message, e);
+        }
+    }
+
+    // A trimmed log starts with the entry of a checkpoint.
+    private async Task RequireNotOvertakenAsync(ulong last, Delivery next, CancellationToken cancellationToken)
+    {
+        if (subjects.IsCheckpoint(next.Subject)
+            && (await RetryAsync(streams.StateAsync, cancellationToken)).FirstSeq >= next.Sequence)
+        {
+            throw new SwarmException(
+                ErrorCode.BrokerUnavailable,
+                $"the log was trimmed up to entry {next.Sequence} while this agent was at entry {last}: start it "
+                + "again, and it continues from a checkpoint");
         }
     }
 
@@ -188,6 +209,11 @@ internal sealed class LogReader(
             if (part == 0 || part >= sequence)
             {
                 throw new FormatException($"it names entry {part} as a part, which does not precede it");
+            }
+
+            if (part < LastCheckpoint)
+            {
+                throw new FormatException($"its part, entry {part}, precedes the last checkpoint");
             }
 
             ReadOnlyMemory<byte> found = await GetAsync(part, cancellationToken) ?? throw Gone(part);

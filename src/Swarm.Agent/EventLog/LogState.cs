@@ -6,4 +6,8 @@ namespace Swarm.Agent.EventLog;
 /// <param name="Leader">The server that accepts appends; empty for a single broker.</param>
 /// <param name="Followers">The other servers, with the number of entries by which each lags.</param>
 internal sealed record LogState(
-    long LastSequence, long SizeBytes, string Leader, IReadOnlyList<(string Name, bool IsOnline, long Lag)> Followers);
+    long LastSequence, long SizeBytes, string Leader, IReadOnlyList<(string Name, bool IsOnline, long Lag)> Followers)
+{
+    /// <summary>The sequence of its first entry, which is above 1 once it has been trimmed.</summary>
+    internal long FirstSequence { get; init; }
+}

@@ -87,6 +87,23 @@ internal sealed class LogStreams(
         }
     }
 
+    /// <summary>Whether entries and blobs may be purged, which trimming needs.</summary>
+    internal async Task<bool> AllowsPurgeAsync(CancellationToken cancellationToken) =>
+        !(await ConfigOfAsync(subjects.Stream, cancellationToken)).DenyPurge
+        && !(await ConfigOfAsync(subjects.BlobStream, cancellationToken)).DenyPurge;
+
+    /// <summary>The number of messages of each subject that matches a filter, from the stream's leader.</summary>
+    internal async Task<IDictionary<string, long>> CountBySubjectAsync(
+        string stream, string filter, CancellationToken cancellationToken)
+    {
+        StreamInfoRequest request = new() { SubjectsFilter = filter };
+        StreamInfo info = (await broker.QueryAsync(
+            token => broker.JetStream.GetStreamAsync(stream, request, token), cancellationToken)).Info;
+        return info.Cluster is { Leader: null or "" } && info.Config.NumReplicas > 1
+            ? throw new NatsException($"stream {stream} has no leader")
+            : info.State.Subjects ?? new Dictionary<string, long>();
+    }
+
     /// <summary>The log's size and servers; null if a follower answered because there is no leader.</summary>
     internal async Task<LogState?> DescribeAsync(CancellationToken cancellationToken)
     {
@@ -97,7 +114,10 @@ internal sealed class LogStreams(
             (long)info.State.LastSeq,
             info.State.Bytes + blobs.State.Bytes,
             isClustered ? info.Cluster!.Leader! : "",
-            [.. (info.Cluster?.Replicas ?? []).Select(peer => (peer.Name, IsOnline(peer), (long)peer.Lag))]);
+            [.. (info.Cluster?.Replicas ?? []).Select(peer => (peer.Name, IsOnline(peer), (long)peer.Lag))])
+        {
+            FirstSequence = (long)info.State.FirstSeq,
+        };
     }
 
     // The server flags a crashed peer only after minutes. A peer answers every second; zero means that it never has.
@@ -115,7 +135,7 @@ internal sealed class LogStreams(
             DuplicateWindow = options.DuplicateWindow,
             NumReplicas = options.Replicas,
             DenyDelete = true,
-            DenyPurge = true,
+            DenyPurge = found.DenyPurge || DeniesPurge,
         };
         await ChangeAsync(found, wanted, cancellationToken);
     }
@@ -172,7 +192,9 @@ internal sealed class LogStreams(
     {
         StreamConfig found = await GetOrCreateAsync(BlobConfig(), cancellationToken);
         await ChangeAsync(
-            found, found with { AllowRollupHdrs = false, DenyDelete = true, DenyPurge = true }, cancellationToken);
+            found,
+            found with { AllowRollupHdrs = false, DenyDelete = true, DenyPurge = found.DenyPurge || DeniesPurge },
+            cancellationToken);
     }
 
     // A lower limit would make the server drop the oldest entries at once, whatever its discard policy says.
@@ -223,6 +245,9 @@ internal sealed class LogStreams(
         }
     }
 
+    // The embedded broker lets only its host purge. An external one may let any agent, and the flag cannot be lifted.
+    private bool DeniesPurge => location.Broker.StoreFolder is null && options.Retention is null;
+
     private string? Description =>
         location.SwarmMarker is { } mark ? $"The log of swarm {location.Swarm}, marked {mark}" : null;
 
@@ -240,10 +265,10 @@ internal sealed class LogStreams(
         DuplicateWindow = options.DuplicateWindow,
         NumReplicas = options.Replicas,
         DenyDelete = true,
-        DenyPurge = true,
+        DenyPurge = DeniesPurge,
     };
 
-    // An object store's stream, except that nothing can be removed: an agent that may remove some may remove all.
+    // An object store's stream, except that agents can remove nothing: one that may remove some may remove all.
     private StreamConfig BlobConfig() => new()
     {
         Name = subjects.BlobStream,
@@ -253,7 +278,7 @@ internal sealed class LogStreams(
         MaxBytes = Unlimited,
         NumReplicas = options.Replicas,
         DenyDelete = true,
-        DenyPurge = true,
+        DenyPurge = DeniesPurge,
         AllowDirect = true,
     };
 }

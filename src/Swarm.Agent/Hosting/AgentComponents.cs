@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Checkpoints;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.Control;
 using Swarm.Agent.EventLog;
@@ -44,6 +45,7 @@ internal static class AgentComponents
         AddNetwork(services, options);
         AddExecution(services, options);
         AddCore(services, options);
+        AddArchive(services);
         AddControl(services, options);
     }
 
@@ -111,7 +113,10 @@ internal static class AgentComponents
         .AddSingleton(_ => new PluginCatalog(OfferedPlugins.Of(options.Plugins)))
         .AddSingleton(provider => new DiskContentStore(
             options.Fabric,
-            new LedgerContentNeeds(options.Id, provider.Get<ICoreReader>(), provider.Time()),
+            new LedgerContentNeeds(options.Id, provider.Get<ICoreReader>(), provider.Time())
+            {
+                RecentlyArchived = () => provider.Get<ArchiveCache>().Campaigns,
+            },
             provider.Time(),
             provider.Logger<DiskContentStore>()))
         .AddSingleton(options.Fabric)
@@ -137,6 +142,20 @@ internal static class AgentComponents
         .AddSingleton<EffectRunner>()
         .AddSingleton<AgentLoop>()
         .AddSingleton<LogFeed>();
+
+    private static void AddArchive(IServiceCollection services) => services
+        .AddSingleton(provider => new CheckpointSignatures(provider.Credentials()))
+        .AddSingleton<StableCheckpoints>()
+        .AddSingleton<CampaignArchive>()
+        .AddSingleton<CheckpointWriter>()
+        .AddSingleton<CheckpointLoader>()
+        .AddSingleton<LogTrimmer>()
+        .AddSingleton<ArchiveCache>()
+        .AddSingleton<DeletedCampaigns>()
+        .AddSingleton<GarbageCollector>()
+        .AddSingleton<DeletionRequestHandler>()
+        .AddSingleton<LeftoverAttempts>()
+        .AddSingleton<CheckpointFeed>();
 
     private static void AddControl(IServiceCollection services, AgentOptions options) => services
         .AddSingleton<CampaignWatch>()
@@ -190,6 +209,7 @@ internal static class AgentComponents
             OpenSmall = fabric.ServeSmall,
             StoreReplica = (digest, sizeBytes, token) => fabric.StoreReplicaAsync(digest, sizeBytes, token),
             ReadBids = provider.Get<HistoryRequestHandler>().ReadBidsAsync,
+            Collect = provider.Get<DeletionRequestHandler>().CollectHereAsync,
             OpenLogs = provider.Get<ActivityRequestHandler>().Pieces,
         };
         return new PeerService(provider.Get<PeerIdentity>(), handlers, provider.Logger<PeerService>(), provider.Time());
@@ -209,6 +229,8 @@ internal static class AgentComponents
             provider.Logger<ActivityRunner>())
         {
             GetRevocationReason = provider.Get<UserAuthenticator>().GetRevocationReason,
+            GetOwnerError = (campaign, token) =>
+                reader.QueryAsync((core, _) => core.Queries.Find(campaign)?.Owner.VerificationError, token),
             AllocationEnding = options.Shift.For is null ? default : provider.Get<AgentLifetime>().Interrupted,
             HiddenPaths =
                 [Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), options.State, options.Socket],
@@ -226,6 +248,7 @@ internal static class AgentComponents
             Rules = options.Agreement.Rules,
             Protocol = options.Agreement.Protocol,
             DeadAfterMicros = options.Agreement.DeadAfterMicros,
+            CheckpointWork = options.Pool.CheckpointEvery,
             Endpoint = options.Endpoint,
             MayFound = provider.Get<EventLogService>().MayFound,
             Policy = options.Agreement.Policy,

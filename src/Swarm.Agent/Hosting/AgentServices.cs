@@ -47,6 +47,7 @@ public static class AgentServices
         services.AddDeferred<EventLogService>();
         services.AddDeferred<PluginService>();
         services.AddDeferred<PilotService>();
+        services.AddDeferred<ArchiveService>();
         services.AddDeferred<CoreService>();
         services.AddDeferred<CertificateService>();
         services.AddDeferred<RelayService>();

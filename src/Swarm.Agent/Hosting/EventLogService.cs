@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Checkpoints;
 using Swarm.Agent.Configuration;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.EventLog.Broker;
@@ -28,6 +29,7 @@ internal sealed class EventLogService(
     ReplicaRegistration registration,
     LogHosting hosting,
     LogBackups backups,
+    StableCheckpoints checkpoints,
     AgentLifetime lifetime,
     ILoggerFactory loggers,
     TimeProvider time,
@@ -91,6 +93,11 @@ internal sealed class EventLogService(
                 }
 
                 await _eventLog.StartAsync(MayFound, cancellationToken);
+                if (options.Pool.Retention is not null)
+                {
+                    await backups.AllowPurgeAsync(_eventLog, cancellationToken);
+                }
+
                 return location;
             },
             time,
@@ -116,6 +123,7 @@ internal sealed class EventLogService(
             BrokerHost = hosting.IsReplicated ? null : Location.Broker.Host,
             Replicas = replicas.Current.AsOfMicros > 0 ? replicas.Current : null,
             RunsReplica = hosting.Replica is not null,
+            Checkpoints = checkpoints.Newest,
         };
 
     private LogLocation WithLabLatency(LogLocation location)

@@ -1,4 +1,5 @@
 using Swarm.Agent.Control;
+using Swarm.Agent.EventLog;
 using Swarm.Agent.Peers;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Runtime;
@@ -9,10 +10,10 @@ using Swarm.Core.Verification;
 
 namespace Swarm.Agent.Hosting;
 
-/// <summary>Reads the log from its start, verifies each entry's signatures and posts it to the mailbox.</summary>
+/// <summary>Reads the log after the newest checkpoint, verifies each entry and posts it to the mailbox.</summary>
 internal sealed class LogFeed(
-    IEventLog eventLog,
-    AgentMailbox mailbox,
+    JetStreamEventLog eventLog,
+    CheckpointFeed checkpoints,
     PeerIdentity identity,
     CachingVerifier signatures,
     PeerMessageFilter peerMessages,
@@ -27,14 +28,29 @@ internal sealed class LogFeed(
     {
         identity.Credentials.RegisteredKeyOf = name =>
             AgentId.TryParse(name, out AgentId agent) ? _entries.Keys.NewestKeyOf(agent)?.Fingerprint : null;
-        await foreach (AgentInput input in eventLog.ReadAsync(0, cancellationToken))
+        ulong after = await checkpoints.StartAsync(Load, cancellationToken);
+        await foreach (AgentInput input in eventLog.ReadAsync(after, cancellationToken))
         {
-            AgentInput verified = input is AgentInput.LogEntryRead entry ? Verify(entry) : input;
-            if (!replication.Consumes(verified))
+            if (input is AgentInput.LogEntryRead entry)
             {
-                await mailbox.PostAsync(verified, cancellationToken);
+                entry = Verify(entry);
+                replication.OnEntry(entry);
+                eventLog.SetLastCheckpoint(_entries.LastCheckpoint);
+                await checkpoints.PostAsync(entry, _entries.LastCheckpoint, cancellationToken);
+            }
+            else
+            {
+                replication.OnCaughtUp();
+                await checkpoints.OnCaughtUpAsync((AgentInput.CaughtUp)input, cancellationToken);
             }
         }
+    }
+
+    private void Load(StateImage image)
+    {
+        _entries.Load(image);
+        peerMessages.SetKeys(_entries.Keys);
+        eventLog.SetLastCheckpoint(image.Sequence);
     }
 
     // The keys of a new view are installed before the core sees the view, so the first replies in it can be verified.

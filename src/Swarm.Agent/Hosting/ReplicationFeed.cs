@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Swarm.Agent.Checkpoints;
 using Swarm.Agent.EventLog;
 using Swarm.Agent.Peers.Contracts;
 using Swarm.Agent.Replication;
@@ -7,7 +8,7 @@ using Swarm.Core.Messages;
 
 namespace Swarm.Agent.Hosting;
 
-/// <summary>Takes the replication entries out of the log before it reaches the core.</summary>
+/// <summary>Applies the replication entries of the log, which the core skips.</summary>
 internal sealed class ReplicationFeed(
     PeerIdentity identity,
     JetStreamEventLog log,
@@ -15,31 +16,51 @@ internal sealed class ReplicationFeed(
     ReplicationController controller,
     ILogger<ReplicationFeed> logger)
 {
-    /// <summary>Handles an authenticated input, and returns whether the core must not see it.</summary>
-    internal bool Consumes(AgentInput input)
-    {
-        if (input is AgentInput.CaughtUp)
-        {
-            controller.EventLog = log;
-        }
+    private const int MaxDelegations = 16;
 
-        if (input is not AgentInput.LogEntryRead
-            {
-                Event: LogEntry.ReplicasRequested
-            or LogEntry.ReplicaReported
-            } entry)
+    // What the log alone says. The directory also has what peers reported, which a checkpoint must not hold.
+    private HostState _logged = new("", new(), []);
+
+    internal void OnCaughtUp() => controller.EventLog = log;
+
+    /// <summary>Handles an authenticated entry.</summary>
+    internal void OnEntry(AgentInput.LogEntryRead entry)
+    {
+        if (entry.Event is not (LogEntry.ReplicasRequested or LogEntry.ReplicaReported))
         {
-            return false;
+            return;
         }
 
         directory.Apply(entry);
-        if (entry.Event is LogEntry.ReplicaReported reported && directory.Current.HasReplica(identity.Self.Text)
-            && ReplicaSets.Parse(reported) is { Delegation: { Length: > 0 } delegation }
+        _logged = _logged with { Replicas = _logged.Replicas.Apply(entry) };
+        if (entry.Event is LogEntry.ReplicaReported reported
+            && ReplicaSets.Parse(reported) is { Delegation: { Length: > 0 } delegation })
+        {
+            _logged = _logged with { Delegations = [.. _logged.Delegations.TakeLast(MaxDelegations - 1), delegation] };
+            Install(delegation);
+        }
+    }
+
+    /// <summary>The state for a checkpoint.</summary>
+    internal HostState Save(string trust) => _logged with { Trust = trust };
+
+    /// <summary>Continues from a checkpoint.</summary>
+    internal void Load(HostState state)
+    {
+        _logged = state;
+        directory.Adopt(state.Replicas);
+        foreach (string delegation in state.Delegations)
+        {
+            Install(delegation);
+        }
+    }
+
+    private void Install(string delegation)
+    {
+        if (directory.Current.HasReplica(identity.Self.Text)
             && DelegationRequests.TryInstall(identity.Credentials, delegation))
         {
             Replication.Log.DelegationInstalled(logger, identity.Credentials.Issuer?.NotAfter);
         }
-
-        return true;
     }
 }

@@ -28,6 +28,11 @@ internal sealed class AgentEventObserver(
 
     internal Action? MemberBanned { get; set; }
 
+    /// <summary>Called when an archived campaign is back in memory, before its next change.</summary>
+    internal Action<CampaignId>? CampaignRestored { get; set; }
+
+    internal Action<AgentEvent.CampaignDeleted>? CampaignDeleted { get; set; }
+
     internal void OnEvent(AgentEvent agentEvent)
     {
         switch (agentEvent)
@@ -41,6 +46,12 @@ internal sealed class AgentEventObserver(
             case AgentEvent.CampaignChanged changed:
                 watch.Add(changed.Change);
                 OnChange(changed.Change);
+                break;
+            case AgentEvent.CampaignRestored restored:
+                CampaignRestored?.Invoke(restored.Campaign);
+                break;
+            case AgentEvent.CampaignDeleted deleted:
+                CampaignDeleted?.Invoke(deleted);
                 break;
             case AgentEvent.ViewChanged changed:
                 telemetry.ViewChanges.Add(1);

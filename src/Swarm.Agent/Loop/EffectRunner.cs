@@ -1,3 +1,5 @@
+using Swarm.Agent.Checkpoints;
+using Swarm.Agent.Control;
 using Swarm.Agent.Execution.Attempts;
 using Swarm.Agent.Platform;
 using Swarm.Agent.Runtime;
@@ -16,6 +18,9 @@ internal sealed class EffectRunner(
     ActivityRunner runner,
     DataFabric fabric,
     AgentEventObserver observer,
+    ArchiveCache archive,
+    CheckpointWriter checkpoints,
+    CampaignWatch watch,
     AgentMailbox mailbox) : IAsyncDisposable
 {
     private readonly TaskSet _tasks = new();
@@ -64,6 +69,10 @@ internal sealed class EffectRunner(
                 break;
             case Effect.ComputeRings arrange:
                 _tasks.Start(() => ArrangeAsync(arrange));
+                break;
+            case Effect.SaveCheckpoint checkpoint:
+                checkpoints.Save(checkpoint, watch.ChangesOf);
+                archive.OnArchived(checkpoint);
                 break;
             case Effect.Observe observe:
                 observer.OnEvent(observe.Event);

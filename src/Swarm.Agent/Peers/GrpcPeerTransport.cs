@@ -77,8 +77,11 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
     internal async Task<PeerWelcome> JoinAsync(string endpoint, CancellationToken cancellationToken)
     {
         using PeerConnection connection = OpenConnection(null, endpoint);
-        return (await connection.EnterAsync(cancellationToken)).Welcome;
+        return LastWelcome = (await connection.EnterAsync(cancellationToken)).Welcome;
     }
+
+    /// <summary>The last reply to <see cref="JoinAsync"/>, or null.</summary>
+    internal PeerWelcome? LastWelcome { get; private set; }
 
     /// <inheritdoc/>
     /// <remarks>Called only by the agent loop, so a broadcast can be encoded once.</remarks>
@@ -181,6 +184,18 @@ internal sealed class GrpcPeerTransport : IPeerTransport, IBlobSource, IAsyncDis
     {
         using PeerConnectionPool.Lease lease = _connectionPool.Acquire(peer, endpoint);
         return await lease.Connection.BidsAsync(request, cancellationToken);
+    }
+
+    /// <summary>Passes on a user's request to collect garbage.</summary>
+    /// <exception cref="SwarmException">The agent is unreachable or refuses.</exception>
+    internal async Task<CollectGarbageReply.Types.Agent> CollectAsync(
+        AgentId peer, string endpoint, CollectGarbageRequest request, CancellationToken cancellationToken)
+    {
+        using PeerConnectionPool.Lease lease = _connectionPool.Acquire(peer, endpoint);
+        return await PeerCalls.CallAsync(
+            lease.Connection,
+            client => client.CollectAsync(request, cancellationToken: cancellationToken),
+            cancellationToken);
     }
 
     /// <summary>Exchanges trust lists with a peer, so that both have the newer one.</summary>

@@ -94,6 +94,10 @@ internal sealed class PeerService : Peer.PeerBase
     public override Task<BidsReply> Bids(BidsRequest request, ServerCallContext context) =>
         _handlers.ReadBids(request, context.CancellationToken);
 
+    public override Task<CollectGarbageReply.Types.Agent> Collect(
+        CollectGarbageRequest request, ServerCallContext context) =>
+        _handlers.Collect(request, context.CancellationToken);
+
     private Status? Authorize(HttpContext call)
     {
         ConnectionAuthState.In(call.ConnectionItems())?.HasRequests = true;

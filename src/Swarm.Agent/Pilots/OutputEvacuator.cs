@@ -18,7 +18,8 @@ internal sealed class OutputEvacuator(ICoreReader reader, DiskContentStore store
     /// <summary>Replicates the outputs to the preferred agent, or else to another permanent member.</summary>
     internal async Task RunAsync(string first, CancellationToken cancellationToken)
     {
-        (OutputManifest[] manifests, Member[] targets) = await reader.QueryAsync(Read, cancellationToken);
+        List<OutputManifest> manifests = await FindOutputsAsync(cancellationToken);
+        Member[] targets = await reader.QueryAsync(FindTargets, cancellationToken);
         targets = [.. targets.OrderByDescending(target => target.Agent.Text == first)];
         Digest[] blobs = [.. manifests.SelectMany(one => ContentProtection.DigestsOf(one, store.TryOpen)).Distinct()];
         int count = 0;
@@ -35,24 +36,39 @@ internal sealed class OutputEvacuator(ICoreReader reader, DiskContentStore store
         Log.HandedOver(log, count);
     }
 
-    private static (OutputManifest[] Manifests, Member[] Targets) Read(AgentCore core, Instant now)
+    // One query for each campaign, because those that are archived have to be opened.
+    private async Task<List<OutputManifest>> FindOutputsAsync(CancellationToken cancellationToken)
     {
-        CoreQueries queries = core.Queries;
-        return (
-            [
-                .. queries.Campaigns.Select(id => queries.Find(id)!).SelectMany(campaign => Enumerable
-                    .Range(0, campaign.Graph.Activities.Count)
-                    .Where(i => !(campaign.State.IsFinal() && campaign.Graph.Activities[i].IsIntermediate))
-                    .Select(campaign.Activity)
-                    .Where(one => one is { State: ActivityState.Completed, Outputs.Count: > 0 }
-                        && one.Agent == core.Self.Agent)
-                    .Select(one => one.Outputs!)),
-            ],
-            [
-                .. queries.View.Members.Where(one => one.Agent != core.Self.Agent
-                    && one.Capabilities.EndsMicros == 0 && !queries.IsSuspected(one.Agent, now)),
-            ]);
+        CampaignId[] campaigns = await reader.QueryAsync(
+            (core, _) => core.Queries.Headers
+                .Where(one => one.Location == default || one.Stored.Any(stored => stored.Agent == core.Self.Agent))
+                .Select(one => one.Id).ToArray(),
+            cancellationToken);
+        List<OutputManifest> manifests = [];
+        foreach (CampaignId id in campaigns)
+        {
+            manifests.AddRange(await reader.QueryAsync(
+                (core, _) => core.Queries.Find(id) is { } campaign ? OutputsAt(core.Self.Agent, campaign) : [],
+                cancellationToken));
+        }
+
+        return manifests;
     }
+
+    private static OutputManifest[] OutputsAt(AgentId self, CampaignQueries campaign) =>
+    [
+        .. Enumerable.Range(0, campaign.Graph.Activities.Count)
+            .Where(i => !(campaign.State.IsFinal() && campaign.Graph.Activities[i].IsIntermediate))
+            .Select(campaign.Activity)
+            .Where(one => one is { State: ActivityState.Completed, Outputs.Count: > 0 } && one.Agent == self)
+            .Select(one => one.Outputs!),
+    ];
+
+    private static Member[] FindTargets(AgentCore core, Instant now) =>
+    [
+        .. core.Queries.View.Members.Where(one => one.Agent != core.Self.Agent
+            && one.Capabilities.EndsMicros == 0 && !core.Queries.IsSuspected(one.Agent, now)),
+    ];
 
     private async ValueTask<bool> ReplicateAsync(
         Digest digest, long sizeBytes, Member[] targets, CancellationToken cancellationToken)

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Swarm.Agent.Platform;
 
 /// <summary>
@@ -31,6 +33,12 @@ internal sealed class AgentFolders(string root)
 
     /// <summary>Blobs that no longer match their digests.</summary>
     internal string Quarantine => Path.Combine(Own, "quarantine");
+
+    /// <summary>The lists of the content of deleted campaigns.</summary>
+    internal string Deleted => Path.Combine(Own, "deleted");
+
+    /// <summary>The log folders of all campaigns.</summary>
+    internal string AllLogs => Path.Combine(Own, "logs");
 
     /// <summary>The attempts' workspaces.</summary>
     internal string Runs => Path.Combine(Own, "runs");
@@ -78,6 +86,17 @@ internal sealed class AgentFolders(string root)
     internal string Run(ActivityId activity, Attempt attempt) =>
         Path.Combine(Runs, activity.Campaign.Text, $"{activity.Index}.{attempt.Number}");
 
+    /// <summary>The attempt whose workspace a folder is; null if it is none.</summary>
+    internal static (ActivityId Activity, Attempt Attempt)? AttemptOf(string folder)
+    {
+        string[] parts = Path.GetFileName(folder).Split('.');
+        return parts.Length == 2
+            && CampaignId.TryParse(Path.GetFileName(Path.GetDirectoryName(folder))!, out CampaignId campaign)
+            && int.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out int index)
+            && int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out int attempt)
+            ? (new ActivityId(campaign, index), new Attempt(attempt)) : null;
+    }
+
     /// <summary>An attempt's standard output. The file exists only if there was output.</summary>
     internal string OutputLog(ActivityId activity, Attempt attempt) => Log(activity, attempt, "out");
 
@@ -85,7 +104,7 @@ internal sealed class AgentFolders(string root)
     internal string ErrorLog(ActivityId activity, Attempt attempt) => Log(activity, attempt, "err");
 
     /// <summary>A campaign's log folder.</summary>
-    internal string Logs(CampaignId campaign) => Path.Combine(Own, "logs", campaign.Text);
+    internal string Logs(CampaignId campaign) => Path.Combine(AllLogs, campaign.Text);
 
     private string Log(ActivityId activity, Attempt attempt, string kind) =>
         Path.Combine(Logs(activity.Campaign), $"{activity.Index}.{attempt.Number}.{kind}");

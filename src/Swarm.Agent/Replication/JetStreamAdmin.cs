@@ -44,6 +44,19 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
         }
     }
 
+    /// <summary>Removes the messages below a sequence, which must be in the stream.</summary>
+    internal Task PurgeBelowAsync(string stream, ulong sequence, CancellationToken cancellationToken)
+    {
+        // nats-server 2.9 and 2.10 remove all messages when asked for those below 1.
+        Invariant.That(sequence > 1, "a purge keeps the entry of a checkpoint");
+        return PurgeAsync(stream, new JsonObject { ["seq"] = sequence }, cancellationToken);
+    }
+
+    /// <summary>Removes the messages of one subject.</summary>
+    internal Task PurgeSubjectAsync(string stream, string subject, CancellationToken cancellationToken) =>
+        subject.Split('.').Any(token => token is "*" or ">") ? Task.CompletedTask
+        : PurgeAsync(stream, new JsonObject { ["filter"] = subject }, cancellationToken);
+
     /// <summary>Makes a stream elect another leader.</summary>
     internal Task StepDownAsync(string stream, CancellationToken cancellationToken) =>
         RequestAsync($"{Api}STREAM.LEADER.STEPDOWN.{stream}", null, s_queryTimeout, cancellationToken);
@@ -130,6 +143,9 @@ internal sealed class JetStreamAdmin(BrokerConnection connection)
 
         return (await RequestAsync(subject, null, s_restoreTimeout, cancellationToken))["state"]!;
     }
+
+    private Task<JsonNode> PurgeAsync(string stream, JsonObject request, CancellationToken cancellationToken) =>
+        RequestAsync($"{Api}STREAM.PURGE.{stream}", request, BrokerConnection.ApiTimeout, cancellationToken);
 
     private static byte[] Encode(JsonNode? body) => body is null ? [] : JsonSerializer.SerializeToUtf8Bytes(body);
 

@@ -130,6 +130,7 @@ internal sealed class LogBackup
             string name = (string)config["name"]!;
             config["num_replicas"] = replicas;
             config["max_msg_size"] = -1;
+            config["deny_purge"] = false;
             config.Remove("metadata");
             await using TarReader tar = new(File.OpenRead(_path));
             TarEntry? entry;

@@ -72,6 +72,35 @@ internal sealed class LogBackups(
         },
         cancellationToken);
 
+    /// <summary>
+    /// Lets the single broker's log be trimmed, if it was made with purging denied. Only a restore lifts that flag, and
+    /// an interrupted one is finished at the next start.
+    /// </summary>
+    internal async Task AllowPurgeAsync(JetStreamEventLog log, CancellationToken cancellationToken)
+    {
+        if (hosting.Standalone is null || await log.AllowsPurgeAsync(cancellationToken))
+        {
+            return;
+        }
+
+        try
+        {
+            await log.PauseWritesAsync(cancellationToken);
+            await LogBackup.CreateAsync(_stagedFile, AdminOf(log), log.Subjects, Swarm, time, cancellationToken);
+            await FinishRestoreAsync(log, CancellationToken.None);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new SwarmException(
+                ErrorCode.BrokerRefused,
+                $"the log cannot be prepared for trimming ({e.Message}): make room for a copy of it in "
+                + $"{options.State}, or remove pool.retention",
+                e);
+        }
+
+        log.ResumeWrites();
+    }
+
     /// <summary>Replaces the streams with the staged backup.</summary>
     internal async Task<LogBackup> FinishRestoreAsync(JetStreamEventLog log, CancellationToken cancellationToken)
     {

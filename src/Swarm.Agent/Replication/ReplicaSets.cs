@@ -8,7 +8,7 @@ namespace Swarm.Agent.Replication;
 
 /// <summary>
 /// The rules by which log entries change the <see cref="ReplicaSet"/>. They are pure, so all agents agree on the
-/// replicas. The core never sees these entries.
+/// replicas. The core skips these entries.
 /// </summary>
 internal static class ReplicaSets
 {

@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Swarm.Core;
 using Swarm.Core.Messages;
 using Swarm.Core.Primitives;
+using Swarm.Core.Queries;
 
 namespace Swarm.Agent.Runtime;
 
@@ -14,6 +15,9 @@ internal sealed class CoreQueryQueue(AgentMailbox mailbox, TimeProvider time) : 
     private long _startedAt;
     private volatile bool _isRunning;
 
+    /// <summary>Opens an archived campaign that a query needs.</summary>
+    internal Func<CampaignHeader, CancellationToken, Task>? OpenArchivedAsync { get; set; }
+
     /// <inheritdoc/>
     public bool IsRunning => _isRunning;
 
@@ -22,6 +26,37 @@ internal sealed class CoreQueryQueue(AgentMailbox mailbox, TimeProvider time) : 
 
     /// <inheritdoc/>
     public async Task<T> QueryAsync<T>(Func<AgentCore, Instant, T> query, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                return await RunAsync(query, cancellationToken);
+            }
+            catch (CampaignArchivedException archived) when (OpenArchivedAsync is not null)
+            {
+                await OpenArchivedAsync(archived.Header, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>Starts the core's clock. Only the event loop calls this.</summary>
+    internal void Start()
+    {
+        _startedAt = time.GetTimestamp();
+        _isRunning = true;
+    }
+
+    /// <summary>Runs the waiting queries. Only the event loop calls this.</summary>
+    internal void RunPending(AgentCore core)
+    {
+        while (_pending.Reader.TryRead(out Action<AgentCore>? query))
+        {
+            query(core);
+        }
+    }
+
+    private async Task<T> RunAsync<T>(Func<AgentCore, Instant, T> query, CancellationToken cancellationToken)
     {
         TaskCompletionSource<T> result = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await _pending.Writer.WriteAsync(
@@ -40,21 +75,5 @@ internal sealed class CoreQueryQueue(AgentMailbox mailbox, TimeProvider time) : 
             cancellationToken);
         await mailbox.PostAsync(AgentInput.Idle.Instance, cancellationToken);
         return await result.Task.WaitAsync(cancellationToken);
-    }
-
-    /// <summary>Starts the core's clock. Only the event loop calls this.</summary>
-    internal void Start()
-    {
-        _startedAt = time.GetTimestamp();
-        _isRunning = true;
-    }
-
-    /// <summary>Runs the waiting queries. Only the event loop calls this.</summary>
-    internal void RunPending(AgentCore core)
-    {
-        while (_pending.Reader.TryRead(out Action<AgentCore>? query))
-        {
-            query(core);
-        }
     }
 }

@@ -12,6 +12,9 @@ internal interface ICoreReader
     /// <summary>The current time on the core's clock, which starts with the event loop.</summary>
     Instant Now { get; }
 
-    /// <summary>Runs a query on the event loop between two steps. The query must not change the core.</summary>
+    /// <summary>
+    /// Runs a query on the event loop between two steps. The query must not change the core. If it needs an archived
+    /// campaign, that is opened and the query runs again.
+    /// </summary>
     Task<T> QueryAsync<T>(Func<AgentCore, Instant, T> query, CancellationToken cancellationToken);
 }

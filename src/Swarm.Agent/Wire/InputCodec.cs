@@ -32,6 +32,16 @@ internal static class InputCodec
             },
         },
         InputCase.LogEntryRead entry => new V1.RecordedStep { Entry = Write(entry) },
+        InputCase.CheckpointLoaded { Image: var image } => new V1.RecordedStep
+        {
+            Loaded = new Raw.Loaded
+            {
+                Sequence = image.Sequence,
+                State = UnsafeByteOperations.UnsafeWrap(image.State),
+                Campaigns = { image.Campaigns.Select(SavedCampaignCodec.WriteRecorded) },
+                Catalog = { image.Catalog.Select(UnsafeByteOperations.UnsafeWrap) },
+            },
+        },
         InputCase.AppendCompleted answered => new V1.RecordedStep { Answer = Write(answered) },
         InputCase.RunAdvanced run => new V1.RecordedStep
         {
@@ -67,7 +77,16 @@ internal static class InputCodec
         Kind.Signed => new InputCase.Signed(
             PeerCodec.Decode(WireCheck.Required(wire.Signed.Message, "a signed message")),
             wire.Signed.Signature.Memory),
-        Kind.Entry => Read(wire.Entry),
+        Kind.Entry => Read(wire.Entry) with
+        {
+            Archived = wire.Entry.Archived.Count == 0
+                ? [] : wire.Entry.Archived.Select(SavedCampaignCodec.ReadImage).ToArray(),
+        },
+        Kind.Loaded => new InputCase.CheckpointLoaded(new StateImage(
+            wire.Loaded.Sequence,
+            wire.Loaded.State.Memory,
+            [.. wire.Loaded.Campaigns.Select(SavedCampaignCodec.ReadImage)],
+            [.. wire.Loaded.Catalog.Select(page => page.Memory)])),
         Kind.Answer => new InputCase.AppendCompleted(wire.Answer.Number, ReadOutcome(wire.Answer)),
         Kind.Advanced => new InputCase.RunAdvanced(new RunReport(
             ReadActivity(wire.Advanced.Activity),
@@ -149,7 +168,7 @@ internal static class InputCodec
         _ => throw new FormatException("a step is of a kind that this version does not know"),
     };
 
-    // A campaign is re-encoded, so the digest of its original bytes is recorded with it.
+    // A campaign may be re-encoded, so the digest of its original bytes is recorded with it.
     private static Raw.Entry Write(InputCase.LogEntryRead entry)
     {
         LogEntry.CampaignSubmitted? submitted = entry.Event as LogEntry.CampaignSubmitted;
@@ -161,6 +180,7 @@ internal static class InputCodec
             Says = LogEntryCodec.Wrap(entry.Event),
             Body = submitted is null ? null : ModelCodec.Encode(submitted.Body),
             Doubt = VerificationErrorOf(entry.Event) ?? "",
+            Archived = { entry.Archived.Select(SavedCampaignCodec.WriteRecorded) },
         };
     }
 

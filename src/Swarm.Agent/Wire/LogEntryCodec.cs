@@ -82,15 +82,16 @@ internal static class LogEntryCodec
             : throw new FormatException($"the parts that it names are not campaign {campaign.Digest.Short}");
 
     private static LogEntry.CampaignSubmitted DecodeCampaign(ReadOnlyMemory<byte> bytes, CampaignOwner owner) =>
-        new(CampaignCodec.Decode(bytes), Model.Digest.Of(bytes.Span)) { Owner = owner };
+        new(CampaignCodec.Decode(bytes), Model.Digest.Of(bytes.Span)) { Owner = owner, Bytes = bytes };
 
-    /// <summary>Converts an entry of any kind to protobuf. A submission's campaign is re-encoded.</summary>
+    /// <summary>Converts an entry of any kind to protobuf. A submission without its bytes is re-encoded.</summary>
     internal static PoolEntry Wrap(LogEntry entry) => entry is EntryCase.CampaignSubmitted submitted
         ? new PoolEntry
         {
             CampaignSubmitted = new Raw.CampaignSubmitted
             {
-                Campaign = UnsafeByteOperations.UnsafeWrap(CampaignCodec.Encode(submitted.Graph)),
+                Campaign = UnsafeByteOperations.UnsafeWrap(
+                    submitted.Bytes.IsEmpty ? CampaignCodec.Encode(submitted.Graph) : submitted.Bytes),
                 Owner = OwnerCodec.Write(submitted.Owner),
             },
         }
@@ -171,6 +172,25 @@ internal static class LogEntryCodec
         },
         EntryCase.ReplicaReported reported =>
             new PoolEntry { ReplicaReport = UnsafeByteOperations.UnsafeWrap(reported.Report) },
+        EntryCase.CampaignDeleted deleted => new PoolEntry
+        {
+            CampaignDeleted = new Raw.CampaignDeleted
+            {
+                CampaignId = deleted.Campaign.Text,
+                Asker = OwnerCodec.Write(deleted.Requester),
+            },
+        },
+        EntryCase.CheckpointRequested requested =>
+            new PoolEntry { CheckpointRequested = new Raw.CheckpointRequested { Previous = requested.Previous } },
+        EntryCase.CheckpointSigned signed => new PoolEntry
+        {
+            CheckpointSigned = new Raw.CheckpointSigned
+            {
+                Checkpoint = signed.Checkpoint,
+                Digest = ModelCodec.Encode(signed.Digest),
+                Proof = OwnerCodec.Write(signed.Proof),
+            },
+        },
         EntryCase.Assigned assigned => new PoolEntry { Assigned = RunEntryCodec.Write(assigned) },
         EntryCase.Running running => new PoolEntry { Running = RunEntryCodec.Write(running) },
         EntryCase.Finished finished => new PoolEntry { Finished = RunEntryCodec.Write(finished) },
@@ -211,6 +231,15 @@ internal static class LogEntryCodec
                 Requester = OwnerCodec.Read(entry.ReplicasRequested.Asker),
             },
         Kind.ReplicaReport => new EntryCase.ReplicaReported(entry.ReplicaReport.Memory),
+        Kind.CampaignDeleted => new EntryCase.CampaignDeleted(CampaignId.Parse(entry.CampaignDeleted.CampaignId))
+        {
+            Requester = OwnerCodec.Read(entry.CampaignDeleted.Asker),
+        },
+        Kind.CheckpointRequested => new EntryCase.CheckpointRequested(entry.CheckpointRequested.Previous),
+        Kind.CheckpointSigned => new EntryCase.CheckpointSigned(
+            entry.CheckpointSigned.Checkpoint,
+            ModelCodec.Decode(entry.CheckpointSigned.Digest),
+            OwnerCodec.Read(WireCheck.Required(entry.CheckpointSigned.Proof, "a signature"))),
         Kind.Assigned => RunEntryCodec.Read(entry.Assigned),
         Kind.Running => RunEntryCodec.Read(entry.Running),
         Kind.Finished => RunEntryCodec.Read(entry.Finished),

@@ -28,7 +28,10 @@ internal static class StatusCommand
         .Field("kind", "log", status.IsExternal ? "external" : status.IsReplicated ? "replicated" : "single")
         .Field("available", "available", status.IsAvailable ? Cell.Of(true) : new Cell(false, "no", Tone.Bad))
         .Field("leader", "leader", status.Copies.FirstOrDefault(copy => copy.Role is "leader" or "single")?.Agent ?? "")
-        .Field("lastSequence", "entries", Cell.Of(status.LastSequence))
+        .Field("lastSequence", "last entry", Cell.Of(status.LastSequence))
+        .Field("firstSequence", "first entry", Cell.Of(status.FirstSequence))
+        .Field("checkpoint", "checkpoint", status.Checkpoint is { } newest
+            ? new Cell(newest.Sequence, $"entry {newest.Sequence}, {newest.Time:u}") : new Cell(0L, "none yet"))
         .Field("sizeBytes", "size", Cell.Bytes(status.SizeBytes))
         .Table("replicas", "copies", Grid.Of(
             status.Copies,

@@ -18,6 +18,9 @@ public abstract record AgentEvent
     /// <summary>A campaign or one of its activities changed.</summary>
     public sealed record CampaignChanged(CampaignChange Change) : AgentEvent;
 
+    /// <summary>An archived campaign is back in memory, for a retry or a resume.</summary>
+    public sealed record CampaignRestored(CampaignId Campaign) : AgentEvent;
+
     /// <summary>A campaign was deleted.</summary>
     /// <param name="Header">Its header before that.</param>
     /// <param name="Image">Its state if it was in memory; otherwise it is in the archive.</param>

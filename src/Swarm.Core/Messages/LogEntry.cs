@@ -19,6 +19,9 @@ public abstract record LogEntry
         (this is not ActivitiesCanceled || protocol >= ProtocolVersion.CampaignControls)
         && (this is not (CheckpointRequested or CampaignDeleted) || protocol >= ProtocolVersion.StateCheckpoints);
 
+    /// <summary>Whether applying it may bring an archived campaign back into memory.</summary>
+    public bool MayNeedArchive => this is CampaignRetried or CampaignSubmitted { Graph.Settings.ResumeFrom: not null };
+
     /// <summary>Whether the host handles the entry. It changes neither the state nor the log's time.</summary>
     internal bool IsForHost => this is ReplicasRequested or ReplicaReported or CheckpointSigned;
 
@@ -126,7 +129,7 @@ public abstract record LogEntry
     }
 
     /// <summary>
-    /// An operator asks for the log to be on these agents. The agent handles it; the core never sees it.
+    /// An operator asks for the log to be on these agents. The agent handles it; the core skips it.
     /// </summary>
     public sealed record ReplicasRequested(IReadOnlyList<AgentId> Agents) : UserRequest
     {
@@ -134,7 +137,7 @@ public abstract record LogEntry
         public override string SignedText => $"replicate {string.Join(' ', Agents)}";
     }
 
-    /// <summary>A step of a change of the log's replicas. The agent handles it; the core never sees it.</summary>
+    /// <summary>A step of a change of the log's replicas. The agent handles it; the core skips it.</summary>
     public sealed record ReplicaReported(ReadOnlyMemory<byte> Report) : LogEntry;
 
     /// <summary>An operator lifts an agent's ban or eviction.</summary>

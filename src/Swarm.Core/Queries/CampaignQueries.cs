@@ -19,6 +19,9 @@ public sealed class CampaignQueries
 
     public CampaignHeader Header => _campaign.Header;
 
+    /// <summary>The size of its outputs at each agent that produced some.</summary>
+    public IReadOnlyList<(AgentId Agent, long Bytes)> StoredBytes => [.. _campaign.StoredBytes];
+
     public CampaignGraph Graph => _campaign.Graph;
 
     /// <summary>The digest of the submitted bytes.</summary>

@@ -160,6 +160,10 @@ public sealed class CoreQueries
     /// <summary>The headers of all campaigns, in memory or archived, in no particular order.</summary>
     public IEnumerable<CampaignHeader> Headers => _state.Ledger.Archive.Headers;
 
+    /// <summary>The ids of the deleted campaigns.</summary>
+    public IEnumerable<CampaignId> Deleted =>
+        _state.Ledger.Archive.Catalog.Headers.Where(header => header.IsDeleted).Select(header => header.Id);
+
     /// <summary>Provides an archived campaign to <see cref="Find"/>, or null if the host has not opened it.</summary>
     public Func<CampaignHeader, CampaignQueries?> OpenArchived { get; set; } = _ => null;
 

@@ -137,7 +137,7 @@ internal sealed partial class ReplicatedState
         Ledger.BeginEntry(entry.Sequence, BrokerMicros, WorkMicros, Views.Protocol);
         Ledger.Ready.BeginEntry(entry.Sequence, BrokerMicros, Views.Protocol);
         Ledger.OnEntryFrom(entry.Author);
-        Ledger.Archive.Restore(entry);
+        Ledger.Archive.Restore(entry, result);
         if (MembershipState.IsMembershipEntry(entry.Event))
         {
             ApplyView(entry, result);

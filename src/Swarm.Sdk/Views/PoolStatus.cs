@@ -12,6 +12,12 @@ internal sealed record PoolStatus(
     /// <summary>The latest request for other replicas, unless it was carried out.</summary>
     internal Change? Pending { get; init; }
 
+    /// <summary>The sequence of its first entry, which is above 1 once it has been trimmed.</summary>
+    internal long FirstSequence { get; init; }
+
+    /// <summary>The newest stable checkpoint, or null.</summary>
+    internal StableCheckpoint? Checkpoint { get; init; }
+
     /// <summary>Whether the log is on agents' replicas.</summary>
     internal bool IsReplicated { get; init; }
 
@@ -30,4 +36,9 @@ internal sealed record PoolStatus(
 
     /// <summary>The wanted replicas, those that have not answered yet, and why the change failed, if it did.</summary>
     internal sealed record Change(long Id, IReadOnlyList<string> Agents, IReadOnlyList<string> Silent, string Problem);
+
+    /// <summary>
+    /// A checkpoint that a quorum has signed, with the sequence and time of the last entry that it covers.
+    /// </summary>
+    internal sealed record StableCheckpoint(long Sequence, DateTimeOffset Time, Digest Digest);
 }

@@ -22,6 +22,8 @@ internal sealed class PoolClient(FailoverConnection connection)
             Pending = ChangeOf(reply.Replicas),
             IsReplicated = reply.Replicas.Replicas.Count > 0,
             HasOperatorCa = reply.HasOperatorCa,
+            FirstSequence = reply.FirstSequence,
+            Checkpoint = reply.Checkpoint is { } newest ? CheckpointOf(newest) : null,
         };
     }
 
@@ -35,6 +37,12 @@ internal sealed class PoolClient(FailoverConnection connection)
             await connection.CallAsync((c, r, o) => c.ChangeReplicasAsync(r, o), request, cancellationToken)
                 .ConfigureAwait(false));
     }
+
+    /// <summary>Takes a checkpoint, and returns when it is stable.</summary>
+    internal async Task<PoolStatus.StableCheckpoint> TakeCheckpointAsync(CancellationToken cancellationToken) =>
+        CheckpointOf(await connection
+            .CallAsync((c, r, o) => c.TakeCheckpointAsync(r, o), new TakeCheckpointRequest(), cancellationToken)
+            .ConfigureAwait(false));
 
     internal Task GrantAsync(string certificate, CancellationToken cancellationToken) => connection.CallAsync(
         (c, r, o) => c.GrantDelegationAsync(r, o), new GrantDelegationRequest { Certificate = certificate },
@@ -81,6 +89,11 @@ internal sealed class PoolClient(FailoverConnection connection)
             throw RpcErrors.Of(failure, connection.Name);
         }
     }
+
+    private static PoolStatus.StableCheckpoint CheckpointOf(StableCheckpoint wire) => new(
+        wire.Sequence,
+        DateTimeOffset.UnixEpoch.AddMicroseconds(wire.BrokerMicros),
+        Protocol.ModelCodec.Decode(wire.Digest));
 
     private static PoolStatus.Change? ChangeOf(ReplicaSet set) => set.Change is not { } change ? null : new(
         change.RequestMicros, change.Agents, [.. change.Agents.Except(change.Offers.Select(offer => offer.Agent))],

@@ -63,6 +63,24 @@ internal static class BrokerErrors
         _ => false,
     };
 
+    /// <summary>
+    /// Waits for a request. A failure after which it can be repeated has <see cref="ErrorCode.BrokerUnavailable"/>.
+    /// </summary>
+    /// <exception cref="SwarmException">It failed.</exception>
+    internal static async Task<T> ExplainAsync<T>(string what, Task<T> request)
+    {
+        try
+        {
+            return await request;
+        }
+        catch (NatsException e)
+        {
+            throw IsOutage(e)
+                ? new SwarmException(ErrorCode.BrokerUnavailable, $"{what} ({e.Message}): try again soon", e)
+                : Explain(what, e);
+        }
+    }
+
     /// <summary>Whether a reader should wait and retry: a transient error or any "service unavailable".</summary>
     internal static bool IsOutage(Exception? error) =>
         error is NatsJSApiException { Error.Code: Unavailable } || (error is not null && IsTransient(error));

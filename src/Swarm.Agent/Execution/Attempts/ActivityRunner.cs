@@ -68,7 +68,9 @@ internal sealed class ActivityRunner : IAsyncDisposable
         _kept = new WorkspaceRetention(options, fabric.Folders, time);
         InputDigests digests = new(fabric.Outside);
         _resume = new ResumeServices(
-            digests, new ReuseChecker(fabric, digests, agent, time), (order, token) => CheckpointPeers(order, token));
+            digests,
+            new ReuseChecker(fabric, digests, agent, (campaign, token) => GetOwnerError(campaign, token), time),
+            (order, token) => CheckpointPeers(order, token));
         _detached = new DetachedJobs(fabric.Folders);
         _detached.Stale.ForEach(Abandon);
     }
@@ -79,6 +81,12 @@ internal sealed class ActivityRunner : IAsyncDisposable
 
     /// <summary>Returns why an accepted campaign may no longer run, or null if it may.</summary>
     internal Func<CampaignId, string?> GetRevocationReason { get; init; } = _ => null;
+
+    /// <summary>
+    /// Why this agent could not verify the owner of a campaign whose result would be reused; null if it could.
+    /// </summary>
+    internal Func<CampaignId, CancellationToken, Task<string?>> GetOwnerError { get; init; } =
+        (_, _) => Task.FromResult<string?>(null);
 
     /// <summary>
     /// Canceled when the batch system ends the job in which this agent runs, and with it all programs. It is never

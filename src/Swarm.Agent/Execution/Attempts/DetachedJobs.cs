@@ -1,4 +1,3 @@
-using System.Globalization;
 using Swarm.Agent.Platform;
 using Swarm.Core.Messages;
 
@@ -27,7 +26,7 @@ internal sealed class DetachedJobs
             .SelectMany(campaign => Directory.EnumerateDirectories(campaign))
             .Where(SavedJobHandle.IsIn))
         {
-            if (SavedJobHandle.Read(folder) is { } run && Name(folder) is { } job)
+            if (SavedJobHandle.Read(folder) is { } run && AgentFolders.AttemptOf(folder) is { } job)
             {
                 Job found = new(job.Activity, job.Attempt, folder, run);
                 if (_jobs.TryGetValue(found.Activity, out Job? other))
@@ -122,16 +121,6 @@ internal sealed class DetachedJobs
             Array.ForEach(unknown, job => _jobs.Remove(job.Activity));
             return unknown;
         }
-    }
-
-    private static (ActivityId Activity, Attempt Attempt)? Name(string folder)
-    {
-        string[] parts = Path.GetFileName(folder).Split('.');
-        return parts.Length == 2
-            && CampaignId.TryParse(Path.GetFileName(Path.GetDirectoryName(folder))!, out CampaignId campaign)
-            && int.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out int index)
-            && int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out int attempt)
-            ? (new ActivityId(campaign, index), new Attempt(attempt)) : null;
     }
 
     /// <summary>A detached job.</summary>

@@ -14,7 +14,11 @@ namespace Swarm.Agent.Execution.Attempts;
 /// still exist. If so, the attempt adopts the outputs. No input is copied and no program is started.
 /// </summary>
 internal sealed class ReuseChecker(
-    DataFabric fabric, InputDigests digests, AgentId agent, TimeProvider time) : IDisposable
+    DataFabric fabric,
+    InputDigests digests,
+    AgentId agent,
+    Func<CampaignId, CancellationToken, Task<string?>> getOwnerError,
+    TimeProvider time) : IDisposable
 {
     private const int MaxConcurrent = 16;
 
@@ -33,7 +37,7 @@ internal sealed class ReuseChecker(
         string? reason;
         try
         {
-            reason = CheckOwnerAndHost(workspace.Order.Spec, candidate)
+            reason = await CheckOwnerAndHostAsync(workspace.Order.Spec, candidate, cancellationToken)
                 ?? await FindChangedInputAsync(workspace, candidate, transfers, cancellationToken)
                 ?? await AdoptAsync(workspace, candidate, transfers, cancellationToken);
         }
@@ -59,8 +63,10 @@ internal sealed class ReuseChecker(
             : new ActivityOutcome.Released(ErrorCode.InputMissing, Printable.Of(reason, 500));
     }
 
-    private string? CheckOwnerAndHost(ActivitySpec spec, ReuseCandidate candidate) =>
-        candidate.VerificationError is { } doubt ? $"the owner of {candidate.Activity.Campaign} is not trusted: {doubt}"
+    private async Task<string?> CheckOwnerAndHostAsync(
+        ActivitySpec spec, ReuseCandidate candidate, CancellationToken cancellationToken) =>
+        await getOwnerError(candidate.Activity.Campaign, cancellationToken) is { } doubt
+            ? $"the owner of {candidate.Activity.Campaign} is not trusted: {doubt}"
         : candidate.ChecksHost && InputDigests.HostOf(spec) != candidate.Provenance.Host
             ? $"its program or environment on {agent} changed"
         : null;

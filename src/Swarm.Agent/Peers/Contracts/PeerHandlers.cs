@@ -1,5 +1,6 @@
 using Swarm.Agent.Security.Certificates;
 using Swarm.Core.Messages;
+using V1 = Swarm.Protocol.V1;
 
 namespace Swarm.Agent.Peers.Contracts;
 
@@ -31,6 +32,10 @@ internal sealed record PeerHandlers
     internal required Func<PeerLogQuery, CancellationToken, IAsyncEnumerable<TaskOutputChunk>?> OpenLogs { get; init; }
 
     /// <summary>Returns the bids that this agent had as the proposer of an attempt.</summary>
-    internal Func<Protocol.V1.BidsRequest, CancellationToken, Task<Protocol.V1.BidsReply>> ReadBids { get; init; } =
-        (_, _) => Task.FromResult(new Protocol.V1.BidsReply());
+    internal Func<V1.BidsRequest, CancellationToken, Task<V1.BidsReply>> ReadBids { get; init; } =
+        (_, _) => Task.FromResult(new V1.BidsReply());
+
+    /// <summary>Collects garbage here for the user who signed the request.</summary>
+    internal Func<V1.CollectGarbageRequest, CancellationToken, Task<V1.CollectGarbageReply.Types.Agent>> Collect
+    { get; init; } = (_, _) => Task.FromResult(new V1.CollectGarbageReply.Types.Agent());
 }

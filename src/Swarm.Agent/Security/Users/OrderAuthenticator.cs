@@ -25,6 +25,16 @@ internal sealed class OrderAuthenticator(ILogger log, TimeProvider time)
     /// <summary>The version of the trust list in the log; null if orders need no signature.</summary>
     internal long? Version => _trust?.Bundle.Version;
 
+    /// <summary>The trust list in the log, for a checkpoint; empty if orders need no signature.</summary>
+    internal string TrustList => _trust?.Text ?? "";
+
+    /// <summary>Continues with the trust list of a checkpoint.</summary>
+    internal void Load(string list)
+    {
+        _isFounded = true;
+        _trust = list.Length > 0 ? TrustStore.Of(SignedTrust.Parse(list), log, time) : null;
+    }
+
     /// <summary>Verifies the user or CA signatures in the next log entry.</summary>
     internal LogEntry Check(LogEntry entry, long brokerMicros)
     {

@@ -28,8 +28,12 @@ internal sealed class UserAuthenticator(AgentIdentity identity, ILogger log, Tim
     internal bool IsLocal => identity.Trust.Bundle.IsThrowaway;
 
     /// <summary>Verifies the owner of a campaign in the log.</summary>
+    /// <param name="submitted">The entry.</param>
+    /// <param name="brokerMicros">When it was written.</param>
+    /// <param name="mayRun">False for an archived campaign, whose owner need not be watched for revocation.</param>
     /// <returns>The entry, with a doubt attached if verification fails.</returns>
-    internal LogEntry.CampaignSubmitted Check(LogEntry.CampaignSubmitted submitted, long brokerMicros)
+    internal LogEntry.CampaignSubmitted Check(
+        LogEntry.CampaignSubmitted submitted, long brokerMicros, bool mayRun = true)
     {
         CampaignOwner claimed = submitted.Owner;
         CampaignOwner found = claimed.Proof is { } proof
@@ -51,10 +55,19 @@ internal sealed class UserAuthenticator(AgentIdentity identity, ILogger log, Tim
 
         lock (_gate)
         {
-            _campaigns.TryAdd(submitted.Graph.Id, verdict);
+            _ = mayRun && _campaigns.TryAdd(submitted.Graph.Id, verdict);
         }
 
         return submitted;
+    }
+
+    /// <summary>Forgets the owner of a campaign that has left memory.</summary>
+    internal void Forget(CampaignId campaign)
+    {
+        lock (_gate)
+        {
+            _campaigns.Remove(campaign);
+        }
     }
 
     /// <summary>Authenticates the owner of a campaign being submitted.</summary>

@@ -100,21 +100,22 @@ internal sealed class BlobDirectory
     {
         // The queue drops the most recently used first, so the least recently used remain.
         PriorityQueue<StoredBlob, long> least = new();
-        DirectoryInfo root = new(_folders.Content);
-        foreach (FileInfo file in root.EnumerateFiles("*", SearchOption.AllDirectories))
+        foreach (StoredBlob blob in All.Where(blob => isEvictable(blob.Digest)))
         {
-            if (TryRead(file, out StoredBlob blob) && isEvictable(blob.Digest))
+            least.Enqueue(blob, -blob.UsedTicks);
+            if (least.Count > MaxLeastUsed)
             {
-                least.Enqueue(blob, -blob.UsedTicks);
-                if (least.Count > MaxLeastUsed)
-                {
-                    least.Dequeue();
-                }
+                least.Dequeue();
             }
         }
 
         return least.UnorderedItems.Select(item => item.Element).OrderBy(file => file.UsedTicks);
     }
+
+    /// <summary>All stored files.</summary>
+    internal IEnumerable<StoredBlob> All =>
+        new DirectoryInfo(_folders.Content).EnumerateFiles("*", SearchOption.AllDirectories)
+            .Select(file => TryRead(file, out StoredBlob blob) ? blob : (StoredBlob?)null).OfType<StoredBlob>();
 
     /// <summary>Deletes all copies of a blob.</summary>
     /// <returns>Their total size.</returns>

@@ -120,7 +120,9 @@ internal sealed class ContentBudget(
 
         int files = 0;
         long bytes = 0;
-        foreach (Digest digest in known.Spent)
+
+        // A blob with another link may be the published output of an archived campaign.
+        foreach (Digest digest in known.Spent.Where(digest => !blobs.IsShared(digest)))
         {
             long removed = protection.Pins.RemoveUnlessPinned(digest, () => blobs.Remove(digest));
             files += removed > 0 ? 1 : 0;
@@ -128,6 +130,28 @@ internal sealed class ContentBudget(
         }
 
         return (files, bytes, known.IsMoreLeft);
+    }
+
+    /// <summary>
+    /// Deletes blobs, unless they are in use or have another link, in which case that would free nothing.
+    /// </summary>
+    /// <returns>The number and total size of the deleted files.</returns>
+    /// <exception cref="SwarmException">It is not known yet which blobs are in use.</exception>
+    internal async ValueTask<(long Files, long Bytes)> RemoveAsync(
+        IEnumerable<Digest> digests, bool isDryRun, CancellationToken cancellationToken)
+    {
+        IReadOnlySet<Digest> retained = await protection.GetRetainedAsync(Open, cancellationToken)
+            ?? throw new SwarmException(ErrorCode.NotReady, "the agent has not joined its swarm yet; try again soon");
+        (long files, long bytes) = (0, 0);
+        foreach (Digest digest in digests.Where(digest => !retained.Contains(digest) && !blobs.IsShared(digest)))
+        {
+            long removed = protection.Pins.RemoveUnlessPinned(digest, () => !isDryRun ? blobs.Remove(digest)
+                : blobs.Find(digest) is { } path ? new FileInfo(path).Length : 0);
+            files += removed > 0 ? 1 : 0;
+            bytes += removed;
+        }
+
+        return (files, bytes);
     }
 
     private async Task<long> SweepAsync(long wantedBytes)

@@ -84,6 +84,15 @@ internal sealed class DiskContentStore : IContentStore
     internal ValueTask<(int Files, long Bytes, bool IsMoreLeft)> RemoveSpentAsync(
         CancellationToken cancellationToken) => _budget.RemoveSpentAsync(cancellationToken);
 
+    /// <inheritdoc cref="ContentBudget.RemoveAsync"/>
+    internal ValueTask<(long Files, long Bytes)> RemoveAsync(
+        IEnumerable<Digest> digests, bool isDryRun, CancellationToken cancellationToken) =>
+        _budget.RemoveAsync(digests, isDryRun, cancellationToken);
+
+    /// <summary>The blobs that have not been used since a time.</summary>
+    internal IEnumerable<Digest> UnusedSince(DateTimeOffset since) =>
+        _blobs.All.Where(blob => blob.UsedTicks < since.UtcTicks).Select(blob => blob.Digest);
+
     /// <inheritdoc/>
     public long? SizeOf(Digest digest) => Find(digest) is { } path ? new FileInfo(path).Length : null;
 

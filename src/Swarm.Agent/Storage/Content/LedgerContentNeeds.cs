@@ -13,6 +13,15 @@ internal sealed class LedgerContentNeeds(AgentId self, ICoreReader reader, TimeP
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
+    /// <summary>
+    /// The archived campaigns that are still open, whose intermediate outputs may be left. Called on the event loop.
+    /// </summary>
+    internal Func<IEnumerable<CampaignQueries>> RecentlyArchived { get; init; } = () => [];
+
+    /// <summary>Whether an activity's outputs are intermediate and all their readers have completed.</summary>
+    internal static bool IsSpentIntermediate(CampaignQueries campaign, int activity) =>
+        campaign.Graph.Activities[activity].IsIntermediate && IsSpent(campaign, activity);
+
     /// <inheritdoc/>
     public async ValueTask<ContentNeeds?> GetAsync(CancellationToken cancellationToken)
     {
@@ -47,7 +56,8 @@ internal sealed class LedgerContentNeeds(AgentId self, ICoreReader reader, TimeP
         List<OutputManifest> checkpoints = [];
         bool hasIntermediates = false;
         HashSet<Digest> uploads = [];
-        foreach (CampaignQueries campaign in core.Queries.Campaigns.Select(id => core.Queries.Find(id)!))
+        foreach (CampaignQueries campaign in
+            core.Queries.Campaigns.Select(id => core.Queries.Find(id)!).Concat(RecentlyArchived()))
         {
             bool isOver = campaign.State.IsFinal();
             if (!isOver)
@@ -114,7 +124,7 @@ internal sealed class LedgerContentNeeds(AgentId self, ICoreReader reader, TimeP
             ActivitySnapshot activity = campaign.Activity(i);
             bool isOurs = activity is { Outputs.Count: > 0, Agent: { } maker }
                 && (maker == self || reading.View.Find(maker) is null)
-                && !(campaign.Graph.Activities[i].IsIntermediate && IsSpent(campaign, i));
+                && !IsSpentIntermediate(campaign, i);
             if (isOurs)
             {
                 manifests.Add(activity.Outputs!);

@@ -30,6 +30,9 @@ internal sealed class ApplyResult
     /// <summary>The campaign that was accepted, or null.</summary>
     internal CampaignRecord? Accepted { get; set; }
 
+    /// <summary>The archived campaigns that are back in memory.</summary>
+    internal List<CampaignId> Restored { get; } = [];
+
     /// <summary>The campaign that was deleted, or null.</summary>
     internal AgentEvent.CampaignDeleted? Deleted { get; set; }
 
@@ -75,6 +78,11 @@ internal sealed class ApplyResult
         if (Rings is { } rings)
         {
             outbox.Observe(new AgentEvent.RingsInstalled(rings));
+        }
+
+        foreach (CampaignId campaign in Restored)
+        {
+            outbox.Observe(new AgentEvent.CampaignRestored(campaign));
         }
 
         if (Deleted is not null)
@@ -123,6 +131,7 @@ internal sealed class ApplyResult
         Opened.Clear();
         Closed.Clear();
         Refused.Clear();
+        Restored.Clear();
         Ended.Clear();
         Decided = null;
         Accepted = null;

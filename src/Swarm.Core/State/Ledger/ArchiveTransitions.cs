@@ -68,9 +68,9 @@ internal sealed class ArchiveTransitions(CampaignLedger ledger, ReuseFinder find
     }
 
     /// <summary>Brings back the campaigns that an entry needs.</summary>
-    internal void Restore(AgentInput.LogEntryRead entry)
+    internal void Restore(AgentInput.LogEntryRead entry, ApplyResult applied)
     {
-        if (entry.Event is not (LogEntry.CampaignSubmitted or LogEntry.CampaignRetried))
+        if (!entry.Event.MayNeedArchive)
         {
             return;
         }
@@ -80,6 +80,7 @@ internal sealed class ArchiveTransitions(CampaignLedger ledger, ReuseFinder find
             CampaignImage? image = entry.Archived.FirstOrDefault(one => one.Id == header.Id);
             Invariant.That(image is not null, "the host provides the archived campaigns that an entry needs");
             ledger.Add(CampaignRecord.Load(image!));
+            applied.Restored.Add(header.Id);
         }
     }
 

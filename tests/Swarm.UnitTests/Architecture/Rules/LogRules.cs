@@ -27,6 +27,7 @@ internal static class LogRules
         [Agent + "EventLog/Connection/"] = 3000,
         [Agent + "Rpc/"] = 3100,
         [Agent + "Replication/"] = 3200,
+        [Agent + "Checkpoints/"] = 3300,
     };
 
     public static IReadOnlyList<ArchitectureRule> All { get; } =

@@ -1,0 +1,168 @@
+using Google.Protobuf;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Wire;
+using Swarm.Core.Messages;
+using Swarm.Core.Queries;
+using Swarm.Protocol;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Checkpoints;
+
+/// <summary>
+/// The archive of finished campaigns. Each checkpoint adds packs of campaigns. This agent keeps a pack in memory until
+/// a stable checkpoint shows that it is at the broker. Thread-safe.
+/// </summary>
+internal sealed class CampaignArchive(JetStreamEventLog log)
+{
+    // Reading one campaign downloads its whole pack. A larger campaign has a pack of its own.
+    private const int PackBytes = 1 << 20;
+
+    private readonly Lock _gate = new();
+    private readonly List<V1.PackReference> _packs = [];
+    private readonly List<(ulong Checkpoint, StateBlob Blob)> _pending = [];
+    private (Digest Digest, V1.ArchivePack Pack)? _lastRead;
+
+    /// <summary>Completes when the campaigns that have left the core are in their packs.</summary>
+    internal Task Adding { get; set; } = Task.CompletedTask;
+
+    /// <summary>The packs that may not be at the broker yet.</summary>
+    internal StateBlob[] Pending
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _pending.Select(pending => pending.Blob)];
+            }
+        }
+    }
+
+    /// <summary>Takes the packs of the checkpoint that this agent starts from.</summary>
+    internal void Load(IEnumerable<V1.PackReference> packs)
+    {
+        lock (_gate)
+        {
+            _packs.AddRange(packs);
+        }
+    }
+
+    /// <summary>Adds the campaigns of a checkpoint, and drops the packs of which no campaign is left.</summary>
+    /// <returns>The packs that the checkpoint refers to.</returns>
+    internal V1.PackReference[] Add(
+        ulong checkpoint, IReadOnlyList<SavedCampaign> campaigns, IReadOnlyList<ArchiveLocation> released)
+    {
+        V1.ArchivePack pack = new();
+        long sizeBytes = 0;
+        for (int i = 0; i < campaigns.Count; i++)
+        {
+            byte[] bytes = SavedCampaignCodec.Write(campaigns[i]).ToByteArray();
+            if (sizeBytes > 0 && sizeBytes + bytes.Length > PackBytes)
+            {
+                Add(checkpoint, i, pack);
+                (pack, sizeBytes) = (new(), 0);
+            }
+
+            pack.Campaigns.Add(UnsafeByteOperations.UnsafeWrap(bytes));
+            sizeBytes += bytes.Length;
+        }
+
+        if (sizeBytes > 0)
+        {
+            Add(checkpoint, campaigns.Count, pack);
+        }
+
+        lock (_gate)
+        {
+            foreach (ArchiveLocation location in released)
+            {
+                PackOf(location)!.Live--;
+            }
+
+            _packs.RemoveAll(one => one.Live == 0);
+            return [.. _packs.Select(one => one.Clone())];
+        }
+    }
+
+    /// <summary>Releases the packs that a stable checkpoint covers.</summary>
+    internal void OnStable(ulong checkpoint)
+    {
+        lock (_gate)
+        {
+            _pending.RemoveAll(pending => pending.Checkpoint <= checkpoint);
+        }
+    }
+
+    /// <summary>Reads a campaign with its changes. Its owner has yet to be verified.</summary>
+    /// <exception cref="SwarmException">The broker is unreachable, or has lost the campaign.</exception>
+    internal async Task<SavedCampaign> ReadAsync(CampaignHeader header, CancellationToken cancellationToken) =>
+        SavedCampaignCodec.Read(await FindAsync(header, cancellationToken));
+
+    /// <summary>The same without its changes.</summary>
+    /// <exception cref="SwarmException">The broker is unreachable, or has lost the campaign.</exception>
+    internal async Task<CampaignQueries> ReadStateAsync(CampaignHeader header, CancellationToken cancellationToken) =>
+        new(SavedCampaignCodec.ReadImage(await FindAsync(header, cancellationToken)));
+
+    private async Task<V1.SavedCampaign> FindAsync(CampaignHeader header, CancellationToken cancellationToken)
+    {
+        await Adding.WaitAsync(cancellationToken);
+        V1.PackReference? reference;
+        lock (_gate)
+        {
+            reference = PackOf(header.Location);
+        }
+
+        V1.ArchivePack? pack =
+            reference is null ? null : await ReadPackAsync(ModelCodec.Decode(reference.Digest), cancellationToken);
+        return pack?.Campaigns.ElementAtOrDefault(header.Location.Index - reference!.First) is { } bytes
+            ? V1.SavedCampaign.Parser.ParseFrom(bytes)
+            : throw new SwarmException(
+                ErrorCode.ChecksumMismatch,
+                $"the archive of campaign {header.Id} is missing or damaged at the broker: restore the log from a "
+                + "backup with 'swarm pool restore'");
+    }
+
+    private async Task<V1.ArchivePack?> ReadPackAsync(Digest digest, CancellationToken cancellationToken)
+    {
+        StateBlob? local;
+        lock (_gate)
+        {
+            if (_lastRead is { } last && last.Digest == digest)
+            {
+                return last.Pack;
+            }
+
+            local = _pending.Select(pending => pending.Blob).FirstOrDefault(blob => blob.Digest == digest);
+        }
+
+        byte[]? bytes = local is not null ? StateBlobStore.Decompress(local.Compressed, digest)
+            : await BrokerErrors.ExplainAsync(
+                "the archive cannot be read", log.StateBlobs.GetAsync(digest, cancellationToken));
+        V1.ArchivePack? pack = bytes is null ? null : V1.ArchivePack.Parser.ParseFrom(bytes);
+        lock (_gate)
+        {
+            _lastRead = pack is { Campaigns.Count: > 1 } ? (digest, pack) : null;
+        }
+
+        return pack;
+    }
+
+    private void Add(ulong checkpoint, int end, V1.ArchivePack pack)
+    {
+        StateBlob blob = StateBlob.Of(pack.ToByteArray());
+        lock (_gate)
+        {
+            _pending.Add((checkpoint, blob));
+            _packs.Add(new V1.PackReference
+            {
+                Digest = ModelCodec.Encode(blob.Digest),
+                Checkpoint = checkpoint,
+                First = end - pack.Campaigns.Count,
+                Live = pack.Campaigns.Count,
+            });
+        }
+    }
+
+    private V1.PackReference? PackOf(ArchiveLocation location) =>
+        _packs.FindLast(pack => pack.Checkpoint == location.Checkpoint && pack.First <= location.Index);
+}

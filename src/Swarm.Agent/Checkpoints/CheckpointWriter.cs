@@ -1,0 +1,300 @@
+using Google.Protobuf;
+using Microsoft.Extensions.Logging;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.EventLog;
+using Swarm.Agent.EventLog.Connection;
+using Swarm.Agent.Platform;
+using Swarm.Agent.Replication;
+using Swarm.Agent.Security.Users;
+using Swarm.Agent.Wire;
+using Swarm.Core.Messages;
+using Swarm.Core.State.Snapshots;
+using Swarm.Protocol;
+using V1 = Swarm.Protocol.V1;
+
+namespace Swarm.Agent.Checkpoints;
+
+/// <summary>
+/// Encodes the core's checkpoints and counts their signatures. If this agent is a signer, it first makes sure that the
+/// broker has every part, so a stable checkpoint is as durable as the log.
+/// </summary>
+internal sealed class CheckpointWriter(
+    AgentOptions options,
+    JetStreamEventLog log,
+    CampaignArchive archive,
+    CheckpointSignatures signatures,
+    StableCheckpoints stable,
+    TimeProvider time,
+    ILogger<CheckpointWriter> logger) : IAsyncDisposable
+{
+    /// <summary>The version of the stored form.</summary>
+    internal const int Format = 1;
+
+    private const long UploadBytesPerSecond = 4 << 20;
+
+    private static readonly TimeSpan s_retryDelay = TimeSpan.FromSeconds(2);
+
+    private readonly Lock _gate = new();
+    private readonly TaskSet _tasks = new();
+    private readonly CancellationTokenSource _ending = new();
+    private readonly TaskCompletionSource _caughtUp = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // The two latest, because the signatures of one may follow the request for the next.
+    private readonly Queue<Candidate> _candidates = new();
+    private HashSet<Digest> _storedPages = [];
+    private (long BrokerMicros, HostState State)? _next;
+
+    /// <summary>Completes with the first unexpected exception.</summary>
+    internal Task<Exception> Failed => _tasks.Failed;
+
+    /// <summary>Notes the catalog pages of the checkpoint that this agent starts from, which the broker has.</summary>
+    internal void OnLoaded(IEnumerable<Digest> pages) => _storedPages = [.. pages];
+
+    /// <summary>Lets this agent sign. It does not while it replays old checkpoints.</summary>
+    internal void OnCaughtUp() => _caughtUp.TrySetResult();
+
+    /// <summary>
+    /// Called before the core gets a valid request for a checkpoint. It waits until the previous one is encoded.
+    /// </summary>
+    internal async Task PrepareAsync(long brokerMicros, HostState state, CancellationToken cancellationToken)
+    {
+        await archive.Adding.WaitAsync(cancellationToken);
+        _next = (brokerMicros, state);
+    }
+
+    /// <summary>Starts to store a checkpoint. Called on the event loop.</summary>
+    internal void Save(Effect.SaveCheckpoint checkpoint, Func<CampaignId, IReadOnlyList<CampaignChange>> changesOf)
+    {
+        Invariant.That(_next is not null, "the reader of the log and the core agree on which requests are valid");
+        (long brokerMicros, HostState host) = _next!.Value;
+        _next = null;
+        SavedCampaign[] running = [.. checkpoint.Image.Campaigns.Select(Complete)];
+        SavedCampaign[] archived = [.. checkpoint.Archived.Select(Complete)];
+        Candidate candidate = new(checkpoint.Image.Sequence, brokerMicros, checkpoint.Signers);
+        lock (_gate)
+        {
+            if (_candidates.Count == 2)
+            {
+                _candidates.Dequeue().Close();
+            }
+
+            _candidates.Enqueue(candidate);
+        }
+
+        Task encoding = archive.Adding = Task.Run(() => Encode(candidate, checkpoint, running, archived, host));
+        StartSigning(candidate, encoding);
+
+        SavedCampaign Complete(CampaignImage image) => new(image, changesOf(image.Id));
+    }
+
+    /// <summary>Counts a signature.</summary>
+    internal void OnSigned(AgentInput.LogEntryRead entry, LogEntry.CheckpointSigned signed)
+    {
+        Candidate? candidate;
+        lock (_gate)
+        {
+            candidate = _candidates.FirstOrDefault(one => one.Sequence == signed.Checkpoint);
+        }
+
+        if (candidate is null || !candidate.Signers.Contains(entry.Author))
+        {
+            return;
+        }
+
+        if (signatures.GetRefusalReason(entry, signed) is { } reason)
+        {
+            Log.SignatureIgnored(logger, entry.Author, signed.Checkpoint, reason);
+            return;
+        }
+
+        lock (_gate)
+        {
+            candidate.Unchecked.TryAdd(entry.Author, signed.Digest);
+            Count(candidate);
+        }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        if (_ending.IsCancellationRequested)
+        {
+            return;
+        }
+
+        await _ending.CancelAsync();
+        await _tasks.WhenAllAsync();
+        _ending.Dispose();
+    }
+
+    private void Encode(
+        Candidate candidate, Effect.SaveCheckpoint checkpoint, SavedCampaign[] running, SavedCampaign[] archived,
+        HostState host)
+    {
+        StateImage image = checkpoint.Image;
+        Digest[] pages = [.. image.Catalog.Select(page => Digest.Of(page.Span))];
+        StateBlob root = StateBlob.Of(new V1.StateCheckpoint
+        {
+            Format = Format,
+            Sequence = image.Sequence,
+            BrokerMicros = candidate.BrokerMicros,
+            Signers = { checkpoint.Signers.Select(signer => signer.Text) },
+            State = UnsafeByteOperations.UnsafeWrap(image.State),
+            Campaigns = { running.Select(SavedCampaignCodec.Write) },
+            Catalog = { pages.Select(ModelCodec.Encode) },
+            Packs = { archive.Add(image.Sequence, archived, checkpoint.Released) },
+            Trust = host.Trust,
+            Replicas = host.Replicas,
+            Delegations = { host.Delegations },
+        }.ToByteArray());
+        HashSet<Digest> stored = _storedPages;
+        StateBlob[] blobs =
+        [
+            .. archive.Pending,
+            .. image.Catalog.Where((_, i) => !stored.Contains(pages[i])).Select(page => StateBlob.Of(page.Span)),
+            root,
+        ];
+        lock (_gate)
+        {
+            (candidate.Digest, candidate.Pages, candidate.Blobs) = (root.Digest, pages, blobs);
+            Count(candidate);
+        }
+    }
+
+    private void Count(Candidate candidate)
+    {
+        if (candidate.Digest is not { } digest)
+        {
+            return;
+        }
+
+        foreach ((AgentId signer, Digest signed) in candidate.Unchecked)
+        {
+            candidate.Votes.Add(signer, signed);
+            if (signed == digest)
+            {
+                candidate.Stored.TrySetResult();
+            }
+            else
+            {
+                Log.StateDiffers(logger, signer, candidate.Sequence);
+            }
+        }
+
+        candidate.Unchecked.Clear();
+        if (candidate.Votes.IsStable(digest, candidate.Signers))
+        {
+            while (_candidates.TryPeek(out Candidate? first) && first.Sequence <= candidate.Sequence)
+            {
+                _candidates.Dequeue().Close();
+            }
+
+            _storedPages = [.. candidate.Pages];
+            archive.OnStable(candidate.Sequence);
+            stable.Add(new StableCheckpoint(candidate.Sequence, candidate.BrokerMicros, digest));
+            Log.CheckpointStable(logger, candidate.Sequence, digest.Short);
+        }
+    }
+
+    // A method of its own, so that the task does not keep the archived campaigns in memory.
+    private void StartSigning(Candidate candidate, Task encoding) => _tasks.Start(async () =>
+    {
+        await encoding;
+        int rank = candidate.Signers.TakeWhile(signer => signer != options.Id).Count();
+        if (rank < candidate.Signers.Count)
+        {
+            await SignAsync(candidate, rank, _ending.Token);
+        }
+    });
+
+    private async Task SignAsync(Candidate candidate, int rank, CancellationToken cancellationToken)
+    {
+        await Task.WhenAny(_caughtUp.Task, candidate.Closed.Task).WaitAsync(cancellationToken);
+
+        // Signers take turns, so usually only the first uploads and the others verify its copy.
+        long seconds = rank * (1 + (candidate.Blobs.Sum(blob => (long)blob.Compressed.Length) / UploadBytesPerSecond));
+        await Task.WhenAny(candidate.Stored.Task, Task.Delay(TimeSpan.FromSeconds(seconds), time, cancellationToken));
+        for (bool isFirst = true; IsUnsigned(candidate); isFirst = false)
+        {
+            string? problem = await TryStoreAsync(candidate, cancellationToken);
+            if (problem is null)
+            {
+                return;
+            }
+
+            if (isFirst)
+            {
+                Log.CheckpointNotStored(logger, candidate.Sequence, problem);
+            }
+
+            await Task.Delay(s_retryDelay, time, cancellationToken);
+        }
+    }
+
+    private bool IsUnsigned(Candidate candidate)
+    {
+        lock (_gate)
+        {
+            return _candidates.Contains(candidate) && !candidate.Votes.HasVoted(options.Id);
+        }
+    }
+
+    private async Task<string?> TryStoreAsync(Candidate candidate, CancellationToken cancellationToken)
+    {
+        try
+        {
+            foreach (StateBlob blob in candidate.Blobs)
+            {
+                await BrokerErrors.ExplainAsync(
+                    "the broker did not store it",
+                    log.StateBlobs.PutAsync(blob.Digest, blob.Compressed, candidate.Sequence, cancellationToken));
+            }
+
+            LogEntry signed = signatures.Sign(candidate.Sequence, candidate.Digest!.Value);
+            return await log.AppendAsync(signed, cancellationToken) switch
+            {
+                AppendOutcome.Refused refused => refused.Message,
+                AppendOutcome.Unknown unknown => unknown.Message,
+                _ => null,
+            };
+        }
+        catch (SwarmException failure)
+        {
+            return failure.Message;
+        }
+    }
+
+    /// <summary>A checkpoint that is not stable yet.</summary>
+    private sealed class Candidate(ulong sequence, long brokerMicros, IReadOnlyList<AgentId> signers)
+    {
+        internal ulong Sequence => sequence;
+
+        internal long BrokerMicros => brokerMicros;
+
+        internal IReadOnlyList<AgentId> Signers => signers;
+
+        internal CheckpointVotes Votes { get; } = new();
+
+        /// <summary>The signatures that arrived before this agent had its own digest.</summary>
+        internal Dictionary<AgentId, Digest> Unchecked { get; } = [];
+
+        /// <summary>Completes when an agent has signed it, or when it needs no more signatures.</summary>
+        internal TaskCompletionSource Stored { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        /// <summary>Completes when it is stable or superseded.</summary>
+        internal TaskCompletionSource Closed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        internal Digest? Digest { get; set; }
+
+        internal Digest[] Pages { get; set; } = [];
+
+        /// <summary>The parts that the broker may lack, the root last.</summary>
+        internal StateBlob[] Blobs { get; set; } = [];
+
+        internal void Close()
+        {
+            Stored.TrySetResult();
+            Closed.TrySetResult();
+        }
+    }
+}

@@ -1,0 +1,151 @@
+using Swarm.Agent.Checkpoints;
+using Swarm.Agent.Configuration;
+using Swarm.Agent.Control;
+using Swarm.Agent.Peers;
+using Swarm.Agent.Runtime;
+using Swarm.Agent.Security.Users;
+using Swarm.Core.Messages;
+
+namespace Swarm.Agent.Hosting;
+
+/// <summary>
+/// The part of reading the log that concerns checkpoints: where to start, and what the core and the writer of
+/// checkpoints need along with an entry.
+/// </summary>
+internal sealed class CheckpointFeed(
+    AgentOptions options,
+    GrpcPeerTransport peers,
+    AgentMailbox mailbox,
+    ICoreReader reader,
+    CheckpointLoader loader,
+    CheckpointWriter writer,
+    ArchiveCache archive,
+    CampaignWatch watch,
+    SwarmJournal journal,
+    OrderAuthenticator logTrust,
+    UserAuthenticator users,
+    ReplicationFeed replication,
+    LeftoverAttempts leftovers,
+    DeletedCampaigns deleted)
+{
+    private ulong _posted;
+
+    /// <summary>Gives the core the newest stable checkpoint, if there is one.</summary>
+    /// <param name="beforePosting">Prepares the verification of later entries and of peers' messages.</param>
+    /// <param name="cancellationToken">Ends the wait for the broker.</param>
+    /// <returns>The sequence number after which the log is to be read.</returns>
+    internal async Task<ulong> StartAsync(Action<StateImage> beforePosting, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<ulong> reported = await AskMemberAsync(cancellationToken);
+        if (await loader.LoadAsync(reported, cancellationToken) is not { } loaded)
+        {
+            return 0;
+        }
+
+        logTrust.Load(loaded.Host.Trust);
+        replication.Load(loaded.Host);
+        List<CampaignImage> campaigns = [];
+        foreach ((CampaignImage image, IReadOnlyList<CampaignChange> changes) in loaded.Campaigns)
+        {
+            watch.Open(image.Submission.Graph, changes);
+            campaigns.Add(image with { Submission = users.Check(image.Submission, image.AcceptedMicros) });
+        }
+
+        beforePosting(loaded.Image);
+        await mailbox.PostAsync(
+            new AgentInput.CheckpointLoaded(loaded.Image with { Campaigns = campaigns }), cancellationToken);
+        _posted = loaded.Image.Sequence;
+        await WhenAppliedAsync(cancellationToken);
+        journal.OnCheckpointLoaded();
+        deleted.OnCheckpointLoaded();
+        await leftovers.FindAsync(cancellationToken);
+        return _posted;
+    }
+
+    /// <summary>Posts a verified entry to the core.</summary>
+    /// <param name="entry">The entry.</param>
+    /// <param name="lastCheckpoint">The last valid request for a checkpoint, up to this entry.</param>
+    /// <param name="cancellationToken">Ends the wait for the core or the broker.</param>
+    internal ValueTask PostAsync(
+        AgentInput.LogEntryRead entry, ulong lastCheckpoint, CancellationToken cancellationToken)
+    {
+        if (entry.Sequence == lastCheckpoint)
+        {
+            return PostCheckpointAsync(entry, cancellationToken);
+        }
+
+        if (lastCheckpoint > 0 && entry.Event.MayNeedArchive)
+        {
+            return PostWithArchivedAsync(entry, cancellationToken);
+        }
+
+        if (entry.Event is LogEntry.CheckpointSigned signed)
+        {
+            writer.OnSigned(entry, signed);
+        }
+
+        return PostAsync(entry, cancellationToken);
+    }
+
+    /// <summary>Tells the core that the replay has ended.</summary>
+    internal async Task OnCaughtUpAsync(AgentInput.CaughtUp caughtUp, CancellationToken cancellationToken)
+    {
+        await WhenAppliedAsync(cancellationToken);
+        await leftovers.SettleAsync(cancellationToken);
+        await mailbox.PostAsync(caughtUp, cancellationToken);
+        writer.OnCaughtUp();
+    }
+
+    private ValueTask PostAsync(AgentInput.LogEntryRead entry, CancellationToken cancellationToken)
+    {
+        _posted = entry.Sequence;
+        return mailbox.PostAsync(entry, cancellationToken);
+    }
+
+    // The writer must know the checkpoint before its signatures are read.
+    private async ValueTask PostCheckpointAsync(AgentInput.LogEntryRead entry, CancellationToken cancellationToken)
+    {
+        await writer.PrepareAsync(entry.BrokerMicros, replication.Save(logTrust.TrustList), cancellationToken);
+        await PostAsync(entry, cancellationToken);
+        await WhenAppliedAsync(cancellationToken);
+    }
+
+    private async ValueTask PostWithArchivedAsync(AgentInput.LogEntryRead entry, CancellationToken cancellationToken)
+    {
+        await WhenAppliedAsync(cancellationToken);
+        List<CampaignImage> needed = [];
+        foreach (CampaignHeader header in
+            await reader.QueryAsync((core, _) => core.Queries.ArchivedNeededBy(entry.Event), cancellationToken))
+        {
+            needed.Add(await archive.PrepareReturnAsync(header, cancellationToken));
+        }
+
+        await PostAsync(entry with { Archived = needed }, cancellationToken);
+    }
+
+    private async Task WhenAppliedAsync(CancellationToken cancellationToken)
+    {
+        while (await reader.QueryAsync((core, _) => core.Queries.AppliedSequence, cancellationToken) < _posted)
+        {
+            // Each query waits for one batch of inputs.
+        }
+    }
+
+    // An agent that is configured with an external broker has not asked its seeds yet, and does not depend on them.
+    private async Task<IReadOnlyList<ulong>> AskMemberAsync(CancellationToken cancellationToken)
+    {
+        foreach (string seed in options.Pool.Url is null ? [] : options.Join)
+        {
+            try
+            {
+                return (await peers.JoinAsync(seed, cancellationToken)).Checkpoints;
+            }
+            catch (SwarmException)
+            {
+                // The next seed may answer.
+            }
+        }
+
+        return peers.LastWelcome?.Checkpoints ?? [];
+    }
+}
